@@ -7,6 +7,7 @@
 #include "semantics/analyse/logged_secrets.hpp"
 #include "semantics/analyse/passes.hpp"
 #include "semantics/passes/analysis.hpp"
+#include "semantics/program/report.hpp"
 #include "semantics/workflow/workflows.hpp"
 
 namespace janus::semantics {
@@ -39,8 +40,7 @@ std::vector<ModuleInput> inputs_seen_by(Module const& root, Program const& progr
 } // namespace
 
 std::unique_ptr<Program> analyze(std::vector<ModuleInput> const& modules,
-                                 AnalyzeOptions const& options,
-                                 diagnostics::Diagnostics& diagnostics)
+                                 AnalyzeOptions const& options, Diagnostics& diagnostics)
 {
     Analysis analysis{modules, options, diagnostics};
     Environment& environment = analysis.environment();
@@ -66,7 +66,7 @@ std::unique_ptr<Program> analyze(std::vector<ModuleInput> const& modules,
     if (options.separate_modules && !diagnostics.has_errors() &&
         std::ranges::any_of(modules, &ModuleInput::to_emit)) {
         auto const analyze_alone = [&](Module const& import) {
-            diagnostics::Diagnostics problems;
+            Diagnostics problems;
             auto alone = analyze(inputs_seen_by(import, *program, modules), options, problems);
             return problems.has_errors() ? nullptr : std::move(alone);
         };

@@ -1,10 +1,10 @@
 #include "semantics/advice/candidates.hpp"
 
 #include "semantics/environment/library.hpp"
+#include "semantics/program/report.hpp"
 
 #include <algorithm>
 #include <array>
-#include <fmt/format.h>
 #include <optional>
 
 namespace janus::semantics {
@@ -12,7 +12,7 @@ namespace janus::semantics {
 namespace {
 
 // This is well above the number of errors shown, because errors on unfinished lines are dropped.
-constexpr std::size_t max_searches_per_file = 5 * diagnostics::Diagnostics::max_errors_per_file;
+constexpr std::size_t max_searches_per_file = 5 * Diagnostics::max_errors_per_file;
 
 /// Intrinsics that have no symbol, and keywords, because a misspelt keyword is parsed as a call.
 constexpr auto callable_words = std::to_array<std::string_view>(
@@ -197,19 +197,18 @@ void warn_of_mistaken_variable(Environment& environment, PatternVariable const& 
         // A `let (A, B) = …` of a module declares the names that it seems to hide.
         if (*hidden != local.span) {
             environment.report(
-                Diagnostic{
-                    Code::W0013, local.span,
-                    fmt::format("this pattern binds a new variable `{}`, so it matches every value",
-                                local.name)}
+                diagnostic(Code::W0013, local.span,
+                           "this pattern binds a new variable `{}`, so it matches every value",
+                           local.name)
                     .at(*hidden, "it is not compared with this declaration")
                     .suggest(
                         fmt::format("compare in a guard: `value when value == {}`", local.name)));
         }
         return;
     }
-    Diagnostic problem{
-        Code::W0013, local.span,
-        fmt::format("`{}` is not a case or a constant, so it matches every value", local.name)};
+    auto problem =
+        diagnostic(Code::W0013, local.span,
+                   "`{}` is not a case or a constant, so it matches every value", local.name);
     bool const resembles_case = local.type->kind == TypeKind::variants &&
                                 suggest_nearest(problem, local.name, case_names(local.type));
     if (!resembles_case) {

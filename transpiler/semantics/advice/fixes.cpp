@@ -1,9 +1,9 @@
 #include "semantics/advice/fixes.hpp"
 
 #include "semantics/environment/traits.hpp"
+#include "semantics/program/report.hpp"
 
 #include <algorithm>
-#include <fmt/format.h>
 
 namespace janus::semantics {
 
@@ -182,9 +182,6 @@ std::string operand_help(Environment const& environment, BinaryOp op, TypeRef le
 
 namespace {
 
-using diagnostics::Code;
-using diagnostics::Diagnostic;
-
 bool is_untyped(Inference const& inference, TypeRef type)
 {
     return type->kind == TypeKind::parameter ? type->flag
@@ -217,8 +214,8 @@ std::optional<Diagnostic> report_untyped(Inference& inference, LocalScopes const
     }
     Local const& first = *untyped.front();
     bool const closure = inference.resolve(first.type)->kind == TypeKind::variable;
-    Diagnostic problem{Code::S2002, first.span,
-                       fmt::format("{} {} no type", names, untyped.size() == 1 ? "has" : "have")};
+    auto problem = diagnostic(Code::S2002, first.span, "{} {} no type", names,
+                              untyped.size() == 1 ? "has" : "have");
     if (first.name == "self") {
         problem.suggest("move the function into an `impl`, or write `self: T`");
     } else {

@@ -2,9 +2,9 @@
 
 #include "semantics/analyse/passes.hpp"
 
+#include "semantics/program/report.hpp"
 #include "semantics/program/view.hpp"
 
-#include <fmt/format.h>
 #include <fmt/ranges.h>
 #include <span>
 
@@ -14,7 +14,7 @@ namespace {
 
 class CSignatureCheck {
 public:
-    CSignatureCheck(Function const& function, diagnostics::Diagnostics& diagnostics)
+    CSignatureCheck(Function const& function, Diagnostics& diagnostics)
         : function_(function), diagnostics_(diagnostics)
     {}
 
@@ -54,8 +54,7 @@ private:
     void report(Span span, std::string message, std::string help)
     {
         diagnostics_.add(
-            diagnostics::Diagnostic{diagnostics::Code::S2032, span, std::move(message)}.suggest(
-                std::move(help)));
+            Diagnostic{Code::S2032, span, std::move(message)}.suggest(std::move(help)));
     }
 
     void refuse(TypeRef type, Span span, std::string_view verb)
@@ -173,12 +172,12 @@ private:
     }
 
     Function const& function_;
-    diagnostics::Diagnostics& diagnostics_;
+    Diagnostics& diagnostics_;
 };
 
 } // namespace
 
-void check_c_functions(Program const& program, diagnostics::Diagnostics& diagnostics)
+void check_c_functions(Program const& program, Diagnostics& diagnostics)
 {
     for (Function const& function : program.functions) {
         if (is_undeclared_c_function(function)) {

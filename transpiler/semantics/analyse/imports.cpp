@@ -9,11 +9,11 @@
 #include "semantics/analyse/effects/node_effects.hpp"
 #include "semantics/environment/traits.hpp"
 #include "semantics/program/places.hpp"
+#include "semantics/program/report.hpp"
 #include "semantics/program/value_parts.hpp"
 #include "semantics/program/walk.hpp"
 
 #include <algorithm>
-#include <fmt/format.h>
 #include <map>
 #include <tuple>
 
@@ -27,7 +27,7 @@ namespace {
 
 class ImportedMethods final : public Visitor {
 public:
-    ImportedMethods(Module const& module, diagnostics::Diagnostics& diagnostics)
+    ImportedMethods(Module const& module, Diagnostics& diagnostics)
         : module_(module), diagnostics_(diagnostics)
     {}
 
@@ -39,10 +39,9 @@ public:
         if (method && method->kind == FunctionKind::method && method->module &&
             !sees(module_, *method->module)) {
             diagnostics_.add(
-                diagnostics::Diagnostic{
-                    diagnostics::Code::S4004, slot->span,
-                    fmt::format("`{}` is declared in `{}`, which `{}` does not import",
-                                method->name, method->module->path, module_.path)}
+                diagnostic(Code::S4004, slot->span,
+                           "`{}` is declared in `{}`, which `{}` does not import", method->name,
+                           method->module->path, module_.path)
                     .suggest("import that module, or move the `impl` to one that is imported")
                     .at(method->span, "declared here"));
         }
@@ -51,12 +50,12 @@ public:
 
 private:
     Module const& module_;
-    diagnostics::Diagnostics& diagnostics_;
+    Diagnostics& diagnostics_;
 };
 
 } // namespace
 
-void check_imported_methods(Owner owner, diagnostics::Diagnostics& diagnostics)
+void check_imported_methods(Owner owner, Diagnostics& diagnostics)
 {
     if (owner_as<Function>(owner) || owner_as<Actor>(owner) || owner_as<Global>(owner)) {
         ImportedMethods check{*entity_of(owner).module, diagnostics};
@@ -430,7 +429,7 @@ std::vector<Module const*> outermost_imports(Program const& program)
 } // namespace
 
 void check_import_assumptions(Program& program, AnalyzeAlone const& analyze_alone,
-                              diagnostics::Diagnostics& diagnostics)
+                              Diagnostics& diagnostics)
 {
     CodeProperties unverified = PropertyCollector{program}.run();
     for (Module const* const import : outermost_imports(program)) {
@@ -456,8 +455,7 @@ void check_import_assumptions(Program& program, AnalyzeAlone const& analyze_alon
                     ? fmt::format("the other modules that `{}` links", importer.path)
                     : fmt::format("the code that `{}` and its other imports add", importer.path);
             diagnostics.add(
-                diagnostics::Diagnostic{diagnostics::Code::S2031, span,
-                                        fmt::format("`{}` cannot know that {}", module->path, fact)}
+                diagnostic(Code::S2031, span, "`{}` cannot know that {}", module->path, fact)
                     .note(fmt::format("`{}` is translated on its own, without {}", module->path,
                                       unseen))
                     .suggest(hint));

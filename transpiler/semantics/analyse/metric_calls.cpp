@@ -4,10 +4,10 @@
 
 #include "semantics/analyse/passes.hpp"
 
+#include "semantics/program/report.hpp"
 #include "semantics/program/value_parts.hpp"
 #include "semantics/program/walk.hpp"
 
-#include <fmt/format.h>
 #include <fmt/ranges.h>
 #include <map>
 #include <optional>
@@ -16,9 +16,6 @@
 namespace janus::semantics {
 
 namespace {
-
-using diagnostics::Code;
-using diagnostics::Diagnostic;
 
 constexpr std::size_t max_metric_labels = 8;
 constexpr std::size_t max_metric_buckets = 64;
@@ -84,8 +81,7 @@ std::optional<Diagnostic> find_bad_prometheus_name(std::string_view name, Span s
     if (!name.empty() && name.find_first_not_of(allowed) == name.npos && name[0] > '9') {
         return std::nullopt;
     }
-    return Diagnostic{Code::P0010, span,
-                      fmt::format("`{}` is not a valid name for a {}", name, noun)}
+    return diagnostic(Code::P0010, span, "`{}` is not a valid name for a {}", name, noun)
         .suggest("use only ASCII letters, digits and `_`, and do not begin with a digit");
 }
 
@@ -98,20 +94,19 @@ std::optional<Diagnostic> find_bad_metric_name(std::string_view name, std::strin
     }
     if (name.starts_with("janus_") || name.starts_with("process_") || name.starts_with("scrape_") ||
         name == "up") {
-        return Diagnostic{Code::P0010, span, fmt::format("the metric name `{}` is reserved", name)}
+        return diagnostic(Code::P0010, span, "the metric name `{}` is reserved", name)
             .note("Janus and Prometheus use `up` and the prefixes `janus_`, `process_` and "
                   "`scrape_`")
             .suggest("begin the name with that of your program, as in `shop_orders_total`");
     }
     if (is_counter && (family == name || family.empty())) {
-        return Diagnostic{Code::P0010, span, "the name of a counter must end in `_total`"}.suggest(
-            fmt::format("write `{}_total`", family.empty() ? "events" : family));
+        return diagnostic(Code::P0010, span, "the name of a counter must end in `_total`")
+            .suggest(fmt::format("write `{}_total`", family.empty() ? "events" : family));
     }
     for (std::string_view const suffix : {"_total", "_count", "_sum", "_bucket", "_created"}) {
         if (family.ends_with(suffix)) {
-            return Diagnostic{
-                Code::P0010, span,
-                fmt::format("the name of this metric cannot have the suffix `{}`", suffix)}
+            return diagnostic(Code::P0010, span,
+                              "the name of this metric cannot have the suffix `{}`", suffix)
                 .note("Prometheus reserves that suffix for the series of counters and histograms")
                 .suggest("leave the suffix out");
         }
@@ -122,8 +117,8 @@ std::optional<Diagnostic> find_bad_metric_name(std::string_view name, std::strin
 std::optional<Diagnostic> find_bad_label_name(NodeList<Expr*> labels)
 {
     if (labels.size() > max_metric_labels) {
-        return Diagnostic{Code::P0010, labels[max_metric_labels]->span,
-                          fmt::format("a metric has at most {} labels", max_metric_labels)};
+        return diagnostic(Code::P0010, labels[max_metric_labels]->span,
+                          "a metric has at most {} labels", max_metric_labels);
     }
     std::set<std::string_view> seen;
     for (Expr const* const label : labels) {
@@ -136,15 +131,13 @@ std::optional<Diagnostic> find_bad_label_name(NodeList<Expr*> labels)
         }
         if (name == "instance" || name == "job" || name == "le" || name == "quantile" ||
             name->starts_with("__")) {
-            return Diagnostic{Code::P0010, label->span,
-                              fmt::format("the label `{}` is reserved", *name)}
+            return diagnostic(Code::P0010, label->span, "the label `{}` is reserved", *name)
                 .note("Prometheus itself sets `instance`, `job`, `le`, `quantile` and the labels "
                       "that begin with `__`")
                 .suggest("choose another name");
         }
         if (!seen.insert(*name).second) {
-            return Diagnostic{Code::S0008, label->span,
-                              fmt::format("the label `{}` is listed twice", *name)};
+            return diagnostic(Code::S0008, label->span, "the label `{}` is listed twice", *name);
         }
     }
     return std::nullopt;
@@ -153,15 +146,15 @@ std::optional<Diagnostic> find_bad_label_name(NodeList<Expr*> labels)
 std::optional<Diagnostic> find_bad_bucket(NodeList<Expr*> bounds)
 {
     if (bounds.size() > max_metric_buckets) {
-        return Diagnostic{Code::P0010, bounds[max_metric_buckets]->span,
-                          fmt::format("a histogram has at most {} buckets", max_metric_buckets)};
+        return diagnostic(Code::P0010, bounds[max_metric_buckets]->span,
+                          "a histogram has at most {} buckets", max_metric_buckets);
     }
     for (std::size_t i = 1; i < bounds.size(); ++i) {
         std::optional<double> const before = known_float(bounds[i - 1]);
         std::optional<double> const bound = known_float(bounds[i]);
         if (before && bound && *before >= *bound) {
-            return Diagnostic{Code::P0010, bounds[i]->span,
-                              "the buckets of a histogram must be in ascending order"};
+            return diagnostic(Code::P0010, bounds[i]->span,
+                              "the buckets of a histogram must be in ascending order");
         }
     }
     return std::nullopt;
@@ -182,9 +175,8 @@ std::optional<Diagnostic> find_wrong_label_count(Call const& update)
     for (Expr const* const label : *labels) {
         placeholders.emplace_back(known_string(label).value_or("…"));
     }
-    return Diagnostic{Code::S2001, update.span,
-                      fmt::format("this metric takes {} label value{}, {} given", labels->size(),
-                                  labels->size() == 1 ? "" : "s", values->size())}
+    return diagnostic(Code::S2001, update.span, "this metric takes {} label value{}, {} given",
+                      labels->size(), labels->size() == 1 ? "" : "s", values->size())
         .at(declaration->span, "the metric is declared here")
         .suggest(labels->empty() ? "leave the list out, or declare the metric with `labels:`"
                                  : fmt::format("pass the values as a list, in the order `[{}]`",
@@ -193,7 +185,7 @@ std::optional<Diagnostic> find_wrong_label_count(Call const& update)
 
 class MetricCallChecker final : public Visitor {
 public:
-    explicit MetricCallChecker(diagnostics::Diagnostics& diagnostics) : diagnostics_(diagnostics) {}
+    explicit MetricCallChecker(Diagnostics& diagnostics) : diagnostics_(diagnostics) {}
 
     using Visitor::visit;
     void visit(Expr*& slot) override
@@ -228,7 +220,7 @@ private:
                        call.arguments[0]->span);
         }
         if (known_string(call.arguments[1]) == "") {
-            report(Diagnostic{Code::P0010, call.arguments[1]->span, "a metric needs a help text"}
+            report(diagnostic(Code::P0010, call.arguments[1]->span, "a metric needs a help text")
                        .suggest("say in one sentence what the metric measures"));
         }
         if (auto const labels = known_elements(call.arguments[2])) {
@@ -258,27 +250,26 @@ private:
         }
     }
 
-    diagnostics::Diagnostics& diagnostics_;
+    Diagnostics& diagnostics_;
 };
 
 } // namespace
 
-std::vector<MetricName> check_metric_calls(Owner owner, diagnostics::Diagnostics& diagnostics)
+std::vector<MetricName> check_metric_calls(Owner owner, Diagnostics& diagnostics)
 {
     MetricCallChecker checker(diagnostics);
     for_each_root(owner, checker);
     return std::move(checker.declared);
 }
 
-void check_metric_names(std::vector<MetricName> const& names, diagnostics::Diagnostics& diagnostics)
+void check_metric_names(std::vector<MetricName> const& names, Diagnostics& diagnostics)
 {
     std::map<std::string_view, Span> declared;
     for (auto const& [family, span] : names) {
         // A function's copies repeat its calls, so only a call at another place is a duplicate.
         if (Span const first = declared.emplace(family, span).first->second; first != span) {
             diagnostics.add(
-                Diagnostic{Code::S0008, span,
-                           fmt::format("the metric `{}` is declared twice", family)}
+                diagnostic(Code::S0008, span, "the metric `{}` is declared twice", family)
                     .at(first, "it is also declared here")
                     .suggest("declare it once, and make that constant `pub` to share it"));
         }

@@ -4,10 +4,10 @@
 
 #include "semantics/program/components.hpp"
 #include "semantics/program/program.hpp"
+#include "semantics/program/report.hpp"
 #include "semantics/program/walk.hpp"
 
 #include <algorithm>
-#include <fmt/format.h>
 #include <map>
 #include <set>
 #include <utility>
@@ -21,9 +21,6 @@ namespace janus::semantics {
 // A cycle is broken by boxing a payload of an enum or an optional field of a struct
 // (`Field::boxed`, `Variants::recursive`). Lists, maps and references store their elements
 // elsewhere, so they never form a cycle. Not thread-safe for one program.
-
-using diagnostics::Code;
-using diagnostics::Diagnostic;
 
 namespace {
 
@@ -39,7 +36,7 @@ struct Node {
 
 class Containment {
 public:
-    Containment(Program& program, diagnostics::Diagnostics& diagnostics) : diagnostics_(diagnostics)
+    Containment(Program& program, Diagnostics& diagnostics) : diagnostics_(diagnostics)
     {
         add_nodes(program);
     }
@@ -63,7 +60,7 @@ private:
     void report(std::size_t index);
     void report_modules(std::vector<std::size_t> const& members);
 
-    diagnostics::Diagnostics& diagnostics_;
+    Diagnostics& diagnostics_;
     std::vector<Node> nodes_;
     std::map<Entity const*, std::size_t> indices_;
     std::vector<std::vector<std::size_t>> members_; // the nodes of each component
@@ -304,8 +301,7 @@ void Containment::report(std::size_t index)
     Span span = field == node.fields.end() ? node.entity->span : (*field)->span;
     bool const tuple = field != node.fields.end() && (*field)->type->kind == TypeKind::tuple;
     diagnostics_.add(
-        Diagnostic{Code::S4003, span,
-                   fmt::format("`{}` contains itself by value", node.entity->name)}
+        diagnostic(Code::S4003, span, "`{}` contains itself by value", node.entity->name)
             .note("a value of this type would have infinite size")
             .suggest(tuple ? fmt::format("an option inside a tuple does not end the recursion; "
                                          "make the whole field an option, `?{}`, or use a struct",
@@ -325,10 +321,9 @@ void Containment::report_modules(std::vector<std::size_t> const& members)
         }
         Node const& far = nodes_[*other];
         diagnostics_.add(
-            Diagnostic{
-                Code::S4003, node.entity->span,
-                fmt::format("`{}` and `{}` contain each other by value, but are in different files",
-                            node.entity->name, far.entity->name)}
+            diagnostic(Code::S4003, node.entity->span,
+                       "`{}` and `{}` contain each other by value, but are in different files",
+                       node.entity->name, far.entity->name)
                 .at(far.entity->span, fmt::format("`{}` declared here", far.entity->name))
                 .suggest("declare both in one file"));
     }
@@ -367,7 +362,7 @@ void Containment::run()
 
 } // namespace
 
-void find_recursive_types(Program& program, diagnostics::Diagnostics& diagnostics)
+void find_recursive_types(Program& program, Diagnostics& diagnostics)
 {
     Containment{program, diagnostics}.run();
 }
@@ -433,7 +428,7 @@ public:
         }
     }
 
-    void report(diagnostics::Diagnostics& diagnostics) const
+    void report(Diagnostics& diagnostics) const
     {
         std::set<std::uint32_t> reported;
         for (auto const& [from, flows] : flows_) {
@@ -441,9 +436,8 @@ public:
                 if (flow.grows && leads(flow.to, from) &&
                     reported.insert(flow.place.begin).second) {
                     diagnostics.add(
-                        diagnostics::Diagnostic{
-                            diagnostics::Code::S2002, flow.place,
-                            "this instantiates itself with ever larger type arguments"}
+                        diagnostic(Code::S2002, flow.place,
+                                   "this instantiates itself with ever larger type arguments")
                             .suggest("use the same type arguments at each level of the recursion"));
                 }
             }
@@ -500,7 +494,7 @@ template <class Fields> void add_fields(Fields const& fields, Flows& flows)
 
 } // namespace
 
-void reject_growing_types(Program& program, diagnostics::Diagnostics& diagnostics)
+void reject_growing_types(Program& program, Diagnostics& diagnostics)
 {
     Flows flows;
     for (Struct const& structure : program.structs) {

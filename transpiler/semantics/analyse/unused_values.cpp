@@ -6,9 +6,9 @@
 #include "semantics/analyse/effects/node_effects.hpp"
 #include "semantics/environment/type_properties.hpp"
 #include "semantics/program/places.hpp"
+#include "semantics/program/report.hpp"
 #include "semantics/program/walk.hpp"
 
-#include <fmt/format.h>
 #include <unordered_map>
 #include <unordered_set>
 #include <vector>
@@ -71,9 +71,9 @@ Diagnostic unused_value(Expr const& value)
                              : value.kind == ExprKind::function_reference
                                  ? "to call the function, write `(…)` after its name"
                                  : "use the value, or remove the expression";
-    Diagnostic problem{Code::W0024, value.span,
-                       fmt::format("this `{}` is not used, and computing it has no effect",
-                                   to_string(value.type))};
+    auto problem =
+        diagnostic(Code::W0024, value.span, "this `{}` is not used, and computing it has no effect",
+                   to_string(value.type));
     if (compares) {
         Span const left = as<Binary>(value).left->span;
         problem.fix({{{left.file, left.end, as<Binary>(value).right->span.begin}, " = "}});
@@ -143,8 +143,8 @@ void warn_of_dropped_errors(Environment& environment, BodyFindings& body)
         if (!body.is_broken && !(dropped.local && dropped.local->used) &&
             dropped.place != DropPlace::with_step && is_password_verdict(value)) {
             environment.report(
-                Diagnostic{Code::W0024, value.span,
-                           "the result of `verify_password` is not used, so any password passes"}
+                diagnostic(Code::W0024, value.span,
+                           "the result of `verify_password` is not used, so any password passes")
                     .suggest("a wrong password is `false` and not an error; test it with `if`"));
             continue;
         }
@@ -289,8 +289,8 @@ private:
         if (!reported_.insert(&local).second) {
             return;
         }
-        Diagnostic problem{Code::W0008, span,
-                           fmt::format("`{}` may hold an error, but it {}", local.name, finding)};
+        auto problem =
+            diagnostic(Code::W0008, span, "`{}` may hold an error, but it {}", local.name, finding);
         if (environment_.options.strict) {
             problem.severity = diagnostics::Severity::error;
         }

@@ -14,8 +14,9 @@
 #include "semantics/program/sendable.hpp"
 #include "semantics/program/text/schema.hpp"
 
+#include "semantics/program/report.hpp"
+
 #include <algorithm>
-#include <fmt/format.h>
 #include <utility>
 #include <vector>
 
@@ -68,10 +69,9 @@ void ActorState::storage_of(Field& field, ast::StateField const& syntax, MemoryT
     bool const is_ignored = field.mutable_ ? !actor_.grain : from_annotations.tag == field.tag;
     if (field.tag == MemoryTag::session_replicated && is_ignored) {
         environment_.report(
-            Diagnostic{Code::W0027, field.span,
-                       fmt::format("`{}` is not replicated, because {}", field.name,
-                                   actor_.grain ? "a `let` is computed again at each activation"
-                                                : "an actor ends with its node")}
+            diagnostic(Code::W0027, field.span, "`{}` is not replicated, because {}", field.name,
+                       actor_.grain ? "a `let` is computed again at each activation"
+                                    : "an actor ends with its node")
                 .suggest(actor_.grain
                              ? std::string("declare it with `var`")
                              : fmt::format("declare `grain {}`, or remove the tag", actor_.name)));
@@ -137,8 +137,8 @@ void ActorState::state(ast::StateField const& syntax)
     auto const* path = let ? ast::get_if<ast::PathPattern>(let->pattern) : nullptr;
     if (let && let->otherwise) {
         environment_.report(
-            Diagnostic{Code::P0010, let->otherwise->span, "a field cannot have an `else`"}.suggest(
-                "match the value in a hook, and store the parts in `var` fields"));
+            diagnostic(Code::P0010, let->otherwise->span, "a field cannot have an `else`")
+                .suggest("match the value in a hook, and store the parts in `var` fields"));
     }
     if (!var && (!path || path->path.size() != 1 || path->positional || path->named)) {
         return state_parts(*let);
@@ -168,8 +168,8 @@ void ActorState::state(ast::StateField const& syntax)
     if (actor_.grain && is_encoded && written && !is_unknown(type)) {
         if (auto const reason = why_error_set_is_not_storable(environment_, context, *written)) {
             environment_.report(
-                Diagnostic{Code::S3002, name.span,
-                           fmt::format("`{}` may hold an error that cannot be stored", name.text)}
+                diagnostic(Code::S3002, name.span, "`{}` may hold an error that cannot be stored",
+                           name.text)
                     .note(*reason)
                     .suggest("write `@transient` before the field to leave it out"));
         }
@@ -177,7 +177,7 @@ void ActorState::state(ast::StateField const& syntax)
     for (Local const* earlier : actor_.state_locals) {
         if (earlier->name == name.text) {
             environment_.report(
-                Diagnostic{Code::S0008, name.span, fmt::format("`{}` is declared twice", name.text)}
+                diagnostic(Code::S0008, name.span, "`{}` is declared twice", name.text)
                     .at(earlier->span, "first declared here"));
         }
     }
@@ -307,17 +307,16 @@ void Hooks::hook(ast::Hook const& syntax)
         syntax.kind == ast::HookKind::on_migrate || syntax.kind == ast::HookKind::on_reminder ||
         syntax.kind == ast::HookKind::on_returned || syntax.kind == ast::HookKind::on_authorize;
     if (grain_only && !actor_.grain) {
-        environment_.report(
-            Diagnostic{Code::P0010, syntax.name.span,
-                       fmt::format("only a grain can have an `{}` hook", syntax.name.text)});
+        environment_.report(diagnostic(Code::P0010, syntax.name.span,
+                                       "only a grain can have an `{}` hook", syntax.name.text));
     }
     ast::HookKind const kind =
         syntax.kind == ast::HookKind::init ? ast::HookKind::on_start : syntax.kind;
     for (Hook const& earlier : actor_.hooks) {
         if (earlier.kind == kind) {
             environment_.report(
-                Diagnostic{Code::S0008, syntax.name.span,
-                           fmt::format("`{}` is declared twice", syntax.name.text)}
+                diagnostic(Code::S0008, syntax.name.span, "`{}` is declared twice",
+                           syntax.name.text)
                     .at(earlier.span,
                         "first declared here (`init` is the former name of `on_start`)"));
         }
@@ -364,23 +363,21 @@ bool Hooks::check_migration(ast::Migrate const& syntax)
     }
     if (syntax.from == 0 || syntax.from >= syntax.to) {
         return refuse(
-            Diagnostic{Code::S2001, syntax.span,
-                       "a schema migration must lead from revision 1 or later to a higher revision"}
+            diagnostic(Code::S2001, syntax.span,
+                       "a schema migration must lead from revision 1 or later to a higher revision")
                 .suggest("write `migrate from 1 to 2 do … end`"));
     }
     if (syntax.to > actor_.options.revision) {
         return refuse(
-            Diagnostic{
-                Code::S2001, syntax.span,
-                fmt::format("this migration leads to revision {}, but the grain has revision {}",
-                            syntax.to, actor_.options.revision)}
+            diagnostic(Code::S2001, syntax.span,
+                       "this migration leads to revision {}, but the grain has revision {}",
+                       syntax.to, actor_.options.revision)
                 .suggest(fmt::format("write `@revision({})` before the grain", syntax.to)));
     }
     for (Migration const& earlier : actor_.migrations) {
         if (earlier.from == static_cast<std::int64_t>(syntax.from)) {
-            return refuse(Diagnostic{
-                Code::S0008, syntax.span,
-                fmt::format("there is already a migration from revision {}", syntax.from)}
+            return refuse(diagnostic(Code::S0008, syntax.span,
+                                     "there is already a migration from revision {}", syntax.from)
                               .at(earlier.span, "first declared here"));
         }
     }
@@ -489,8 +486,7 @@ void Handlers::warn_of_lost_reply(Pattern const& pattern)
     std::string const name(reply.name);
     if (!reply.used && !name.starts_with('_')) {
         environment_.report(
-            Diagnostic{Code::W0014, taken->span,
-                       fmt::format("this arm never sends a reply through `{}`", name)}
+            diagnostic(Code::W0014, taken->span, "this arm never sends a reply through `{}`", name)
                 .suggest(fmt::format(
                     "write `{}.send(value)`, or rename it to `_` if no reply is intended", name)));
     }
@@ -605,7 +601,7 @@ void Handlers::unreachable(TypeRef protocol)
         if (!specific && actor_.protocols.size() > 1) {
             continue;
         }
-        Diagnostic problem{Code::S5002, arms[at]->head, "this arm is never reached"};
+        auto problem = diagnostic(Code::S5002, arms[at]->head, "this arm is never reached");
         problem.severity = diagnostics::Severity::warning;
         environment_.report(problem.note("earlier arms match every message that it could match"));
     }
@@ -652,8 +648,8 @@ void Handlers::missing_cases(Variants const& protocol)
     if (missing.empty() || (takes_some && protocol.builtin && protocol.name == "NetEvent")) {
         return;
     }
-    Diagnostic problem{Code::W0006, actor_.span,
-                       fmt::format("`{}` does not handle {}", actor_.name, missing)};
+    auto problem =
+        diagnostic(Code::W0006, actor_.span, "`{}` does not handle {}", actor_.name, missing);
     if (environment_.options.strict_receive) {
         problem.severity = diagnostics::Severity::error;
     }
@@ -753,7 +749,7 @@ void check_actor(Environment& environment, Actor& actor, ast::Actor const& synta
         }
         if (handler) {
             environment.report(
-                Diagnostic{Code::S0008, member.receive->span, "this actor has a second `receive`"}
+                diagnostic(Code::S0008, member.receive->span, "this actor has a second `receive`")
                     .at(handler->span, "the first `receive` is here")
                     .suggest("move these arms into the first `receive`"));
         } else {

@@ -5,10 +5,10 @@
 
 #include "semantics/check/body/body_checker.hpp"
 #include "semantics/program/places.hpp"
+#include "semantics/program/report.hpp"
 #include "semantics/program/walk.hpp"
 
 #include <algorithm>
-#include <fmt/format.h>
 
 namespace janus::semantics {
 
@@ -396,11 +396,10 @@ void record_mutation(Environment& environment, Local& local, Function* caller,
     if (local.mutable_ || local.name.empty()) {
         return;
     }
-    report_immutable(
-        environment, local,
-        Diagnostic{Code::S0004, receiver,
-                   fmt::format("`{}` changes `{}`, which is immutable", method, local.name)}
-            .suggest("declare it with `var`"));
+    report_immutable(environment, local,
+                     diagnostic(Code::S0004, receiver, "`{}` changes `{}`, which is immutable",
+                                method, local.name)
+                         .suggest("declare it with `var`"));
 }
 
 void propagate_receiver_mutations(Environment& environment)

@@ -1,9 +1,8 @@
 #include "semantics/check/settings_uses.hpp"
 
 #include "semantics/check/body/body_checker.hpp"
+#include "semantics/program/report.hpp"
 #include "semantics/program/walk.hpp"
-
-#include <fmt/format.h>
 
 #include <algorithm>
 
@@ -31,7 +30,7 @@ public:
         if (called && is_settings_type(called->owner) &&
             called->owner->structure->current == called) {
             environment_.report(
-                Diagnostic{Code::S2001, slot->span, "the settings are not known here yet"}
+                diagnostic(Code::S2001, slot->span, "the settings are not known here yet")
                     .note("this value is computed before the node starts")
                     .suggest("call `current()` in the function that needs a setting; the call is "
                              "cheap"));
@@ -64,7 +63,7 @@ void add_test_settings(Environment& environment, Test& test, ModuleScope& scope,
 {
     auto const refuse = [&](Span span) {
         environment.report(
-            Diagnostic{Code::S2001, span, "a test's `@settings` needs a struct with `@settings`"}
+            diagnostic(Code::S2001, span, "a test's `@settings` needs a struct with `@settings`")
                 .suggest("write, for example, `@settings(Config { port: 0 })`"));
     };
     if (annotation.arguments.empty()) {

@@ -8,9 +8,9 @@
 #include "semantics/declare/annotations.hpp"
 #include "semantics/declare/declarations.hpp"
 #include "semantics/environment/environment.hpp"
+#include "semantics/program/report.hpp"
 
 #include <algorithm>
-#include <fmt/format.h>
 #include <optional>
 #include <unordered_map>
 #include <unordered_set>
@@ -66,8 +66,8 @@ std::size_t SupervisorReader::choose(ast::Option const& option,
     if (found != words.end()) {
         return static_cast<std::size_t>(found - words.begin());
     }
-    Diagnostic problem{Code::S2001, option.value ? option.value->span : option.span,
-                       fmt::format("`{}` must be {}", option.name.text, option_choices(words))};
+    auto problem = diagnostic(Code::S2001, option.value ? option.value->span : option.span,
+                              "`{}` must be {}", option.name.text, option_choices(words));
     suggest_nearest(problem, word, words);
     environment_.report(std::move(problem));
     return 0;
@@ -87,9 +87,9 @@ bool SupervisorReader::first_time(GivenOptions& given, ast::Option const& option
 {
     auto const [earlier, added] = given.emplace(option.name.text, option.span);
     if (!added) {
-        environment_.report(Diagnostic{Code::S0008, option.name.span,
-                                       fmt::format("`{}` is given twice", option.name.text)}
-                                .at(earlier->second, "first given here"));
+        environment_.report(
+            diagnostic(Code::S0008, option.name.span, "`{}` is given twice", option.name.text)
+                .at(earlier->second, "first given here"));
     }
     return added;
 }
@@ -97,8 +97,8 @@ bool SupervisorReader::first_time(GivenOptions& given, ast::Option const& option
 void SupervisorReader::unknown_option(ast::Option const& option,
                                       std::vector<std::string_view> known)
 {
-    Diagnostic problem{Code::P0010, option.name.span,
-                       fmt::format("there is no option `{}`", option.name.text)};
+    auto problem =
+        diagnostic(Code::P0010, option.name.span, "there is no option `{}`", option.name.text);
     std::string_view const name = option.name.text;
     bool const of_child = name == "restart" || name == "shutdown" || name == "significant";
     if (of_child && std::find(known.begin(), known.end(), "strategy") != known.end()) {
@@ -150,10 +150,8 @@ void SupervisorReader::type_arguments(ChildSpec& child, ast::Child const& syntax
         std::string const name =
             syntax.path.empty() ? std::string() : std::string(syntax.path.back().text);
         environment_.report(
-            Diagnostic{Code::S2001, syntax.span,
-                       fmt::format("`{}` takes {}, {} given", name,
-                                   count_with_noun(wanted, "type argument"),
-                                   syntax.generics.size())}
+            diagnostic(Code::S2001, syntax.span, "`{}` takes {}, {} given", name,
+                       count_with_noun(wanted, "type argument"), syntax.generics.size())
                 .suggest(
                     wanted == 0
                         ? "remove the type arguments"
@@ -244,9 +242,9 @@ void SupervisorReader::child(ast::Child const& syntax)
     }
     for (ChildSpec const& earlier : supervisor_.children) {
         if (earlier.id == made.id) {
-            environment_.report(Diagnostic{Code::S0008, syntax.span,
-                                           fmt::format("two children have the id `{}`", made.id)}
-                                    .at(earlier.span, "first used here"));
+            environment_.report(
+                diagnostic(Code::S0008, syntax.span, "two children have the id `{}`", made.id)
+                    .at(earlier.span, "first used here"));
         }
     }
     supervisor_.children.push_back(std::move(made));
@@ -288,8 +286,8 @@ void SupervisorReader::backoff(ast::Option const& option)
     bool const dotted = call && option_word(call->callee) == "exponential";
     if (!call || !(dotted || (name && name->name.text == "exponential"))) {
         environment_.report(
-            Diagnostic{Code::S2001, option.value->span,
-                       "`backoff` must be `none` or `exponential(base_ms, cap_ms)`"});
+            diagnostic(Code::S2001, option.value->span,
+                       "`backoff` must be `none` or `exponential(base_ms, cap_ms)`"));
         return;
     }
     for (ast::Argument const& argument : call->arguments) {
@@ -334,8 +332,8 @@ void SupervisorReader::option(ast::Option const& option)
 void SupervisorReader::child_body(ChildSpec& child, ast::Child const& syntax)
 {
     if (child.significant && child.restart == RestartPolicy::permanent) {
-        environment_.report(Diagnostic{Code::P0010, syntax.span,
-                                       "a significant child must be transient or temporary"});
+        environment_.report(diagnostic(Code::P0010, syntax.span,
+                                       "a significant child must be transient or temporary"));
     }
     for (ast::Option const& option : syntax.options) {
         if (option.name.text == "shutdown" && child.shutdown == ChildSpec::Shutdown::milliseconds) {
@@ -370,8 +368,8 @@ void SupervisorReader::process_arguments(ChildSpec& child, ast::Child const& syn
 {
     if (child.pool) {
         environment_.report(
-            Diagnostic{Code::P0010, syntax.span, "an `os_process` child cannot be a pool"}.suggest(
-                "declare one child for each process"));
+            diagnostic(Code::P0010, syntax.span, "an `os_process` child cannot be a pool")
+                .suggest("declare one child for each process"));
     }
     BodyChecker body = checker();
     TypeRef const text = environment_.string();
@@ -382,8 +380,8 @@ void SupervisorReader::process_arguments(ChildSpec& child, ast::Child const& syn
     }
     if (!plain) {
         environment_.report(
-            Diagnostic{Code::S2001, syntax.span,
-                       "`os_process` takes a program and a list of its arguments"}
+            diagnostic(Code::S2001, syntax.span,
+                       "`os_process` takes a program and a list of its arguments")
                 .suggest("write `child os_process(\"grep\", [\"-n\", \"word\"]), id: \"grep\"`"));
         return;
     }
@@ -443,7 +441,7 @@ void SupervisorReader::bodies()
     for (ChildSpec const& child : supervisor_.children) {
         if (child.pool) {
             environment_.report(
-                Diagnostic{Code::P0010, child.span, "a pool needs the strategy `one_for_one`"});
+                diagnostic(Code::P0010, child.span, "a pool needs the strategy `one_for_one`"));
         }
     }
 }
@@ -518,11 +516,10 @@ private:
             path += fmt::format("`{}` starts ", (*at)->name);
         }
         std::string_view const name = child.supervisor->name;
-        environment_.report(
-            Diagnostic{Code::S4003, child.span,
-                       fmt::format("supervisor `{}` would start itself recursively", name)}
-                .note(fmt::format("{}`{}`", path, name))
-                .suggest("remove the child, or declare it with `kind: pool`"));
+        environment_.report(diagnostic(Code::S4003, child.span,
+                                       "supervisor `{}` would start itself recursively", name)
+                                .note(fmt::format("{}`{}`", path, name))
+                                .suggest("remove the child, or declare it with `kind: pool`"));
     }
 
     Environment& environment_;

@@ -5,8 +5,7 @@
 #include "semantics/declare/declarations.hpp"
 #include "semantics/declare/name_annotations.hpp"
 #include "semantics/declare/type_reader.hpp"
-
-#include <fmt/format.h>
+#include "semantics/program/report.hpp"
 
 #include <algorithm>
 #include <array>
@@ -32,7 +31,7 @@ std::string_view first_word(ast::Expr const* value)
 
 Diagnostic removed_persist_policy(std::string_view word, Span span)
 {
-    Diagnostic problem{Code::S2001, span, fmt::format("`@persist` has no policy `.{}`", word)};
+    auto problem = diagnostic(Code::S2001, span, "`@persist` has no policy `.{}`", word);
     if (word == "manual") {
         return problem.suggest("remove `@persist`, keep unsaved values in `@transient` fields, and "
                                "assign them to stored fields instead of calling `save()`");
@@ -89,8 +88,8 @@ std::optional<std::int64_t> positive_number(Environment& environment, ast::Expr 
 
 void AnnotationReader::wrong(ast::Annotation const& annotation, std::string help)
 {
-    environment_.report(Diagnostic{Code::S2001, annotation.span,
-                                   fmt::format("invalid arguments for `@{}`", annotation.name.text)}
+    environment_.report(diagnostic(Code::S2001, annotation.span, "invalid arguments for `@{}`",
+                                   annotation.name.text)
                             .suggest(std::move(help)));
 }
 
@@ -109,8 +108,8 @@ std::optional<std::size_t> AnnotationReader::choose(ast::Expr const* value, Span
     if (found != words.end()) {
         return static_cast<std::size_t>(found - words.begin());
     }
-    Diagnostic problem{Code::S2001, value ? value->span : span,
-                       fmt::format("this must be {}", option_choices(words, "."))};
+    auto problem = diagnostic(Code::S2001, value ? value->span : span, "this must be {}",
+                              option_choices(words, "."));
     if (std::string const near{nearest_name(word, words)}; !near.empty()) {
         problem.suggest(fmt::format("did you mean `.{}`?", near));
         if (value && value->kind != ast::ExprKind::call) {
@@ -151,7 +150,7 @@ void AnnotationReader::expiry(ast::Expr const* value, Span span)
     actor_.options.expiry_ms = positive_time(value, span);
     if (actor_.options.expiry_ms && *actor_.options.expiry_ms < min_expiry_ms) {
         environment_.report(
-            Diagnostic{Code::S2001, value->span, "the expiry must be at least 1000 milliseconds"}
+            diagnostic(Code::S2001, value->span, "the expiry must be at least 1000 milliseconds")
                 .suggest("write the time with its unit, as in `30.days`"));
     }
 }
@@ -160,7 +159,7 @@ void AnnotationReader::check_combination()
 {
     if (actor_.options.expiry_ms && actor_.options.persist == Persist::never) {
         environment_.report(
-            Diagnostic{Code::S2001, expiry_span_, "a grain with `@persist(.none)` cannot expire"}
+            diagnostic(Code::S2001, expiry_span_, "a grain with `@persist(.none)` cannot expire")
                 .suggest("remove `expiry` or `@persist`; expiry needs a state that the runtime "
                          "stores by itself"));
     }
@@ -249,9 +248,9 @@ void AnnotationReader::of_grain(ast::Annotation const& annotation)
 {
     std::string_view const name = annotation.name.text;
     if (!actor_.grain) {
-        environment_.report(Diagnostic{Code::P0010, annotation.span,
-                                       fmt::format("`@{}` can only be used on a grain", name)}
-                                .suggest(fmt::format("declare `grain {}`", actor_.name)));
+        environment_.report(
+            diagnostic(Code::P0010, annotation.span, "`@{}` can only be used on a grain", name)
+                .suggest(fmt::format("declare `grain {}`", actor_.name)));
         return;
     }
     ast::Expr const* first = annotation.arguments.empty() ? nullptr : annotation.arguments[0].value;
@@ -285,7 +284,7 @@ void AnnotationReader::of_grain(ast::Annotation const& annotation)
         }
     } else if (name == "key") {
         environment_.report(
-            Diagnostic{Code::S2001, annotation.span, "a key cannot be compared by its encoding"}
+            diagnostic(Code::S2001, annotation.span, "a key cannot be compared by its encoding")
                 .suggest("remove `@key`, and use a key whose equal values have one encoding, such "
                          "as an integer, a `String` or a sorted list"));
     } else if (name == "placement") {
@@ -303,7 +302,7 @@ void AnnotationReader::of_grain(ast::Annotation const& annotation)
         actor_.options.stored_name = annotation_text(&annotation);
     } else {
         environment_.report(
-            Diagnostic{Code::S2001, annotation.span, "a grain type cannot have a former name"}
+            diagnostic(Code::S2001, annotation.span, "a grain type cannot have a former name")
                 .note("a grain type has one stored name, which may differ from its name in the "
                       "source")
                 .suggest(
@@ -365,7 +364,7 @@ void warn_of_misspelt_capability(Environment& environment, std::string_view name
     for (std::string_view const known : software_capabilities) {
         if (edit_distance(name, known) == 1) {
             environment.report(
-                Diagnostic{Code::W0011, span, fmt::format("`.{}` is not a known capability", name)}
+                diagnostic(Code::W0011, span, "`.{}` is not a known capability", name)
                     .suggest(fmt::format("did you mean `.{}`?", known))
                     .fix({{span, fmt::format(".{}", known)}}));
         }
@@ -393,8 +392,8 @@ std::vector<std::string_view> read_capabilities(Environment& environment,
     }
     if (!understood) {
         environment.report(
-            Diagnostic{Code::S2001, annotation.span, "invalid arguments for `@requires`"}.suggest(
-                "write `@requires(cap: [.storage_nvme])`"));
+            diagnostic(Code::S2001, annotation.span, "invalid arguments for `@requires`")
+                .suggest("write `@requires(cap: [.storage_nvme])`"));
     }
     return names;
 }
@@ -407,8 +406,9 @@ MemoryTag read_memory_tag(Environment& environment, ast::Annotation const& annot
     auto const* base = member ? ast::get_if<ast::NameExpr>(member->base) : nullptr;
     MemoryTag const tag = base ? memory_tag(base->name.text, member->name.text) : MemoryTag::none;
     if (tag == MemoryTag::none) {
-        environment.report(Diagnostic{Code::S0003, annotation.span, "unknown memory tag"}.suggest(
-            "write `Local.Exclusive`, `Session.Replicated` or `Volatile.Ephemeral`"));
+        environment.report(
+            diagnostic(Code::S0003, annotation.span, "unknown memory tag")
+                .suggest("write `Local.Exclusive`, `Session.Replicated` or `Volatile.Ephemeral`"));
     }
     return tag;
 }
@@ -417,8 +417,8 @@ void unknown_annotation(Environment& environment, ast::Annotation const& annotat
                         std::vector<std::string_view> const& known)
 {
     std::string const name{annotation.name.text};
-    Diagnostic problem{Code::P0010, annotation.span,
-                       fmt::format("`@{}` is not a valid annotation here", name)};
+    auto problem =
+        diagnostic(Code::P0010, annotation.span, "`@{}` is not a valid annotation here", name);
     if (name == "secret") {
         problem.suggest("write it before a field, or before a variable or a parameter of an actor");
     } else if (std::string const near{nearest_name(name, known)}; !near.empty()) {
@@ -439,8 +439,8 @@ std::optional<std::int64_t> read_reductions(Environment& environment,
                                max_annotation_count);
     }
     environment.report(
-        Diagnostic{Code::S2001, annotation.span, "invalid arguments for `@reductions`"}.suggest(
-            "write `@reductions(limit: 500)`"));
+        diagnostic(Code::S2001, annotation.span, "invalid arguments for `@reductions`")
+            .suggest("write `@reductions(limit: 500)`"));
     return std::nullopt;
 }
 
@@ -457,9 +457,8 @@ TypeRef read_resumed_error(Environment& environment, ModuleScope& scope,
     if (type && (type->kind == TypeKind::error || is_error_type(type))) {
         return type->kind == TypeKind::error ? nullptr : type;
     }
-    environment.report(
-        Diagnostic{Code::S2001, annotation.span, "`@resume` needs an error type"}.suggest(
-            "write `@resume(ParseError)`"));
+    environment.report(diagnostic(Code::S2001, annotation.span, "`@resume` needs an error type")
+                           .suggest("write `@resume(ParseError)`"));
     return nullptr;
 }
 
@@ -487,9 +486,8 @@ FieldAnnotations read_field_annotations(Environment& environment,
         if (made.tag != MemoryTag::none &&
             (made.persists || (before != MemoryTag::none && before != made.tag))) {
             environment.report(
-                Diagnostic{
-                    Code::P0010, annotation.span,
-                    fmt::format("`@{}` contradicts another tag or annotation of this field", name)}
+                diagnostic(Code::P0010, annotation.span,
+                           "`@{}` contradicts another tag or annotation of this field", name)
                     .suggest("keep only one of `@persist`, `@transient` and a memory tag; a "
                              "tagged field is never stored"));
         }

@@ -8,10 +8,10 @@
 #include "semantics/declare/columns.hpp"
 #include "semantics/environment/environment.hpp"
 #include "semantics/program/posts.hpp"
+#include "semantics/program/report.hpp"
 #include "semantics/program/type.hpp"
 
 #include <algorithm>
-#include <fmt/format.h>
 
 namespace janus::semantics {
 
@@ -64,15 +64,15 @@ std::string_view protocol_with(ModuleScope const& scope, std::string_view name)
 
 /// Reports S2002 for such an actor, and suggests a message type. Returns whether it has reported.
 static bool report_missing_protocol(Environment& environment, ModuleScope const& scope,
-                             ast::Actor const& actor)
+                                    ast::Actor const& actor)
 {
     ast::Name const name = first_case(scope, actor);
     if (!name) {
         return false;
     }
     std::string_view const protocol = protocol_with(scope, name.text);
-    Diagnostic problem{Code::S2002, actor.name.span,
-                       fmt::format("`{}` does not declare a message type", actor.name.text)};
+    auto problem = diagnostic(Code::S2002, actor.name.span, "`{}` does not declare a message type",
+                              actor.name.text);
     problem.at(name.span, "the type of this case is unknown");
     if (protocol.empty()) {
         problem.suggest(
@@ -141,8 +141,8 @@ void add_state_parts(Environment& environment, Actor& actor, Pattern& pattern, E
         }
     } else if (pattern.kind != PatternKind::wildcard) {
         environment.report(
-            Diagnostic{Code::S5001, pattern.span, "this pattern may not match"}.suggest(
-                "match it in `on_start`, and store the bound values in `var` fields"));
+            diagnostic(Code::S5001, pattern.span, "this pattern may not match")
+                .suggest("match it in `on_start`, and store the bound values in `var` fields"));
     }
 }
 
@@ -188,10 +188,9 @@ bool check_workflow_names(Environment& environment, ast::Actor const& syntax)
     auto const check = [&](ast::Name name) {
         if (std::ranges::count(reserved, name.text) != 0) {
             is_free = false;
-            environment.report(
-                Diagnostic{Code::S7001, name.span,
-                           fmt::format("every workflow already has a field `{}`", name.text)}
-                    .suggest("choose another name"));
+            environment.report(diagnostic(Code::S7001, name.span,
+                                          "every workflow already has a field `{}`", name.text)
+                                   .suggest("choose another name"));
         }
     };
     std::ranges::for_each(syntax.parameters, check, &ast::Parameter::name);
@@ -243,7 +242,7 @@ void resolve_workflow(Environment& environment, Actor& actor, ast::Actor const& 
         ast::Hook const* const hook = find_run_hook(syntax);
         if (hook && actor.message != environment.error_type()) {
             environment.report(
-                Diagnostic{Code::S7001, hook->name.span, "only a workflow can have `on_run`"}
+                diagnostic(Code::S7001, hook->name.span, "only a workflow can have `on_run`")
                     .suggest(fmt::format("write `grain {}(…) implements Workflow[In, Out]`, with "
                                          "the types of its input and its result",
                                          actor.name)));
@@ -306,9 +305,9 @@ void ActorSignature::mixin(ast::NamedType const& type, std::string_view name)
 {
     TypeReader reader{environment_, context_};
     if (!actor_.grain && name == "Storage") {
-        environment_.report(Diagnostic{Code::P0010, type.span,
-                                       fmt::format("`{}` can only be used in a grain", name)}
-                                .suggest(fmt::format("declare `grain {}`", actor_.name)));
+        environment_.report(
+            diagnostic(Code::P0010, type.span, "`{}` can only be used in a grain", name)
+                .suggest(fmt::format("declare `grain {}`", actor_.name)));
         return;
     }
     if (name == "Storage") {
@@ -344,11 +343,10 @@ void ActorSignature::trait_methods(TypeRef trait, Span span)
             continue;
         }
         if (!environment_.function_syntax[wanted].syntax->body) {
-            environment_.report(
-                Diagnostic{Code::S0010, syntax_.name.span,
-                           fmt::format("`{}` does not implement `{}` of trait `{}`", actor_.name,
-                                       wanted->name, trait_name(trait))}
-                    .at(wanted->span, "declared here"));
+            environment_.report(diagnostic(Code::S0010, syntax_.name.span,
+                                           "`{}` does not implement `{}` of trait `{}`",
+                                           actor_.name, wanted->name, trait_name(trait))
+                                    .at(wanted->span, "declared here"));
             continue;
         }
         auto const other =
@@ -359,9 +357,8 @@ void ActorSignature::trait_methods(TypeRef trait, Span span)
             inherited_.push_back({wanted, trait});
         } else {
             environment_.report(
-                Diagnostic{Code::S0008, span,
-                           fmt::format("`{}` is inherited from both `{}` and `{}`", wanted->name,
-                                       trait_name(other->trait), trait_name(trait))}
+                diagnostic(Code::S0008, span, "`{}` is inherited from both `{}` and `{}`",
+                           wanted->name, trait_name(other->trait), trait_name(trait))
                     .suggest(fmt::format("write `func {}` in the actor", wanted->name))
                     .at(other->method->span, "also declared here"));
         }
@@ -382,9 +379,9 @@ void ActorSignature::add_protocol(TypeRef protocol, Span span)
             Code::S0008, span, fmt::format("protocol `{}` is named twice", to_string(protocol)));
     }
     environment_.report(
-        Diagnostic{Code::S0006, span,
-                   fmt::format("`{}` has the same messages as `{}`, so patterns would be ambiguous",
-                               to_string(protocol), to_string(*same))}
+        diagnostic(Code::S0006, span,
+                   "`{}` has the same messages as `{}`, so patterns would be ambiguous",
+                   to_string(protocol), to_string(*same))
             .suggest("declare a separate protocol for one of the two"));
 }
 
@@ -409,7 +406,7 @@ void ActorSignature::clause(ast::ClauseKind kind, ast::Type const* type)
     }
     if (std::string_view const near = nearest_name(name, {"Storage", "Caching"});
         !symbol && kind == ast::ClauseKind::with && !near.empty()) {
-        Diagnostic problem{Code::S0003, type->span, fmt::format("undefined type `{}`", name)};
+        auto problem = diagnostic(Code::S0003, type->span, "undefined type `{}`", name);
         environment_.report(
             problem.suggest(fmt::format("did you mean `{}`?", near), std::string(near)));
         return;
@@ -423,8 +420,8 @@ void ActorSignature::clause(ast::ClauseKind kind, ast::Type const* type)
     if (kind == ast::ClauseKind::with || protocol->kind != TypeKind::variants ||
         protocol->variants->payload_free) {
         environment_.report(
-            Diagnostic{Code::P0010, type->span,
-                       fmt::format("`{}` is not a message protocol", to_string(protocol))}
+            diagnostic(Code::P0010, type->span, "`{}` is not a message protocol",
+                       to_string(protocol))
                 .suggest(fmt::format("declare it with `message {} {{ … }}`", to_string(protocol))));
         return;
     }
@@ -557,9 +554,9 @@ void ActorSignature::check_traits()
                                 own->result == substituted(wanted->result));
                 if (!fits) {
                     environment_.report(
-                        Diagnostic{Code::S2001, own->span,
-                                   fmt::format("`{}` does not match its signature in trait `{}`",
-                                               own->name, trait_name(trait))}
+                        diagnostic(Code::S2001, own->span,
+                                   "`{}` does not match its signature in trait `{}`", own->name,
+                                   trait_name(trait))
                             .at(wanted->span, "declared here"));
                 }
             }

@@ -4,10 +4,10 @@
 
 #include "semantics/declare/actor_annotations.hpp"
 #include "semantics/declare/annotations.hpp"
+#include "semantics/program/report.hpp"
 
 #include <algorithm>
 #include <array>
-#include <fmt/format.h>
 #include <limits>
 
 namespace janus::semantics {
@@ -65,7 +65,7 @@ public:
     {
         if (ast::Annotation const* const mark = find_annotation(syntax.annotations, "settings")) {
             environment_.report(
-                Diagnostic{Code::P0010, mark->span, "`@settings` is not allowed inside a function"}
+                diagnostic(Code::P0010, mark->span, "`@settings` is not allowed inside a function")
                     .suggest("move the struct out of the function"));
         } else if (is_closure(syntax)) {
             parameters(ast::as<ast::Function>(syntax).parameters, {});

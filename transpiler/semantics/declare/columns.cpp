@@ -3,9 +3,8 @@
 #include "semantics/declare/actor_annotations.hpp"
 #include "semantics/declare/actor_signature.hpp"
 #include "semantics/declare/declarations.hpp"
+#include "semantics/program/report.hpp"
 #include "semantics/program/view.hpp"
-
-#include <fmt/format.h>
 
 #include <algorithm>
 #include <cctype>
@@ -83,8 +82,7 @@ private:
         }
         if (!first.arguments.empty()) {
             environment_.report(
-                Diagnostic{Code::S2001, first.span,
-                           fmt::format("`@{}` takes no arguments", first.name.text)}
+                diagnostic(Code::S2001, first.span, "`@{}` takes no arguments", first.name.text)
                     .suggest("remove them; to make a value unique, use it as the key of a grain"));
         }
     }
@@ -111,8 +109,8 @@ private:
             column.type = TypeReader{environment_, context_}.read_tagged(var->type, tag);
         } else {
             environment_.report(
-                Diagnostic{Code::S2002, column.span,
-                           fmt::format("a field with `@{}` needs a written type", word)}
+                diagnostic(Code::S2002, column.span, "a field with `@{}` needs a written type",
+                           word)
                     .suggest(fmt::format("write it as in `var {}: i64`", column.name)));
         }
         FieldAnnotations const storage =
@@ -128,9 +126,8 @@ private:
         }
         if (column.type->kind != TypeKind::error && !is_column_type(column.type)) {
             environment_.report(
-                Diagnostic{Code::S2001, var->type->span,
-                           fmt::format("a field of type `{}` cannot have `@{}`",
-                                       to_string(column.type), word)}
+                diagnostic(Code::S2001, var->type->span, "a field of type `{}` cannot have `@{}`",
+                           to_string(column.type), word)
                     .note("a column holds a number of up to 64 bits, a `bool`, a `String`, a "
                           "`Timestamp`, an enum without fields, or an option of one of these")
                     .suggest("keep the value that you search by in a field of its own"));
@@ -175,8 +172,8 @@ private:
         for (Field const& earlier : actor_.row->fields) {
             if (std::ranges::equal(earlier.name, name, {}, lower, lower)) {
                 return environment_.report(
-                    Diagnostic{Code::S0008, span,
-                               fmt::format("`{}` has two columns named `{}`", actor_.name, name)}
+                    diagnostic(Code::S0008, span, "`{}` has two columns named `{}`", actor_.name,
+                               name)
                         .at(earlier.span, "the other column is declared here")
                         .suggest("rename one of them; SQL ignores the case of letters"));
             }
@@ -223,8 +220,8 @@ void declare_row(Environment& environment, Actor& grain, ast::Actor const& synta
     grain.row = &row;
     if (Symbol const other = scope.find_own(row.name)) {
         environment.report(
-            Diagnostic{Code::S0008, other.span,
-                       fmt::format("`{}` is the name of the rows of `{}`", row.name, grain.name)}
+            diagnostic(Code::S0008, other.span, "`{}` is the name of the rows of `{}`", row.name,
+                       grain.name)
                 .at(grain.span, find_run_hook(syntax)
                                     ? "a workflow has an index on its status"
                                     : "this grain has a field with `@index` or `@column`")
@@ -275,11 +272,10 @@ void read_view_name(Environment& environment, Actor& grain, ast::Annotation cons
     }
     for (Actor const& other : environment.program.actors) {
         if (other.options.view == name) {
-            return environment.report(
-                Diagnostic{Code::S0008, annotation.span,
-                           fmt::format("the SQL view `{}` is declared twice", name)}
-                    .at(other.options.view_span, "first declared here")
-                    .suggest("give each grain an SQL view of its own"));
+            return environment.report(diagnostic(Code::S0008, annotation.span,
+                                                 "the SQL view `{}` is declared twice", name)
+                                          .at(other.options.view_span, "first declared here")
+                                          .suggest("give each grain an SQL view of its own"));
         }
     }
     grain.options.view = name;

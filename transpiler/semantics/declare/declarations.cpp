@@ -5,9 +5,9 @@
 #include "semantics/declare/actor_annotations.hpp"
 #include "semantics/declare/annotations.hpp"
 #include "semantics/environment/environment.hpp"
+#include "semantics/program/report.hpp"
 #include "syntax/repair/repair.hpp"
 
-#include <fmt/format.h>
 #include <map>
 #include <optional>
 #include <string>
@@ -22,7 +22,8 @@ namespace janus::semantics {
 
 /// Returns the error for a file-level statement that is such a declaration, and nothing otherwise.
 /// Poisons the declared name, so that its uses cause no further errors.
-static std::optional<Diagnostic> misspelt_declaration(ast::Stmt const& statement, ModuleScope& scope)
+static std::optional<Diagnostic> misspelt_declaration(ast::Stmt const& statement,
+                                                      ModuleScope& scope)
 {
     auto const* expression = ast::get_if<ast::ExprStmt>(&statement);
     auto const* call = expression ? ast::get_if<ast::Call>(expression->value) : nullptr;
@@ -46,10 +47,11 @@ static std::optional<Diagnostic> misspelt_declaration(ast::Stmt const& statement
         scope.poisoned_names.insert(name->name.text);
     }
     if (!foreign.empty()) {
-        return Diagnostic{Code::P0018, first->span, fmt::format("`{}` is not Janus", word)}.suggest(
-            fmt::format("write `{}`", foreign), foreign);
+        return diagnostic(Code::P0018, first->span, "`{}` is not Janus", word)
+            .suggest(fmt::format("write `{}`", foreign), foreign);
     }
-    Diagnostic problem{Code::P0010, statement.span, "this statement is outside any function"};
+    auto problem =
+        diagnostic(Code::P0010, statement.span, "this statement is outside any function");
     problem.edits = {{first->span, near}};
     return problem.suggest(fmt::format("did you mean `{}`?", near), near);
 }
@@ -391,7 +393,7 @@ void Declarer::enter(Entity const& entity, Symbol symbol)
     }
     if (earlier) {
         environment_.report(
-            Diagnostic{Code::S0008, entity.span, fmt::format("`{}` is declared twice", entity.name)}
+            diagnostic(Code::S0008, entity.span, "`{}` is declared twice", entity.name)
                 .at(earlier.span, "first declared here"));
         scope_.poisoned_names.insert(entity.name); // a use could mean either declaration
         return;
@@ -412,7 +414,7 @@ void Declarer::function(ast::Function const& syntax)
     scope_.uses_visibility = scope_.uses_visibility || syntax.visible;
     if (auto found = scope_.names.find(made->name); found != scope_.names.end()) {
         environment_.report(
-            Diagnostic{Code::S0008, made->span, fmt::format("`{}` is declared twice", made->name)}
+            diagnostic(Code::S0008, made->span, "`{}` is declared twice", made->name)
                 .at(found->second.span, "first declared here"));
         return;
     }
@@ -536,9 +538,9 @@ void Declarer::extern_enumeration(ast::Extern const& syntax)
     for (ast::Name const name : syntax.cases) {
         for (Case const& earlier : made.cases) {
             if (earlier.name == name.text) {
-                environment_.report(Diagnostic{
-                    Code::S0008, name.span, fmt::format("case `{}` is declared twice", name.text)}
-                                        .at(earlier.span, "first declared here"));
+                environment_.report(
+                    diagnostic(Code::S0008, name.span, "case `{}` is declared twice", name.text)
+                        .at(earlier.span, "first declared here"));
             }
         }
         Case& one = made.cases.emplace_back();
@@ -718,9 +720,9 @@ void Declarer::statement(ast::Stmt const& statement, bool entry, bool script)
         return environment_.report(std::move(*misspelt));
     }
     environment_.report(
-        Diagnostic{Code::P0010, statement.span, "this statement is outside any function"}.suggest(
-            entry ? "move it into `func main`"
-                  : "only the first file of a program may have file-level statements"));
+        diagnostic(Code::P0010, statement.span, "this statement is outside any function")
+            .suggest(entry ? "move it into `func main`"
+                           : "only the first file of a program may have file-level statements"));
 }
 
 } // namespace

@@ -5,12 +5,12 @@
 #include "semantics/declare/annotations.hpp"
 #include "semantics/declare/declarations.hpp"
 #include "semantics/environment/environment.hpp"
+#include "semantics/program/report.hpp"
 #include "semantics/program/sendable.hpp"
 #include "semantics/program/type.hpp"
 #include "semantics/program/value_parts.hpp"
 
 #include <algorithm>
-#include <fmt/format.h>
 #include <set>
 
 namespace janus::semantics {
@@ -205,12 +205,11 @@ void check_exposed_key(Environment& environment, Actor const& grain)
     for (Local const* const part : grain.parameters) {
         if (auto const refusal = refuse_argument(environment, part->type, Direction::from_client,
                                                  {part->span.file})) {
-            environment.report(
-                Diagnostic{Code::S8002, part->span,
-                           fmt::format("a client cannot send `{}`, which is in the key of `{}`",
-                                       part->name, grain.name)}
-                    .note(refusal->reason)
-                    .suggest("use a string or a number as the key"));
+            environment.report(diagnostic(Code::S8002, part->span,
+                                          "a client cannot send `{}`, which is in the key of `{}`",
+                                          part->name, grain.name)
+                                   .note(refusal->reason)
+                                   .suggest("use a string or a number as the key"));
         }
     }
 }
@@ -327,8 +326,8 @@ private:
     void refuse_unknown(Span span, std::string_view name,
                         std::vector<std::string_view> const& known)
     {
-        Diagnostic problem{Code::S8001, span,
-                           fmt::format("`{}` receives no message `{}`", grain_.name, name)};
+        auto problem =
+            diagnostic(Code::S8001, span, "`{}` receives no message `{}`", grain_.name, name);
         if (std::string const near{nearest_name(name, known)}; !near.empty()) {
             problem.suggest(fmt::format("did you mean `.{}`?", near), "." + near);
         } else if (known.empty()) {
@@ -409,9 +408,9 @@ void read_exposed_cases(Environment& environment, Actor& actor, ast::Actor const
     ast::Annotation const* const first = find_annotation(syntax.annotations, "expose");
     if (!first) {
         if (ast::Hook const* const hook = find_authorize_hook(syntax)) {
-            environment.report(Diagnostic{
-                Code::S8001, hook->name.span,
-                fmt::format("`on_authorize` never runs, because `{}` exposes nothing", actor.name)}
+            environment.report(diagnostic(Code::S8001, hook->name.span,
+                                          "`on_authorize` never runs, because `{}` exposes nothing",
+                                          actor.name)
                                    .note("the hook guards only what arrives through `http.api`")
                                    .suggest(fmt::format("{} before the grain", expose_form)));
         }

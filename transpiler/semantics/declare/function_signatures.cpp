@@ -6,10 +6,10 @@
 #include "semantics/declare/declarations.hpp"
 #include "semantics/declare/name_annotations.hpp"
 #include "semantics/environment/environment.hpp"
+#include "semantics/program/report.hpp"
 
 #include <algorithm>
 #include <array>
-#include <fmt/format.h>
 #include <string>
 
 namespace janus::semantics {
@@ -38,10 +38,9 @@ std::vector<TypeParameter> make_generics(Environment& environment,
         if (std::ranges::count(made, name, &TypeParameter::name) != 0 ||
             (context.scope->module &&
              std::ranges::count(context.generics, name, &TypeParameter::name) != 0)) {
-            environment.report(
-                Diagnostic{Code::S0008, parameter.name.span,
-                           fmt::format("there is already a type parameter `{}`", name)}
-                    .suggest("give this parameter another name"));
+            environment.report(diagnostic(Code::S0008, parameter.name.span,
+                                          "there is already a type parameter `{}`", name)
+                                   .suggest("give this parameter another name"));
         }
         made.push_back({name, environment.types.parameter(name, environment.next_identity++, {})});
         record_type_parameter(environment, parameter.name.span, made.back().type);
@@ -120,9 +119,9 @@ Local* make_parameter(Environment& environment, ast::Parameter const& syntax, Ty
             local->type = implicit_parameter(environment, *generics);
             return local;
         }
-        environment.report(Diagnostic{Code::S2002, syntax.span,
-                                      fmt::format("parameter `{}` needs a type", syntax.name.text)}
-                               .suggest(fmt::format("write `{}: T`", syntax.name.text)));
+        environment.report(
+            diagnostic(Code::S2002, syntax.span, "parameter `{}` needs a type", syntax.name.text)
+                .suggest(fmt::format("write `{}: T`", syntax.name.text)));
         local->type = environment.error_type();
         return local;
     }
@@ -160,9 +159,9 @@ void report_second_parameter(Environment& environment, Function const& function,
 {
     for (Local const* earlier : function.parameters) {
         if (earlier->name == name.text && name.text != "_") {
-            environment.report(Diagnostic{
-                Code::S0008, name.span, fmt::format("parameter `{}` is declared twice", name.text)}
-                                   .at(earlier->span, "first declared here"));
+            environment.report(
+                diagnostic(Code::S0008, name.span, "parameter `{}` is declared twice", name.text)
+                    .at(earlier->span, "first declared here"));
         }
     }
 }

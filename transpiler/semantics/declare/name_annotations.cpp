@@ -1,10 +1,10 @@
 #include "semantics/declare/name_annotations.hpp"
 
 #include "semantics/declare/declarations.hpp"
+#include "semantics/program/report.hpp"
 #include "semantics/program/text/stored_names.hpp"
 
 #include <algorithm>
-#include <fmt/format.h>
 #include <map>
 #include <string>
 
@@ -46,8 +46,8 @@ std::string_view one_name(Environment& environment, ast::Annotation const& annot
     }
     bool const tag = annotation.name.text == "tag";
     environment.report(
-        Diagnostic{Code::S2001, annotation.span,
-                   fmt::format("invalid arguments for `@{}`", annotation.name.text)}
+        diagnostic(Code::S2001, annotation.span, "invalid arguments for `@{}`",
+                   annotation.name.text)
             .suggest(tag ? fmt::format("write `@tag(7)`, with a number up to {}", max_stored_tag)
                          : "write `@was(\"old_name\")`"));
     return {};
@@ -71,8 +71,8 @@ std::string_view read_stored_name(Environment& environment, ast::List<ast::Annot
         }
         if (!found.empty()) {
             environment.report(
-                Diagnostic{Code::S2001, annotation.span, "this already has a stored name"}.suggest(
-                    "keep only the name or tag that it was first stored under"));
+                diagnostic(Code::S2001, annotation.span, "this already has a stored name")
+                    .suggest("keep only the name or tag that it was first stored under"));
         } else {
             found = one_name(environment, annotation);
         }
@@ -88,12 +88,11 @@ void check_stored_names(Environment& environment, std::vector<StoredName> const&
         if (fresh || entry->second->name == one.name) {
             continue;
         }
-        environment.report(Diagnostic{
-            Code::S0008, one.span,
-            fmt::format("`{}` is stored under the same tag as `{}`", one.name, entry->second->name)}
-                               .at(entry->second->span,
-                                   fmt::format("`{}` declared here", entry->second->name))
-                               .suggest("give one of them another tag: `@tag(n)`"));
+        environment.report(
+            diagnostic(Code::S0008, one.span, "`{}` is stored under the same tag as `{}`", one.name,
+                       entry->second->name)
+                .at(entry->second->span, fmt::format("`{}` declared here", entry->second->name))
+                .suggest("give one of them another tag: `@tag(n)`"));
     }
 }
 
@@ -109,8 +108,8 @@ void read_message_name(Environment& environment, Variants& message,
     if (annotation.arguments.size() != 1 || !is_valid_stored_name(text) ||
         text.find('[') != std::string_view::npos) {
         environment.report(
-            Diagnostic{Code::S2001, annotation.span,
-                       fmt::format("invalid arguments for `@{}`", annotation.name.text)}
+            diagnostic(Code::S2001, annotation.span, "invalid arguments for `@{}`",
+                       annotation.name.text)
                 .suggest(fmt::format("write `@{}(\"module.Type\")`", annotation.name.text)));
     } else if (annotation.name.text == "was") {
         message.former_names.push_back(text);
@@ -118,7 +117,7 @@ void read_message_name(Environment& environment, Variants& message,
         message.stored_name = text;
     } else {
         environment.report(
-            Diagnostic{Code::S2001, annotation.span, "this message type already has a name"}
+            diagnostic(Code::S2001, annotation.span, "this message type already has a name")
                 .suggest("write `@was` for a former name"));
     }
 }
@@ -153,9 +152,9 @@ void read_message_names(Environment& environment, Declarations const& declaratio
             if (&owner != &message &&
                 (is_named_by_annotation(owner) || is_named_by_annotation(message))) {
                 environment.report(
-                    Diagnostic{Code::S0008, message.span,
-                               fmt::format("`{}` and `{}` are both known to other nodes as `{}`",
-                                           owner.name, message.name, name)}
+                    diagnostic(Code::S0008, message.span,
+                               "`{}` and `{}` are both known to other nodes as `{}`", owner.name,
+                               message.name, name)
                         .at(owner.span, fmt::format("`{}` declared here", owner.name))
                         .suggest("give one of them another name with `@name`"));
             }
@@ -176,9 +175,8 @@ std::string_view read_json_name(Environment& environment, ast::List<ast::Annotat
         }
         std::string_view const text = annotation_text(&annotation);
         if (annotation.arguments.size() != 1 || text.empty() || text.find('\0') != text.npos) {
-            environment.report(
-                Diagnostic{Code::S2001, annotation.span, "`@json` needs one name"}.suggest(
-                    "write `@json(\"otherName\")`"));
+            environment.report(diagnostic(Code::S2001, annotation.span, "`@json` needs one name")
+                                   .suggest("write `@json(\"otherName\")`"));
         } else if (!name.empty()) {
             environment.report(Code::S2001, annotation.span, "this already has a name in JSON");
         } else {
@@ -199,11 +197,10 @@ void read_json_names_of(Environment& environment, Parts& parts, Syntax syntax)
         std::string_view const name = part.json_name.empty() ? part.name : part.json_name;
         auto const& first = parts[taken.emplace(name, at).first->second];
         if (first.name != part.name) {
-            environment.report(
-                Diagnostic{Code::S0008, part.span,
-                           fmt::format("`{}` and `{}` are both called \"{}\" in JSON", first.name,
-                                       part.name, name)}
-                    .at(first.span, fmt::format("`{}` declared here", first.name)));
+            environment.report(diagnostic(Code::S0008, part.span,
+                                          "`{}` and `{}` are both called \"{}\" in JSON",
+                                          first.name, part.name, name)
+                                   .at(first.span, fmt::format("`{}` declared here", first.name)));
         }
     }
 }
@@ -215,10 +212,9 @@ void check_tagged_case(Environment& environment, Case const& one, std::string_vi
         for (Field const& field : fields) {
             if ((field.json_name.empty() ? field.name : field.json_name) == tag) {
                 environment.report(
-                    Diagnostic{
-                        Code::S0008, one.span,
-                        fmt::format("the tag and a field of `{}` are both called \"{}\" in JSON",
-                                    one.name, tag)}
+                    diagnostic(Code::S0008, one.span,
+                               "the tag and a field of `{}` are both called \"{}\" in JSON",
+                               one.name, tag)
                         .at(field.span, "the field is declared here")
                         .suggest("remove the field, or rename it with `@json(\"otherName\")`"));
             }
@@ -232,9 +228,8 @@ void check_tagged_case(Environment& environment, Case const& one, std::string_vi
         check(payload->structure->fields);
     } else if (payload->kind != TypeKind::error) {
         environment.report(
-            Diagnostic{
-                Code::S2030, one.span,
-                fmt::format("the payload of `{}` has no names to write beside the tag", one.name)}
+            diagnostic(Code::S2030, one.span,
+                       "the payload of `{}` has no names to write beside the tag", one.name)
                 .suggest(fmt::format(
                     "name its fields, as in `{} {{ value: {} }}`, or give it one struct", one.name,
                     to_string(payload))));
@@ -250,8 +245,8 @@ void read_json_tag(Environment& environment, Variants& variants, ast::Annotation
     if (!tag || tag->value.empty() || tag->value.find('\0') != tag->value.npos ||
         !variants.json_tag.empty()) {
         return environment.report(
-            Diagnostic{Code::S2001, annotation.span, "`@json` on a type needs one tag"}.suggest(
-                "write `@json(tag: \"type\")`"));
+            diagnostic(Code::S2001, annotation.span, "`@json` on a type needs one tag")
+                .suggest("write `@json(tag: \"type\")`"));
     }
     if (variants.kind == VariantsKind::flags) {
         return environment.report(

@@ -3,10 +3,10 @@
 #include "semantics/declare/settings.hpp"
 
 #include "semantics/declare/columns.hpp"
+#include "semantics/program/report.hpp"
 #include "semantics/program/value_parts.hpp"
 
 #include <algorithm>
-#include <fmt/format.h>
 #include <map>
 #include <utility>
 
@@ -43,8 +43,8 @@ void check_setting_type(Environment& environment, Field const& field, ast::Field
         field.type->kind == TypeKind::option || is_library_type(field.type, {"List"});
     if (!is_scalar_setting(has_elements ? field.type->arguments[0] : field.type)) {
         environment.report(
-            Diagnostic{Code::S2001, syntax.type->span,
-                       fmt::format("a setting cannot have the type `{}`", to_string(field.type))}
+            diagnostic(Code::S2001, syntax.type->span, "a setting cannot have the type `{}`",
+                       to_string(field.type))
                 .note("a setting is a `bool`, a number of up to 64 bits, a `String`, a `Duration`, "
                       "an enum without fields, or an option or a list of one of these")
                 .suggest("use one setting for each part, or a `String` that the program parses"));
@@ -57,14 +57,12 @@ void check_setting_name(Environment& environment, Field const& field)
     if (name.starts_with('_') ||
         name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789_") != name.npos) {
         environment.report(
-            Diagnostic{Code::S2001, field.span,
-                       fmt::format("`{}` is not a valid name for a setting", name)}
+            diagnostic(Code::S2001, field.span, "`{}` is not a valid name for a setting", name)
                 .suggest("use the characters a-z, 0-9 and _, because the name is also a flag and "
                          "an environment variable"));
     } else if (reserved_settings.find(fmt::format(" {} ", name)) != std::string_view::npos) {
         environment.report(
-            Diagnostic{Code::S0008, field.span,
-                       fmt::format("Janus itself has an option called `{}`", name)}
+            diagnostic(Code::S0008, field.span, "Janus itself has an option called `{}`", name)
                 .suggest(fmt::format("choose another name, such as `app_{}`", name)));
     }
 }
@@ -73,10 +71,9 @@ void declare_current(Environment& environment, Struct& settings, ModuleScope& sc
 {
     constexpr std::string_view name = "current";
     auto const refuse = [&](Span span) {
-        environment.report(
-            Diagnostic{Code::S0008, span,
-                       fmt::format("`@settings` already declares `{}.current()`", settings.name)}
-                .suggest("choose another name"));
+        environment.report(diagnostic(Code::S0008, span,
+                                      "`@settings` already declares `{}.current()`", settings.name)
+                               .suggest("choose another name"));
     };
     for (Field const& field : settings.fields) {
         if (field.name == name) {
@@ -115,14 +112,14 @@ void declare_settings(Environment& environment, Declarations const& declarations
         }
         if (!settings.generics.empty()) {
             environment.report(
-                Diagnostic{Code::P0010, mark->span, "a generic struct cannot have `@settings`"}
+                diagnostic(Code::P0010, mark->span, "a generic struct cannot have `@settings`")
                     .suggest("remove its type parameters"));
             continue;
         }
         if (!mark->arguments.empty()) {
             environment.report(
-                Diagnostic{Code::S2001, mark->span, "`@settings` takes no arguments here"}.suggest(
-                    "write `@settings`, and give the fields defaults"));
+                diagnostic(Code::S2001, mark->span, "`@settings` takes no arguments here")
+                    .suggest("write `@settings`, and give the fields defaults"));
         }
         for (std::size_t at = 0; at < settings.fields.size(); ++at) {
             Field const& field = settings.fields[at];
@@ -132,8 +129,8 @@ void declare_settings(Environment& environment, Declarations const& declarations
                 taken.try_emplace(field.name, &settings, field.span).first->second;
             if (owner != &settings) {
                 environment.report(
-                    Diagnostic{Code::S0008, field.span,
-                               fmt::format("the setting `{}` is declared twice", field.name)}
+                    diagnostic(Code::S0008, field.span, "the setting `{}` is declared twice",
+                               field.name)
                         .at(first, "first declared here")
                         .suggest(
                             "rename one of them, because all settings share one command line"));
@@ -152,9 +149,8 @@ bool read_secret_mark(Environment& environment, ast::List<ast::Annotation> annot
 {
     ast::Annotation const* const mark = find_annotation(annotations, "secret");
     if (mark && !mark->arguments.empty()) {
-        environment.report(
-            Diagnostic{Code::S2001, mark->span, "`@secret` takes no arguments"}.suggest(
-                "write `@secret`"));
+        environment.report(diagnostic(Code::S2001, mark->span, "`@secret` takes no arguments")
+                               .suggest("write `@secret`"));
     }
     return mark != nullptr;
 }
@@ -179,7 +175,7 @@ void mark_secret_parameters(Environment& environment, std::vector<Local*> const&
             (*found)->is_secret = true;
         } else {
             environment.report(
-                Diagnostic{Code::P0010, written.span, "a whole message cannot be `@secret`"}
+                diagnostic(Code::P0010, written.span, "a whole message cannot be `@secret`")
                     .suggest("write `@secret` before the fields of its cases"));
         }
     }
@@ -199,15 +195,14 @@ void check_secret_variable(Environment& environment, ast::StateField const& vari
     }
     Span const mark = find_annotation(variable.annotations, "secret")->span;
     if (!declares_one_name(variable)) {
-        environment.report(
-            Diagnostic{Code::P0010, mark, "`@secret` cannot be used with a pattern"}.suggest(
-                "declare the secret with a `let` of its own"));
+        environment.report(diagnostic(Code::P0010, mark, "`@secret` cannot be used with a pattern")
+                               .suggest("declare the secret with a `let` of its own"));
     }
     if (auto const exposing = std::ranges::find_if(variable.annotations, exposes_field);
         exposing != variable.annotations.end()) {
         environment.report(
-            Diagnostic{Code::P0010, mark,
-                       fmt::format("a `@secret` field cannot have `@{}`", exposing->name.text)}
+            diagnostic(Code::P0010, mark, "a `@secret` field cannot have `@{}`",
+                       exposing->name.text)
                 .note("a column is readable in SQL and appears in the results of queries")
                 .suggest("expose another field, such as a hash of the secret"));
     }
@@ -224,8 +219,8 @@ void read_secret_key(Environment& environment, Actor const& grain)
     }
     if (!grain.columns.empty()) {
         environment.report(
-            Diagnostic{Code::P0010, (*part)->span,
-                       "a grain with a secret key cannot have `@index` or `@column`"}
+            diagnostic(Code::P0010, (*part)->span,
+                       "a grain with a secret key cannot have `@index` or `@column`")
                 .at(grain.columns.front().span, "each row with this column also has the key")
                 .suggest("use a hash of the secret as the key"));
     }

@@ -6,10 +6,10 @@
 #include "semantics/declare/name_annotations.hpp"
 #include "semantics/declare/settings.hpp"
 #include "semantics/environment/traits.hpp"
+#include "semantics/program/report.hpp"
 #include "semantics/program/type.hpp"
 
 #include <algorithm>
-#include <fmt/format.h>
 #include <fmt/ranges.h>
 #include <string>
 #include <unordered_set>
@@ -46,8 +46,8 @@ static void number_cases(Environment& environment, Variants& variants, ast::Vari
         }
         for (std::size_t before = 0; before < at; ++before) {
             if (variants.cases[before].number == next) {
-                environment.report(Diagnostic{Code::S0008, variants.cases[at].span,
-                                              fmt::format("two cases have the value {}", next)}
+                environment.report(diagnostic(Code::S0008, variants.cases[at].span,
+                                              "two cases have the value {}", next)
                                        .at(variants.cases[before].span, "first used here"));
             }
         }
@@ -78,13 +78,12 @@ static void check_ordered_fields(Environment& environment, Impl const& impl, Spa
             TypeRef const part = substitute(environment.types, field.type, arguments);
             if (!satisfies(environment, part, ord)) {
                 std::string const help = missing_impl(environment, part, ord);
-                environment.report(Diagnostic{
-                    Code::S2003, span,
-                    fmt::format("the order of `{}` cannot be derived, because `{}` has no order",
-                                to_string(type), to_string(part))}
-                                       .at(field.span, "the field is declared here")
-                                       .suggest(help.empty() ? "write `func compare` in this `impl`"
-                                                             : help));
+                environment.report(
+                    diagnostic(Code::S2003, span,
+                               "the order of `{}` cannot be derived, because `{}` has no order",
+                               to_string(type), to_string(part))
+                        .at(field.span, "the field is declared here")
+                        .suggest(help.empty() ? "write `func compare` in this `impl`" : help));
             }
         }
     };
@@ -115,11 +114,11 @@ static void derive_orders(Environment& environment, Declarations const& declarat
     }
     for (auto const& [impl, span] : empty) {
         if (own_operation(environment, impl->type, known.eq)) {
-            environment.report(Diagnostic{
-                Code::S2003, span,
-                fmt::format("`{}` has its own `eq`, which a derived order would contradict",
-                            to_string(impl->type))}
-                                   .suggest("write `func compare` in this `impl`"));
+            environment.report(
+                diagnostic(Code::S2003, span,
+                           "`{}` has its own `eq`, which a derived order would contradict",
+                           to_string(impl->type))
+                    .suggest("write `func compare` in this `impl`"));
         } else if (impl->derives_order) {
             check_ordered_fields(environment, *impl, span);
         } else if (!satisfies(environment, impl->type, known.ord)) {
@@ -221,9 +220,8 @@ void report_missing_method(Environment& environment, Impl const& impl, Function 
         environment.broken_impls.push_back(&impl);
     }
     report(environment,
-           Diagnostic{Code::S0010, span,
-                      fmt::format("`{}` does not implement `{}` of trait `{}`",
-                                  to_string(impl.type), wanted.name, impl.trait->name)}
+           diagnostic(Code::S0010, span, "`{}` does not implement `{}` of trait `{}`",
+                      to_string(impl.type), wanted.name, impl.trait->name)
                .fix({insert_after(span, method_of_impl(environment, impl, wanted))},
                     fmt::format("add the method `{}`", wanted.name)),
            impl, wanted);
@@ -235,11 +233,10 @@ void check_impl_parameters(Environment& environment, Impl const& impl, ast::Impl
     collect_parameters(impl.type, used);
     for (std::size_t at = 0; at < impl.generics.size(); ++at) {
         if (std::ranges::count(used, impl.generics[at].type) == 0) {
-            environment.report(
-                Diagnostic{Code::S2002, syntax.generics[at].name.span,
-                           fmt::format("`{}` does not occur in `{}`, so it cannot be inferred",
-                                       impl.generics[at].name, to_string(impl.type))}
-                    .suggest("make it a type parameter of the type or of a method"));
+            environment.report(diagnostic(Code::S2002, syntax.generics[at].name.span,
+                                          "`{}` does not occur in `{}`, so it cannot be inferred",
+                                          impl.generics[at].name, to_string(impl.type))
+                                   .suggest("make it a type parameter of the type or of a method"));
         }
     }
 }
@@ -269,10 +266,11 @@ void compare_with_trait(Environment& environment, Function const& method, Functi
     if (method.is_static != wanted.is_static) {
         bool const alike = method.is_static && !method.parameters.empty() &&
                            edit_distance(method.parameters.front()->name, "self") == 1;
-        Diagnostic problem{Code::S2001, alike ? method.parameters.front()->span : method.span,
-                           fmt::format("`{}` has {}", method.name,
-                                       method.is_static ? "no `self`, but its trait has one"
-                                                        : "`self`, but its trait has none")};
+        auto problem =
+            diagnostic(Code::S2001, alike ? method.parameters.front()->span : method.span,
+                       "`{}` has {}", method.name,
+                       method.is_static ? "no `self`, but its trait has one"
+                                        : "`self`, but its trait has none");
         if (alike) {
             problem.suggest("did you mean `self`?", "self");
         }
@@ -400,10 +398,9 @@ void SignatureResolver::structure(Declared<Struct, ast::Struct> const& declared)
     for (ast::Field const& field : declared.syntax->fields) {
         for (Field const& earlier : made.fields) {
             if (earlier.name == field.name.text) {
-                environment_.report(
-                    Diagnostic{Code::S0008, field.name.span,
-                               fmt::format("field `{}` is declared twice", field.name.text)}
-                        .at(earlier.span, "first declared here"));
+                environment_.report(diagnostic(Code::S0008, field.name.span,
+                                               "field `{}` is declared twice", field.name.text)
+                                        .at(earlier.span, "first declared here"));
             }
         }
         made.fields.push_back({field.name.text, field.name.span, reader.read(field.type)});
@@ -445,9 +442,9 @@ Case SignatureResolver::make_case(Variants const& owner, ast::Variant const& syn
         TypeRef const type = reader.read(field.type);
         for (Field const& earlier : made.fields) {
             if (earlier.name == name) {
-                environment_.report(Diagnostic{Code::S0008, field.span,
-                                               fmt::format("field `{}` is declared twice", name)}
-                                        .at(earlier.span, "first declared here"));
+                environment_.report(
+                    diagnostic(Code::S0008, field.span, "field `{}` is declared twice", name)
+                        .at(earlier.span, "first declared here"));
             }
         }
         made.fields.push_back({name, field.name ? field.name.span : field.span, type});
@@ -478,10 +475,9 @@ void SignatureResolver::variants(Declared<Variants, ast::Variants> const& declar
     for (ast::Variant const& variant : declared.syntax->variants) {
         for (Case const& earlier : made.cases) {
             if (earlier.name == variant.name.text) {
-                environment_.report(
-                    Diagnostic{Code::S0008, variant.name.span,
-                               fmt::format("case `{}` is declared twice", variant.name.text)}
-                        .at(earlier.span, "first declared here"));
+                environment_.report(diagnostic(Code::S0008, variant.name.span,
+                                               "case `{}` is declared twice", variant.name.text)
+                                        .at(earlier.span, "first declared here"));
             }
         }
         made.cases.push_back(make_case(made, variant, reader));
@@ -525,10 +521,9 @@ void SignatureResolver::trait(Declared<Trait, ast::Trait> const& declared)
     for (ast::Function const* syntax : declared.syntax->methods) {
         for (Function const* earlier : made.methods) {
             if (earlier->name == syntax->name.text) {
-                environment_.report(
-                    Diagnostic{Code::S0008, syntax->name.span,
-                               fmt::format("method `{}` is declared twice", syntax->name.text)}
-                        .at(earlier->span, "first declared here"));
+                environment_.report(diagnostic(Code::S0008, syntax->name.span,
+                                               "method `{}` is declared twice", syntax->name.text)
+                                        .at(earlier->span, "first declared here"));
             }
         }
         Function* method =
@@ -559,9 +554,9 @@ void SignatureResolver::attach(TypeRef owner, Function* method, Span span)
             types_overlap(earlier->owner, owner) &&
             std::equal(earlier->parameters.begin(), earlier->parameters.end(),
                        method->parameters.begin(), method->parameters.end(), may_take_the_same)) {
-            environment_.report(Diagnostic{
-                Code::S0008, span, fmt::format("method `{}` is declared twice", method->name)}
-                                    .at(earlier->span, "first declared here"));
+            environment_.report(
+                diagnostic(Code::S0008, span, "method `{}` is declared twice", method->name)
+                    .at(earlier->span, "first declared here"));
         }
     }
     methods->push_back(method);
@@ -629,9 +624,8 @@ void SignatureResolver::methods_of_trait(Declared<Impl, ast::Impl> const& declar
         if (known) {
             continue;
         }
-        Diagnostic problem{
-            Code::S0001, own->name.span,
-            fmt::format("trait `{}` has no method `{}`", made.trait->name, own->name.text)};
+        auto problem = diagnostic(Code::S0001, own->name.span, "trait `{}` has no method `{}`",
+                                  made.trait->name, own->name.text);
         if (!suggest_nearest(problem, own->name.text, method_names(*made.trait)) &&
             is_built_in(*made.trait)) {
             problem.suggest(fmt::format(
@@ -650,9 +644,9 @@ bool SignatureResolver::report_second_impl(Declared<Impl, ast::Impl> const& decl
             !types_overlap(earlier.type, declared.entity->type)) {
             continue;
         }
-        environment_.report(Diagnostic{Code::S0008, declared.syntax->trait->span,
-                                       fmt::format("trait `{}` is implemented twice for `{}`",
-                                                   trait_name(trait), to_string(earlier.type))}
+        environment_.report(diagnostic(Code::S0008, declared.syntax->trait->span,
+                                       "trait `{}` is implemented twice for `{}`",
+                                       trait_name(trait), to_string(earlier.type))
                                 .at(other.syntax->trait->span, "first implemented here"));
         return true;
     }
@@ -670,8 +664,8 @@ void SignatureResolver::impl(Declared<Impl, ast::Impl> const& declared)
         return;
     }
     if (made.type->kind == TypeKind::parameter) {
-        environment_.report(Diagnostic{Code::S2001, declared.syntax->type->span,
-                                       "an `impl` cannot be for a bare type parameter"}
+        environment_.report(diagnostic(Code::S2001, declared.syntax->type->span,
+                                       "an `impl` cannot be for a bare type parameter")
                                 .suggest("write a function instead; `func name[T: Trait](value: "
                                          "T)` can also be called as `value.name()`"));
         for (ast::Function const* method : declared.syntax->methods) {

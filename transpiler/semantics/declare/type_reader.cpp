@@ -6,11 +6,11 @@
 #include "semantics/environment/environment.hpp"
 #include "semantics/environment/library.hpp"
 #include "semantics/environment/profile.hpp"
+#include "semantics/program/report.hpp"
 #include "semantics/program/type.hpp"
 
 #include <algorithm>
 #include <array>
-#include <fmt/format.h>
 #include <string>
 #include <utility>
 
@@ -108,8 +108,8 @@ TypeRef TypeReader::read(ast::Type const* type)
     case ast::TypeKind::reference:
         if (ast::as<ast::WrappedType>(*type).mut) {
             environment_.report(
-                Diagnostic{Code::S2001, type->span,
-                           "a `&mut` reference can only be a parameter or a `let`"}
+                diagnostic(Code::S2001, type->span,
+                           "a `&mut` reference can only be a parameter or a `let`")
                     .suggest(
                         "store the value itself, and borrow it with `&mut` where it is needed"));
             return environment_.error_type();
@@ -179,7 +179,7 @@ TypeRef TypeReader::read_named(ast::NamedType const& type)
 {
     if (type.angle_brackets) {
         Span const brackets{type.span.file, type.path.back().span.end, type.span.end};
-        environment_.report(Diagnostic{Code::W0004, type.span, "type arguments in `<…>`"}
+        environment_.report(diagnostic(Code::W0004, type.span, "type arguments in `<…>`")
                                 .suggest("write them in square brackets")
                                 .fix(diagnostics::replace_ends(brackets, '[', ']')));
     }
@@ -201,9 +201,8 @@ TypeRef TypeReader::read_named(ast::NamedType const& type)
     if (type.path.size() == 2 &&
         memory_tag(type.path[0].text, type.path[1].text) != MemoryTag::none) {
         environment_.report(
-            Diagnostic{Code::S3002, type.span,
-                       fmt::format("`{}.{}` can only be used for the state of an actor",
-                                   type.path[0].text, type.path[1].text)}
+            diagnostic(Code::S3002, type.span, "`{}.{}` can only be used for the state of an actor",
+                       type.path[0].text, type.path[1].text)
                 .suggest(type.arguments.size() == 1
                              ? "write the type without the tag; a value outside the state is a copy"
                              : "a tag takes the field's type, as in `Session.Replicated[i64]`"));
@@ -218,10 +217,9 @@ bool report_hidden(Environment& environment, ModuleScope const& here, ModuleScop
     if (!symbol || symbol.visible || !there.uses_visibility || there.module == here.module) {
         return false;
     }
-    environment.report(
-        Diagnostic{Code::S4004, name.span,
-                   fmt::format("`{}` is not exported by `{}`", name.text, module_name(there))}
-            .at(symbol.span, "declared here, without `pub`"));
+    environment.report(diagnostic(Code::S4004, name.span, "`{}` is not exported by `{}`", name.text,
+                                  module_name(there))
+                           .at(symbol.span, "declared here, without `pub`"));
     return true;
 }
 
@@ -339,9 +337,8 @@ TypeRef TypeReader::apply(Symbol const& symbol, std::vector<TypeRef> arguments, 
     case SymbolKind::supervisor:
         return environment_.types.supervisor_ref(symbol.supervisor);
     case SymbolKind::actor: {
-        Diagnostic problem{
-            Code::S2001, span,
-            fmt::format("`{}` is an actor, not the type of a value", symbol.actor->name)};
+        auto problem = diagnostic(Code::S2001, span, "`{}` is an actor, not the type of a value",
+                                  symbol.actor->name);
         if (symbol.actor->message) {
             problem.suggest(fmt::format("a reference to it is `ActorRef[{}]`",
                                         to_string(symbol.actor->message)));
@@ -355,7 +352,7 @@ TypeRef TypeReader::apply(Symbol const& symbol, std::vector<TypeRef> arguments, 
     default: {
         std::string const name{symbol.trait ? symbol.trait->name : std::string_view{}};
         environment_.report(
-            Diagnostic{Code::S2001, span, "a trait is not the type of a value"}
+            diagnostic(Code::S2001, span, "a trait is not the type of a value")
                 .suggest(
                     fmt::format("write `&dyn {0}` for any value that implements it, or use a type "
                                 "parameter: `[T: {0}]`",
@@ -391,9 +388,9 @@ TypeRef TypeReader::resolve_alias(AliasEntity& alias, Span span)
         return alias.resolved;
     }
     if (alias.resolving) {
-        environment_.report(Diagnostic{
-            Code::S2002, span, fmt::format("`{}` is defined in terms of itself", alias.name)}
-                                .at(alias.span, "defined here"));
+        environment_.report(
+            diagnostic(Code::S2002, span, "`{}` is defined in terms of itself", alias.name)
+                .at(alias.span, "defined here"));
         return alias.resolved = environment_.error_type();
     }
     alias.resolving = true;
@@ -445,7 +442,7 @@ TypeRef TypeReader::unknown(std::string_view name, Span span, std::string help)
         report_hidden_by_sibling(environment_, *context_.scope, {.text = name, .span = span})) {
         return environment_.error_type();
     }
-    Diagnostic problem{Code::S0003, span, fmt::format("undefined type `{}`", name)};
+    auto problem = diagnostic(Code::S0003, span, "undefined type `{}`", name);
     if (!deserves_suggestion(environment_, problem)) {
         environment_.report(std::move(problem));
         return environment_.error_type();
@@ -553,7 +550,7 @@ TypeRef TypeReader::read_dyn(ast::DynType const& type)
     if (symbol.kind != SymbolKind::trait) {
         if (symbol) {
             environment_.report(
-                Diagnostic{Code::S2001, path.back().span, fmt::format("`{}` is not a trait", name)}
+                diagnostic(Code::S2001, path.back().span, "`{}` is not a trait", name)
                     .suggest(fmt::format("`&dyn` is for traits; write `{}`", name)));
         } else if (!context_.scope->is_poisoned(name)) {
             environment_.report(Code::S0003, path.back().span,
@@ -606,10 +603,9 @@ TypeRef TypeReader::read_one_of(ast::ManyType const& type)
     if (protocols && errors == 0) {
         return made;
     }
-    environment_.report(
-        Diagnostic{Code::S2001, type.span, "a value cannot be of several types"}.suggest(
-            errors > 0 ? "write a result that may fail as `T ! E`"
-                       : "declare an `enum` with a case for each type"));
+    environment_.report(diagnostic(Code::S2001, type.span, "a value cannot be of several types")
+                            .suggest(errors > 0 ? "write a result that may fail as `T ! E`"
+                                                : "declare an `enum` with a case for each type"));
     return environment_.error_type();
 }
 
@@ -644,9 +640,8 @@ TypeRef TypeReader::read_result(ast::ResultType const& type)
     if (left_void != (right->kind == TypeKind::void_)) {
         return environment_.result(left_void ? right : left, environment_.open_error());
     }
-    environment_.report(Diagnostic{
-        Code::S2001, type.span,
-        fmt::format("neither `{}` nor `{}` is an error type", to_string(left), to_string(right))}
+    environment_.report(diagnostic(Code::S2001, type.span, "neither `{}` nor `{}` is an error type",
+                                   to_string(left), to_string(right))
                             .suggest("declare one with `error Name { … }`"));
     return environment_.error_type();
 }
@@ -901,7 +896,7 @@ void report_unknown(Environment& environment, ModuleScope const& scope, ast::Nam
     if (scope.is_poisoned(name.text)) {
         return;
     }
-    Diagnostic problem{Code::S0001, name.span, fmt::format("undefined identifier `{}`", name.text)};
+    auto problem = diagnostic(Code::S0001, name.span, "undefined identifier `{}`", name.text);
     suggest_nearest(problem, name.text, value_names(scope, name.text));
     environment.report(std::move(problem));
 }
@@ -925,14 +920,14 @@ std::optional<std::uint64_t> array_size(Environment& environment, TypeContext co
         return static_cast<std::uint64_t>(*number);
     }
     if (number) {
-        environment.report(Diagnostic{Code::S2001, size.span,
-                                      fmt::format("an array cannot have {} elements", *number)}
-                               .suggest("use a list, `[T]`, which may have any length"));
+        environment.report(
+            diagnostic(Code::S2001, size.span, "an array cannot have {} elements", *number)
+                .suggest("use a list, `[T]`, which may have any length"));
     } else if (ast::Name const name = unknown_name(context, size)) {
         report_unknown(environment, *context.scope, name);
     } else {
         environment.report(
-            Diagnostic{Code::S2001, size.span, "the size of an array must be known at compile time"}
+            diagnostic(Code::S2001, size.span, "the size of an array must be known at compile time")
                 .note("a size may use integer literals, `const` and `let` names for them, and `+ - "
                       "* / <<`")
                 .suggest("use a list, `[T]`, if the length is only known at run time"));

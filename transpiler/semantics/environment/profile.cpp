@@ -1,6 +1,6 @@
 #include "semantics/environment/profile.hpp"
 
-#include <fmt/format.h>
+#include "semantics/program/report.hpp"
 
 #include <algorithm>
 #include <array>
@@ -84,7 +84,7 @@ private:
                 return;
             }
         }
-        Diagnostic problem{Code::P0010, place, fmt::format("unknown profile `{}`", written)};
+        auto problem = diagnostic(Code::P0010, place, "unknown profile `{}`", written);
         std::string const near{nearest_name(written, names)};
         environment_.report(problem.suggest(near.empty()
                                                 ? "the profiles are `core`, `service` and `cluster`"

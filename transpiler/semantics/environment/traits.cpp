@@ -3,12 +3,12 @@
 #include "semantics/environment/traits.hpp"
 
 #include "semantics/environment/environment.hpp"
+#include "semantics/program/report.hpp"
 #include "semantics/program/type.hpp"
 #include "semantics/program/value_parts.hpp"
 
 #include <algorithm>
 #include <array>
-#include <fmt/format.h>
 #include <set>
 #include <string>
 #include <utility>
@@ -575,19 +575,18 @@ bool check_type_arguments(Environment& environment, Impl const& impl, Span span)
         !std::all_of(impl.type->arguments.begin(), impl.type->arguments.end(), open)) {
         std::string const name(impl.type->structure ? impl.type->structure->name
                                                     : impl.type->variants->name);
-        environment.report(Diagnostic{
-            Code::S2001, span,
-            fmt::format("`{}` must be implemented for all type arguments of `{}`", trait, name)}
+        environment.report(diagnostic(Code::S2001, span,
+                                      "`{}` must be implemented for all type arguments of `{}`",
+                                      trait, name)
                                .suggest(fmt::format("write `impl[T] {} for {}[T]`", trait, name)));
         return false;
     }
     std::set<TypeRef> seen;
     if (TypeRef const repeated = repeated_parameter(impl.type, seen)) {
-        environment.report(
-            Diagnostic{Code::S2001, span,
-                       fmt::format("an `impl` of `{}` cannot use `{}` for two type arguments",
-                                   trait, to_string(repeated))}
-                .suggest("give each type argument a type parameter of its own"));
+        environment.report(diagnostic(Code::S2001, span,
+                                      "an `impl` of `{}` cannot use `{}` for two type arguments",
+                                      trait, to_string(repeated))
+                               .suggest("give each type argument a type parameter of its own"));
         return false;
     }
     return true;
@@ -651,18 +650,17 @@ bool check_built_in_impl(Environment& environment, Impl const& impl, Module cons
         impl.type->kind == TypeKind::unique || (declaring_module(impl.type) && !is_extern);
     if (!own) {
         environment.report(
-            Diagnostic{
-                Code::S0008, span,
-                fmt::format("cannot implement `{}` for `{}`, which this program does not declare",
-                            trait, type)}
+            diagnostic(Code::S0008, span,
+                       "cannot implement `{}` for `{}`, which this program does not declare", trait,
+                       type)
                 .suggest(fmt::format("declare a type of your own: `type Name = unique {}`", type)));
         return false;
     }
     if (!declares(module, impl.type)) {
-        Diagnostic problem{
-            Code::S0008, span,
-            fmt::format("`{}` can only be implemented for `{}` in the file that declares the type",
-                        trait, type)};
+        auto problem =
+            diagnostic(Code::S0008, span,
+                       "`{}` can only be implemented for `{}` in the file that declares the type",
+                       trait, type);
         if (declaring_module(impl.type)) {
             problem.at(impl.type->structure ? impl.type->structure->span
                                             : impl.type->variants->span,

@@ -1,10 +1,9 @@
 #include "semantics/generics/changing_calls.hpp"
 
 #include "semantics/program/places.hpp"
+#include "semantics/program/report.hpp"
 #include "semantics/program/type.hpp"
 #include "semantics/program/walk.hpp"
-
-#include <fmt/format.h>
 
 namespace janus::semantics {
 
@@ -380,7 +379,7 @@ Diagnostic cannot_change(Function const& method, Expr const& receiver)
     Expr const& root = root_of_receiver(receiver);
     Local const* const local = root.kind == ExprKind::local ? as<LocalRef>(root).local : nullptr;
     auto const problem = [&](std::string const& what) {
-        return Diagnostic{Code::S0004, receiver.span, fmt::format("`{}` {}", method.name, what)};
+        return diagnostic(Code::S0004, receiver.span, "`{}` {}", method.name, what);
     };
     if (root.kind == ExprKind::global) {
         return problem("changes a module-level `let`").suggest("declare it with `var`");

@@ -9,12 +9,12 @@
 #include "semantics/generics/requirements.hpp"
 #include "semantics/program/literal_rules.hpp"
 #include "semantics/program/program.hpp"
+#include "semantics/program/report.hpp"
 #include "semantics/program/sendable.hpp"
 #include "semantics/program/type.hpp"
 #include "semantics/program/value_parts.hpp"
 
 #include <deque>
-#include <fmt/format.h>
 #include <fmt/ranges.h>
 #include <map>
 #include <optional>
@@ -292,9 +292,8 @@ public:
         Function const& method = *need.method;
         if (type_->kind == TypeKind::dyn && implies(*type_->trait, *types_[1]->trait)) {
             if (!is_dynamic(method)) {
-                fail(Diagnostic{Code::S2001, span_,
-                                fmt::format("`{}` cannot be called through `{}`", method.name,
-                                            to_string(type_))}
+                fail(diagnostic(Code::S2001, span_, "`{}` cannot be called through `{}`",
+                                method.name, to_string(type_))
                          .note("it has type parameters, mentions `Self` or takes no `self`"));
             }
             return;
@@ -341,10 +340,9 @@ private:
 
     Diagnostic unsatisfied(TypeRef trait, std::string_view required_by) const
     {
-        return Diagnostic{
-            Code::S2003, span_,
-            fmt::format("type `{}` does not satisfy trait bound `{}` required by `{}`",
-                        to_string(type_), trait_name(trait), required_by)}
+        return diagnostic(Code::S2003, span_,
+                          "type `{}` does not satisfy trait bound `{}` required by `{}`",
+                          to_string(type_), trait_name(trait), required_by)
             .suggest(missing_impl(environment_, type_, trait->trait));
     }
 
@@ -396,7 +394,8 @@ private:
 
 /// Checks what can be told from the types alone, without following calls. A type parameter is
 /// assumed to meet every requirement.
-static std::optional<Diagnostic> check_types(Environment& environment, Requirement const& requirement)
+static std::optional<Diagnostic> check_types(Environment& environment,
+                                             Requirement const& requirement)
 {
     return std::visit(TypeRules{environment, requirement.types[0], requirement.span},
                       requirement.need);
@@ -405,7 +404,7 @@ static std::optional<Diagnostic> check_types(Environment& environment, Requireme
 /// Checks a requirement whose types have no type parameters, and finds the impls that it uses.
 /// A `need::Instance` is always met; the caller checks the requirements of that instance.
 static RequirementOutcome check_requirement(Environment& environment, ChangingCalls const& changing,
-                                     Requirement const& requirement)
+                                            Requirement const& requirement)
 {
     if (std::optional<Diagnostic> problem = check_types(environment, requirement)) {
         return {std::move(problem), {}};
@@ -532,8 +531,8 @@ bool InstanceCheck::instantiate(Pending const& use)
     }
     if (repeats >= max_recursive_instances) {
         problems_.report(
-            Diagnostic{Code::S2002, use.requirement.span,
-                       "this instantiates itself with ever larger type arguments"}
+            diagnostic(Code::S2002, use.requirement.span,
+                       "this instantiates itself with ever larger type arguments")
                 .suggest("use the same type arguments at each level of the recursion"));
         return false;
     }

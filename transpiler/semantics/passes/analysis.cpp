@@ -8,6 +8,7 @@
 #include "semantics/passes/bodies.hpp"
 #include "semantics/passes/final_checks.hpp"
 #include "semantics/passes/linking.hpp"
+#include "semantics/program/report.hpp"
 
 namespace janus::semantics {
 
@@ -114,7 +115,7 @@ private:
 } // namespace
 
 Analysis::Analysis(std::vector<ModuleInput> const& inputs, AnalyzeOptions options,
-                   diagnostics::Diagnostics& diagnostics)
+                   Diagnostics& diagnostics)
     : options_(std::move(options)), program_(std::make_unique<Program>()),
       environment_(*program_, options_, recorder_)
 {

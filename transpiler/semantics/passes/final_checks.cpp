@@ -9,9 +9,8 @@
 #include "semantics/analyse/passes.hpp"
 #include "semantics/check/actors.hpp"
 #include "semantics/generics/requirements.hpp"
+#include "semantics/program/report.hpp"
 #include "semantics/workflow/workflows.hpp"
-
-#include <fmt/format.h>
 
 namespace janus::semantics {
 
@@ -21,8 +20,8 @@ namespace {
 void check_main(Environment& environment, Function const& main)
 {
     if (!main.parameters.empty()) {
-        environment.report(Diagnostic{Code::S2001, main.span, "`main` takes no parameters"}.suggest(
-            "read the command line with `args()`"));
+        environment.report(diagnostic(Code::S2001, main.span, "`main` takes no parameters")
+                               .suggest("read the command line with `args()`"));
     }
     TypeRef result = main.result ? main.result : environment.error_type();
     if (result->kind == TypeKind::result) {
@@ -31,9 +30,9 @@ void check_main(Environment& environment, Function const& main)
     bool const code = is_integer(result) || result->kind == TypeKind::void_ ||
                       result->kind == TypeKind::error || result->kind == TypeKind::never;
     if (!code) {
-        environment.report(Diagnostic{
-            Code::S0009, main.span,
-            fmt::format("`main` returns `{}`, which is not an exit code", to_string(result))}
+        environment.report(diagnostic(Code::S0009, main.span,
+                                      "`main` returns `{}`, which is not an exit code",
+                                      to_string(result))
                                .suggest("return an integer, or nothing"));
     }
 }
@@ -135,7 +134,7 @@ void FinalChecks::check_generics(ChangingCalls const& changing_calls)
 void FinalChecks::check_flow_of(Owner owner, Gathered& gathered)
 {
     Program& program = environment_.program;
-    diagnostics::Diagnostics& diagnostics = environment_.diagnostics;
+    Diagnostics& diagnostics = environment_.diagnostics;
     warn_of_unread_results(environment_, owner, dropped_by(owner));
     check_sent_values(owner, diagnostics);
     check_early_replies(owner, diagnostics);
@@ -165,7 +164,7 @@ void FinalChecks::check_flow_of(Owner owner, Gathered& gathered)
 void FinalChecks::check_flow()
 {
     Program& program = environment_.program;
-    diagnostics::Diagnostics& diagnostics = environment_.diagnostics;
+    Diagnostics& diagnostics = environment_.diagnostics;
     find_indirect_accesses(program);
     Gathered gathered{find_function_changes(program)};
     for (Owner const owner : owners_) {

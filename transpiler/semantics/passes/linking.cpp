@@ -6,9 +6,9 @@
 #include "semantics/environment/environment.hpp"
 #include "semantics/environment/library.hpp"
 #include "semantics/environment/profile.hpp"
+#include "semantics/program/report.hpp"
 
 #include <algorithm>
-#include <fmt/format.h>
 #include <map>
 #include <set>
 
@@ -86,9 +86,8 @@ void Linker::select(ModuleScope& scope, ast::Import const& import, ModuleScope& 
             std::vector<std::string_view> names;
             target.collect_names(names);
             scope.poisoned_names.insert(name.text);
-            Diagnostic problem{
-                Code::S0001, name.span,
-                fmt::format("module `{}` has no `{}`", module_name(target), name.text)};
+            auto problem = diagnostic(Code::S0001, name.span, "module `{}` has no `{}`",
+                                      module_name(target), name.text);
             suggest_nearest(problem, name.text, names);
             environment_.report(std::move(problem));
             continue;
@@ -96,9 +95,8 @@ void Linker::select(ModuleScope& scope, ast::Import const& import, ModuleScope& 
         record_symbol(environment_, name.span, symbol);
         scope.selected[name.text] = symbol;
         if (!symbol.visible && target.uses_visibility) {
-            environment_.report(Diagnostic{
-                Code::S4004, name.span,
-                fmt::format("`{}` is not exported by `{}`", name.text, target.module->path)}
+            environment_.report(diagnostic(Code::S4004, name.span, "`{}` is not exported by `{}`",
+                                           name.text, target.module->path)
                                     .at(symbol.span, "declared here, without `pub`"));
         }
     }
@@ -161,10 +159,9 @@ void Linker::index_siblings()
                 return;
             }
             if (auto const [first, is_new] = first_declared.emplace(name, symbol.span); !is_new) {
-                environment_.report(
-                    Diagnostic{Code::S0008, symbol.span,
-                               fmt::format("`{}` is declared in two files of one program", name)}
-                        .at(first->second, "also declared here"));
+                environment_.report(diagnostic(Code::S0008, symbol.span,
+                                               "`{}` is declared in two files of one program", name)
+                                        .at(first->second, "also declared here"));
             }
         };
         for (auto const& [name, symbol] : scope->names) {
@@ -217,16 +214,15 @@ void Linker::warn_of_equal_overloads()
                 for (std::size_t earlier = 0; earlier < at; ++earlier) {
                     if (name == "main") {
                         environment_.report(
-                            Diagnostic{Code::S0008, overloads[at]->span, "`main` is declared twice"}
+                            diagnostic(Code::S0008, overloads[at]->span, "`main` is declared twice")
                                 .at(overloads[earlier]->span, "first declared here"));
                         break;
                     } else if (takes_the_same(overloads[at], overloads[earlier])) {
-                        environment_.report(
-                            Diagnostic{Code::W0010, overloads[at]->span,
-                                       fmt::format("another `{}` takes the same types", name)}
-                                .note("a call of either is ambiguous")
-                                .at(overloads[earlier]->span,
-                                    "the other overload is declared here"));
+                        environment_.report(diagnostic(Code::W0010, overloads[at]->span,
+                                                       "another `{}` takes the same types", name)
+                                                .note("a call of either is ambiguous")
+                                                .at(overloads[earlier]->span,
+                                                    "the other overload is declared here"));
                         break;
                     }
                 }
@@ -420,11 +416,9 @@ void report_contested_names(Environment& environment, std::vector<ModuleInput> c
             has_only_functions_and_modules(contenders)) {
             continue;
         }
-        Diagnostic problem{
+        auto problem = diagnostic(
             Code::S0008, contenders.back().import->span,
-            fmt::format(
-                "this file uses `{}`, which is ambiguous because several imports declare it",
-                name)};
+            "this file uses `{}`, which is ambiguous because several imports declare it", name);
         for (Contender const& one : contenders) {
             problem.at(one.symbol.span, "declared here");
         }

@@ -2,11 +2,11 @@
 
 #include "semantics/declare/declarations.hpp"
 #include "semantics/prelude/embedded_prelude.hpp"
+#include "semantics/program/report.hpp"
 #include "source/source_file.hpp"
 #include "syntax/parser.hpp"
 
 #include <algorithm>
-#include <fmt/format.h>
 #include <limits>
 #include <span>
 #include <stdexcept>
@@ -26,7 +26,7 @@ ast::Module const& parse_part(Environment& environment, std::string_view part)
 {
     std::string const name = fmt::format("{}.jan", part);
     std::string_view const text = embedded_template(name);
-    diagnostics::Diagnostics problems;
+    Diagnostics problems;
     auto& sources = environment.program.prelude_sources;
     source::SourceFile const& file =
         sources.emplace_back(first_prelude_file - static_cast<std::uint32_t>(sources.size()), name,

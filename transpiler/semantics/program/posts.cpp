@@ -1,5 +1,6 @@
 #include "semantics/program/posts.hpp"
 
+#include "semantics/program/report.hpp"
 #include "semantics/program/walk.hpp"
 
 #include <algorithm>
@@ -118,9 +119,9 @@ std::vector<HelperPost> posts_of_helpers(TypeTable& types, Actor& actor)
     return std::move(finder.found);
 }
 
-diagnostics::Diagnostic post_outside_grain(Span span)
+Diagnostic post_outside_grain(Span span)
 {
-    return diagnostics::Diagnostic{diagnostics::Code::P0010, span, "only a grain can post"}
+    return diagnostic(Code::P0010, span, "only a grain can post")
         .note("a post is stored in the commit of the grain that makes it")
         .suggest("call `post` in a handler, a hook or a function of a grain, or in a function "
                  "that has steps");

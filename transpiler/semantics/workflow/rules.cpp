@@ -6,12 +6,11 @@
 #include "semantics/analyse/grains/passes.hpp"
 #include "semantics/environment/environment.hpp"
 #include "semantics/program/places.hpp"
+#include "semantics/program/report.hpp"
 #include "semantics/program/sendable.hpp"
 #include "semantics/program/value_parts.hpp"
 #include "semantics/workflow/nodes.hpp"
 #include "semantics/workflow/variables.hpp"
-
-#include <fmt/format.h>
 
 namespace janus::semantics::workflow {
 
@@ -47,10 +46,9 @@ public:
         } else if (slot->kind == ExprKind::function_reference &&
                    users_.has_steps(*as<FunctionRef>(*slot).function)) {
             std::string_view const name = as<FunctionRef>(*slot).function->name;
-            environment_.report(
-                Diagnostic{Code::S7008, slot->span,
-                           fmt::format("`{}` has steps, so it cannot be used as a value", name)}
-                    .suggest(fmt::format("call it by its name: `{}(…)`", name)));
+            environment_.report(diagnostic(Code::S7008, slot->span,
+                                           "`{}` has steps, so it cannot be used as a value", name)
+                                    .suggest(fmt::format("call it by its name: `{}(…)`", name)));
         }
         Place const outer = place_;
         if (slot->kind == ExprKind::closure && place_ == Place::workflow && slot != inlined_) {
@@ -65,8 +63,8 @@ public:
         if (slot->kind == StmtKind::defer && as<Defer>(*slot).is_retired &&
             !users_.find_step(slot)) {
             environment_.report(
-                Diagnostic{Code::S7007, slot->span,
-                           "no workflow has stored this block, because it has no step"}
+                diagnostic(Code::S7007, slot->span,
+                           "no workflow has stored this block, because it has no step")
                     .suggest("delete the block instead of marking it `@retired`"));
         }
         for_each_child(*slot, *this);
@@ -194,7 +192,7 @@ void StepUsers::check_places() const
             for_each_root(*body->handler, is_run_hook(*body) ? inside : outside);
         } else if (function && (function->implements || is_trait_method(*function))) {
             environment_.report(
-                Diagnostic{Code::S7008, function->span, "a method of a trait cannot have steps"}
+                diagnostic(Code::S7008, function->span, "a method of a trait cannot have steps")
                     .suggest("put the steps into a plain function, and call the method inside "
                              "`step.run`"));
         } else if (function && function->body) {
@@ -245,8 +243,7 @@ namespace {
 
 Diagnostic wait_outside_step(Span span, std::string_view what, std::string_view form)
 {
-    return Diagnostic{Code::S7004, span,
-                      fmt::format("{} waits, but a workflow can wait only in a step", what)}
+    return diagnostic(Code::S7004, span, "{} waits, but a workflow can wait only in a step", what)
         .note("the code between two steps is one atomic turn")
         .suggest(fmt::format("write `{}`", form));
 }
@@ -275,18 +272,18 @@ void check_segment_call(Program const& program, Call& call, Problems& problems)
             ? find_reached({program, Reach::named_calls}, {callee.body}, commits).has_value()
             : commits({&call, callee.declared_effects})) {
         problems.push_back(
-            Diagnostic{Code::S7004, call.span, "`on_run` cannot save or erase its grain"}.suggest(
-                "remove the call; each step commits, and `@lifecycle(expiry: …)` erases a "
-                "workflow that has ended"));
+            diagnostic(Code::S7004, call.span, "`on_run` cannot save or erase its grain")
+                .suggest("remove the call; each step commits, and `@lifecycle(expiry: …)` erases a "
+                         "workflow that has ended"));
     }
     if (callee.cpp_name == "janus::workflow_step_id") {
         problems.push_back(
-            Diagnostic{Code::S7003, call.span, "`step.id()` has a value only while an effect runs"}
+            diagnostic(Code::S7003, call.span, "`step.id()` has a value only while an effect runs")
                 .suggest("call it in the closure: `step.run(\"charge\", || charge(step.id()))`"));
     }
     if (callee.cpp_name == "janus::workflow_cancel_token") {
-        problems.push_back(Diagnostic{Code::S7003, call.span,
-                                      "`step.cancel_token()` has a value only while an effect runs"}
+        problems.push_back(diagnostic(Code::S7003, call.span,
+                                      "`step.cancel_token()` has a value only while an effect runs")
                                .suggest("call it in the closure of `step.run`; other code learns "
                                         "of a cancellation from the error of its next step"));
     }
@@ -327,16 +324,16 @@ public:
             slot->kind == ExprKind::call ? as<Call>(*slot).function : named_function(*slot);
         if (callee && callee->kind == FunctionKind::actor_method) {
             problems_.push_back(
-                Diagnostic{Code::S7006, slot->span,
-                           fmt::format("the closure of `step.run` cannot use `{}`, which is a "
-                                       "function of the grain",
-                                       callee->name)}
+                diagnostic(Code::S7006, slot->span,
+                           "the closure of `step.run` cannot use `{}`, which is a "
+                           "function of the grain",
+                           callee->name)
                     .note("the closure runs beside the grain, and has only copies of variables")
                     .suggest("move the function out of the grain, and pass it what it needs"));
         } else if (needs_grain(*slot)) {
             problems_.push_back(
-                Diagnostic{Code::S7006, slot->span,
-                           "this needs the grain, but the closure of `step.run` runs beside it"}
+                diagnostic(Code::S7006, slot->span,
+                           "this needs the grain, but the closure of `step.run` runs beside it")
                     .suggest("do it before or after the step, where it happens exactly once"));
         }
         if (!callee || callee->role != LibraryRole::step) {
@@ -462,7 +459,7 @@ void check_step(Call const& call, Step const& step, Machine& machine)
     }
     if (auto const reason = why_not_storable(step.result)) {
         problems.push_back(
-            Diagnostic{Code::S7005, call.span, "the result of this step cannot be stored"}
+            diagnostic(Code::S7005, call.span, "the result of this step cannot be stored")
                 .note(*reason)
                 .suggest("return only the plain data that the workflow needs"));
     }
@@ -471,15 +468,15 @@ void check_step(Call const& call, Step const& step, Machine& machine)
     if (attempts && attempts->kind == ExprKind::integer &&
         (as<Integer>(*attempts).low == 0 || as<Integer>(*attempts).high != 0)) {
         problems.push_back(
-            Diagnostic{Code::S2001, attempts->span, "a step needs at least one attempt"}.suggest(
-                "write `attempts: 1` to run the effect at most once"));
+            diagnostic(Code::S2001, attempts->span, "a step needs at least one attempt")
+                .suggest("write `attempts: 1` to run the effect at most once"));
     }
     if (step.kind == "ask") {
         Expr const& message = *as<IntrinsicCall>(*call.arguments[1]).arguments[1];
         if (message.type->variants->builtin && as<ConstructCase>(message).case_->name == "Result") {
-            problems.push_back(Diagnostic{
-                Code::S7004, message.span,
-                "`step.ask` needs a reply within one turn, but `Result` waits for a whole workflow"}
+            problems.push_back(diagnostic(Code::S7004, message.span,
+                                          "`step.ask` needs a reply within one turn, but `Result` "
+                                          "waits for a whole workflow")
                                    .suggest("write `step.join(\"name\", workflow)?`"));
         }
     }
@@ -495,16 +492,14 @@ void check_effect(Environment& environment, Actor const& grain, Expr* effect, Pr
         Local const& local = *use->local;
         if (std::ranges::count(written, &local) != 0) {
             problems.push_back(
-                Diagnostic{
-                    Code::S7006, use->span,
-                    fmt::format("the closure of `step.run` would change only its copy of `{}`",
-                                local.name)}
+                diagnostic(Code::S7006, use->span,
+                           "the closure of `step.run` would change only its copy of `{}`",
+                           local.name)
                     .suggest(fmt::format("return the value: `{} = step.run(…)?`", local.name)));
         } else if (local.kind == LocalKind::state && (local.mutable_ || local.name == "status")) {
             problems.push_back(
-                Diagnostic{
-                    Code::S7006, use->span,
-                    fmt::format("the closure of `step.run` cannot use the field `{}`", local.name)}
+                diagnostic(Code::S7006, use->span,
+                           "the closure of `step.run` cannot use the field `{}`", local.name)
                     .note("the field may change between two attempts, which must send the same "
                           "request")
                     .suggest(
@@ -512,9 +507,9 @@ void check_effect(Environment& environment, Actor const& grain, Expr* effect, Pr
                                     local.name)));
         } else if (local.kind == LocalKind::state &&
                    may_change_on_activation(environment, grain, local)) {
-            problems.push_back(Diagnostic{
-                Code::S7006, use->span,
-                fmt::format("the closure of `step.run` cannot use the field `{}`", local.name)}
+            problems.push_back(diagnostic(Code::S7006, use->span,
+                                          "the closure of `step.run` cannot use the field `{}`",
+                                          local.name)
                                    .note("the field is not stored, so after a crash the next "
                                          "attempt could send another value")
                                    .suggest(fmt::format("write `let current = {}` before the step, "
@@ -537,8 +532,8 @@ void check_condition(Program const& program, Expr* condition, Problems& problems
     };
     if (writes || find_reached({program, Reach::named_calls}, {condition}, acts)) {
         problems.push_back(
-            Diagnostic{Code::S7006, condition->span,
-                       "the condition of `step.until` must not change or send anything"}
+            diagnostic(Code::S7006, condition->span,
+                       "the condition of `step.until` must not change or send anything")
                 .note("it is evaluated after every turn of the grain")
                 .suggest("only test here, as in `|| not inbox.is_empty`, and act after the step"));
     }
@@ -556,9 +551,9 @@ void check_receiver(Call const& call, Problems& problems)
         if (method.parameters[at]->reference && receiver.kind == ExprKind::local &&
             other.kind == ExprKind::local &&
             as<LocalRef>(other).local == as<LocalRef>(receiver).local) {
-            problems.push_back(Diagnostic{
-                Code::S7008, call.arguments[at]->span,
-                fmt::format("`{}` has steps, so its `self` would not see this change", method.name)}
+            problems.push_back(diagnostic(Code::S7008, call.arguments[at]->span,
+                                          "`{}` has steps, so its `self` would not see this change",
+                                          method.name)
                                    .suggest("copy the receiver to a `let` first"));
         }
     }
@@ -578,7 +573,7 @@ void check_borrow(Expr const& place, bool is_matched, Problems& problems)
         (root.kind == ExprKind::local && as<LocalRef>(root).local->kind == LocalKind::state);
     if (may_move && is_shared && std::ranges::count(problems, place.span, &Diagnostic::span) == 0) {
         problems.push_back(
-            Diagnostic{Code::S7005, place.span, "this cannot be borrowed during a step"}
+            diagnostic(Code::S7005, place.span, "this cannot be borrowed during a step")
                 .note("an arm may run during the step, and put another value in its place")
                 .suggest("work on a copy in a `var`, and store the result after the step"));
     }
@@ -609,8 +604,8 @@ void check_iterable(Expr const& iterable, Problems& problems)
         }
         if (part.kind != ExprKind::call || as<Call>(part).function->module) {
             return problems.push_back(
-                Diagnostic{Code::S7005, iterable.span,
-                           "this loop has a step, but its lazy sequence cannot be stored"}
+                diagnostic(Code::S7005, iterable.span,
+                           "this loop has a step, but its lazy sequence cannot be stored")
                     .suggest("add `.to_list()` to compute all elements first, or loop over a "
                              "collection or `a..<b` and do the rest in the body"));
         }
@@ -624,9 +619,8 @@ void check_protocol(Actor const& grain, Problems& problems)
     for (std::size_t at = 0; at < protocol->arguments.size(); ++at) {
         if (auto const reason = why_not_storable(protocol->arguments[at])) {
             problems.push_back(
-                Diagnostic{Code::S7005, grain.span,
-                           fmt::format("the {} of `{}` cannot be stored",
-                                       at == 0 ? "input" : "result", grain.name)}
+                diagnostic(Code::S7005, grain.span, "the {} of `{}` cannot be stored",
+                           at == 0 ? "input" : "result", grain.name)
                     .note(*reason)
                     .suggest("use plain data, and a `GrainRef` to refer to a grain"));
         }
@@ -634,8 +628,8 @@ void check_protocol(Actor const& grain, Problems& problems)
     for (Arm const& arm : grain.arms) {
         if (names_case_of(arm.pattern, protocol)) {
             problems.push_back(
-                Diagnostic{Code::S7001, arm.head,
-                           "a workflow handles `Start`, `Result` and `Cancel` by itself"}
+                diagnostic(Code::S7001, arm.head,
+                           "a workflow handles `Start`, `Result` and `Cancel` by itself")
                     .suggest("remove this arm; `on_run` gets the input, and an `errdefer` reacts "
                              "to a cancellation"));
         }
@@ -666,8 +660,8 @@ void warn_of_errdefers(Machine& machine)
             machine.idle_errdefers.push_back(deferred.statement->span);
         } else if (Failure const* const later = find_uncompensated_failure(machine, deferred)) {
             machine.problems.push_back(
-                Diagnostic{Code::W0080, deferred.statement->span,
-                           "this `errdefer` ends with its block, so a later error does not run it"}
+                diagnostic(Code::W0080, deferred.statement->span,
+                           "this `errdefer` ends with its block, so a later error does not run it")
                     .at(later->span, "an error can arise here")
                     .suggest("move it before that block, and let it undo what a variable has "
                              "recorded; to undo only an error inside the block, use `catch`"));
@@ -675,8 +669,8 @@ void warn_of_errdefers(Machine& machine)
     }
     for (Span const span : machine.idle_errdefers) {
         machine.problems.push_back(
-            Diagnostic{Code::W0080, span,
-                       "this `errdefer` never runs, because nothing after it in its block can fail"}
+            diagnostic(Code::W0080, span,
+                       "this `errdefer` never runs, because nothing after it in its block can fail")
                 .note("an `errdefer` ends with its block, such as a branch or the body of a loop")
                 .suggest(
                     "move it before that block, and let it undo what a variable has recorded"));

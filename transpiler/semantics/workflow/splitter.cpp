@@ -5,12 +5,12 @@
 #include "semantics/analyse/logged_secrets.hpp"
 #include "semantics/program/places.hpp"
 #include "semantics/program/posts.hpp"
+#include "semantics/program/report.hpp"
 #include "semantics/program/sendable.hpp"
 #include "semantics/program/walk.hpp"
 #include "semantics/workflow/rules.hpp"
 #include "semantics/workflow/variables.hpp"
 
-#include <fmt/format.h>
 #include <unordered_set>
 
 namespace janus::semantics::workflow {
@@ -58,20 +58,23 @@ bool Splitter::refuse_steps(Expr* code, std::string_view place)
 {
     Expr const* const step = users_.find_step(code);
     if (step && step_kind(*step) == "retired") {
-        machine_.problems.push_back(Diagnostic{
-            Code::S7003, step->span, "`step.retired` must be the whole condition of an `if`"}
-                                        .suggest("write `if step.retired do … end`"));
+        machine_.problems.push_back(
+            diagnostic(Code::S7003, step->span,
+                       "`step.retired` must be the whole condition of an `if`")
+                .suggest("write `if step.retired do … end`"));
     } else if (step && code->kind == ExprKind::nursery) {
         machine_.problems.push_back(
-            Diagnostic{Code::S7003, step->span, "a step cannot be in a nursery"}.suggest(
-                "put the nursery inside one `step.run`, or start child workflows and `step.join` "
-                "them"));
+            diagnostic(Code::S7003, step->span, "a step cannot be in a nursery")
+                .suggest("put the nursery inside one `step.run`, or start child workflows and "
+                         "`step.join` "
+                         "them"));
     } else if (step) {
         machine_.problems.push_back(
-            Diagnostic{Code::S7003, step->span, fmt::format("a step cannot be {}", place)}.suggest(
-                fmt::format("give it a statement of its own first: `let value = {}{}(…){}`",
-                            step_kind(*step).empty() ? "" : "step.", as<Call>(*step).function->name,
-                            step->type->kind == TypeKind::result ? "?" : "")));
+            diagnostic(Code::S7003, step->span, "a step cannot be {}", place)
+                .suggest(fmt::format(
+                    "give it a statement of its own first: `let value = {}{}(…){}`",
+                    step_kind(*step).empty() ? "" : "step.", as<Call>(*step).function->name,
+                    step->type->kind == TypeKind::result ? "?" : "")));
     }
     return step != nullptr;
 }
@@ -202,8 +205,8 @@ void Splitter::split_block(Block& block, Destination to)
         if (statement->kind == StmtKind::defer && !as<Defer>(*statement).on_error &&
             std::holds_alternative<Local*>(to)) {
             machine_.problems.push_back(
-                Diagnostic{Code::S7007, statement->span,
-                           "the value of this block would be lost while its `defer` runs"}
+                diagnostic(Code::S7007, statement->span,
+                           "the value of this block would be lost while its `defer` runs")
                     .suggest("end the block with a `return`, or with an assignment to a `var`"));
         }
         flow_.span = statement->span;
@@ -644,8 +647,8 @@ private:
     Expr* refuse_jump(Span span)
     {
         flow_.machine.problems.push_back(
-            Diagnostic{Code::S7007, span, "this would jump out of a deferred block"}.suggest(
-                "put the rest of the block into an `if`"));
+            diagnostic(Code::S7007, span, "this would jump out of a deferred block")
+                .suggest("put the rest of the block into an `if`"));
         return nodes_.call("unreachable");
     }
 

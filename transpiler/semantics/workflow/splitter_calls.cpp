@@ -1,5 +1,4 @@
 // Splits the code that is a routine or a step: the hook, deferred blocks, and calls.
-#include <fmt/format.h>
 
 #include "semantics/analyse/logged_secrets.hpp"
 #include "semantics/program/places.hpp"
@@ -8,6 +7,8 @@
 #include "semantics/workflow/rules.hpp"
 #include "semantics/workflow/splitter.hpp"
 #include "semantics/workflow/variables.hpp"
+
+#include "semantics/program/report.hpp"
 
 namespace janus::semantics::workflow {
 
@@ -228,10 +229,8 @@ void Splitter::split_defer(Defer& statement)
     std::string_view const word = statement.on_error ? "errdefer" : "defer";
     if (!users_.find_step(statement.body)) {
         machine_.problems.push_back(
-            Diagnostic{
-                Code::S7007, statement.span,
-                fmt::format("this `{}` is pending during a step, so it needs a step of its own",
-                            word)}
+            diagnostic(Code::S7007, statement.span,
+                       "this `{}` is pending during a step, so it needs a step of its own", word)
                 .note("the name of that step identifies the block in later versions of the program")
                 .suggest(fmt::format("write `{} do step.run(\"name\", || …)? end`, or end its "
                                      "block before the next step",
@@ -307,8 +306,8 @@ void Splitter::register_deferred(Deferred& deferred, std::size_t first_step, If&
     }
     if (steps.empty() && machine_.problems.empty()) {
         machine_.problems.push_back(
-            Diagnostic{Code::S7007, deferred.statement->span,
-                       "this block needs a step of its own, whose name identifies it"}
+            diagnostic(Code::S7007, deferred.statement->span,
+                       "this block needs a step of its own, whose name identifies it")
                 .suggest("add a step that is not in a further deferred block"));
     }
     bool const has_current_step = !std::ranges::all_of(steps, &Step::is_retired);
@@ -361,9 +360,8 @@ Function* Splitter::closure_of(Call const& call)
         return as<Closure>(argument).function;
     }
     machine_.problems.push_back(
-        Diagnostic{
-            Code::S7006, argument.span,
-            fmt::format("`step.{}` needs a closure that is written in the call", step_kind(call))}
+        diagnostic(Code::S7006, argument.span,
+                   "`step.{}` needs a closure that is written in the call", step_kind(call))
             .note("a function value cannot be stored")
             .suggest(fmt::format("write `step.{}(\"name\", || …)`", step_kind(call))));
     return nullptr;
@@ -376,14 +374,15 @@ std::pair<std::string, std::string> Splitter::names_of(Call const& call)
     std::string_view const name = written.kind == ExprKind::string ? as<Text>(written).value : "";
     if (written.kind != ExprKind::string) {
         machine_.problems.push_back(
-            Diagnostic{Code::S7002, span, "the name of a step must be a string literal"}.suggest(
-                fmt::format("write `step.{}(\"name\", …)`; a step in a loop needs only one name",
-                            step_kind(call))));
+            diagnostic(Code::S7002, span, "the name of a step must be a string literal")
+                .suggest(fmt::format(
+                    "write `step.{}(\"name\", …)`; a step in a loop needs only one name",
+                    step_kind(call))));
     } else if (name.empty() || std::ranges::any_of(name, [](unsigned char c) {
                    return c < ' ' || c == '"' || c == '\\';
                })) {
         machine_.problems.push_back(
-            Diagnostic{Code::S7002, span, "this is not a valid name for a step"}
+            diagnostic(Code::S7002, span, "this is not a valid name for a step")
                 .note("a name has no quote, backslash or control character")
                 .suggest("use a few words, such as \"charge card\""));
     }

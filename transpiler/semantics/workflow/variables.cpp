@@ -4,12 +4,12 @@
 #include "semantics/analyse/effects/node_effects.hpp"
 #include "semantics/analyse/logged_secrets.hpp"
 #include "semantics/program/places.hpp"
+#include "semantics/program/report.hpp"
 #include "semantics/program/sendable.hpp"
 #include "semantics/program/value_parts.hpp"
 #include "semantics/workflow/nodes.hpp"
 #include "semantics/workflow/rules.hpp"
 
-#include <fmt/format.h>
 #include <unordered_map>
 
 namespace janus::semantics::workflow {
@@ -432,13 +432,12 @@ private:
         Span const span = variable.local->span;
         if (std::ranges::count(machine_.problems, span, &Diagnostic::span) == 0) {
             bool const is_written = variable.origin == Variable::Origin::written;
-            machine_.problems.push_back(Diagnostic{
-                Code::S7005, span,
-                fmt::format(
-                    "{} {}",
-                    is_written ? fmt::format("`{}`", variable.local->name) : "this variable", text)}
-                                            .at(other.local->span, "the other one is declared here")
-                                            .suggest("give one of them another name"));
+            machine_.problems.push_back(
+                diagnostic(Code::S7005, span, "{} {}",
+                           is_written ? fmt::format("`{}`", variable.local->name) : "this variable",
+                           text)
+                    .at(other.local->span, "the other one is declared here")
+                    .suggest("give one of them another name"));
         }
     }
 

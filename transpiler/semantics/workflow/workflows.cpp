@@ -4,13 +4,13 @@
 #include "semantics/analyse/effects/passes.hpp"
 #include "semantics/analyse/grains/passes.hpp"
 #include "semantics/program/posts.hpp"
+#include "semantics/program/report.hpp"
 #include "semantics/workflow/installation.hpp"
 #include "semantics/workflow/rules.hpp"
 #include "semantics/workflow/splitter.hpp"
 #include "semantics/workflow/variables.hpp"
 
 #include <algorithm>
-#include <fmt/format.h>
 #include <unordered_set>
 
 namespace janus::semantics {
@@ -81,9 +81,8 @@ void refuse_former_names(Environment& environment, Function const& function)
 {
     auto const refuse = [&](Span span) {
         environment.report(
-            Diagnostic{
-                Code::P0010, span,
-                fmt::format("`@was` has no effect, because `{}` has no steps", function.name)}
+            diagnostic(Code::P0010, span, "`@was` has no effect, because `{}` has no steps",
+                       function.name)
                 .note("a workflow stores only the variables of functions that have steps")
                 .suggest("remove the `@was`"));
     };

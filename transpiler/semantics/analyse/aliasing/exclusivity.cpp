@@ -6,11 +6,11 @@
 #include "semantics/analyse/effects/accesses.hpp"
 #include "semantics/environment/traits.hpp"
 #include "semantics/program/places.hpp"
+#include "semantics/program/report.hpp"
 #include "semantics/program/value_parts.hpp"
 #include "semantics/program/walk.hpp"
 
 #include <algorithm>
-#include <fmt/format.h>
 #include <utility>
 #include <vector>
 
@@ -21,9 +21,6 @@ namespace janus::semantics {
 // accesses that cannot be given their obvious meaning (decision 102). Not thread-safe for one
 // program.
 
-using diagnostics::Code;
-using diagnostics::Diagnostic;
-
 namespace {
 
 std::string_view variable_name(Path const& path)
@@ -33,7 +30,7 @@ std::string_view variable_name(Path const& path)
 
 class ExclusivityCheck final : public Visitor {
 public:
-    ExclusivityCheck(Program const& program, diagnostics::Diagnostics& diagnostics)
+    ExclusivityCheck(Program const& program, Diagnostics& diagnostics)
         : program_(program), diagnostics_(diagnostics)
     {}
 
@@ -46,7 +43,7 @@ private:
     void check_scope(Block& block, std::size_t statement);
 
     Program const& program_;
-    diagnostics::Diagnostics& diagnostics_;
+    Diagnostics& diagnostics_;
 };
 
 void ExclusivityCheck::visit(Expr*& slot)
@@ -75,11 +72,10 @@ void ExclusivityCheck::check_loan(Expr const& call, Expr const& argument, Path c
     Function const* const callee = call.kind == ExprKind::call ? as<Call>(call).function : nullptr;
     if (callee && callee->kind == FunctionKind::builtin) {
         if (takes_callbacks(*callee) && visibly_accesses(others, path, Access::Kind::write)) {
-            diagnostics_.add(
-                Diagnostic{Code::S3010, call.span,
-                           fmt::format("`{}` is changing `{}`, and so does the function it calls",
-                                       callee->name, variable_name(path))}
-                    .suggest("make one change after the other"));
+            diagnostics_.add(diagnostic(Code::S3010, call.span,
+                                        "`{}` is changing `{}`, and so does the function it calls",
+                                        callee->name, variable_name(path))
+                                 .suggest("make one change after the other"));
         }
         return;
     }
@@ -94,9 +90,8 @@ void ExclusivityCheck::check_loan(Expr const& call, Expr const& argument, Path c
     if (lending != Lending::direct && is_apart &&
         visibly_accesses(accesses_through(call, argument), path, Access::Kind::write)) {
         diagnostics_.add(
-            Diagnostic{Code::W0020, argument.span,
-                       fmt::format("the call reads `{}` while this part of it is borrowed",
-                                   variable_name(path))}
+            diagnostic(Code::W0020, argument.span,
+                       "the call reads `{}` while this part of it is borrowed", variable_name(path))
                 .note("such a read may not see what the call has written to this part")
                 .suggest("pass the position or key, and let the function use the variable"));
     }
@@ -124,8 +119,7 @@ void ExclusivityCheck::check_scope(Block& block, std::size_t statement)
 }
 
 /// The library calls `eq`, `compare` and `hash` in the middle of changing a collection.
-void check_built_in_impl(Program const& program, Function const& method,
-                         diagnostics::Diagnostics& diagnostics)
+void check_built_in_impl(Program const& program, Function const& method, Diagnostics& diagnostics)
 {
     Accesses accesses = accesses_beyond_parameters(method);
     if (accesses.calls_values) {
@@ -137,16 +131,16 @@ void check_built_in_impl(Program const& program, Function const& method,
             continue;
         }
         return diagnostics.add(
-            Diagnostic{Code::S3012, method.span,
-                       fmt::format("`{}` may change `{}`, which holds values of the type `{}`",
-                                   method.name, variable_name(path), to_string(method.owner))}
+            diagnostic(Code::S3012, method.span,
+                       "`{}` may change `{}`, which holds values of the type `{}`", method.name,
+                       variable_name(path), to_string(method.owner))
                 .note("a collection calls this method while it is searched or rearranged"));
     }
 }
 
 } // namespace
 
-void check_exclusivity(Program const& program, Owner owner, diagnostics::Diagnostics& diagnostics)
+void check_exclusivity(Program const& program, Owner owner, Diagnostics& diagnostics)
 {
     ExclusivityCheck check{program, diagnostics};
     for_each_root(owner, check);
@@ -207,7 +201,7 @@ bool is_lost_with(Expr const& place, Expr const& whole)
 
 class ReplacedSubjects final : public Visitor {
 public:
-    explicit ReplacedSubjects(diagnostics::Diagnostics& diagnostics) : diagnostics_(diagnostics) {}
+    explicit ReplacedSubjects(Diagnostics& diagnostics) : diagnostics_(diagnostics) {}
 
     using Visitor::visit;
     void visit(Expr*& slot) override
@@ -284,23 +278,22 @@ private:
             replaced_, [&](Expr const* target) { return is_lost_with(name, *target); });
         if (found != replaced_.end()) {
             diagnostics_.add(
-                diagnostics::Diagnostic{
-                    diagnostics::Code::S6001, name.span,
-                    "this name refers to a part of a value that has been replaced"}
+                diagnostic(Code::S6001, name.span,
+                           "this name refers to a part of a value that has been replaced")
                     .at((*found)->span, "replaced here")
                     .suggest("copy the part with `let` before the assignment, or assign last"));
             replaced_.erase(found);
         }
     }
 
-    diagnostics::Diagnostics& diagnostics_;
+    Diagnostics& diagnostics_;
     bool has_subject_ = false;          // some earlier code matches a place
     std::vector<Expr const*> replaced_; // the targets of assignments that may have run
 };
 
 } // namespace
 
-void reject_replaced_subjects(Owner owner, diagnostics::Diagnostics& diagnostics)
+void reject_replaced_subjects(Owner owner, Diagnostics& diagnostics)
 {
     ReplacedSubjects search{diagnostics};
     for_each_root(owner, search);

@@ -2,10 +2,10 @@
 
 #include "semantics/analyse/effects/passes.hpp"
 #include "semantics/program/places.hpp"
+#include "semantics/program/report.hpp"
 #include "semantics/program/text/operation_names.hpp"
 
 #include <algorithm>
-#include <fmt/format.h>
 #include <iterator>
 #include <set>
 #include <string>
@@ -269,9 +269,6 @@ FunctionChanges find_function_changes(Program& program)
 
 // -- warnings
 
-using diagnostics::Code;
-using diagnostics::Diagnostic;
-
 namespace {
 
 /// Code that runs concurrently with other code: a task, or the code that starts tasks.
@@ -391,7 +388,7 @@ bool is_among(std::set<ChangedPlace> const& places, ChangedPlace const& place)
 
 class LostUpdates final : public Visitor {
 public:
-    LostUpdates(FunctionChanges const& functions, diagnostics::Diagnostics& diagnostics)
+    LostUpdates(FunctionChanges const& functions, Diagnostics& diagnostics)
         : functions_(functions), diagnostics_(diagnostics)
     {}
 
@@ -421,16 +418,15 @@ private:
     void compare(std::vector<ConcurrentCode> const& branches);
 
     FunctionChanges const& functions_;
-    diagnostics::Diagnostics& diagnostics_;
+    Diagnostics& diagnostics_;
 };
 
 Diagnostic lost_update(WaitingUpdate const& update, std::string_view others)
 {
     std::string const name = text_of(*update.place);
-    Diagnostic problem{
+    auto problem = diagnostic(
         Code::W0015, update.span,
-        fmt::format("`{}` is read before this waits, so changes that {} make meanwhile are lost",
-                    name, others)};
+        "`{}` is read before this waits, so changes that {} make meanwhile are lost", name, others);
     std::string const then =
         update.adds ? fmt::format("`{} {}= n`", name, name_of(*update.adds)) : "use `n`";
     problem.suggest(fmt::format("wait first: `let n = …`, then {}", then));
@@ -533,7 +529,7 @@ void LostUpdates::compare(std::vector<ConcurrentCode> const& branches)
 } // namespace
 
 Changes warn_of_lost_updates(FunctionChanges const& functions, Owner owner,
-                             diagnostics::Diagnostics& diagnostics)
+                             Diagnostics& diagnostics)
 {
     LostUpdates check{functions, diagnostics};
     for_each_root(owner, check);
@@ -545,7 +541,7 @@ Changes warn_of_lost_updates(FunctionChanges const& functions, Owner owner,
     return std::move(check.of_globals);
 }
 
-void warn_of_lost_global_updates(Changes const& all, diagnostics::Diagnostics& diagnostics)
+void warn_of_lost_global_updates(Changes const& all, Diagnostics& diagnostics)
 {
     for (auto const& [where, update] : all.waiting) {
         if (is_among(all.places, where.first)) {

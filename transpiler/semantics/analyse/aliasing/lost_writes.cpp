@@ -6,11 +6,11 @@
 #include "semantics/analyse/effects/accesses.hpp"
 #include "semantics/program/places.hpp"
 #include "semantics/program/program.hpp"
+#include "semantics/program/report.hpp"
 #include "semantics/program/value_parts.hpp"
 #include "semantics/program/walk.hpp"
 
 #include <algorithm>
-#include <fmt/format.h>
 #include <optional>
 #include <unordered_map>
 #include <unordered_set>
@@ -93,9 +93,6 @@ static void note_field_view(Stmt const& statement, FieldViews& known)
 // -- lost writes
 // Enforces that a write is never silently lost: reports every write that would go into a copy of
 // the place that the programmer meant (decision 103). Not thread-safe for one program.
-
-using diagnostics::Code;
-using diagnostics::Diagnostic;
 
 namespace {
 
@@ -201,7 +198,7 @@ bool is_copy_of_place(Expr const& value)
 
 class LostWriteFinder final : public Visitor {
 public:
-    LostWriteFinder(diagnostics::Diagnostics& diagnostics, Actor const* actor)
+    LostWriteFinder(Diagnostics& diagnostics, Actor const* actor)
         : diagnostics_(diagnostics), actor_(actor)
     {}
 
@@ -232,7 +229,7 @@ private:
     void report_member(Span span, Local const& member);
     void report(Span span, std::string message, std::string_view help, Local const* local);
 
-    diagnostics::Diagnostics& diagnostics_;
+    Diagnostics& diagnostics_;
     Actor const* actor_; // null outside actors
     FieldViews field_views_;
     Origin origin_ = Origin::pattern;
@@ -382,9 +379,9 @@ void LostWriteFinder::check_returned_copy(Call const& getter)
         return report_member(getter.span, *field);
     }
     if (Expr const* const copied = ReturnedCopy::of(*getter.function)) {
-        diagnostics_.add(Diagnostic{
-            Code::S0004, getter.span,
-            fmt::format("this would change the copy that `{}` returns", getter.function->name)}
+        diagnostics_.add(diagnostic(Code::S0004, getter.span,
+                                    "this would change the copy that `{}` returns",
+                                    getter.function->name)
                              .at(copied->span, "copied here")
                              .suggest("change the original through its own name"));
     }
@@ -518,7 +515,7 @@ void LostWriteFinder::report_unread()
 
 } // namespace
 
-void reject_lost_writes(Owner owner, diagnostics::Diagnostics& diagnostics)
+void reject_lost_writes(Owner owner, Diagnostics& diagnostics)
 {
     Function const* const function = owner_as<Function>(owner);
     Actor const* const actor = function ? function->actor : owner_as<Actor>(owner);

@@ -15,6 +15,7 @@
 #include "semantics/environment/traits.hpp"
 #include "semantics/environment/type_properties.hpp"
 #include "semantics/program/places.hpp"
+#include "semantics/program/report.hpp"
 #include "semantics/program/value_parts.hpp"
 #include "semantics/program/walk.hpp"
 
@@ -94,7 +95,7 @@ public:
 
     void run();
     /// Reports each `identify` that is confined, because a WebSocket calls it on any thread.
-    void check_identify_functions(diagnostics::Diagnostics& diagnostics) const;
+    void check_identify_functions(Diagnostics& diagnostics) const;
 
     using Visitor::visit;
     void visit(Expr*& slot) override;
@@ -436,7 +437,7 @@ void SharedVariables::run()
     decide();
 }
 
-void SharedVariables::check_identify_functions(diagnostics::Diagnostics& diagnostics) const
+void SharedVariables::check_identify_functions(Diagnostics& diagnostics) const
 {
     for (Expr const* value : identify_functions_) {
         while (value->kind == ExprKind::convert) {
@@ -445,8 +446,8 @@ void SharedVariables::check_identify_functions(diagnostics::Diagnostics& diagnos
         if ((value->kind == ExprKind::closure && as<Closure>(*value).confined) ||
             (value->kind == ExprKind::function_reference && as<FunctionRef>(*value).confined)) {
             diagnostics.add(
-                diagnostics::Diagnostic{diagnostics::Code::S3002, value->span,
-                                        "the `identify` of `http.api` shares a variable"}
+                diagnostic(Code::S3002, value->span,
+                           "the `identify` of `http.api` shares a variable")
                     .note("each WebSocket keeps the function, and calls it on any thread")
                     .suggest("use only `let` values in it, and keep sessions in a grain"));
         }
@@ -462,7 +463,7 @@ bool is_shared_variable(Program& program, Global const& global)
     return global.mutable_ || made.found || (global.type && shares_storage(program, global.type));
 }
 
-void find_shared_variables(Program& program, diagnostics::Diagnostics& diagnostics)
+void find_shared_variables(Program& program, Diagnostics& diagnostics)
 {
     SharedVariables pass{program};
     pass.run();

@@ -3,12 +3,12 @@
 #include "semantics/analyse/aliasing/passes.hpp"
 
 #include "semantics/program/places.hpp"
+#include "semantics/program/report.hpp"
 #include "semantics/program/sendable.hpp"
 #include "semantics/program/value_parts.hpp"
 #include "semantics/program/walk.hpp"
 
 #include <algorithm>
-#include <fmt/format.h>
 #include <map>
 #include <set>
 #include <string>
@@ -20,9 +20,6 @@ namespace janus::semantics {
 // Checks the variables that tasks and actors share. A task and its spawner that share a `var`
 // never run in parallel, but the order of their changes is unspecified. Not thread-safe for one
 // program.
-
-using diagnostics::Code;
-using diagnostics::Diagnostic;
 
 namespace {
 
@@ -107,7 +104,7 @@ private:
 
 class SharingCheck : public Visitor {
 public:
-    SharingCheck(Program& program, diagnostics::Diagnostics& diagnostics)
+    SharingCheck(Program& program, Diagnostics& diagnostics)
         : program_(program), diagnostics_(diagnostics)
     {}
 
@@ -164,10 +161,9 @@ private:
                 if (local && is_borrowed(whole) && local == changed_local(*call.arguments[whole]) &&
                     !is_inside_option(*call.arguments[whole])) {
                     diagnostics_.add(
-                        Diagnostic{
-                            Code::P0014, call.arguments[part]->span,
-                            fmt::format("this reference becomes invalid if `{}` sets `{}` to null",
-                                        call.function->name, local->name)}
+                        diagnostic(Code::P0014, call.arguments[part]->span,
+                                   "this reference becomes invalid if `{}` sets `{}` to null",
+                                   call.function->name, local->name)
                             .at(call.arguments[whole]->span, "the whole option is borrowed here"));
                 }
             }
@@ -192,9 +188,9 @@ private:
         } else if (action->kind != ExprKind::function_reference ||
                    (is_stand_in && as<FunctionRef>(*action).function->actor)) {
             diagnostics_.add(
-                Diagnostic{Code::S3002, action->span,
-                           fmt::format("`{}` cannot tell what this function value refers to",
-                                       is_stand_in ? "stand_in" : "sim.on")}
+                diagnostic(Code::S3002, action->span,
+                           "`{}` cannot tell what this function value refers to",
+                           is_stand_in ? "stand_in" : "sim.on")
                     .suggest("write the closure in the call, or pass the name of a function"));
         }
     }
@@ -209,10 +205,10 @@ private:
         for (Local const* local : closure.captures) {
             if (find_rejected_part(program_.types, local->type, rule)) {
                 diagnostics_.add(
-                    Diagnostic{Code::S3002, closure.span,
-                               fmt::format("this function runs on another node, where `{}` is "
-                                           "not valid",
-                                           local->name)}
+                    diagnostic(Code::S3002, closure.span,
+                               "this function runs on another node, where `{}` is "
+                               "not valid",
+                               local->name)
                         .note("references to actors, functions and handles belong to one node")
                         .suggest("name the grain inside the function, or return an actor from the "
                                  "function and send it the reference in a message")
@@ -271,16 +267,15 @@ private:
     {
         if (uses_actor(closure)) {
             diagnostics_.add(
-                Diagnostic{Code::S3002, span, "this function uses the state of its actor"}
+                diagnostic(Code::S3002, span, "this function uses the state of its actor")
                     .note("an actor does not share its variables with other actors")
                     .suggest("copy the state into a `let`, and use the copy in the function"));
         }
         for (Local const* local : closure.captures) {
             if (!local->shared_cell && shares_storage(program_, local->type)) {
                 diagnostics_.add(
-                    Diagnostic{
-                        Code::S3002, span,
-                        fmt::format("this function uses `{}`, which is not sendable", local->name)}
+                    diagnostic(Code::S3002, span, "this function uses `{}`, which is not sendable",
+                               local->name)
                         .note("a slice, an iterator, a `&dyn` or a C++ object would be shared with "
                               "the sender")
                         .suggest("capture a list or a plain value instead")
@@ -289,9 +284,9 @@ private:
             if (!local->shared_cell || local->name.empty()) {
                 continue;
             }
-            diagnostics_.add(Diagnostic{
-                Code::S3002, span,
-                fmt::format("this function would share `var` `{}` with another actor", local->name)}
+            diagnostics_.add(diagnostic(Code::S3002, span,
+                                        "this function would share `var` `{}` with another actor",
+                                        local->name)
                                  .note("an actor does not share its variables with other actors")
                                  .suggest("capture a copy: declare it with `let` instead of `var`")
                                  .at(local->span, fmt::format("`{}` declared here", local->name)));
@@ -301,7 +296,7 @@ private:
     /// Reports a task that waits for a captured `Reply`, because a reply wakes only its creator.
     class CapturedReplyCheck final : public Visitor {
     public:
-        CapturedReplyCheck(Closure const& task, diagnostics::Diagnostics& diagnostics)
+        CapturedReplyCheck(Closure const& task, Diagnostics& diagnostics)
             : captures_(task.captures), diagnostics_(diagnostics)
         {}
 
@@ -314,8 +309,8 @@ private:
                 waits ? changed_local(*as<Call>(*slot).arguments[0]) : nullptr;
             if (reply && std::find(captures_.begin(), captures_.end(), reply) != captures_.end()) {
                 diagnostics_.add(
-                    Diagnostic{Code::S3002, slot->span,
-                               "only the task that created a `Reply` can wait for it"}
+                    diagnostic(Code::S3002, slot->span,
+                               "only the task that created a `Reply` can wait for it")
                         .at(reply->span, "created here, outside the task")
                         .suggest(
                             "create the `Reply` in the task, or wait for it outside the task"));
@@ -325,7 +320,7 @@ private:
 
     private:
         NodeList<Local*> captures_;
-        diagnostics::Diagnostics& diagnostics_;
+        Diagnostics& diagnostics_;
     };
 
     void check(Closure& closure)
@@ -338,17 +333,17 @@ private:
             Mention mention{local};
             Expr* body = closure.function->body;
             mention.visit(body);
-            diagnostics_.add(
-                Diagnostic{Code::W0009, mention.span.empty() ? closure.span : mention.span,
-                           fmt::format("`var` `{}` is shared with a task", local->name)}
-                    .at(local->span, fmt::format("`{}` declared here", local->name))
-                    .suggest("send the values through a channel, or return them "
-                             "from the task and `await` it"));
+            diagnostics_.add(diagnostic(Code::W0009,
+                                        mention.span.empty() ? closure.span : mention.span,
+                                        "`var` `{}` is shared with a task", local->name)
+                                 .at(local->span, fmt::format("`{}` declared here", local->name))
+                                 .suggest("send the values through a channel, or return them "
+                                          "from the task and `await` it"));
         }
     }
 
     Program& program_;
-    diagnostics::Diagnostics& diagnostics_;
+    Diagnostics& diagnostics_;
     std::set<Local const*> warned_;
     std::map<Local const*, Closure const*> closures_; // the closure that each `let` holds
 };
@@ -398,8 +393,7 @@ bool uses_actor(Closure const& closure)
     return use.found;
 }
 
-std::vector<Expr*> warn_of_shared_variables(Program& program, Owner owner,
-                                            diagnostics::Diagnostics& diagnostics)
+std::vector<Expr*> warn_of_shared_variables(Program& program, Owner owner, Diagnostics& diagnostics)
 {
     SharingCheck check{program, diagnostics};
     for_each_root(owner, check);
@@ -407,7 +401,7 @@ std::vector<Expr*> warn_of_shared_variables(Program& program, Owner owner,
 }
 
 void warn_of_shared_globals(Program& program, std::vector<Expr*> const& tasks,
-                            diagnostics::Diagnostics& diagnostics)
+                            Diagnostics& diagnostics)
 {
     if (std::ranges::none_of(program.globals,
                              [](Global const& one) { return one.mutable_ || one.deferred; })) {
@@ -421,21 +415,18 @@ void warn_of_shared_globals(Program& program, std::vector<Expr*> const& tasks,
         writes.visit(task);
     }
     for (auto const& [global, place] : writes.found) {
-        diagnostics.add(Diagnostic{
-            Code::W0009, place,
-            fmt::format(
+        diagnostics.add(
+            diagnostic(
+                Code::W0009, place,
                 "`var` `{}` is global, so the actors and tasks that use it cannot run in parallel",
-                global->name)}
-                            .at(global->span, fmt::format("`{}` declared here", global->name))
-                            .suggest("keep the value in an actor, and `ask` that actor for it"));
+                global->name)
+                .at(global->span, fmt::format("`{}` declared here", global->name))
+                .suggest("keep the value in an actor, and `ask` that actor for it"));
     }
 }
 
 // -- exclusive state
 // Checks that state with the memory tag `Local.Exclusive` never leaves its field.
-
-using diagnostics::Code;
-using diagnostics::Diagnostic;
 
 bool is_runtime_method(Function const& function, std::string_view type, std::string_view name)
 {
@@ -502,8 +493,7 @@ private:
 
 class SentValues final : public Visitor {
 public:
-    SentValues(Actor const& actor, diagnostics::Diagnostics& diagnostics)
-        : diagnostics_(diagnostics)
+    SentValues(Actor const& actor, Diagnostics& diagnostics) : diagnostics_(diagnostics)
     {
         for (std::size_t at = 0; at < actor.state.size(); ++at) {
             if (actor.state[at].tag == MemoryTag::local_exclusive) {
@@ -604,21 +594,20 @@ private:
         if (number && !numbers) {
             return;
         }
-        diagnostics_.add(
-            Diagnostic{Code::S3002, search.found->span,
-                       fmt::format("`{}` is Local.Exclusive and cannot be {}", field.name, what)}
-                .note("only its actor may hold the value, and no copy may be made")
-                .suggest("use it in place, or make a new value from its elements")
-                .at(field.span, "declared here"));
+        diagnostics_.add(diagnostic(Code::S3002, search.found->span,
+                                    "`{}` is Local.Exclusive and cannot be {}", field.name, what)
+                             .note("only its actor may hold the value, and no copy may be made")
+                             .suggest("use it in place, or make a new value from its elements")
+                             .at(field.span, "declared here"));
     }
 
-    diagnostics::Diagnostics& diagnostics_;
+    Diagnostics& diagnostics_;
     Locals exclusive_;
 };
 
 } // namespace
 
-void check_sent_values(Owner owner, diagnostics::Diagnostics& diagnostics)
+void check_sent_values(Owner owner, Diagnostics& diagnostics)
 {
     Function const* const function = owner_as<Function>(owner);
     if (Actor const* const actor = function ? function->actor : owner_as<Actor>(owner)) {

@@ -4,13 +4,13 @@
 #include "semantics/analyse/effects/accesses.hpp"
 #include "semantics/analyse/effects/node_effects.hpp"
 #include "semantics/program/places.hpp"
+#include "semantics/program/report.hpp"
 #include "semantics/program/sendable.hpp"
 #include "semantics/program/value_parts.hpp"
 #include "semantics/program/walk.hpp"
 
 #include <algorithm>
 #include <deque>
-#include <fmt/format.h>
 #include <map>
 #include <unordered_map>
 #include <utility>
@@ -469,9 +469,6 @@ ViewFlow trace_view(Program& program, Expr& body, Expr const& view)
 // list does not know them, and neither does the commit of a grain. A view of such a list must
 // therefore end with the function that makes it, and the collection must not be shared meanwhile.
 
-using diagnostics::Code;
-using diagnostics::Diagnostic;
-
 namespace {
 
 /// A statement of a block, or the block's value if `index` is the number of its statements.
@@ -640,8 +637,7 @@ private:
 /// Checks the views that one function, closure or handler makes.
 class StoredViewCheck {
 public:
-    StoredViewCheck(Program& program, Expr* body, bool is_in_grain,
-                    diagnostics::Diagnostics& diagnostics)
+    StoredViewCheck(Program& program, Expr* body, bool is_in_grain, Diagnostics& diagnostics)
         : program_(program), body_(body), is_in_grain_(is_in_grain), diagnostics_(diagnostics)
     {}
 
@@ -672,7 +668,7 @@ private:
     Program& program_;
     Expr* body_;
     bool is_in_grain_;
-    diagnostics::Diagnostics& diagnostics_;
+    Diagnostics& diagnostics_;
     ViewSiteFinder found_;
 };
 
@@ -778,10 +774,9 @@ void StoredViewCheck::check_extent(ViewSite const& site, ViewFlow const& flow)
             : possible.shares ? Hazard{"may be copied", "the copy would see"}
                               : Hazard{"may lose elements", "a removed element would see"};
         diagnostics_.add(
-            Diagnostic{Code::S3011, site.view->span,
-                       fmt::format("`{}` {} while {} refers to an element of it", site.variable(),
-                                   event,
-                                   bound ? fmt::format("`{}`", bound->name) : "a stored value")}
+            diagnostic(Code::S3011, site.view->span, "`{}` {} while {} refers to an element of it",
+                       site.variable(), event,
+                       bound ? fmt::format("`{}`", bound->name) : "a stored value")
                 .note(fmt::format("{} what is written through the slice", reason))
                 .suggest("borrow the element with `&mut`, or put the slice into an inner block"));
     }
@@ -796,9 +791,9 @@ void StoredViewCheck::report_escape(ViewSite const& site, ViewFlow const& flow)
             ? "the grain would not store what is written through the slice later"
             : "the borrowed list may be part of a collection or a grain, which would not notice "
               "later writes through the slice";
-    Diagnostic problem{Code::S3011, site.view->span,
-                       fmt::format("this slice {} `{}` may outlive the code that makes it",
-                                   is_element ? "into an element of" : "of", site.variable())};
+    auto problem = diagnostic(Code::S3011, site.view->span,
+                              "this slice {} `{}` may outlive the code that makes it",
+                              is_element ? "into an element of" : "of", site.variable());
     if (Span const where = flow.escapes_at ? *flow.escapes_at : *flow.returned_at;
         where != site.view->span) {
         problem.at(where,
@@ -835,7 +830,7 @@ private:
 
 } // namespace
 
-void check_stored_views(Program& program, Owner owner, diagnostics::Diagnostics& diagnostics)
+void check_stored_views(Program& program, Owner owner, Diagnostics& diagnostics)
 {
     Function const* const function = owner_as<Function>(owner);
     Actor const* const actor = function ? function->actor : owner_as<Actor>(owner);

@@ -4,11 +4,11 @@
 
 #include "semantics/analyse/effects/accesses.hpp"
 #include "semantics/program/places.hpp"
+#include "semantics/program/report.hpp"
 #include "semantics/program/value_parts.hpp"
 #include "semantics/program/walk.hpp"
 
 #include <algorithm>
-#include <fmt/format.h>
 #include <map>
 #include <set>
 #include <unordered_map>
@@ -35,7 +35,7 @@ namespace {
 
 class CaptureFinder : public Visitor {
 public:
-    CaptureFinder(Program& program, diagnostics::Diagnostics& diagnostics)
+    CaptureFinder(Program& program, Diagnostics& diagnostics)
         : program_(program), diagnostics_(diagnostics)
     {}
 
@@ -76,7 +76,7 @@ private:
     void change_through_views(Expr const& call);
 
     Program& program_;
-    diagnostics::Diagnostics& diagnostics_;
+    Diagnostics& diagnostics_;
     std::vector<Frame> frames_;
     /// How many closures surround the declaration of each local.
     std::unordered_map<Local const*, std::size_t> owners_;
@@ -262,8 +262,7 @@ void CaptureFinder::borrow_self()
         }
         if (made.closure->kept && made.changes_self) {
             diagnostics_.add(
-                diagnostics::Diagnostic{diagnostics::Code::S6001, made.closure->span,
-                                        "this closure changes `self`"}
+                diagnostic(Code::S6001, made.closure->span, "this closure changes `self`")
                     .note("the closure may outlive the value that the method is called on")
                     .suggest("change a `var` in the closure, and copy it into `self` afterwards"));
         }
@@ -286,10 +285,8 @@ void CaptureFinder::refuse_kept_references()
             if (local->reference && (made.closure->kept || local->stands_for) &&
                 reported.insert(local).second) {
                 diagnostics_.add(
-                    diagnostics::Diagnostic{
-                        diagnostics::Code::S6001, local->span,
-                        fmt::format("a closure uses `{}`, which is a `&mut` reference",
-                                    local->name)}
+                    diagnostic(Code::S6001, local->span,
+                               "a closure uses `{}`, which is a `&mut` reference", local->name)
                         .note("the closure may outlive the borrowed value")
                         .suggest("copy the value into a `var`, use the `var` in the closure, "
                                  "and write it back"));
@@ -318,7 +315,7 @@ bool is_borrowed(Call const& call, std::size_t at)
     return taken && taken->kind == TypeKind::function && !is_lazy;
 }
 
-void find_captures(Selection const& selection, diagnostics::Diagnostics& diagnostics)
+void find_captures(Selection const& selection, Diagnostics& diagnostics)
 {
     CaptureFinder finder{selection.program, diagnostics};
     for_each_root(selection, finder);
@@ -575,7 +572,7 @@ private:
 
 } // namespace
 
-void check_closure_cycles(Owner owner, diagnostics::Diagnostics& diagnostics)
+void check_closure_cycles(Owner owner, Diagnostics& diagnostics)
 {
     SharedHolders holders;
     for_each_root(owner, holders);
@@ -592,10 +589,10 @@ void check_closure_cycles(Owner owner, diagnostics::Diagnostics& diagnostics)
         local->is_emptied = true;
         if (flow.outlives(closure, local) && reported.insert(local).second) {
             diagnostics.add(
-                diagnostics::Diagnostic{diagnostics::Code::S6001, closure->span,
-                                        fmt::format("this closure uses `{}` and is stored in it, "
-                                                    "so neither would ever be freed",
-                                                    local->name)}
+                diagnostic(Code::S6001, closure->span,
+                           "this closure uses `{}` and is stored in it, "
+                           "so neither would ever be freed",
+                           local->name)
                     .at(local->span, fmt::format("`{}` declared here", local->name))
                     .note("the closure may leave the variable's block, or is passed to code that "
                           "may keep it")

@@ -7,12 +7,12 @@
 
 #include "semantics/analyse/aliasing/passes.hpp"
 #include "semantics/environment/traits.hpp"
+#include "semantics/program/report.hpp"
 #include "semantics/program/text/schema.hpp"
 #include "semantics/program/value_parts.hpp"
 #include "semantics/program/workflow.hpp"
 
 #include <algorithm>
-#include <fmt/format.h>
 #include <unordered_set>
 
 namespace janus::semantics {
@@ -21,7 +21,7 @@ namespace {
 
 class DecodedTypeCheck {
 public:
-    DecodedTypeCheck(Program& program, diagnostics::Diagnostics& diagnostics)
+    DecodedTypeCheck(Program& program, Diagnostics& diagnostics)
         : program_(program), diagnostics_(diagnostics)
     {}
 
@@ -196,7 +196,7 @@ private:
     {
         if (reported_.insert(culprit).second) {
             diagnostics_.add(
-                diagnostics::Diagnostic{diagnostics::Code::P0010, span, std::move(message)}
+                Diagnostic{Code::P0010, span, std::move(message)}
                     .note(fmt::format("the runtime runs this code on any thread when it decodes "
                                       "the data of `{}`",
                                       root_->name))
@@ -205,7 +205,7 @@ private:
     }
 
     Program& program_;
-    diagnostics::Diagnostics& diagnostics_;
+    Diagnostics& diagnostics_;
     Entity const* root_ = nullptr; // the declaration whose types are being searched
     Actor const* actor_ = nullptr; // null unless `root_` is an actor
     std::unordered_set<TypeRef> seen_;
@@ -226,7 +226,7 @@ std::string use_of_variable(Program& program, ReachedNode reached)
                : std::string();
 }
 
-void check_decoded_types(Program& program, diagnostics::Diagnostics& diagnostics)
+void check_decoded_types(Program& program, Diagnostics& diagnostics)
 {
     DecodedTypeCheck check{program, diagnostics};
     for (Variants const& type : program.variants) {
@@ -239,7 +239,7 @@ void check_decoded_types(Program& program, diagnostics::Diagnostics& diagnostics
     }
 }
 
-void check_decoded_types_of_workflows(Program& program, diagnostics::Diagnostics& diagnostics)
+void check_decoded_types_of_workflows(Program& program, Diagnostics& diagnostics)
 {
     DecodedTypeCheck check{program, diagnostics};
     for (Actor const& actor : program.actors) {

@@ -9,9 +9,9 @@
 
 #include "semantics/analyse/effects/accesses.hpp"
 #include "semantics/analyse/effects/node_effects.hpp"
+#include "semantics/program/report.hpp"
 
 #include <algorithm>
-#include <fmt/format.h>
 #include <tuple>
 #include <unordered_map>
 #include <unordered_set>
@@ -20,8 +20,6 @@ namespace janus::semantics {
 
 namespace {
 
-using diagnostics::Code;
-using diagnostics::Diagnostic;
 using GlobalList = std::vector<Global const*>;
 
 Accesses summary_of_all(std::vector<Expr*> const& code)
@@ -55,7 +53,7 @@ GlobalList globals_used_by(Accesses const& code)
 
 class GlobalOrder {
 public:
-    GlobalOrder(Program const& program, diagnostics::Diagnostics& diagnostics)
+    GlobalOrder(Program const& program, Diagnostics& diagnostics)
         : program_(program), diagnostics_(diagnostics)
     {
         for (Global const& global : program.globals) {
@@ -109,8 +107,8 @@ private:
         if (reported_.contains(&first)) {
             return;
         }
-        Diagnostic problem{Code::S2002, first.span,
-                           fmt::format("the value of `{}` depends on itself", first.name)};
+        auto problem =
+            diagnostic(Code::S2002, first.span, "the value of `{}` depends on itself", first.name);
         for (std::size_t at = 0; at < cycle.size(); ++at) {
             auto const is_next = [&](ReachedNode reached) {
                 return reached.node->kind == ExprKind::global &&
@@ -129,7 +127,7 @@ private:
     }
 
     Program const& program_;
-    diagnostics::Diagnostics& diagnostics_;
+    Diagnostics& diagnostics_;
     std::unordered_map<Global const*, GlobalList> uses_;
     std::unordered_map<Module const*, GlobalList> by_module_;
     GlobalList path_;
@@ -138,7 +136,7 @@ private:
 };
 
 void refuse_early_use_of_node(Program const& program, Global const& global,
-                              diagnostics::Diagnostics& diagnostics)
+                              Diagnostics& diagnostics)
 {
     auto const refuse = [&](EffectSet effects, char const* problem, char const* hint) {
         // An initialiser that waits has an error already.
@@ -184,7 +182,7 @@ bool is_ready_at_load(Global const& global)
 
 } // namespace
 
-void order_globals(Program& program, diagnostics::Diagnostics& diagnostics)
+void order_globals(Program& program, Diagnostics& diagnostics)
 {
     GlobalOrder order{program, diagnostics};
     for (Module& module : program.module_storage) {

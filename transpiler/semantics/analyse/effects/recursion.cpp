@@ -6,11 +6,11 @@
 #include "semantics/environment/traits.hpp"
 #include "semantics/program/components.hpp"
 #include "semantics/program/places.hpp"
+#include "semantics/program/report.hpp"
 #include "semantics/program/type.hpp"
 #include "semantics/program/value_parts.hpp"
 #include "semantics/program/walk.hpp"
 
-#include <fmt/format.h>
 #include <map>
 #include <numeric>
 #include <unordered_map>
@@ -445,7 +445,7 @@ constexpr ByteCount min_counted_bytes = 1024;
 /// Estimates the sizes of types, and reports those that are too large.
 class ValueSizes {
 public:
-    ValueSizes(Program& program, diagnostics::Diagnostics& diagnostics)
+    ValueSizes(Program& program, Diagnostics& diagnostics)
         : program_(program), diagnostics_(diagnostics)
     {}
 
@@ -496,10 +496,9 @@ public:
     void reject(Span place, std::string_view what, ByteCount bytes, ByteCount limit)
     {
         ByteCount const tenths = (bytes * 10 + mebibyte - 1) / mebibyte;
-        diagnostics_.add(diagnostics::Diagnostic{
-            diagnostics::Code::S2050, place,
-            fmt::format("{} may take {}.{} MiB of stack, but the limit is {} MiB", what,
-                        tenths / 10, tenths % 10, limit / mebibyte)}
+        diagnostics_.add(diagnostic(Code::S2050, place,
+                                    "{} may take {}.{} MiB of stack, but the limit is {} MiB", what,
+                                    tenths / 10, tenths % 10, limit / mebibyte)
                              .suggest("replace a large array, `[N]T`, with a list, `[T]`, whose "
                                       "elements are on the heap"));
     }
@@ -578,7 +577,7 @@ private:
     }
 
     Program& program_;
-    diagnostics::Diagnostics& diagnostics_;
+    Diagnostics& diagnostics_;
     std::unordered_map<TypeRef, ByteCount> sizes_;
     std::unordered_set<TypeRef> checked_;
 };
@@ -704,8 +703,7 @@ void measure_chains(std::vector<CallCycle>& cycles, Edges const& edges,
 
 } // namespace
 
-void check_stack_use(Program& program, CallGraph const& calls,
-                     diagnostics::Diagnostics& diagnostics)
+void check_stack_use(Program& program, CallGraph const& calls, Diagnostics& diagnostics)
 {
     ValueSizes sizes(program, diagnostics);
     check_declared_sizes(program, sizes);

@@ -3,16 +3,15 @@
 
 #include "semantics/analyse/effects/passes.hpp"
 
-#include "diagnostics/quoted.hpp"
 #include "semantics/check/waiting_variants.hpp"
 #include "semantics/program/places.hpp"
 #include "semantics/program/program.hpp"
+#include "semantics/program/report.hpp"
 #include "semantics/program/value_parts.hpp"
 #include "semantics/program/walk.hpp"
 
 #include <algorithm>
 #include <deque>
-#include <fmt/format.h>
 #include <map>
 #include <optional>
 #include <set>
@@ -178,8 +177,6 @@ private:
     /// Maps a method to its declaration in the trait.
     std::map<Function const*, Function const*> trait_methods_;
 };
-
-using diagnostics::quoted;
 
 namespace {
 
@@ -704,10 +701,6 @@ static WaitSites collect_wait_sites(Program& program)
 // Afterwards the type of a `FunctionRef`, of a closure and of a nested function's local is marked
 // as suspending exactly if a call of that value may suspend.
 
-using diagnostics::Code;
-using diagnostics::Diagnostic;
-using diagnostics::quoted;
-
 namespace {
 
 bool is_waiting(Function const& function)
@@ -760,7 +753,7 @@ bool is_used_as_plain(FunctionValue const& value)
 
 class Solver {
 public:
-    Solver(Program& program, WaitSites& sites, diagnostics::Diagnostics& diagnostics)
+    Solver(Program& program, WaitSites& sites, Diagnostics& diagnostics)
         : program_(program), sites_(sites), diagnostics_(diagnostics)
     {}
 
@@ -791,7 +784,7 @@ private:
 
     Program& program_;
     WaitSites& sites_;
-    diagnostics::Diagnostics& diagnostics_;
+    Diagnostics& diagnostics_;
     std::multimap<Function const*, std::pair<WaitUnit*, WaitSite const*>> callers_;
     std::map<Function const*, WaitUnit const*> bodies_;
     std::vector<Function const*> worklist_; // suspending functions whose callers are not marked yet
@@ -1035,8 +1028,8 @@ void Solver::report(WaitUnit const& unit)
         if (!waits(site)) {
             continue;
         }
-        Diagnostic problem{Code::S0012, site.span,
-                           fmt::format("{} cannot wait, but {} does", unit.place, site.what)};
+        auto problem = diagnostic(Code::S0012, site.span, "{} cannot wait, but {} does", unit.place,
+                                  site.what);
         explain_wait(problem, site.callee);
         diagnostics_.add(std::move(problem).suggest(unit.help));
     }
@@ -1096,10 +1089,10 @@ void Solver::report(FunctionValue const& value)
                             ? fmt::format("{} passed to `{}`", subject, value.passed_to->name)
                             : fmt::format("{} used as a `{}`", subject, to_string(node.type));
     WaitCause const* const cause = main_cause(*value.function, {});
-    Diagnostic problem{Code::S0012, node.span, fmt::format("{} cannot wait", place)};
+    auto problem = diagnostic(Code::S0012, node.span, "{} cannot wait", place);
     if (closure && cause) {
-        problem = Diagnostic{Code::S0012, cause->span,
-                             fmt::format("{} cannot wait, but {} does", place, cause->what)};
+        problem =
+            diagnostic(Code::S0012, cause->span, "{} cannot wait, but {} does", place, cause->what);
         explain_wait(problem, cause->callee);
         problem.at(node.span, "this closure");
     } else {
@@ -1133,17 +1126,15 @@ void Solver::report(HigherOrderCall const& site)
         if (named_function(given) || !waits_unexpectedly(call, at) || call.function->is_broken) {
             continue;
         }
-        diagnostics_.add(Diagnostic{Code::S0012, given.span,
-                                    fmt::format("`{}` passed to `{}` cannot wait",
-                                                to_string(given.type), call.function->name)}
+        diagnostics_.add(diagnostic(Code::S0012, given.span, "`{}` passed to `{}` cannot wait",
+                                    to_string(given.type), call.function->name)
                              .suggest("write a `for` loop instead"));
     }
 }
 
 } // namespace
 
-void infer_suspension(Program& program, diagnostics::Diagnostics& diagnostics,
-                      WaitingVariants* variants)
+void infer_suspension(Program& program, Diagnostics& diagnostics, WaitingVariants* variants)
 {
     for (;;) {
         WaitSites sites = collect_wait_sites(program);

@@ -5,13 +5,13 @@
 #include "semantics/analyse/aliasing/passes.hpp"
 #include "semantics/program/places.hpp"
 #include "semantics/program/posts.hpp"
+#include "semantics/program/report.hpp"
 #include "semantics/program/sendable.hpp"
 #include "semantics/program/text/schema.hpp"
 #include "semantics/program/value_parts.hpp"
 #include "semantics/program/walk.hpp"
 
 #include <algorithm>
-#include <fmt/format.h>
 #include <map>
 #include <optional>
 #include <unordered_map>
@@ -26,17 +26,14 @@ namespace janus::semantics {
 
 namespace {
 
-using diagnostics::Code;
-using diagnostics::Diagnostic;
-
 std::optional<Diagnostic> find_unfit_grain(Actor const& grain, Span span, std::string_view action)
 {
     if (grain.options.persist == Persist::turn && stores_something(grain)) {
         return std::nullopt;
     }
-    return Diagnostic{Code::P0010, span,
-                      fmt::format("`{}` cannot {}, because it is not stored after every turn",
-                                  grain.name, action)}
+    return diagnostic(Code::P0010, span,
+                      "`{}` cannot {}, because it is not stored after every turn", grain.name,
+                      action)
         .note("a grain records posts and keys in its row, so that each takes effect only once")
         .suggest(fmt::format("write `@persist(.turn)` before `grain {}`", grain.name));
 }
@@ -51,9 +48,8 @@ std::optional<Diagnostic> find_unfit_field(ConstructCase const& message, std::st
 {
     for (Expr const* const field : message.fields) {
         if (auto const reason = field ? why_not_storable(field->type) : std::nullopt) {
-            return Diagnostic{
-                Code::S3002, field->span,
-                fmt::format("this value cannot be {}, because it cannot be stored", action)}
+            return diagnostic(Code::S3002, field->span,
+                              "this value cannot be {}, because it cannot be stored", action)
                 .note(*reason);
         }
     }
@@ -70,7 +66,7 @@ std::optional<Diagnostic> find_unfit_message(Expr const& message)
     char const* const hint = "to get a response, put a `GrainRef` into the message, and let the "
                              "receiver post to it";
     if (made.case_->reply_field >= 0) {
-        return Diagnostic{Code::S3002, message.span, "a message with a `Reply` cannot be posted"}
+        return diagnostic(Code::S3002, message.span, "a message with a `Reply` cannot be posted")
             .suggest(hint);
     }
     return find_unfit_field(made, "posted");
@@ -82,8 +78,8 @@ std::optional<Diagnostic> find_unfit_call(IntrinsicCall const& ask)
         return problem;
     }
     if (auto const reason = why_not_storable(ask.type->arguments[0])) {
-        return Diagnostic{Code::S3002, ask.span,
-                          "this `ask` cannot have a key, because the reply cannot be stored"}
+        return diagnostic(Code::S3002, ask.span,
+                          "this `ask` cannot have a key, because the reply cannot be stored")
             .note(*reason);
     }
     return find_unfit_field(as<ConstructCase>(*ask.arguments[1]), "sent with a key");
@@ -98,7 +94,7 @@ std::optional<Diagnostic> find_unfit_step(IntrinsicCall const& call)
 
 class KeyedCallChecker final : public Visitor {
 public:
-    explicit KeyedCallChecker(diagnostics::Diagnostics& diagnostics) : diagnostics_(diagnostics) {}
+    explicit KeyedCallChecker(Diagnostics& diagnostics) : diagnostics_(diagnostics) {}
 
     using Visitor::visit;
     void visit(Expr*& slot) override
@@ -115,12 +111,12 @@ public:
     }
 
 private:
-    diagnostics::Diagnostics& diagnostics_;
+    Diagnostics& diagnostics_;
 };
 
 } // namespace
 
-void check_posted_messages(Owner owner, diagnostics::Diagnostics& diagnostics)
+void check_posted_messages(Owner owner, Diagnostics& diagnostics)
 {
     KeyedCallChecker calls(diagnostics);
     for_each_root(owner, calls);
@@ -146,7 +142,7 @@ void check_posted_messages(Owner owner, diagnostics::Diagnostics& diagnostics)
     }
 }
 
-void check_generic_posts(TypeTable& types, Actor& workflow, diagnostics::Diagnostics& diagnostics)
+void check_generic_posts(TypeTable& types, Actor& workflow, Diagnostics& diagnostics)
 {
     for (auto const& [post, type_arguments] : posts_of_helpers(types, workflow)) {
         if (post->arguments[1]->kind != ExprKind::construct_case) {
@@ -159,8 +155,8 @@ void check_generic_posts(TypeTable& types, Actor& workflow, diagnostics::Diagnos
             TypeRef const type = substitute(types, field->type, type_arguments);
             if (auto const reason = why_not_storable(type)) {
                 diagnostics.add(
-                    Diagnostic{Code::S3002, field->span,
-                               "this value cannot be posted, because it cannot be stored"}
+                    diagnostic(Code::S3002, field->span,
+                               "this value cannot be posted, because it cannot be stored")
                         .at(workflow.span,
                             fmt::format("it has the type `{}` in this workflow", to_string(type)))
                         .note(*reason));
@@ -183,7 +179,7 @@ bool starts_actor(Intrinsic intrinsic)
 
 class EarlyReplies final : public Visitor {
 public:
-    explicit EarlyReplies(diagnostics::Diagnostics& diagnostics) : diagnostics_(diagnostics) {}
+    explicit EarlyReplies(Diagnostics& diagnostics) : diagnostics_(diagnostics) {}
 
     using Visitor::visit;
     void visit(Expr*& slot) override
@@ -207,20 +203,20 @@ private:
     {
         if (value != nullptr && holds_reply(value->type)) {
             diagnostics_.add(
-                diagnostics::Diagnostic{diagnostics::Code::W0037, value->span,
-                                        "this reply could be sent before the grain has committed"}
+                diagnostic(Code::W0037, value->span,
+                           "this reply could be sent before the grain has committed")
                     .note(receiver +
                           " gets it at once, and may acknowledge a change that is then lost")
                     .suggest("pass the reply in a message, or reply from a task of the grain"));
         }
     }
 
-    diagnostics::Diagnostics& diagnostics_;
+    Diagnostics& diagnostics_;
 };
 
 } // namespace
 
-void check_early_replies(Owner owner, diagnostics::Diagnostics& diagnostics)
+void check_early_replies(Owner owner, Diagnostics& diagnostics)
 {
     Function const* const function = owner_as<Function>(owner);
     Actor const* const actor = function ? function->actor : owner_as<Actor>(owner);
@@ -241,9 +237,6 @@ void check_early_replies(Owner owner, diagnostics::Diagnostics& diagnostics)
 // rest.
 
 namespace {
-
-using diagnostics::Code;
-using diagnostics::Diagnostic;
 
 // Deeper calls are not followed, so that a long chain of functions cannot exhaust the stack.
 constexpr int max_call_depth = 64;
@@ -521,8 +514,7 @@ ExposedCase const* find_exposed_call(Actor const& grain, Arm const& arm)
 
 class AtomicTurnChecker {
 public:
-    AtomicTurnChecker(Program& program, AtomicCalls const& calls,
-                      diagnostics::Diagnostics& diagnostics)
+    AtomicTurnChecker(Program& program, AtomicCalls const& calls, Diagnostics& diagnostics)
         : program_(program), diagnostics_(diagnostics)
     {
         for (IntrinsicCall const* const call : calls) {
@@ -577,15 +569,15 @@ private:
     {
         if (effects.receive) {
             diagnostics_.add(
-                Diagnostic{Code::S3003, *effects.receive,
-                           "this would take another message in the middle of an atomic turn"}
+                diagnostic(Code::S3003, *effects.receive,
+                           "this would take another message in the middle of an atomic turn")
                     .at(cause, std::move(explanation))
                     .suggest("keep the progress in a field, and handle that message in an arm of "
                              "its own"));
         } else if (effects.late_wait) {
             diagnostics_.add(
-                Diagnostic{Code::S3003, *effects.late_wait,
-                           "this would commit a change in the middle of an atomic turn"}
+                diagnostic(Code::S3003, *effects.late_wait,
+                           "this would commit a change in the middle of an atomic turn")
                     .at(*effects.change_before_it, "a retry would repeat this change")
                     .at(cause, std::move(explanation))
                     .suggest("do every `ask` first, and then change the state and post"));
@@ -593,7 +585,7 @@ private:
     }
 
     Program& program_;
-    diagnostics::Diagnostics& diagnostics_;
+    Diagnostics& diagnostics_;
     std::unordered_map<Case const*, AtomicCalls> calls_;
 };
 
@@ -606,8 +598,7 @@ AtomicCalls find_atomic_calls(Owner owner)
     return std::move(finder.found);
 }
 
-void check_atomic_turns(Program& program, AtomicCalls const& calls,
-                        diagnostics::Diagnostics& diagnostics)
+void check_atomic_turns(Program& program, AtomicCalls const& calls, Diagnostics& diagnostics)
 {
     AtomicTurnChecker checker(program, calls, diagnostics);
     for (Actor& actor : program.actors) {

@@ -2,9 +2,9 @@
 
 #include "semantics/analyse/grains/passes.hpp"
 
+#include "semantics/program/report.hpp"
 #include "semantics/program/walk.hpp"
 
-#include <fmt/format.h>
 #include <optional>
 #include <set>
 
@@ -15,9 +15,6 @@ namespace janus::semantics {
 // without `on_reminder` (W0016), and a hook that was written as a function (W0017).
 
 namespace {
-
-using diagnostics::Code;
-using diagnostics::Diagnostic;
 
 /// Finds the functions that an actor's own code uses, and its first call of `remind`.
 class HookEvidence final : public Visitor {
@@ -56,7 +53,7 @@ bool is_hook_name(std::string_view name)
 
 } // namespace
 
-void warn_of_missing_hooks(Actor& actor, diagnostics::Diagnostics& diagnostics)
+void warn_of_missing_hooks(Actor& actor, Diagnostics& diagnostics)
 {
     HookEvidence evidence;
     for_each_root(actor, evidence);
@@ -66,20 +63,20 @@ void warn_of_missing_hooks(Actor& actor, diagnostics::Diagnostics& diagnostics)
     for (Function const* function : actor.functions) {
         if (is_hook_name(function->name) && !evidence.used.contains(function->name)) {
             diagnostics.add(
-                Diagnostic{Code::W0017, function->span,
-                           fmt::format("`func {}` is an ordinary function, so the runtime "
-                                       "never calls it",
-                                       function->name)}
+                diagnostic(Code::W0017, function->span,
+                           "`func {}` is an ordinary function, so the runtime "
+                           "never calls it",
+                           function->name)
                     .suggest(fmt::format("remove `func` to make it a hook: `{} do … end`",
                                          function->name)));
         }
     }
     if (evidence.reminder && !actor.has_hook(ast::HookKind::on_reminder)) {
         diagnostics.add(
-            Diagnostic{Code::W0016, *evidence.reminder,
-                       fmt::format("this reminder never fires, because `{}` has no "
-                                   "`on_reminder` hook",
-                                   actor.name)}
+            diagnostic(Code::W0016, *evidence.reminder,
+                       "this reminder never fires, because `{}` has no "
+                       "`on_reminder` hook",
+                       actor.name)
                 .suggest("add `on_reminder(name, scheduled_at) do … end` to the grain"));
     }
 }
@@ -92,7 +89,7 @@ namespace {
 
 class ActorsOnly final : public Visitor {
 public:
-    explicit ActorsOnly(diagnostics::Diagnostics& diagnostics) : diagnostics_(diagnostics) {}
+    explicit ActorsOnly(Diagnostics& diagnostics) : diagnostics_(diagnostics) {}
 
     using Visitor::visit;
     void visit(Expr*& slot) override
@@ -100,9 +97,8 @@ public:
         if (slot->kind == ExprKind::call) {
             Function const& called = *as<Call>(*slot).function;
             if (called.declared_effects.has({EffectKind::watches})) {
-                diagnostics_.add(diagnostics::Diagnostic{
-                    diagnostics::Code::S2001, slot->span,
-                    fmt::format("`{}` can only be used inside an actor", called.name)}
+                diagnostics_.add(diagnostic(Code::S2001, slot->span,
+                                            "`{}` can only be used inside an actor", called.name)
                                      .suggest("call it in an actor that has an `on_down` hook"));
             }
         }
@@ -110,12 +106,12 @@ public:
     }
 
 private:
-    diagnostics::Diagnostics& diagnostics_;
+    Diagnostics& diagnostics_;
 };
 
 } // namespace
 
-void check_outside_actors(Owner owner, diagnostics::Diagnostics& diagnostics)
+void check_outside_actors(Owner owner, Diagnostics& diagnostics)
 {
     Function* const function = owner_as<Function>(owner);
     if (function && function->body &&

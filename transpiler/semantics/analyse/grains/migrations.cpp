@@ -5,6 +5,7 @@
 
 #include "semantics/analyse/effects/node_effects.hpp"
 #include "semantics/analyse/effects/passes.hpp"
+#include "semantics/program/report.hpp"
 #include "semantics/program/text/dump.hpp"
 #include "semantics/program/text/stored_names.hpp"
 #include "semantics/program/view.hpp"
@@ -12,7 +13,6 @@
 
 #include <algorithm>
 #include <boost/crc.hpp>
-#include <fmt/format.h>
 #include <set>
 
 namespace janus::semantics {
@@ -25,15 +25,14 @@ namespace janus::semantics {
 namespace {
 
 void check_effects_of_step(Program const& program, Actor const& grain, Migration const& step,
-                           diagnostics::Diagnostics& diagnostics)
+                           Diagnostics& diagnostics)
 {
     auto const has_effect = [](ReachedNode node) { return !effect_on_actors(node).empty(); };
     if (auto const effect =
             find_reached({program, Reach::possible_calls, &grain}, {step.body}, has_effect)) {
         diagnostics.add(
-            diagnostics::Diagnostic{diagnostics::Code::P0010, effect->node->span,
-                                    fmt::format("the schema migration from revision {} {}",
-                                                step.from, effect_on_actors(*effect))}
+            diagnostic(Code::P0010, effect->node->span, "the schema migration from revision {} {}",
+                       step.from, effect_on_actors(*effect))
                 .note("a step runs again at each activation, until the grain's state changes")
                 .suggest("set a field here, and act on that field in `on_activate`"));
     }
@@ -75,7 +74,7 @@ Local const* converted_field(Actor const& grain, IntrinsicCall const& read)
 }
 
 void check_earlier_uses(Program const& program, Actor const& grain, Migration const& step,
-                        IntrinsicCall const& read, diagnostics::Diagnostics& diagnostics)
+                        IntrinsicCall const& read, Diagnostics& diagnostics)
 {
     Local const* const field = converted_field(grain, read);
     auto const is_use = [&](ReachedNode reached) {
@@ -88,11 +87,10 @@ void check_earlier_uses(Program const& program, Actor const& grain, Migration co
         if (auto const use =
                 find_reached({program, Reach::possible_calls, &grain}, {earlier.body}, is_use)) {
             diagnostics.add(
-                diagnostics::Diagnostic{
-                    diagnostics::Code::P0010, use->node->span,
-                    fmt::format("the schema migration from revision {} uses `{}`, which still has "
-                                "its former type then",
-                                earlier.from, field->name)}
+                diagnostic(Code::P0010, use->node->span,
+                           "the schema migration from revision {} uses `{}`, which still has "
+                           "its former type then",
+                           earlier.from, field->name)
                     .at(read.span, "a later step reads it with that type")
                     .suggest(fmt::format("read `old.{}` here as well; if both steps must change "
                                          "the field, let this one lead to revision {}",
@@ -128,7 +126,7 @@ void find_retyped_fields(Program& program)
     }
 }
 
-void check_migration_steps(Program const& program, diagnostics::Diagnostics& diagnostics)
+void check_migration_steps(Program const& program, Diagnostics& diagnostics)
 {
     for (Actor const& grain : program.actors) {
         for (Migration const& step : grain.migrations) {
@@ -142,9 +140,9 @@ void check_migration_steps(Program const& program, diagnostics::Diagnostics& dia
             for (IntrinsicCall const* const read : old_fields_in(step)) {
                 if (grain.workflow && read->text == "frame") {
                     diagnostics.add(
-                        diagnostics::Diagnostic{diagnostics::Code::P0010, read->span,
-                                                "a schema migration cannot read the variables of "
-                                                "a workflow"}
+                        diagnostic(Code::P0010, read->span,
+                                   "a schema migration cannot read the variables of "
+                                   "a workflow")
                             .suggest("keep the variable, and add one with another name"));
                 } else if (converted_field(grain, *read) && seen.insert(read->text).second) {
                     check_earlier_uses(program, grain, step, *read, diagnostics);
@@ -175,14 +173,11 @@ auto needs_activation(Program& program)
     return [&program](ReachedNode one) { return !need_of_activation(program, one).empty(); };
 }
 
-void check_backfilled_field(Program& program, Actor& grain, Field& field,
-                            diagnostics::Diagnostics& diagnostics)
+void check_backfilled_field(Program& program, Actor& grain, Field& field, Diagnostics& diagnostics)
 {
     auto const reject = [&](Span operation, std::string_view problem, char const* hint) {
         diagnostics.add(
-            diagnostics::Diagnostic{
-                diagnostics::Code::P0010, operation,
-                fmt::format("the initial value of `{}` {}", field.name, problem)}
+            diagnostic(Code::P0010, operation, "the initial value of `{}` {}", field.name, problem)
                 .note(fmt::format("`{}` has `@index` or `@column`, so its initial values are "
                                   "also computed without an activation",
                                   grain.name))
@@ -200,14 +195,13 @@ void check_backfilled_field(Program& program, Actor& grain, Field& field,
 }
 
 void check_backfilled_migration(Program& program, Actor& grain, Migration& step,
-                                diagnostics::Diagnostics& diagnostics)
+                                Diagnostics& diagnostics)
 {
     if (auto const effect = find_reached({program, Reach::possible_calls, &grain}, {step.body},
                                          needs_activation(program))) {
         diagnostics.add(
-            diagnostics::Diagnostic{diagnostics::Code::P0010, effect->node->span,
-                                    fmt::format("the schema migration from revision {} {}",
-                                                step.from, need_of_activation(program, *effect))}
+            diagnostic(Code::P0010, effect->node->span, "the schema migration from revision {} {}",
+                       step.from, need_of_activation(program, *effect))
                 .note(fmt::format("`{}` has `@index` or `@column`, so its schema migrations also "
                                   "run without an activation",
                                   grain.name))
@@ -217,7 +211,7 @@ void check_backfilled_migration(Program& program, Actor& grain, Migration& step,
 
 } // namespace
 
-void check_backfilled_fields(Program& program, diagnostics::Diagnostics& diagnostics)
+void check_backfilled_fields(Program& program, Diagnostics& diagnostics)
 {
     for (Actor& grain : program.actors) {
         if (!grain.row) {

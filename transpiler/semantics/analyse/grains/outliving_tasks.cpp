@@ -8,12 +8,12 @@
 #include "semantics/analyse/effects/passes.hpp"
 #include "semantics/program/places.hpp"
 #include "semantics/program/program.hpp"
+#include "semantics/program/report.hpp"
 #include "semantics/program/text/schema.hpp"
 #include "semantics/program/value_parts.hpp"
 #include "semantics/program/walk.hpp"
 
 #include <algorithm>
-#include <fmt/format.h>
 #include <set>
 #include <utility>
 
@@ -270,7 +270,7 @@ enum class GuardedState : std::uint8_t { fields, workflow_variables };
 class OutlivingTaskCheck {
 public:
     OutlivingTaskCheck(Program& program, Actor& grain, GuardedState guarded,
-                       diagnostics::Diagnostics& diagnostics)
+                       Diagnostics& diagnostics)
         : program_(program), grain_(grain), guarded_(guarded), diagnostics_(diagnostics),
           bodies_(bodies_of_grain(grain))
     {}
@@ -309,7 +309,7 @@ private:
     Program& program_;
     Actor& grain_;
     GuardedState const guarded_;
-    diagnostics::Diagnostics& diagnostics_;
+    Diagnostics& diagnostics_;
     std::vector<Expr*> const bodies_;
     std::vector<Referrer> referrers_;
     std::vector<Loan> loans_;
@@ -610,8 +610,8 @@ void OutlivingTaskCheck::report(Expr const& task, LocalRef const& use, Expr cons
     std::string const field =
         fmt::format("the {} {} `{}`", is_session_field(*guarded_field(use)) ? "session" : "stored",
                     guarded_ == GuardedState::fields ? "field" : "variable", name);
-    diagnostics::Diagnostic problem{
-        diagnostics::Code::S3004, place,
+    Diagnostic problem{
+        Code::S3004, place,
         through
             ? fmt::format("this value refers to {}, and may reach a {} that outlives its handler",
                           field, what)
@@ -663,7 +663,7 @@ void OutlivingTaskCheck::run()
 
 } // namespace
 
-void check_outliving_tasks(Program& program, diagnostics::Diagnostics& diagnostics)
+void check_outliving_tasks(Program& program, Diagnostics& diagnostics)
 {
     for (Actor& actor : program.actors) {
         if (actor.grain) {
@@ -672,7 +672,7 @@ void check_outliving_tasks(Program& program, diagnostics::Diagnostics& diagnosti
     }
 }
 
-void check_tasks_of_workflows(Program& program, diagnostics::Diagnostics& diagnostics)
+void check_tasks_of_workflows(Program& program, Diagnostics& diagnostics)
 {
     for (Actor& actor : program.actors) {
         if (actor.grain && actor.workflow) {

@@ -8,19 +8,16 @@
 #include "semantics/analyse/effects/node_effects.hpp"
 #include "semantics/analyse/effects/passes.hpp"
 #include "semantics/program/places.hpp"
+#include "semantics/program/report.hpp"
 #include "semantics/program/value_parts.hpp"
 #include "semantics/program/walk.hpp"
 
 #include <algorithm>
-#include <fmt/format.h>
 #include <set>
 
 namespace janus::semantics {
 
 namespace {
-
-using diagnostics::Code;
-using diagnostics::Diagnostic;
 
 /// Something that code does, as a phrase that follows its subject.
 struct Violation {
@@ -449,8 +446,7 @@ private:
 
 class ReadOnlyChecker {
 public:
-    ReadOnlyChecker(Program const& program, Actor const& grain,
-                    diagnostics::Diagnostics& diagnostics)
+    ReadOnlyChecker(Program const& program, Actor const& grain, Diagnostics& diagnostics)
         : program_(program), grain_(grain), diagnostics_(diagnostics)
     {}
 
@@ -499,8 +495,7 @@ private:
         if (auto const found =
                 search({hook.body}, [this](ReachedNode reached) { return find_change(reached); })) {
             diagnostics_.add(
-                Diagnostic{Code::S8003, found->span,
-                           fmt::format("`on_authorize` {}", found->action)}
+                diagnostic(Code::S8003, found->span, "`on_authorize` {}", found->action)
                     .note("the hook also runs for callers without permission, and before every "
                           "update of a live view")
                     .suggest(found->help));
@@ -536,10 +531,10 @@ private:
             return;
         }
         diagnostics_.add(
-            Diagnostic{Code::W0091, call->span,
-                       fmt::format("a panic in the call `{}` would discard what other callers "
-                                   "have changed",
-                                   call->message->name)}
+            diagnostic(Code::W0091, call->span,
+                       "a panic in the call `{}` would discard what other callers "
+                       "have changed",
+                       call->message->name)
                 .at(field->span, fmt::format("`{}` is not stored after every turn", field->name))
                 .note("a caller who finds arguments that cause a panic, such as an overflow, can "
                       "crash the grain at will")
@@ -553,8 +548,7 @@ private:
         std::vector<Arm const*> const arms = arms_reached_by(grain_, *view.message);
         if (arms.empty()) {
             diagnostics_.add(
-                Diagnostic{Code::S8003, view.span,
-                           fmt::format("the live view `{}` has no arm", name)}
+                diagnostic(Code::S8003, view.span, "the live view `{}` has no arm", name)
                     .suggest(fmt::format("add {} to the `receive`", example_arm(*view.message))));
         }
         for (Arm const* const arm : arms) {
@@ -563,8 +557,8 @@ private:
             }
             if (auto const found = find_in_view(*arm, *view.message)) {
                 diagnostics_.add(
-                    Diagnostic{Code::S8003, found->span,
-                               fmt::format("the live view `{}` {}", name, found->action)}
+                    diagnostic(Code::S8003, found->span, "the live view `{}` {}", name,
+                               found->action)
                         .at(view.span, "exposed as a live view here")
                         .note("the arm of a live view runs again whenever the grain changes, and "
                               "must "
@@ -619,7 +613,7 @@ private:
 
     Program const& program_;
     Actor const& grain_;
-    diagnostics::Diagnostics& diagnostics_;
+    Diagnostics& diagnostics_;
     std::set<Arm const*> checked_;
 };
 
@@ -630,7 +624,7 @@ bool authorizes_after_activation(Program const& program, Actor const& grain)
     return ActivationNeeds(program, grain).find_need().has_value();
 }
 
-void check_read_only_code(Program& program, diagnostics::Diagnostics& diagnostics)
+void check_read_only_code(Program& program, Diagnostics& diagnostics)
 {
     for (Actor const& grain : program.actors) {
         if (!grain.exposed.empty()) {

@@ -11,10 +11,10 @@
 
 #include "semantics/analyse/grains/taint.hpp"
 #include "semantics/program/places.hpp"
+#include "semantics/program/report.hpp"
 #include "semantics/program/value_parts.hpp"
 #include "semantics/program/walk.hpp"
 
-#include <fmt/format.h>
 #include <utility>
 
 namespace janus::semantics::taint {
@@ -715,7 +715,7 @@ bool declares_secret(Program const& program)
 
 namespace janus::semantics {
 
-void check_replied_secrets(Program& program, diagnostics::Diagnostics& diagnostics)
+void check_replied_secrets(Program& program, Diagnostics& diagnostics)
 {
     auto const is_exposed = [](Actor const& actor) { return !actor.exposed.empty(); };
     if (std::ranges::none_of(program.actors, is_exposed) || !taint::declares_secret(program)) {
@@ -742,10 +742,9 @@ void check_replied_secrets(Program& program, diagnostics::Diagnostics& diagnosti
         taint::Evaluator{flow, *flow.queue.front()}.run();
     }
     for (auto const& [place, leak] : flow.leaks) {
-        diagnostics::Diagnostic problem{
-            diagnostics::Code::S8002, leak.span,
-            fmt::format("the reply to `{}` may show the secret `{}` to a client",
-                        leak.exposed->name, leak.origin.name)};
+        auto problem = diagnostic(Code::S8002, leak.span,
+                                  "the reply to `{}` may show the secret `{}` to a client",
+                                  leak.exposed->name, leak.origin.name);
         problem.at(leak.origin.span, "marked as `@secret` here");
         if (leak.origin.copy) {
             problem.at(leak.origin.copied_at,

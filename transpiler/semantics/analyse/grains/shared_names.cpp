@@ -3,16 +3,13 @@
 
 #include "semantics/analyse/grains/passes.hpp"
 
+#include "semantics/program/report.hpp"
 #include "semantics/program/text/stored_names.hpp"
 
-#include <fmt/format.h>
 #include <map>
 #include <set>
 
 namespace janus::semantics {
-
-using diagnostics::Code;
-using diagnostics::Diagnostic;
 
 namespace {
 
@@ -38,16 +35,15 @@ private:
 Diagnostic name_clash(Code code, Entity const& first, Entity const& second, std::string_view what,
                       std::string_view name)
 {
-    return Diagnostic{code, second.span,
-                      fmt::format("`{}{}` and `{}{}` {} `{}`", first.prefix, first.name,
-                                  second.prefix, second.name, what, name)}
+    return diagnostic(code, second.span, "`{}{}` and `{}{}` {} `{}`", first.prefix, first.name,
+                      second.prefix, second.name, what, name)
         .at(first.span, fmt::format("`{}{}` declared here", first.prefix, first.name));
 }
 
 constexpr std::string_view known_to_nodes = "are both known to other nodes as";
 constexpr std::string_view help_for_clash = "give one of them another name with `@name`";
 
-void check_actor_names(Program const& program, diagnostics::Diagnostics& diagnostics)
+void check_actor_names(Program const& program, Diagnostics& diagnostics)
 {
     NameOwners grains;
     NameOwners remote_actors;
@@ -66,7 +62,7 @@ void check_actor_names(Program const& program, diagnostics::Diagnostics& diagnos
 }
 
 /// A clash is only a warning for messages that may never be encoded.
-void check_variants_names(Program const& program, diagnostics::Diagnostics& diagnostics)
+void check_variants_names(Program const& program, Diagnostics& diagnostics)
 {
     std::set<Entity const*> encoded;
     for (Actor const& actor : program.actors) {
@@ -101,7 +97,7 @@ void check_variants_names(Program const& program, diagnostics::Diagnostics& diag
 
 } // namespace
 
-void check_shared_names(Program const& program, diagnostics::Diagnostics& diagnostics)
+void check_shared_names(Program const& program, Diagnostics& diagnostics)
 {
     check_actor_names(program, diagnostics);
     check_variants_names(program, diagnostics);

@@ -7,12 +7,12 @@
 #include "semantics/analyse/effects/node_effects.hpp"
 #include "semantics/environment/type_properties.hpp"
 #include "semantics/program/places.hpp"
+#include "semantics/program/report.hpp"
 #include "semantics/program/text/schema.hpp"
 #include "semantics/program/value_parts.hpp"
 #include "semantics/program/walk.hpp"
 
 #include <algorithm>
-#include <fmt/format.h>
 
 namespace janus::semantics {
 
@@ -144,7 +144,7 @@ private:
 };
 
 void warn_of_varying_constant(Program const& program, Actor const& grain, Field const& field,
-                              diagnostics::Diagnostics& diagnostics)
+                              Diagnostics& diagnostics)
 {
     auto const source = find_reached(
         {program, Reach::possible_calls, &grain}, {field.initial}, [](ReachedNode node) {
@@ -155,10 +155,10 @@ void warn_of_varying_constant(Program const& program, Actor const& grain, Field 
         return;
     }
     diagnostics.add(
-        diagnostics::Diagnostic{diagnostics::Code::W0032, field.span,
-                                fmt::format("this `let` is not stored, so it gets a new value "
-                                            "whenever `{}` is activated",
-                                            grain.name)}
+        diagnostic(Code::W0032, field.span,
+                   "this `let` is not stored, so it gets a new value "
+                   "whenever `{}` is activated",
+                   grain.name)
             .at(source->node->span, source->effects.has({EffectKind::random})
                                         ? "this is random"
                                         : "this depends on the time")
@@ -195,7 +195,7 @@ void find_varying_state(Program& program)
     }
 }
 
-void warn_of_varying_constants(Program const& program, diagnostics::Diagnostics& diagnostics)
+void warn_of_varying_constants(Program const& program, Diagnostics& diagnostics)
 {
     for (Actor const& grain : program.actors) {
         if (!grain.grain || grain.options.persist == Persist::never) {

@@ -6,7 +6,6 @@
 #include "semantics/program/type.hpp"
 
 #include <algorithm>
-#include <fmt/format.h>
 #include <utility>
 
 namespace janus::semantics {
@@ -61,8 +60,8 @@ void FunctionBodies::infer_result_of(Function& function, Frame& frame, Expr& bod
         parts_.contracts.end_contracts(as<Block>(body));
     } else if (common && resolve(common)->kind != TypeKind::error &&
                resolve(common)->kind != TypeKind::void_ && !diverges) {
-        report(Diagnostic{Code::S0010, end_keyword_span(syntax.span),
-                          fmt::format("`{}` may end without returning a value", function.name)});
+        report(Code::S0010, end_keyword_span(syntax.span), "`{}` may end without returning a value",
+               function.name);
     }
     body_.closures.push_back(&function);
 }
@@ -106,8 +105,8 @@ void FunctionBodies::function_body(Function& function, ast::Block const& syntax)
             made.type = made.value->type;
         } else {
             report(
-                Diagnostic{Code::S0010, end_keyword_span(syntax.span),
-                           fmt::format("`{}` may end without returning a value", function.name)}
+                diagnostic(Code::S0010, end_keyword_span(syntax.span),
+                           "`{}` may end without returning a value", function.name)
                     .suggest(fmt::format("return a value of type {} on every path", show(result))));
         }
     } else if (!diverges) {
@@ -173,8 +172,8 @@ Expr* FunctionBodies::workflow_block(ast::Block const& syntax)
             made.type = made.value->type;
         } else {
             report(
-                Diagnostic{Code::S0010, end_keyword_span(syntax.span),
-                           "`on_run` may end without returning a value"}
+                diagnostic(Code::S0010, end_keyword_span(syntax.span),
+                           "`on_run` may end without returning a value")
                     .suggest(fmt::format("return a value of type {} on every path", show(output))));
         }
     }
@@ -192,8 +191,8 @@ Expr* FunctionBodies::decision_block(ast::Block const& syntax)
         made.value = coerce(made.value, frame.result);
         made.type = made.value->type;
     } else if (resolve(made.type)->kind != TypeKind::never) {
-        report(Diagnostic{Code::S0010, end_keyword_span(syntax.span),
-                          "`on_authorize` may end without returning a value"}
+        report(diagnostic(Code::S0010, end_keyword_span(syntax.span),
+                          "`on_authorize` may end without returning a value")
                    .suggest("return `true` or `false` on every path"));
     }
     body_.pop_frame();
@@ -226,8 +225,8 @@ TypeRef FinalTypes::finish_type(TypeRef type)
     std::vector<Span> unresolved;
     TypeRef const finished = inference_.finish(type, unresolved);
     for (Span span : unresolved) {
-        report(Diagnostic{Code::S2002, span, "the type cannot be inferred here"}.suggest(
-            "write the type: `let name: T = …`"));
+        report(diagnostic(Code::S2002, span, "the type cannot be inferred here")
+                   .suggest("write the type: `let name: T = …`"));
     }
     return finished;
 }
@@ -240,9 +239,8 @@ void FinalTypes::check_widening(Convert& made)
     bool const numbers = made.conversion == Conversion::widen && is_integer(from);
     if (numbers && is_integer(made.type) && from != made.type &&
         !parts_.coercions.widens(from, made.type)) {
-        Diagnostic problem{
-            Code::S2001, made.operand->span,
-            fmt::format("expected `{}`, found `{}`", to_string(made.type), to_string(from))};
+        auto problem = diagnostic(Code::S2001, made.operand->span, "expected `{}`, found `{}`",
+                                  to_string(made.type), to_string(from));
         offer_cast(problem, problem.span, made.type);
         report(problem.suggest(fmt::format("convert it with `as {}`", to_string(made.type))));
     }
@@ -258,9 +256,9 @@ static void check_bound(Environment& environment, TypeRef type, TypeRef bound,
         !environment.missed_bounds.emplace(type, bound).second) {
         return;
     }
-    Diagnostic problem{Code::S2003, span,
-                       fmt::format("type `{}` does not satisfy trait bound `{}` required by `{}`",
-                                   to_string(type), trait_name(bound), wanted_by)};
+    auto problem = diagnostic(Code::S2003, span,
+                              "type `{}` does not satisfy trait bound `{}` required by `{}`",
+                              to_string(type), trait_name(bound), wanted_by);
     if (std::string help = missing_impl(environment, type, bound->trait); !help.empty()) {
         problem.suggest(std::move(help));
     }
@@ -367,9 +365,8 @@ void FinalTypes::finish()
     for (Expr const* value : body_.compared) {
         if (!satisfies(environment_, value->type, environment_.builtins.eq) ||
             value->type->kind == TypeKind::void_) {
-            report(Diagnostic{
-                Code::S0005, value->span,
-                fmt::format("values of type `{}` cannot be compared", to_string(value->type))}
+            report(diagnostic(Code::S0005, value->span, "values of type `{}` cannot be compared",
+                              to_string(value->type))
                        .suggest(value->type->kind == TypeKind::parameter
                                     ? fmt::format("add a bound to the type parameter: `[{}: Eq]`",
                                                   to_string(value->type))

@@ -4,7 +4,6 @@
 #include "semantics/environment/profile.hpp"
 
 #include <algorithm>
-#include <fmt/format.h>
 #include <utility>
 
 namespace janus::semantics {
@@ -150,9 +149,8 @@ IntrinsicCall* BodyPart::intrinsic(Intrinsic which, std::vector<Expr*> arguments
 Expr* BodyPart::wrong_argument_count(std::string_view name, std::size_t expected, std::size_t given,
                                      Span span)
 {
-    return fail(Diagnostic{
-        Code::S2001, span,
-        fmt::format("{} takes {}, {} given", name, count_with_noun(expected, "argument"), given)});
+    return fail(Code::S2001, span, "{} takes {}, {} given", name,
+                count_with_noun(expected, "argument"), given);
 }
 
 void BodyPart::need_cluster(Span span, std::string_view feature)

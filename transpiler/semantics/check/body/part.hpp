@@ -2,9 +2,9 @@
 //! are final, reports diagnostics, and provides access to the other checkers through `parts_`.
 #pragma once
 
-#include "diagnostics/quoted.hpp"
 #include "semantics/check/body/state.hpp"
 #include "semantics/environment/environment.hpp"
+#include "semantics/program/report.hpp"
 
 #include <cstddef>
 #include <fmt/format.h>
@@ -14,8 +14,6 @@
 #include <vector>
 
 namespace janus::semantics {
-
-using diagnostics::quoted;
 
 struct Parts;
 
@@ -91,8 +89,18 @@ protected:
     TypeReader types() { return TypeReader{environment_, body_.context}; }
 
     void report(Diagnostic problem) { environment_.report(std::move(problem)); }
+    template <class... Values>
+    void report(Code code, Span span, fmt::format_string<Values...> message, Values&&... values)
+    {
+        report(diagnostic(code, span, message, std::forward<Values>(values)...));
+    }
     /// Reports the problem and returns an error node, which suppresses follow-up errors.
     Expr* fail(Diagnostic problem);
+    template <class... Values>
+    Expr* fail(Code code, Span span, fmt::format_string<Values...> message, Values&&... values)
+    {
+        return fail(diagnostic(code, span, message, std::forward<Values>(values)...));
+    }
     Expr* wrong_argument_count(std::string_view name, std::size_t expected, std::size_t given,
                                Span span);
     Expr* error_node(Span span);

@@ -2,7 +2,6 @@
 
 #include "semantics/check/body/parts.hpp"
 
-#include <fmt/format.h>
 #include <utility>
 
 namespace janus::semantics {
@@ -143,10 +142,10 @@ Expr* Calls::call_name(ast::Call const& expression, ast::Name name, TypeRef expe
                                                false);
     }
     if (symbol.kind == SymbolKind::actor || symbol.kind == SymbolKind::supervisor) {
-        return fail(Diagnostic{Code::S2001, name.span,
-                               fmt::format("`{}` cannot be called like a function", name.text)}
-                        .suggest(fmt::format("start it with `spawn {}(…)`", name.text))
-                        .fix({insert_before(name.span, "spawn ")}));
+        return fail(
+            diagnostic(Code::S2001, name.span, "`{}` cannot be called like a function", name.text)
+                .suggest(fmt::format("start it with `spawn {}(…)`", name.text))
+                .fix({insert_before(name.span, "spawn ")}));
     }
     if (symbol.is_type()) {
         return call_type(expression, name,
@@ -206,8 +205,7 @@ Expr* Calls::call_type(ast::Call const& expression, ast::Name name, TypeRef type
         body_.context.scope->poisoned_names.contains(name.text)) {
         return error_node(expression.span);
     }
-    Diagnostic problem{Code::S0002, name.span,
-                       fmt::format("`{}` is a type, not a function", name.text)};
+    auto problem = diagnostic(Code::S0002, name.span, "`{}` is a type, not a function", name.text);
     if (type == environment_.string()) {
         problem.suggest("to convert a value to a string, write `$\"{value}\"`");
     } else if (type && type->kind == TypeKind::structure && type->structure->builtin) {
@@ -261,8 +259,7 @@ Expr* Calls::call_value(Expr* callee, CallArguments const& arguments)
         return callee;
     }
     if (type->kind != TypeKind::function) {
-        return fail(
-            Diagnostic{Code::S0005, callee->span, fmt::format("{} is not a function", show(type))});
+        return fail(Code::S0005, callee->span, "{} is not a function", show(type));
     }
     std::size_t const count = type->arguments.size() - 1;
     if (arguments.written.size() != count) {
@@ -271,8 +268,8 @@ Expr* Calls::call_value(Expr* callee, CallArguments const& arguments)
     }
     for (ast::Argument const& argument : arguments.written) {
         if (argument.name) {
-            return fail(Diagnostic{Code::S2001, argument.name.span,
-                                   "the parameters of a function value have no names"}
+            return fail(diagnostic(Code::S2001, argument.name.span,
+                                   "the parameters of a function value have no names")
                             .suggest("remove the names, and pass the arguments in order"));
         }
     }
@@ -352,8 +349,8 @@ Expr* Calls::pipe(ast::Pipe const& expression, TypeRef expected)
             }
         }
         if (holes > 1) {
-            return fail(Diagnostic{Code::P0012, expression.span,
-                                   "a pipeline step can have only one placeholder `__`"});
+            return fail(Code::P0012, expression.span,
+                        "a pipeline step can have only one placeholder `__`");
         }
         if (call->callee->kind == ast::ExprKind::enum_literal && holes == 0) {
             auto const& method = ast::as<ast::Literal>(*call->callee);

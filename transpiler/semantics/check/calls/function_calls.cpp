@@ -8,7 +8,6 @@
 #include "semantics/program/walk.hpp"
 
 #include <algorithm>
-#include <fmt/format.h>
 #include <optional>
 #include <utility>
 
@@ -32,19 +31,17 @@ TypeRef FunctionCalls::result_of(Function& function, Span span)
     function.named = true;
     note_use(environment_, function);
     if (function.is_private && function.module != body_.context.scope->module) {
-        report(
-            Diagnostic{Code::S4004, span, fmt::format("the method `{}` is private", function.name)}
-                .at(function.span, "declared here without `pub`, beside a method with it"));
+        report(diagnostic(Code::S4004, span, "the method `{}` is private", function.name)
+                   .at(function.span, "declared here without `pub`, beside a method with it"));
     }
     if (!function.result) {
         check_callee(environment_, function);
     }
     if (!function.result) {
-        report(Diagnostic{
-            Code::S2002, span,
-            fmt::format(
-                "the result type of `{}` cannot be inferred, because the function calls itself",
-                function.name)}
+        report(diagnostic(
+                   Code::S2002, span,
+                   "the result type of `{}` cannot be inferred, because the function calls itself",
+                   function.name)
                    .suggest("write its result type: `-> T`")
                    .at(function.span, "declared here"));
         function.result = environment_.error_type();
@@ -237,10 +234,8 @@ Substitution FunctionCalls::instantiate(Function const& function, TypeRef owner,
                                         std::vector<TypeRef>& variables, Span span)
 {
     if (type_arguments.size() > function.generics.size()) {
-        report({Code::S2001, span,
-                fmt::format("`{}` takes {}, {} given", function.name,
-                            count_with_noun(function.generics.size(), "type argument"),
-                            type_arguments.size())});
+        report(Code::S2001, span, "`{}` takes {}, {} given", function.name,
+               count_with_noun(function.generics.size(), "type argument"), type_arguments.size());
     }
     Substitution substitution;
     std::vector<TypeParameter> const& outer =
@@ -625,8 +620,8 @@ std::optional<Diagnostic> find_naming_error(std::string const& callee, Names con
     for (ast::Argument const& argument : arguments) {
         std::string_view const name = argument.name.text;
         if (!argument.name && named) {
-            return Diagnostic{Code::S2001, argument.value ? argument.value->span : Span{},
-                              "a positional argument cannot follow a named argument"}
+            return diagnostic(Code::S2001, argument.value ? argument.value->span : Span{},
+                              "a positional argument cannot follow a named argument")
                 .suggest("name this argument too, or move it before the named arguments");
         }
         if (!argument.name) {
@@ -637,8 +632,8 @@ std::optional<Diagnostic> find_naming_error(std::string const& callee, Names con
         }
         named = true;
         if (std::find(parameters.begin(), parameters.end(), name) == parameters.end()) {
-            Diagnostic problem{Code::S0001, argument.name.span,
-                               fmt::format("{} has no parameter `{}`", callee, name)};
+            auto problem = diagnostic(Code::S0001, argument.name.span, "{} has no parameter `{}`",
+                                      callee, name);
             if (name == "node") {
                 problem.note("to choose an actor's node, write the option outside all parentheses: "
                              "`let a = spawn Worker(1), node: .any`");
@@ -647,8 +642,7 @@ std::optional<Diagnostic> find_naming_error(std::string const& callee, Names con
             return problem;
         }
         if (std::find(given.begin(), given.end(), name) != given.end()) {
-            return Diagnostic{Code::S2001, argument.name.span,
-                              fmt::format("`{}` is given twice", name)};
+            return diagnostic(Code::S2001, argument.name.span, "`{}` is given twice", name);
         }
         given.push_back(name);
     }
@@ -674,9 +668,8 @@ Expr* FunctionCalls::refuse_graft(Function const& function, Span span)
     if (found == refusals.end()) {
         return nullptr;
     }
-    return fail(Diagnostic{
-        Code::S4011, span,
-        fmt::format("`{}` of {} cannot be used from Janus", function.name, function.module->path)}
+    return fail(diagnostic(Code::S4011, span, "`{}` of {} cannot be used from Janus", function.name,
+                           function.module->path)
                     .note(found->second)
                     .suggest("call a `pub fn` whose types `janusc explain S4011` lists; write one "
                              "in Zig as a wrapper if necessary"));
@@ -692,15 +685,14 @@ Expr* FunctionCalls::replaced_function(ast::Expr const* written, TypeRef type)
                               symbol.functions->size() > 1 &&
                               resolve(type)->kind != TypeKind::function;
     if (!is_error(value) && (!function || !function->foreign)) {
-        value = fail(Diagnostic{Code::S2001, written->span, "this cannot have a stand-in"}.suggest(
-            "name an `extern func`, or a function of a graft"));
+        value = fail(diagnostic(Code::S2001, written->span, "this cannot have a stand-in")
+                         .suggest("name an `extern func`, or a function of a graft"));
     } else if (function && function->result->kind == TypeKind::never) {
-        value = fail(Diagnostic{Code::S2001, written->span,
-                                "a function that never returns cannot have a stand-in"}
+        value = fail(diagnostic(Code::S2001, written->span,
+                                "a function that never returns cannot have a stand-in")
                          .suggest("declare it without `-> never`"));
     } else if (function && is_ambiguous) {
-        value = fail(Diagnostic{Code::S2001, written->span,
-                                fmt::format("`{}` is overloaded", function->name)}
+        value = fail(diagnostic(Code::S2001, written->span, "`{}` is overloaded", function->name)
                          .suggest("choose one by its type: `stand_in[fn(i64) -> i64](…)`"));
     } else if (function) {
         function->foreign->has_stand_in = true;

@@ -8,7 +8,6 @@
 #include "semantics/program/type.hpp"
 
 #include <algorithm>
-#include <fmt/format.h>
 #include <utility>
 
 namespace janus::semantics {
@@ -72,8 +71,7 @@ std::vector<Stmt*> Closures::closure_parameters(Function& function, ast::Closure
         bool const simple = path && path->path.size() == 1 && !path->positional && !path->named;
         if (simple && path->path[0].text != "_" &&
             body_.scopes.find_in_innermost(path->path[0].text)) {
-            report(Diagnostic{Code::S0008, path->span,
-                              fmt::format("parameter `{}` is declared twice", path->path[0].text)});
+            report(Code::S0008, path->span, "parameter `{}` is declared twice", path->path[0].text);
         }
         Local* local = simple ? declare(path->path[0].text, path->span, type, false)
                               : declare("", parameter.pattern->span, type, false);
@@ -126,9 +124,8 @@ Expr* Closures::closure(ast::Closure const& expression, TypeRef expected)
     bool const shaped = wanted != nullptr;
     std::size_t const count = expression.parameters.size();
     if (shaped && wanted->arguments.size() - 1 != count) {
-        return fail(Diagnostic{Code::S2001, expression.span,
-                               fmt::format("expected {}, found a function with {}", show(wanted),
-                                           count_with_noun(count, "parameter"))});
+        return fail(Code::S2001, expression.span, "expected {}, found a function with {}",
+                    show(wanted), count_with_noun(count, "parameter"));
     }
     Function& function = add_closure(expression.span);
     std::vector<bool> const tested = body_.null_tests.enter_closure(expression.span);
@@ -196,8 +193,8 @@ Expr* FunctionValues::function_value(std::vector<Function*> const& overloads, Sp
         return refused;
     }
     if (chosen->role == LibraryRole::serves_api) {
-        return fail(Diagnostic{Code::S8001, span, "`http.api` cannot be used as a value"}.suggest(
-            "write `|request| http.api(request, [Room, User], identify)`"));
+        return fail(diagnostic(Code::S8001, span, "`http.api` cannot be used as a value")
+                        .suggest("write `|request| http.api(request, [Room, User], identify)`"));
     }
     TypeRef const wanted = expected ? resolve(expected) : nullptr;
     if (overloads.size() > 1 && wanted && wanted->kind == TypeKind::function) {
@@ -263,7 +260,7 @@ TypeRef FunctionValues::not_a_type(ast::IndexArgument const& argument)
         return types().unknown(name->name.text, name->span);
     }
     if (argument.value) {
-        report(Diagnostic{Code::S2001, argument.value->span, "expected a type, found a value"});
+        report(Code::S2001, argument.value->span, "expected a type, found a value");
     }
     return environment_.error_type();
 }
@@ -280,11 +277,10 @@ Expr* FunctionValues::instantiated(ast::Index const& expression)
             return function_reference(*candidate, written, expression.span);
         }
     }
-    return fail(Diagnostic{
-        Code::S2001, expression.span,
-        fmt::format("`{}` takes {}, {} given", functions->front()->name,
-                    count_with_noun(functions->front()->generics.size(), "type argument"),
-                    written.size())}
+    return fail(diagnostic(Code::S2001, expression.span, "`{}` takes {}, {} given",
+                           functions->front()->name,
+                           count_with_noun(functions->front()->generics.size(), "type argument"),
+                           written.size())
                     .at(functions->front()->span, "declared here"));
 }
 

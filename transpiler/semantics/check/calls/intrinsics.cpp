@@ -2,7 +2,6 @@
 
 #include "semantics/check/body/parts.hpp"
 
-#include <fmt/format.h>
 #include <utility>
 
 namespace janus::semantics {
@@ -122,8 +121,7 @@ Expr* Intrinsics::error_wrapper(ast::Call const& expression, TypeRef result)
 {
     Expr* value = check(expression.arguments[0].value, result ? result->arguments[1] : nullptr);
     if (!is_error_type(resolve(value->type)) && !is_error(value)) {
-        return fail(Diagnostic{Code::S2001, value->span,
-                               fmt::format("`Err` needs an error, found {}", show(value->type))});
+        return fail(Code::S2001, value->span, "`Err` needs an error, found {}", show(value->type));
     }
     return convert(
         Conversion::fail, value,
@@ -149,9 +147,8 @@ Expr* Intrinsics::grain_call(ast::Call const& expression, std::string_view name)
                                  ? ActorClass{}
                                  : parts_.spawning.named_actor(expression.arguments[0].value);
     if (named.symbol.kind != SymbolKind::actor || !named.symbol.actor->grain) {
-        return fail(Diagnostic{
-            Code::S2001, expression.span,
-            fmt::format("the first argument of `{}` must be the name of a grain", name)});
+        return fail(Code::S2001, expression.span,
+                    "the first argument of `{}` must be the name of a grain", name);
     }
     if (name == "grain") {
         return parts_.spawning.grain_reference(named, expression.arguments.subspan(1),
@@ -160,8 +157,8 @@ Expr* Intrinsics::grain_call(ast::Call const& expression, std::string_view name)
     std::vector<Local*> const& identity = named.symbol.actor->parameters;
     TypeRef const text = environment_.types.structure(environment_.builtins.string);
     if (identity.size() != 1 || identity[0]->type != text) {
-        return fail(Diagnostic{Code::S2001, expression.span,
-                               "`lookup` needs a grain whose key is a single `String`"});
+        return fail(Code::S2001, expression.span,
+                    "`lookup` needs a grain whose key is a single `String`");
     }
     Expr* space = check_as(expression.arguments[1].value, text);
     Expr* made = parts_.spawning.grain_reference(named, expression.arguments.subspan(2),
@@ -241,8 +238,7 @@ Expr* Intrinsics::displayed(Expr* value)
 {
     TypeRef const type = resolve(value->type);
     if (type->kind == TypeKind::function || type->kind == TypeKind::void_) {
-        return fail(Diagnostic{Code::S2001, value->span,
-                               fmt::format("{} cannot be converted to a string", show(type))});
+        return fail(Code::S2001, value->span, "{} cannot be converted to a string", show(type));
     }
     return value;
 }
@@ -318,8 +314,7 @@ Expr* Intrinsics::log_message(ast::Expr const* expression)
 Expr* Intrinsics::log_call(std::string_view level, ast::Call const& expression)
 {
     if (level != "debug" && level != "info" && level != "warn" && level != "error") {
-        return fail(Diagnostic{Code::S0002, expression.span,
-                               fmt::format("`log` has no function `{}`", level)}
+        return fail(diagnostic(Code::S0002, expression.span, "`log` has no function `{}`", level)
                         .suggest("use `debug`, `info`, `warn` or `error`"));
     }
     std::vector<Expr*> arguments;

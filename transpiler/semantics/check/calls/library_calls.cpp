@@ -1,13 +1,11 @@
 #include "semantics/check/calls/calls.hpp"
 
-#include "diagnostics/quoted.hpp"
 #include "semantics/check/body/parts.hpp"
 #include "semantics/environment/library.hpp"
 #include "semantics/program/type.hpp"
 
 #include <algorithm>
 #include <array>
-#include <fmt/format.h>
 #include <utility>
 
 namespace janus::semantics {
@@ -55,7 +53,7 @@ Expr* LibraryCalls::library_value(std::string_view library, ast::Name name, Span
 Expr* LibraryCalls::not_in_cluster(ast::Name name)
 {
     std::string const text{name.text};
-    Diagnostic problem{Code::S0002, name.span, fmt::format("`cluster` has no function `{}`", text)};
+    auto problem = diagnostic(Code::S0002, name.span, "`cluster` has no function `{}`", text);
     suggest_nearest(problem, text,
                     {"idle", "run", "ready", "tree", "sweep", "nodes", "migrate", "group"});
     return fail(std::move(problem));
@@ -147,9 +145,8 @@ Expr* LibraryCalls::not_in_library(std::string_view library, ast::Name name, Cod
     for (auto const& [known, overloads] : library_scope(environment_, library).functions) {
         names.push_back(known);
     }
-    Diagnostic problem{code, name.span,
-                       fmt::format("`std.{}` has no {} `{}`", library,
-                                   code == Code::S0002 ? "function" : "member", name.text)};
+    auto problem = diagnostic(code, name.span, "`std.{}` has no {} `{}`", library,
+                              code == Code::S0002 ? "function" : "member", name.text);
     suggest_nearest(problem, name.text, names);
     return fail(std::move(problem));
 }
@@ -259,8 +256,7 @@ Expr* LibraryCalls::absolute(Expr* value, Span span)
     if (!is_numeric(type) && !is_any_number(type) &&
         type->structure != environment_.builtins.duration && type->kind != TypeKind::variable &&
         type->kind != TypeKind::error) {
-        return fail(Diagnostic{Code::S2001, value->span,
-                               fmt::format("`abs` needs a number, found {}", show(type))});
+        return fail(Code::S2001, value->span, "`abs` needs a number, found {}", show(type));
     }
     return intrinsic(Intrinsic::abs, {value}, value->type, span);
 }
@@ -283,8 +279,6 @@ Expr* LibraryCalls::minimum_of(Intrinsic which, Expr* left, Expr* right, Span sp
 // Supports the signatures that only the library may declare: a parameter that accepts any
 // collection, a receiver of a narrower type than its owner, and a callback that takes the elements
 // of a tuple.
-
-using diagnostics::quoted;
 
 void FunctionCalls::match_receiver(Function const& function, Substitution const& substitution,
                                    TypeRef receiver, Span span)
@@ -336,9 +330,8 @@ std::optional<FunctionCalls::ArgumentMismatch> FunctionCalls::infer_elements(
 void FunctionCalls::abandon(Function const& function, Substitution const& substitution,
                             ArgumentMismatch const& mismatch, Span span)
 {
-    Diagnostic problem{Code::S2001, span,
-                       fmt::format("{} needs {}, found {}", quoted(function.name), mismatch.wanted,
-                                   show(mismatch.found))};
+    auto problem = diagnostic(Code::S2001, span, "{} needs {}, found {}", quoted(function.name),
+                              mismatch.wanted, show(mismatch.found));
     if (mismatch.found->kind == TypeKind::result && function.name == "flat_map") {
         problem.suggest("add `.ok()` to leave out the errors");
     }

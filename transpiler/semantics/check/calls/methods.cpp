@@ -6,7 +6,6 @@
 #include "semantics/program/type.hpp"
 
 #include <algorithm>
-#include <fmt/format.h>
 #include <utility>
 
 namespace janus::semantics {
@@ -251,8 +250,8 @@ std::vector<Function*> Methods::functions_taking(TypeRef type, Symbol const& sym
 Expr* Methods::not_dynamic(Function const& method, TypeRef type, ast::Name name)
 {
     return fail(
-        Diagnostic{Code::S2001, name.span,
-                   fmt::format("`{}` cannot be called through {}", name.text, show(type))}
+        diagnostic(Code::S2001, name.span, "`{}` cannot be called through {}", name.text,
+                   show(type))
             .note("it is generic or uses `Self`, and a trait object hides the concrete type")
             .at(method.span, "declared here"));
 }
@@ -301,7 +300,7 @@ Expr* Methods::call_optional_member(ast::Member const& callee, CallArguments con
 Expr* Methods::stored_keys(Actor const& grain, ast::Call const& expression, ast::Name name)
 {
     if (!grain.generics.empty()) {
-        return fail(Diagnostic{Code::S0002, name.span, "`all` is not available for a generic grain"}
+        return fail(diagnostic(Code::S0002, name.span, "`all` is not available for a generic grain")
                         .suggest("keep its keys in another grain"));
     }
     std::vector<TypeRef> parts;
@@ -346,8 +345,8 @@ Expr* Methods::start_declared(ActorClass const& named, ast::Call const& expressi
             return stored_keys(actor, expression, name);
         }
         return fail(
-            Diagnostic{Code::S0002, name.span,
-                       fmt::format("actor `{}` has no function `{}`", actor.name, name.text)}
+            diagnostic(Code::S0002, name.span, "actor `{}` has no function `{}`", actor.name,
+                       name.text)
                 .suggest(fmt::format("start the actor with `spawn {}(…)` and send it messages",
                                      actor.name)));
     }
@@ -355,9 +354,8 @@ Expr* Methods::start_declared(ActorClass const& named, ast::Call const& expressi
         return parts_.spawning.start_supervisor(*base.supervisor, expression.arguments,
                                                 expression.span);
     }
-    return fail(Diagnostic{
-        Code::S0002, name.span,
-        fmt::format("supervisor `{}` has no function `{}`", base.supervisor->name, name.text)}
+    return fail(diagnostic(Code::S0002, name.span, "supervisor `{}` has no function `{}`",
+                           base.supervisor->name, name.text)
                     .suggest(fmt::format("start it with `{}.start(…)`", base.supervisor->name)));
 }
 
@@ -389,8 +387,7 @@ Expr* Methods::call_with_type_arguments(ast::Call const& expression, ast::Index 
     if (made->kind == ExprKind::call || made->kind == ExprKind::option_chain || is_error(made)) {
         return made;
     }
-    return fail(
-        {Code::S2001, callee.span, fmt::format("`{}` takes no type arguments", member->name.text)});
+    return fail(Code::S2001, callee.span, "`{}` takes no type arguments", member->name.text);
 }
 
 Expr* Methods::call_member(ast::Call const& expression, ast::Member const& callee, TypeRef expected,
@@ -515,19 +512,18 @@ Expr* Methods::no_function_of_type(TypeRef type, ast::Name name)
         }
     }
     if (of_value) {
-        return fail(
-            Diagnostic{Code::S0002, name.span,
-                       fmt::format("`{}` is a method and must be called on a value of type {}",
-                                   name.text, show(type))}
-                .suggest(fmt::format("write `value.{}(…)`", name.text)));
+        return fail(diagnostic(Code::S0002, name.span,
+                               "`{}` is a method and must be called on a value of type {}",
+                               name.text, show(type))
+                        .suggest(fmt::format("write `value.{}(…)`", name.text)));
     }
     if (type->kind == TypeKind::variants) {
         for (Case const& case_ : type->variants->cases) {
             names.push_back(case_.name);
         }
     }
-    Diagnostic problem{Code::S0002, name.span,
-                       fmt::format("{} has no function `{}`", show(type), name.text)};
+    auto problem =
+        diagnostic(Code::S0002, name.span, "{} has no function `{}`", show(type), name.text);
     if (type->variants && (name.text == "values" || name.text == "all" || name.text == "cases")) {
         problem.suggest("`variants()` lists the variants", "variants");
     } else {

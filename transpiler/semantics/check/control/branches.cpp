@@ -6,7 +6,6 @@
 #include "semantics/exhaustiveness/exhaustiveness.hpp"
 
 #include <algorithm>
-#include <fmt/format.h>
 #include <utility>
 
 namespace janus::semantics {
@@ -205,7 +204,8 @@ void Branches::check_exhaustive(Match& match, Want want)
     }
     Coverage const coverage = check_coverage(match.value->type, rows);
     for (std::size_t at : coverage.unreachable) {
-        Diagnostic problem{Code::S5002, match.arms[at].pattern->span, "this arm is never reached"};
+        auto problem =
+            diagnostic(Code::S5002, match.arms[at].pattern->span, "this arm is never reached");
         problem.severity = diagnostics::Severity::warning;
         report(problem.note("earlier arms match every value that it could match"));
     }
@@ -229,10 +229,8 @@ void Branches::check_exhaustive(Match& match, Want want)
         return;
     }
     report(with_missing_arms(
-        Diagnostic{Code::S5001, match.span,
-                   fmt::format("non-exhaustive match: missing {}{}",
-                               match.value->type->kind == TypeKind::variants ? "variant " : "",
-                               missing)}
+        diagnostic(Code::S5001, match.span, "non-exhaustive match: missing {}{}",
+                   match.value->type->kind == TypeKind::variants ? "variant " : "", missing)
             .suggest("add an arm for it, or `_ => …`"),
         match, rows));
 }
@@ -383,8 +381,7 @@ Stmt* WithChains::with_chain(ast::WithChain const& syntax, Want want)
         std::any_of(state.failures.begin(), state.failures.end(),
                     [](WithState::Written const& one) { return one.error != nullptr; });
     if (syntax.error && !errors) {
-        report(Diagnostic{Code::S2001, syntax.error.span,
-                          "no step of this `with` can fail with an error"});
+        report(Code::S2001, syntax.error.span, "no step of this `with` can fail with an error");
         inference_.unify(state.failure->type, environment_.option(environment_.open_error()));
     }
     infer_failure_type(state, span);

@@ -2,7 +2,6 @@
 
 #include "semantics/check/body/parts.hpp"
 
-#include <fmt/format.h>
 #include <utility>
 
 namespace janus::semantics {
@@ -74,7 +73,7 @@ void Contracts::end_contracts(Block& body)
 Stmt* Contracts::contract_statement(ast::Call const& call, std::string_view word, Span span)
 {
     if (call.arguments.size() != 1 || !call.arguments[0].value || call.arguments[0].name) {
-        report(Diagnostic{Code::S2001, span, fmt::format("`{}` takes one condition", word)});
+        report(Code::S2001, span, "`{}` takes one condition", word);
         return nullptr;
     }
     ast::Expr const* condition = call.arguments[0].value;
@@ -82,8 +81,8 @@ Stmt* Contracts::contract_statement(ast::Call const& call, std::string_view word
         return wrap(contract(*condition, word));
     }
     if (body_.frames.empty() || !body_.frames.back()->function) {
-        report(Diagnostic{Code::S2001, span, "`ensures` is only allowed in a function"}.suggest(
-            "write `assert(…)` here"));
+        report(diagnostic(Code::S2001, span, "`ensures` is only allowed in a function")
+                   .suggest("write `assert(…)` here"));
         return nullptr;
     }
     body_.frames.back()->postconditions.push_back({condition, body_.scopes});

@@ -6,7 +6,6 @@
 #include "semantics/check/body/parts.hpp"
 
 #include <algorithm>
-#include <fmt/format.h>
 #include <functional>
 #include <utility>
 
@@ -58,8 +57,8 @@ Expr* Jumps::jump(ast::Jump const& expression)
                             scalar(TypeKind::never));
     std::vector<Frame::Loop> const& loops = body_.frame_here().loops;
     if (loops.empty()) {
-        return fail(Diagnostic{Code::S0005, expression.span,
-                               fmt::format("`{}` outside a loop", leaves ? "break" : "continue")});
+        return fail(Code::S0005, expression.span, "`{}` outside a loop",
+                    leaves ? "break" : "continue");
     }
     Frame::Loop target = loops.back();
     if (expression.label) {
@@ -71,9 +70,8 @@ Expr* Jumps::jump(ast::Jump const& expression)
             for (Frame::Loop const& loop : loops) {
                 labels.push_back(loop.label);
             }
-            Diagnostic problem{
-                Code::S0001, expression.label.span,
-                fmt::format("no enclosing loop is labelled `{}`", expression.label.text)};
+            auto problem = diagnostic(Code::S0001, expression.label.span,
+                                      "no enclosing loop is labelled `{}`", expression.label.text);
             suggest_nearest(problem, expression.label.text, labels);
             return fail(std::move(problem));
         }
@@ -82,7 +80,7 @@ Expr* Jumps::jump(ast::Jump const& expression)
     if (std::ranges::count(std::span(loops).first(body_.frame_here().outer_loops), target.statement,
                            &Frame::Loop::statement) != 0) {
         return fail(
-            Diagnostic{Code::S0005, expression.span, "this would jump out of a deferred block"}
+            diagnostic(Code::S0005, expression.span, "this would jump out of a deferred block")
                 .suggest("put the rest of the block into an `if`"));
     }
     made->loop = target.statement;
@@ -112,16 +110,15 @@ Expr* Jumps::empty_return_value(Span span, TypeRef declared)
     if (!known || result->kind == TypeKind::void_) {
         return nullptr;
     }
-    return fail(Diagnostic{
-        Code::S0009, span,
-        fmt::format("`return` without a value in a function that returns {}", show(result))});
+    return fail(Code::S0009, span, "`return` without a value in a function that returns {}",
+                show(result));
 }
 
 Expr* Jumps::return_(ast::Jump const& expression)
 {
     auto* made = node<Jump>(ExprKind::return_, expression.span, scalar(TypeKind::never));
     if (body_.frames.empty()) {
-        return fail(Diagnostic{Code::S0005, expression.span, "`return` outside a function"});
+        return fail(Code::S0005, expression.span, "`return` outside a function");
     }
     Frame& frame = *body_.frames.back();
     if (frame.infer_result) {
@@ -209,8 +206,8 @@ Expr* Jumps::fail_(ast::Jump const& expression)
     }
     TypeRef const type = resolve(made->value->type);
     if (!is_error_type(type)) {
-        return fail(Diagnostic{Code::S2001, expression.value->span,
-                               fmt::format("`fail` needs an error, found {}", show(type))});
+        return fail(Code::S2001, expression.value->span, "`fail` needs an error, found {}",
+                    show(type));
     }
     if (in_arm) {
         if (frame->nursery) {
@@ -227,13 +224,13 @@ Expr* Jumps::fail_(ast::Jump const& expression)
     }
     if (!function_error && frame && frame->closure) {
         return fail(
-            Diagnostic{Code::S2001, expression.span,
-                       "`fail` returns from the closure, whose result is not an error union"}
+            diagnostic(Code::S2001, expression.span,
+                       "`fail` returns from the closure, whose result is not an error union")
                 .suggest("write a `for` loop, in which `fail` leaves the enclosing function"));
     }
     if (!function_error) {
-        Diagnostic problem{Code::S2001, expression.span,
-                           "`fail` outside a function returning an error union"};
+        auto problem = diagnostic(Code::S2001, expression.span,
+                                  "`fail` outside a function returning an error union");
         offer_error_result(problem, environment_, frame ? frame->function : nullptr, type);
         return fail(
             problem.suggest(fmt::format("declare the result as `T ! {}`", to_string(type))));
@@ -248,13 +245,13 @@ Expr* Jumps::fail_(ast::Jump const& expression)
 static Diagnostic cannot_leave_closure(Span span, bool is_option)
 {
     if (is_option) {
-        return Diagnostic{Code::S2001, span,
-                          "`?` returns from the closure, whose result is not known to be an option"}
+        return diagnostic(Code::S2001, span,
+                          "`?` returns from the closure, whose result is not known to be an option")
             .suggest("provide a default with `??`, or write a `for` loop");
     }
-    return Diagnostic{
-        Code::S2001, span,
-        "`?` returns from the closure, whose result is not known to be an error union"}
+    return diagnostic(
+               Code::S2001, span,
+               "`?` returns from the closure, whose result is not known to be an error union")
         .suggest("let the closure return the result, as in `xs.map(|x| f(x)).try_collect()?`, or "
                  "write a `for` loop");
 }
@@ -271,9 +268,8 @@ Expr* Errors::propagated(Expr* operand, Span span)
         return operand;
     }
     if (type->kind != TypeKind::result && type->kind != TypeKind::option) {
-        return fail(
-            Diagnostic{Code::S0005, span,
-                       fmt::format("`?` needs an error union or an option, found {}", show(type))});
+        return fail(Code::S0005, span, "`?` needs an error union or an option, found {}",
+                    show(type));
     }
     auto* made = node<Propagate>(ExprKind::propagate, span, type->arguments[0]);
     made->operand = operand;
@@ -292,24 +288,24 @@ Expr* Errors::propagated(Expr* operand, Span span)
     }
     if (made->option) {
         if (!result || result->kind != TypeKind::option) {
-            return fail(Diagnostic{Code::S2001, span,
-                                   "`?` on an option needs a function that returns an option"}
+            return fail(diagnostic(Code::S2001, span,
+                                   "`?` on an option needs a function that returns an option")
                             .suggest("provide a default with `??`, or use `if let`"));
         }
         return made;
     }
     TypeRef const function_error = parts_.jumps.function_error_type(true);
     if (!function_error) {
-        Diagnostic problem{Code::S2001, span, "`?` outside a function returning an error union"};
+        auto problem =
+            diagnostic(Code::S2001, span, "`?` outside a function returning an error union");
         offer_error_result(problem, environment_, frame ? frame->function : nullptr,
                            environment_.open_error());
         return fail(
             problem.suggest("handle the error with `catch`, or declare the result as `T ! Error`"));
     }
     if (!parts_.coercions.error_fits(type->arguments[1], function_error)) {
-        return fail(Diagnostic{Code::S2001, span,
-                               fmt::format("error {} does not fit the function's error type {}",
-                                           show(type->arguments[1]), show(function_error))});
+        return fail(Code::S2001, span, "error {} does not fit the function's error type {}",
+                    show(type->arguments[1]), show(function_error));
     }
     return made;
 }
@@ -322,8 +318,7 @@ Expr* Errors::unwrap(ast::Wrapped const& expression)
         return operand;
     }
     if (type->kind != TypeKind::option) {
-        return fail(Diagnostic{Code::S0005, expression.span,
-                               fmt::format("`.?` needs an option, found {}", show(type))});
+        return fail(Code::S0005, expression.span, "`.?` needs an option, found {}", show(type));
     }
     return call_builtin(builtin_method(*environment_.builtins.option, "unwrap"), {operand},
                         type->arguments[0], expression.span);
@@ -347,8 +342,8 @@ Expr* Errors::catch_(ast::Catch const& expression, Want want, TypeRef expected)
     TypeRef const error = ok ? type->arguments[1] : environment_.error_type();
     if (!ok && type->kind != TypeKind::error) {
         Span const span = expression.operand->span;
-        Diagnostic problem{Code::S0005, span,
-                           fmt::format("nothing to catch: {} is not an error union", show(type))};
+        auto problem =
+            diagnostic(Code::S0005, span, "nothing to catch: {} is not an error union", show(type));
         if (expression.operand->kind == ast::ExprKind::try_) {
             Span const tried = static_cast<ast::Wrapped const*>(expression.operand)->operand->span;
             problem.suggest("remove `try`, which propagates the error before `catch` sees it")
@@ -408,8 +403,7 @@ Expr* Errors::inside_option(ast::Expr const& base, Span span,
         return operand;
     }
     if (type->kind != TypeKind::option) {
-        return fail(Diagnostic{Code::S0005, span,
-                               fmt::format("`?.` needs an option, found {}", show(type))});
+        return fail(Code::S0005, span, "`?.` needs an option, found {}", show(type));
     }
     return chain(operand, base.span, span, rest);
 }

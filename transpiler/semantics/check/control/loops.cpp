@@ -5,7 +5,6 @@
 #include "semantics/program/places.hpp"
 #include "semantics/program/value_parts.hpp"
 
-#include <fmt/format.h>
 #include <utility>
 
 namespace janus::semantics {
@@ -55,8 +54,8 @@ TypeRef Statements::iterated(Expr* iterable)
     if (type->kind == TypeKind::error) {
         return type;
     }
-    Diagnostic problem{Code::S0005, iterable->span,
-                       fmt::format("{} cannot be iterated over", show(type))};
+    auto problem =
+        diagnostic(Code::S0005, iterable->span, "{} cannot be iterated over", show(type));
     if (is_integer(type) || type->kind == TypeKind::variable) {
         problem.suggest("count with a range: `0..<n`").enclose(iterable->span, "0..<", "");
     } else if (type == environment_.string()) {
@@ -85,8 +84,7 @@ Pattern* Statements::loop_pattern(ast::For const& syntax, TypeRef element)
     Pattern* const made = parts_.patterns.declaration(
         syntax.patterns.size() == 1 ? syntax.patterns[0] : &several, element);
     if (!parts_.patterns.irrefutable(*made)) {
-        report(
-            Diagnostic{Code::S5001, made->span, "the pattern of a loop must match every element"});
+        report(Code::S5001, made->span, "the pattern of a loop must match every element");
     }
     return made;
 }
@@ -175,12 +173,12 @@ For* Statements::collection_loop(ast::For const& syntax, Expr* iterable)
     bool const is_borrowed = iterable->is_matched_in_place && !is_iterator(type);
     if (is_borrowed && element->kind != TypeKind::error && !has_positions(type) &&
         !(is_map(type) && has_key)) {
-        element = fail(Diagnostic{Code::S0004, iterable->span,
-                                  fmt::format("the {} of {} cannot be changed in place",
-                                              is_map(type) ? "keys" : "elements", show(type))}
-                           .suggest(is_map(type) ? "write `for key, value in &mut …`"
-                                                 : "remove `&mut`, and collect the new elements"))
-                      ->type;
+        element =
+            fail(diagnostic(Code::S0004, iterable->span, "the {} of {} cannot be changed in place",
+                            is_map(type) ? "keys" : "elements", show(type))
+                     .suggest(is_map(type) ? "write `for key, value in &mut …`"
+                                           : "remove `&mut`, and collect the new elements"))
+                ->type;
     }
     made->pattern = loop_pattern(syntax, element);
     bool const has_entries = is_map(type) && made->pattern->kind == PatternKind::tuple;
@@ -214,14 +212,13 @@ Expr* Statements::call_next(Expr* source)
     }
     TypeRef const result = resolve(call->type);
     if (result->kind != TypeKind::option && !is_error(call)) {
-        call =
-            fail(Diagnostic{Code::S0005, span,
-                            fmt::format("iterating needs a `next` that returns an option, but that "
-                                        "of {} returns {}",
-                                        show(source->type), show(result))}
-                     .suggest(result->kind == TypeKind::result
-                                  ? "write `while let Some(x) = source.next()? do`"
-                                  : "return `?T`, with `null` after the last element"));
+        call = fail(diagnostic(Code::S0005, span,
+                               "iterating needs a `next` that returns an option, but that "
+                               "of {} returns {}",
+                               show(source->type), show(result))
+                        .suggest(result->kind == TypeKind::result
+                                     ? "write `while let Some(x) = source.next()? do`"
+                                     : "return `?T`, with `null` after the last element"));
     }
     return call;
 }

@@ -81,8 +81,8 @@ Stmt* NestedDeclarations::nested_declaration(ast::DeclStmt const& syntax)
         break;
     }
     if (syntax.declaration->kind != ast::DeclKind::error) {
-        report(Diagnostic{Code::P0010, syntax.span,
-                          "this declaration is not allowed inside a function"}
+        report(diagnostic(Code::P0010, syntax.span,
+                          "this declaration is not allowed inside a function")
                    .suggest("move it out of the function"));
     }
     return nullptr;

@@ -12,7 +12,6 @@
 #include "semantics/program/walk.hpp"
 
 #include <algorithm>
-#include <fmt/format.h>
 #include <utility>
 
 namespace janus::semantics {
@@ -99,8 +98,8 @@ Expr* Statements::block_of(std::vector<ast::Stmt const*> const& statements, Span
                            TypeRef expected)
 {
     if (ast::Stmt const* const unreachable = first_unreachable(statements)) {
-        report(Diagnostic{Code::W0025, unreachable->span, "this statement never runs"}.suggest(
-            "remove it, or give the jump above it a condition with `when`"));
+        report(diagnostic(Code::W0025, unreachable->span, "this statement never runs")
+                   .suggest("remove it, or give the jump above it a condition with `when`"));
     }
     body_.scopes.push();
     ModuleScope* const around = parts_.nested_declarations.enter_declarations(statements);
@@ -226,8 +225,8 @@ Stmt* Statements::statement(ast::Stmt const& syntax, Want want)
     environment_.choices.clear();
     if (syntax.guard.condition && (syntax.kind == Kind::let || syntax.kind == Kind::var ||
                                    syntax.kind == Kind::while_ || syntax.kind == Kind::for_)) {
-        report(Diagnostic{Code::P0012, syntax.guard.condition->span,
-                          "this statement cannot have a postfix condition"}
+        report(diagnostic(Code::P0012, syntax.guard.condition->span,
+                          "this statement cannot have a postfix condition")
                    .suggest("put the statement inside an `if`"));
     }
     switch (syntax.kind) {
@@ -328,8 +327,7 @@ bool Statements::is_writable(Expr* target)
         TypeRef const base = resolve(as<Index>(*target).base->type);
         if (base->kind == TypeKind::structure && (base->structure == environment_.builtins.string ||
                                                   base->structure == environment_.builtins.bytes)) {
-            report(Diagnostic{Code::P0014, target->span,
-                              fmt::format("{} cannot be changed in place", show(base))});
+            report(Code::P0014, target->span, "{} cannot be changed in place", show(base));
             return false;
         }
     }
@@ -495,7 +493,7 @@ Diagnostic nothing_to_export(Span span)
 
 Diagnostic nothing_to_bind(Expr const& value, Span span)
 {
-    Diagnostic problem{Code::S2001, span, "this expression has no value to bind"};
+    auto problem = diagnostic(Code::S2001, span, "this expression has no value to bind");
     Function const* called = value.kind == ExprKind::call ? as<Call>(value).function : nullptr;
     if (called && called->module) {
         problem
@@ -534,9 +532,8 @@ Stmt* Statements::let(ast::Let const& syntax)
     if (ast::Name const name = ast::single_name(syntax.pattern)) {
         if (Local const* earlier = body_.scopes.find_in_innermost(name.text);
             earlier && earlier->mutable_) {
-            report(Diagnostic{
-                Code::S0008, name.span,
-                fmt::format("`{}` is already declared as a `var` in this block", name.text)}
+            report(diagnostic(Code::S0008, name.span,
+                              "`{}` is already declared as a `var` in this block", name.text)
                        .at(earlier->span, "declared here"));
         }
         parts_.members.as_view(value);
@@ -553,8 +550,9 @@ Stmt* Statements::let(ast::Let const& syntax)
     }
     made->pattern = parts_.patterns.declaration(syntax.pattern, type, syntax.mutable_);
     if (!parts_.patterns.irrefutable(*made->pattern) && !made_of_lists(*made->pattern)) {
-        report(Diagnostic{Code::S5001, syntax.pattern->span, "this pattern may not match"}.suggest(
-            "add `else do … end` for the other values, or use `if let` or `match`"));
+        report(
+            diagnostic(Code::S5001, syntax.pattern->span, "this pattern may not match")
+                .suggest("add `else do … end` for the other values, or use `if let` or `match`"));
     }
     return made;
 }
@@ -574,8 +572,8 @@ void Statements::let_else(ast::Let const& syntax, std::vector<Stmt*>& statements
     made->condition = value;
     made->otherwise = block(*syntax.otherwise, Want::nothing, nullptr);
     if (resolve(made->otherwise->type)->kind != TypeKind::never) {
-        report(Diagnostic{Code::S0010, syntax.otherwise->span,
-                          "the `else` of a `let` must not continue with the next statement"}
+        report(diagnostic(Code::S0010, syntax.otherwise->span,
+                          "the `else` of a `let` must not continue with the next statement")
                    .suggest("end it with `return`, `fail`, `break`, `continue` or `panic(…)`; for "
                             "a default value, use `??`"));
     }
@@ -585,8 +583,8 @@ void Statements::let_else(ast::Let const& syntax, std::vector<Stmt*>& statements
         TypeKind const kind = resolve(value->type)->kind;
         std::string const meant =
             fmt::format("{}({})", kind == TypeKind::option ? "Some" : "Ok", name.text);
-        Diagnostic problem{Code::S5002, name.span,
-                           "a name matches every value, so the `else` never runs"};
+        auto problem = diagnostic(Code::S5002, name.span,
+                                  "a name matches every value, so the `else` never runs");
         report(kind == TypeKind::option || kind == TypeKind::result
                    ? problem.suggest(fmt::format("write `{}`", meant), meant)
                    : problem.suggest("remove the `else`"));
@@ -611,17 +609,15 @@ Stmt* Statements::var(ast::Var const& syntax)
         made->value = declared ? check_as(syntax.value, declared) : check(syntax.value);
     }
     if (!declared && !syntax.value) {
-        report(Diagnostic{Code::S2002, syntax.span,
-                          fmt::format("`{}` needs a type or a value", syntax.name.text)});
+        report(Code::S2002, syntax.span, "`{}` needs a type or a value", syntax.name.text);
     }
     TypeRef const type = declared      ? declared
                          : made->value ? made->value->type
                                        : environment_.error_type();
     if (Local const* earlier = body_.scopes.find_in_innermost(syntax.name.text);
         earlier && !earlier->mutable_ && earlier->kind == LocalKind::variable) {
-        report(Diagnostic{
-            Code::S0008, syntax.name.span,
-            fmt::format("`{}` is already declared as a `let` in this block", syntax.name.text)}
+        report(diagnostic(Code::S0008, syntax.name.span,
+                          "`{}` is already declared as a `let` in this block", syntax.name.text)
                    .at(earlier->span, "declared here"));
     }
     made->local = declare(syntax.name.text, syntax.name.span, type, true);
@@ -803,7 +799,7 @@ Stmt* Statements::defer(ast::Defer const& syntax)
     auto* made = statement_node<Defer>(StmtKind::defer, syntax.span);
     made->on_error = syntax.on_error;
     if (ast::Expr const* const closure = deferred_closure(syntax)) {
-        Diagnostic problem{Code::S0005, closure->span, "this closure would never be called"};
+        auto problem = diagnostic(Code::S0005, closure->span, "this closure would never be called");
         return wrap(fail(problem.suggest(
             syntax.on_error ? "write `errdefer do … end`; to see the error, use `catch |e|` instead"
                             : "write `defer do … end`")));
@@ -828,9 +824,8 @@ Stmt* Statements::defer(ast::Defer const& syntax)
     MutableReadFinder finder;
     for_each_child(*call, finder);
     if (finder.found != nullptr) {
-        report(Diagnostic{
-            Code::S7007, finder.found->span,
-            fmt::format("this step would read `{}` only when it runs", finder.found->local->name)}
+        report(diagnostic(Code::S7007, finder.found->span,
+                          "this step would read `{}` only when it runs", finder.found->local->name)
                    .suggest(fmt::format("copy it to a `let` first, or write `{} do … end` to use "
                                         "its last value",
                                         syntax.on_error ? "errdefer" : "defer")));
@@ -856,9 +851,9 @@ Stmt* Statements::using_(ast::Using const& syntax, Want want)
             continue;
         }
         if (methods.front()->is_static) {
-            report(Diagnostic{Code::S2001, syntax.name.span,
-                              fmt::format("`{}` has no `self` parameter, so it cannot close `{}`",
-                                          name, syntax.name.text)}
+            report(diagnostic(Code::S2001, syntax.name.span,
+                              "`{}` has no `self` parameter, so it cannot close `{}`", name,
+                              syntax.name.text)
                        .at(methods.front()->span, "declared here"));
             continue;
         }

@@ -5,7 +5,6 @@
 #include "semantics/check/body/parts.hpp"
 
 #include <algorithm>
-#include <fmt/format.h>
 #include <utility>
 
 namespace janus::semantics {
@@ -79,8 +78,8 @@ Diagnostic unknown_case_field(Case const& case_, ast::Name name, Span value)
                               : names.empty()
                                   ? "no fields"
                                   : fmt::format("only {}", count_with_noun(names.size(), "field"));
-    Diagnostic problem{Code::S0001, name ? name.span : value,
-                       fmt::format("case `{}` has {}", case_.name, lacks)};
+    auto problem =
+        diagnostic(Code::S0001, name ? name.span : value, "case `{}` has {}", case_.name, lacks);
     if (name && !is_positional(case_)) {
         suggest_nearest(problem, name.text, names);
     }
@@ -136,10 +135,10 @@ Expr* Cases::all_cases(TypeRef type, ast::Name name, Span span)
     std::vector<Expr*> values;
     for (Case const& case_ : type->variants->cases) {
         if (!case_.fields.empty()) {
-            return fail(Diagnostic{Code::S2001, name.span,
-                                   fmt::format("the variants of {} cannot be listed, because `{}` "
-                                               "has a payload",
-                                               show(type), case_.name)}
+            return fail(diagnostic(Code::S2001, name.span,
+                                   "the variants of {} cannot be listed, because `{}` "
+                                   "has a payload",
+                                   show(type), case_.name)
                             .at(case_.span, "declared here")
                             .suggest("write the list yourself, with a value for each payload"));
         }
@@ -193,8 +192,8 @@ Expr* Cases::case_with_fields(TypeRef type, Case const& case_, ast::List<ast::Fi
                         type);
         }
         if (values[at]) {
-            report(Diagnostic{Code::S0008, field.value->span,
-                              fmt::format("field `{}` is given twice", case_.fields[at].name)});
+            report(Code::S0008, field.value->span, "field `{}` is given twice",
+                   case_.fields[at].name);
         }
         values[at] = check_as(field.value, parts_.members.field_type(type, case_.fields[at]));
     }
@@ -248,11 +247,10 @@ Expr* Cases::case_with_arguments(TypeRef type, Case const& case_, CallArguments 
         fields.push_back({argument.name, argument.value, false});
     }
     if (fields.size() > case_.fields.size()) {
-        return fail(
-            Diagnostic{Code::S2001, arguments.span,
-                       fmt::format("case `{}` takes {}, {} given", case_.name,
-                                   count_with_noun(case_.fields.size(), "value"), fields.size())}
-                .at(case_.span, "declared here"));
+        return fail(diagnostic(Code::S2001, arguments.span, "case `{}` takes {}, {} given",
+                               case_.name, count_with_noun(case_.fields.size(), "value"),
+                               fields.size())
+                        .at(case_.span, "declared here"));
     }
     return case_with_fields(type, case_, fields, arguments.span, reply_is_optional);
 }
@@ -295,15 +293,13 @@ Expr* Cases::unknown_case(TypeRef type, ast::Name name)
         return error_node(name.span);
     }
     if (type->kind != TypeKind::variants) {
-        return fail(Diagnostic{Code::S0001, name.span,
-                               fmt::format("{} has no member `{}`", show(type), name.text)});
+        return fail(Code::S0001, name.span, "{} has no member `{}`", show(type), name.text);
     }
     Names names;
     for (Case const& case_ : type->variants->cases) {
         names.push_back(case_.name);
     }
-    Diagnostic problem{Code::S0001, name.span,
-                       fmt::format("{} has no case `{}`", show(type), name.text)};
+    auto problem = diagnostic(Code::S0001, name.span, "{} has no case `{}`", show(type), name.text);
     if (deserves_suggestion(environment_, problem)) {
         suggest_nearest(problem, name.text, names);
     }

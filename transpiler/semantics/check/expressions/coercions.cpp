@@ -10,7 +10,6 @@
 #include "semantics/program/value_parts.hpp"
 
 #include <algorithm>
-#include <fmt/format.h>
 #include <utility>
 
 namespace janus::semantics {
@@ -451,13 +450,12 @@ Expr* Coercions::mismatch(Expr* expression, TypeRef expected)
     }
     if (expression->kind == ExprKind::none && to->kind != TypeKind::variable) {
         return fail(
-            Diagnostic{Code::S2001, expression->span, fmt::format("{} is never null", show(to))}
+            diagnostic(Code::S2001, expression->span, "{} is never null", show(to))
                 .suggest(fmt::format("to allow `null`, use the type `?{}`", to_string(to))));
     }
     Span const span = expression->span;
-    Diagnostic problem{
-        Code::S2001, span,
-        fmt::format("expected {}, found {}", show(expected), show(expression->type))};
+    auto problem = diagnostic(Code::S2001, span, "expected {}, found {}", show(expected),
+                              show(expression->type));
     if (to->kind == TypeKind::boolean && from->kind == TypeKind::option) {
         problem.suggest("test it with `!= null`, or unwrap it with `if let Some(x) = …`");
         // For a `?bool`, the test would also be true for `false`.
@@ -597,8 +595,8 @@ Expr* Coercions::dynamic(Expr* value, TypeRef type)
     if (!satisfies(environment_, inference_.shown(from), inference_.shown(type))) {
         std::string const trait = trait_name(type);
         return fail(
-            Diagnostic{Code::S2003, value->span,
-                       fmt::format("type {} does not implement trait `{}`", show(from), trait)}
+            diagnostic(Code::S2003, value->span, "type {} does not implement trait `{}`",
+                       show(from), trait)
                 .suggest(fmt::format("write `impl {} for {} {{ … }}`", trait, to_string(from)))
                 .at(type->trait->span, "declared here"));
     }

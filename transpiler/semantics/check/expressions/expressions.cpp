@@ -6,7 +6,6 @@
 #include "semantics/environment/environment.hpp"
 #include "semantics/program/walk.hpp"
 
-#include <fmt/format.h>
 #include <set>
 
 namespace janus::semantics {
@@ -37,7 +36,7 @@ Expr* Expressions::by_kind(ast::Expr const* expression, Want want, TypeRef expec
         if (TypeRef const wanted = expected ? resolve(expected) : nullptr;
             wanted && wanted->kind == TypeKind::structure &&
             wanted->structure == environment_.builtins.string) {
-            return fail(Diagnostic{Code::S2001, span, "expected `String`, found a character"}
+            return fail(diagnostic(Code::S2001, span, "expected `String`, found a character")
                             .suggest("write it in double quotes")
                             .fix(diagnostics::replace_ends(span, '"', '"')));
         }
@@ -134,9 +133,8 @@ Expr* Expressions::by_kind(ast::Expr const* expression, Want want, TypeRef expec
     case Kind::error:
         return error_node(span);
     case Kind::deref:
-        return fail(Diagnostic{
-            Code::S0100, span,
-            "raw pointers require `:sovereign` profile or higher (current: `:cluster`)"});
+        return fail(Code::S0100, span,
+                    "raw pointers require `:sovereign` profile or higher (current: `:cluster`)");
     case Kind::comptime:
         return comptime(ast::as<ast::Wrapped>(*expression), want, expected);
     case Kind::with_context:
@@ -148,9 +146,8 @@ Expr* Expressions::by_kind(ast::Expr const* expression, Want want, TypeRef expec
                       environment_.slice(element));
     }
     case Kind::at_call:
-        return fail(Diagnostic{Code::S0002, span,
-                               fmt::format("there is no function `@{}`",
-                                           ast::as<ast::AtCall>(*expression).name.text)});
+        return fail(Code::S0002, span, "there is no function `@{}`",
+                    ast::as<ast::AtCall>(*expression).name.text);
     case Kind::operator_reference:
         return parts_.function_values.operator_value(ast::as<ast::OperatorReference>(*expression),
                                                      expected);

@@ -8,7 +8,6 @@
 #include "semantics/program/literal_rules.hpp"
 
 #include <algorithm>
-#include <fmt/format.h>
 #include <utility>
 
 namespace janus::semantics {
@@ -21,13 +20,11 @@ Expr* Literals::integer(ast::IntLiteral const& literal, TypeRef expected)
     if (!literal.suffix.empty()) {
         type = types().find_named(literal.suffix, {}, literal.span);
         if (!type || !is_numeric(type)) {
-            return fail(Diagnostic{Code::S0003, literal.span,
-                                   fmt::format("`{}` is not a numeric type", literal.suffix)});
+            return fail(Code::S0003, literal.span, "`{}` is not a numeric type", literal.suffix);
         }
     }
     if (literal.too_large) {
-        return fail(
-            Diagnostic{Code::S2001, literal.span, "the literal is too large for any integer type"});
+        return fail(Code::S2001, literal.span, "the literal is too large for any integer type");
     }
     TypeRef const wanted = expected ? resolve(expected) : nullptr;
     if (!type && wanted && (is_integer(wanted) || wanted->kind == TypeKind::character)) {
@@ -59,14 +56,14 @@ void Literals::warn_of_numeric_characters(Span part)
         if ((part.empty() || part.contains(literal->span)) &&
             inference_.is_variable(literal->type, VariableKind::integer) &&
             !harmless.contains(literal) && reported.insert(resolve(literal->type)).second) {
-            report(Diagnostic{
-                Code::W0064, literal->span,
-                fmt::format("this literal is the number {}, because nothing here expects a `char`",
-                            as<Integer>(*literal).low)}
-                       .suggest("write a string in double quotes, or add `as char` or `as i64`")
-                       .fix({diagnostics::insert_before(literal->span, "("),
-                             diagnostics::insert_after(literal->span, " as char)")},
-                            "add `as char`"));
+            report(
+                diagnostic(Code::W0064, literal->span,
+                           "this literal is the number {}, because nothing here expects a `char`",
+                           as<Integer>(*literal).low)
+                    .suggest("write a string in double quotes, or add `as char` or `as i64`")
+                    .fix({diagnostics::insert_before(literal->span, "("),
+                          diagnostics::insert_after(literal->span, " as char)")},
+                         "add `as char`"));
         }
     }
 }
@@ -82,9 +79,8 @@ Expr* Literals::floating(ast::FloatLiteral const& literal, TypeRef expected)
         type = wanted;
     }
     if (type && !is_float(type)) {
-        return fail(Diagnostic{
-            Code::S2001, literal.span,
-            fmt::format("a floating-point literal cannot have the type `{}`", literal.suffix)});
+        return fail(Code::S2001, literal.span, "a floating-point literal cannot have the type `{}`",
+                    literal.suffix);
     }
     auto* made =
         node<Floating>(ExprKind::floating, literal.span,
@@ -191,10 +187,8 @@ Expr* Literals::array(ast::Many const& literal, TypeRef expected)
     if (expected && resolve(expected)->kind == TypeKind::array) {
         type = resolve(expected);
         if (type->number != elements.size()) {
-            return fail(
-                Diagnostic{Code::S2001, literal.span,
-                           fmt::format("expected {}, found {}",
-                                       count_with_noun(type->number, "element"), elements.size())});
+            return fail(Code::S2001, literal.span, "expected {}, found {}",
+                        count_with_noun(type->number, "element"), elements.size());
         }
     }
     auto* made = node<Many>(ExprKind::list, literal.span, type);
@@ -218,9 +212,8 @@ Expr* Literals::array_repeat(ast::ArrayRepeat const& literal, TypeRef expected)
         return error_node(literal.span);
     }
     if (*count != wanted->number) {
-        return fail(Diagnostic{Code::S2001, literal.span,
-                               fmt::format("expected {}, found {}",
-                                           count_with_noun(wanted->number, "element"), *count)});
+        return fail(Code::S2001, literal.span, "expected {}, found {}",
+                    count_with_noun(wanted->number, "element"), *count);
     }
     made->type = wanted;
     return made;

@@ -8,7 +8,6 @@
 #include "semantics/program/text/operation_names.hpp"
 #include "semantics/program/value_parts.hpp"
 
-#include <fmt/format.h>
 #include <utility>
 
 namespace janus::semantics {
@@ -43,7 +42,7 @@ Expr* Operators::unary(ast::Unary const& expression, TypeRef expected)
         }
         check(expression.operand);
         return fail(
-            Diagnostic{Code::S2001, expression.span, "a `&mut` reference is not allowed here"}
+            diagnostic(Code::S2001, expression.span, "a `&mut` reference is not allowed here")
                 .suggest("pass it to a `&mut` parameter, or bind it: `let r = &mut x`"));
     }
     // Only a number or flags type is passed on as a hint, because the `n` in `return ~n` is a
@@ -83,9 +82,8 @@ Expr* Operators::unary(ast::Unary const& expression, TypeRef expected)
         return fail(std::move(*untyped));
     }
     if (!whole && !(negate && floating)) {
-        return fail(Diagnostic{Code::S0005, expression.span,
-                               fmt::format("`{}` needs {}, found {}", negate ? "-" : "~",
-                                           negate ? "a number" : "an integer", show(type))});
+        return fail(Code::S0005, expression.span, "`{}` needs {}, found {}", negate ? "-" : "~",
+                    negate ? "a number" : "an integer", show(type));
     }
     auto* made = node<Unary>(ExprKind::unary, expression.span, operand->type);
     made->op = negate ? UnaryOp::negate : UnaryOp::bit_not;
@@ -102,8 +100,8 @@ Expr* Operators::boolean(ast::Expr const* expression)
         return coerce(made, scalar(TypeKind::boolean));
     }
     // The library's C-style functions return 1 or 0, which is accepted with a warning.
-    report(Diagnostic{Code::W0100, expression->span, "an integer is used as a condition"}.suggest(
-        "compare it: `… == 1`"));
+    report(diagnostic(Code::W0100, expression->span, "an integer is used as a condition")
+               .suggest("compare it: `… == 1`"));
     auto* zero = node<Integer>(ExprKind::integer, expression->span, made->type);
     auto* test = node<Binary>(ExprKind::binary, expression->span, scalar(TypeKind::boolean));
     test->op = BinaryOp::not_equal;
@@ -149,14 +147,14 @@ Expr* Operators::cast(ast::Cast const& expression)
     if (Expr* made = parts_.coercions.try_coerce(operand, target)) {
         return made;
     }
-    return fail(Diagnostic{Code::S2001, expression.span,
-                           fmt::format("{} cannot be converted to {}", show(from), show(target))});
+    return fail(Code::S2001, expression.span, "{} cannot be converted to {}", show(from),
+                show(target));
 }
 
 Expr* Operators::range(ast::Range const& expression, TypeRef)
 {
     if (!expression.low || !expression.high) {
-        return fail(Diagnostic{Code::S0005, expression.span, "this range needs both bounds"});
+        return fail(Code::S0005, expression.span, "this range needs both bounds");
     }
     Expr* low = check(expression.low);
     Expr* high = check(expression.high, low->type);
@@ -166,9 +164,8 @@ Expr* Operators::range(ast::Range const& expression, TypeRef)
     TypeRef const bound = resolve(low->type);
     if (!may_be_integer(bound) && bound->kind != TypeKind::error &&
         !inference_.is_variable(bound, VariableKind::integer)) {
-        return fail(Diagnostic{
-            Code::S0005, expression.span,
-            fmt::format("the bounds of a range must be integers, found {}", show(bound))});
+        return fail(Code::S0005, expression.span,
+                    "the bounds of a range must be integers, found {}", show(bound));
     }
     auto* made = node<RangeValue>(ExprKind::range, expression.span,
                                   environment_.types.composite(TypeKind::range, {low->type}));
@@ -261,9 +258,8 @@ Expr* Operators::binary(ast::Binary const& expression, TypeRef expected)
     }
     if (expression.op == ast::BinaryOp::power && expression.left->kind == ast::ExprKind::unary &&
         ast::as<ast::Unary>(*expression.left).op == ast::UnaryOp::minus) {
-        report(
-            Diagnostic{Code::W0012, expression.left->span, "`-x ** y` means `(-x) ** y`"}.suggest(
-                "add parentheses: `(-x) ** y` or `-(x ** y)`"));
+        report(diagnostic(Code::W0012, expression.left->span, "`-x ** y` means `(-x) ** y`")
+                   .suggest("add parentheses: `(-x) ** y` or `-(x ** y)`"));
     }
     if (compare) {
         return comparison(op, left, right, expression.span, expression.op_span);
@@ -282,9 +278,8 @@ Expr* Operators::coalesce(ast::Binary const& expression, TypeRef expected)
         return operand;
     }
     if (type->kind != TypeKind::option && type->kind != TypeKind::result) {
-        return fail(Diagnostic{
-            Code::S0005, expression.left->span,
-            fmt::format("`??` needs an option or an error union, found {}", show(type))});
+        return fail(Code::S0005, expression.left->span,
+                    "`??` needs an option or an error union, found {}", show(type));
     }
     TypeRef const inner = type->arguments[0];
     bool const widens_later = expected && is_numeric(resolve(inner)); // `u32_option ?? 0` for a u64
@@ -345,9 +340,8 @@ Expr* Operators::bad_operands(BinaryOp op, Expr* left, Expr* right, Span span)
                                       environment_.error_type())) {
         return fail(std::move(*untyped));
     }
-    Diagnostic problem{Code::S0005, span,
-                       fmt::format("`{}` cannot combine {} and {}", name_of(op), show(left->type),
-                                   show(right->type))};
+    auto problem = diagnostic(Code::S0005, span, "`{}` cannot combine {} and {}", name_of(op),
+                              show(left->type), show(right->type));
     if (is_numeric(resolve(left->type)) && is_numeric(resolve(right->type))) {
         problem.suggest("convert one of them with `as`");
         // Only the conversion of an integer to a float is offered, because the others lose more.

@@ -9,7 +9,6 @@
 #include "semantics/program/type.hpp"
 
 #include <algorithm>
-#include <fmt/format.h>
 #include <utility>
 
 namespace janus::semantics {
@@ -164,8 +163,8 @@ Expr* Structs::record_literal(ast::Literal const& literal)
     for (TypeRef const type : resolve(made->type)->arguments) {
         fields.push_back(inference_.shown(type));
     }
-    report(Diagnostic{Code::W0004, literal.path[0].span,
-                      fmt::format("no struct `{}` is declared", literal.path[0].text)}
+    report(diagnostic(Code::W0004, literal.path[0].span, "no struct `{}` is declared",
+                      literal.path[0].text)
                .note("its fields are inferred from this literal")
                .suggest(declaration_of(literal, fields)));
     return made;
@@ -269,7 +268,7 @@ Expr* Structs::construct(TypeRef type, ast::List<ast::FieldInit> fields, Span sp
         return error_node(span);
     }
     if (!has_literals(type)) {
-        return fail(Diagnostic{Code::S2001, span, fmt::format("{} is not a struct", show(type))});
+        return fail(Code::S2001, span, "{} is not a struct", show(type));
     }
     Struct& structure = *type->structure;
     auto position = [&](std::string_view name) {
@@ -320,8 +319,8 @@ Expr* Structs::construct(TypeRef type, ast::List<ast::FieldInit> fields, Span sp
         parts_.members.require_visible(type, structure.fields[at],
                                        name ? name.span : field.value->span);
         if (values[at]) {
-            report(Diagnostic{Code::S0008, field.value->span,
-                              fmt::format("field `{}` is given twice", structure.fields[at].name)});
+            report(Code::S0008, field.value->span, "field `{}` is given twice",
+                   structure.fields[at].name);
         }
         values[at] = check_as(field.value, parts_.members.field_type(type, structure.fields[at]));
     }
@@ -335,11 +334,9 @@ Expr* Structs::constructed(TypeRef type, std::vector<Expr*>& values, Expr* base,
     std::string const missing = fill_from_defaults(type, values, base, span);
     // The node is built despite the error, so that the code after it can be checked.
     if (!missing.empty() && !unknown) {
-        report(
-            Diagnostic{Code::S2001, span,
-                       fmt::format("missing field {} of struct `{}`", missing,
-                                   type->structure->implied ? to_string(inference_.shown(type))
-                                                            : std::string(type->structure->name))});
+        report(Code::S2001, span, "missing field {} of struct `{}`", missing,
+               type->structure->implied ? to_string(inference_.shown(type))
+                                        : std::string(type->structure->name));
     }
     auto* made = node<Construct>(ExprKind::construct, span, type);
     made->fields = list(values);
@@ -366,8 +363,7 @@ Expr* Defaults::default_of_field(Field const& field, TypeRef owner, Span span)
     }
     if (std::exchange(written.open, true)) {
         return fail(
-            Diagnostic{Code::S2002, span,
-                       fmt::format("the default value of `{}` depends on itself", field.name)}
+            diagnostic(Code::S2002, span, "the default value of `{}` depends on itself", field.name)
                 .at(field.span, "declared here"));
     }
     TypeContext where{written.scope, *written.generics, nullptr};

@@ -6,7 +6,6 @@
 #include "semantics/declare/type_reader.hpp"
 
 #include <algorithm>
-#include <fmt/format.h>
 #include <optional>
 
 namespace janus::semantics {
@@ -92,9 +91,8 @@ Expr* Literals::table_key(ast::TableEntry const& entry, TypeRef type, bool may_b
     bool const labels_value = value && value->name.text == name; // as in `{ user: user }`
     if (may_be_variable && !labels_value &&
         (body_.scopes.find(name) || body_.context.scope->find(name).kind == SymbolKind::global)) {
-        report(Diagnostic{
-            Code::W0063, word->span,
-            fmt::format("this key is the string \"{0}\", and not the value of `{0}`", name)}
+        report(diagnostic(Code::W0063, word->span,
+                          "this key is the string \"{0}\", and not the value of `{0}`", name)
                    .suggest(fmt::format("write `({0})` for the value, or `\"{0}\"` for the string",
                                         name))
                    .fix({{word->span, fmt::format("({})", name)}}, "use the value as the key"));
@@ -168,9 +166,9 @@ Expr* Literals::anonymous_struct(ast::Table const& literal, std::vector<Expr*> c
             return error_node(literal.span);
         }
         if (type->kind == TypeKind::void_ || type->kind == TypeKind::never) {
-            return fail(Diagnostic{
-                Code::S2002, value->span,
-                fmt::format("a struct with a field of type {} cannot be inferred", show(type))}
+            return fail(diagnostic(Code::S2002, value->span,
+                                   "a struct with a field of type {} cannot be inferred",
+                                   show(type))
                             .suggest("declare the struct, and write its name before the brace"));
         }
         inference_.unify(value->type, type);
@@ -191,10 +189,9 @@ Expr* Literals::table_part(ast::Expr const* written, Struct* kind, TypeRef& key,
                        : check(written);
     TypeRef const type = resolve(part->type);
     if (type->kind != TypeKind::structure || type->structure != kind) {
-        return is_error(part)
-                   ? part
-                   : fail(Diagnostic{Code::S2001, written->span,
-                                     fmt::format("`..` needs a map here, found {}", show(type))});
+        return is_error(part) ? part
+                              : fail(Code::S2001, written->span, "`..` needs a map here, found {}",
+                                     show(type));
     }
     key = key ? key : type->arguments[0];
     value = value ? value : type->arguments[1];

@@ -8,7 +8,6 @@
 #include "semantics/program/view.hpp"
 
 #include <algorithm>
-#include <fmt/format.h>
 #include <fmt/ranges.h>
 #include <optional>
 #include <utility>
@@ -33,9 +32,8 @@ Expr* Messages::send(Expr* target, ast::Expr const* message, Span span, Intrinsi
         return error_node(span);
     }
     if (type->kind != TypeKind::structure || type->structure != environment_.builtins.actor_ref) {
-        return fail(Diagnostic{
-            Code::S0005, target->span,
-            fmt::format("a message can only be sent to an actor, found {}", show(type))});
+        return fail(Code::S0005, target->span, "a message can only be sent to an actor, found {}",
+                    show(type));
     }
     Expr* made = message_argument(type->arguments[0], message, false);
     TypeRef const result = scalar(how == Intrinsic::try_send ? TypeKind::boolean : TypeKind::void_);
@@ -70,32 +68,29 @@ Expr* Messages::ask(Expr* target, CallArguments const& arguments)
                                                     arguments.written)) {
             return fail(std::move(*problem));
         } else {
-            return fail(
-                Diagnostic{Code::S2001, arguments.span,
-                           "`ask` takes one message, and optionally `timeout:` and `key:`"});
+            return fail(Code::S2001, arguments.span,
+                        "`ask` takes one message, and optionally `timeout:` and `key:`");
         }
     }
     if (!message || !message->value) {
-        return fail(Diagnostic{Code::S2001, arguments.span, "`ask` needs a message"});
+        return fail(Code::S2001, arguments.span, "`ask` needs a message");
     }
     Expr* made = message_argument(protocol, message->value, true);
     if (is_error(made)) {
         return made;
     }
     if (made->kind != ExprKind::construct_case) {
-        return fail(
-            Diagnostic{Code::S2001, made->span, "`ask` needs to see which case is sent"}.suggest(
-                "write the case in the call: `a.ask(.Case)`"));
+        return fail(diagnostic(Code::S2001, made->span, "`ask` needs to see which case is sent")
+                        .suggest("write the case in the call: `a.ask(.Case)`"));
     }
     auto& construct = as<ConstructCase>(*made);
     TypeRef reply_type = scalar(TypeKind::void_);
     int const reply = construct.case_->reply_field;
     if (reply >= 0) {
         if (construct.fields[static_cast<std::size_t>(reply)]) {
-            return fail(Diagnostic{
-                Code::S2001, made->span,
-                fmt::format("`ask` fills in the reply field `{}` itself",
-                            construct.case_->fields[static_cast<std::size_t>(reply)].name)}
+            return fail(diagnostic(Code::S2001, made->span,
+                                   "`ask` fills in the reply field `{}` itself",
+                                   construct.case_->fields[static_cast<std::size_t>(reply)].name)
                             .suggest("leave it out, or use `send`"));
         }
         reply_type =
@@ -124,12 +119,11 @@ Expr* Messages::post(Expr* target, CallArguments const& arguments)
     }
     Expr* const grain = parts_.coercions.try_coerce(target, environment_.grain_ref(protocol));
     if (!grain) {
-        return fail(
-            Diagnostic{Code::S2001, target->span,
-                       fmt::format("`post` needs a `GrainRef`, found {}", show(target->type))}
-                .note("an `ActorRef` may refer to an actor that ends with its process")
-                .suggest(fmt::format("declare the reference as `GrainRef[{}]`",
-                                     to_string(resolve(protocol)))));
+        return fail(diagnostic(Code::S2001, target->span, "`post` needs a `GrainRef`, found {}",
+                               show(target->type))
+                        .note("an `ActorRef` may refer to an actor that ends with its process")
+                        .suggest(fmt::format("declare the reference as `GrainRef[{}]`",
+                                             to_string(resolve(protocol)))));
     }
     environment_.body->found.posts = true;
     if (body_.actor) {
@@ -190,9 +184,8 @@ Expr* Messages::reply_method(Expr* receiver, ast::Name name, CallArguments const
         bool const whole = given->kind == TypeKind::result;
         TypeRef const success = whole ? resolve(given->arguments[0]) : given;
         if (name.text == "fail" || success->kind != TypeKind::void_) {
-            return fail(Diagnostic{
-                Code::S2001, arguments.span,
-                fmt::format("`reply.{}` needs a value of type {}", name.text, show(inner))});
+            return fail(Code::S2001, arguments.span, "`reply.{}` needs a value of type {}",
+                        name.text, show(inner));
         }
         Expr* const nothing = unit(arguments.span);
         values.push_back(convert(
@@ -209,9 +202,8 @@ Expr* Messages::reply_method(Expr* receiver, ast::Name name, CallArguments const
             return error_node(arguments.span); // `Receives::report_reply_misuses` explains it
         }
         if (name.text == "fail" && !is_error(value) && !is_error_type(resolve(value->type))) {
-            return fail(
-                Diagnostic{Code::S2001, value->span,
-                           fmt::format("`fail` needs an error, found {}", show(value->type))});
+            return fail(Code::S2001, value->span, "`fail` needs an error, found {}",
+                        show(value->type));
         }
         // With `Reply[T ! E]`, an error passed to `send` is the reply's value and not a failed ask.
         bool const whole = name.text != "fail" && resolve(inner)->kind == TypeKind::result;
@@ -288,9 +280,8 @@ TypeRef Messages::protocol_of(TypeRef several, ast::Expr const* message, bool& r
         }
         if (found) {
             reported = true;
-            report(Diagnostic{Code::S0006, name.span,
-                              fmt::format("`{}` is a message of both {} and {}", name.text,
-                                          show(found), show(part))}
+            report(diagnostic(Code::S0006, name.span, "`{}` is a message of both {} and {}",
+                              name.text, show(found), show(part))
                        .suggest(fmt::format("qualify it with its protocol: `{}.{}`",
                                             to_string(found), name.text)));
             return nullptr;
@@ -307,8 +298,8 @@ TypeRef Messages::protocol_of(TypeRef several, ast::Expr const* message, bool& r
                 names.push_back(case_.name);
             }
         }
-        Diagnostic problem{Code::S2001, name.span,
-                           fmt::format("{} has no case `{}`", show(several), name.text)};
+        auto problem =
+            diagnostic(Code::S2001, name.span, "{} has no case `{}`", show(several), name.text);
         if (std::string const near{nearest_name(name.text, names)}; !near.empty()) {
             problem.suggest(fmt::format("did you mean `{}`?", near));
             problem.edits = {{name.span, near}};
@@ -425,13 +416,13 @@ std::optional<Diagnostic> find_unfit_member(Expr const& member)
     Actor const* const actor =
         member.kind == ExprKind::intrinsic ? as<IntrinsicCall>(member).actor : nullptr;
     if (actor != nullptr && actor->grain) {
-        return Diagnostic{Code::S0005, member.span, "a grain cannot join a group"}
+        return diagnostic(Code::S0005, member.span, "a grain cannot join a group")
             .note("it would miss messages while it is inactive")
             .suggest("let an actor join, and send to the grain from there");
     }
     if (actor != nullptr && actor->options.mailbox.policy == MailboxPolicy::drop_oldest) {
-        return Diagnostic{Code::S0005, member.span,
-                          "an actor with the mailbox policy `.drop_oldest` cannot join a group"}
+        return diagnostic(Code::S0005, member.span,
+                          "an actor with the mailbox policy `.drop_oldest` cannot join a group")
             .note("it would lose messages without a `Gap`")
             .suggest("choose another policy; a group never waits for a full mailbox");
     }
@@ -457,8 +448,9 @@ Expr* GroupCalls::method(Expr* receiver, ast::Name name, CallArguments const& ar
 
 Expr* GroupCalls::wrong_message_type(Span span)
 {
-    return fail(Diagnostic{Code::S2001, span, "a group needs exactly one message type"}.suggest(
-        "declare `message NewsMsg { … }`, and write `cluster.group[NewsMsg](name)`"));
+    return fail(
+        diagnostic(Code::S2001, span, "a group needs exactly one message type")
+            .suggest("declare `message NewsMsg { … }`, and write `cluster.group[NewsMsg](name)`"));
 }
 
 // A publication is a `send` to the group, so that the rules for sent values and for loops apply.
@@ -475,7 +467,7 @@ Expr* GroupCalls::publish(Expr* receiver, CallArguments const& arguments)
     if (message->kind == ExprKind::construct_case &&
         as<ConstructCase>(*message).case_->reply_field >= 0) {
         return fail(
-            Diagnostic{Code::S2001, message->span, "a message with a `Reply` cannot be published"}
+            diagnostic(Code::S2001, message->span, "a message with a `Reply` cannot be published")
                 .note("a request has one reply, but a group has any number of members")
                 .suggest("publish an `ActorRef` to which the members can send their replies"));
     }
@@ -508,10 +500,10 @@ Expr* GroupCalls::join(Expr* receiver, CallArguments const& arguments)
         return made;
     }
     return fail(
-        Diagnostic{Code::S0005, member->span,
-                   fmt::format("a member of this group must accept {} and `cluster.GroupEvent`, "
-                               "found {}",
-                               show(published), show(member->type))}
+        diagnostic(Code::S0005, member->span,
+                   "a member of this group must accept {} and `cluster.GroupEvent`, "
+                   "found {}",
+                   show(published), show(member->type))
             .note("a member that misses messages receives `Gap`, a case of `cluster.GroupEvent`")
             .suggest(fmt::format("declare the actor with `implements {}, cluster.GroupEvent`",
                                  to_string(published))));
@@ -541,8 +533,8 @@ Expr* Queries::query(Actor& actor, ast::Call const& expression, ast::Name name)
 Expr* Queries::no_index(Actor const& grain, ast::Name name)
 {
     std::string_view const field = name.text.substr(query_prefix.size());
-    Diagnostic problem{Code::S0002, name.span,
-                       fmt::format("`{}` has no index on `{}`", grain.name, field)};
+    auto problem =
+        diagnostic(Code::S0002, name.span, "`{}` has no index on `{}`", grain.name, field);
     Names queries;
     for (ExposedField const& column : grain.columns) {
         if (column.name == field) {
@@ -574,8 +566,8 @@ Expr* Queries::call(Actor& grain, ExposedField const& index, ast::Call const& ex
     ast::List<ast::Argument> const written = expression.arguments;
     if (written.size() > 1 && !written[0].name && !written[1].name) {
         return fail(
-            Diagnostic{Code::S2001, written[1].value ? written[1].value->span : expression.span,
-                       fmt::format("`{}` takes only one argument without a name", name.text)}
+            diagnostic(Code::S2001, written[1].value ? written[1].value->span : expression.span,
+                       "`{}` takes only one argument without a name", name.text)
                 .suggest("name this argument: `from`, `to`, `descending`, `limit` or `after`"));
     }
     if (auto problem = find_naming_error(quoted(name.text), parameters, written)) {
@@ -592,7 +584,7 @@ Expr* Queries::call(Actor& grain, ExposedField const& index, ast::Call const& ex
     std::vector<Expr*> arguments(parameters.size(), nullptr);
     for (ast::Argument const& argument : written) {
         if (!argument.value) {
-            return fail({Code::S2001, expression.span, "a query takes values, not types"});
+            return fail(Code::S2001, expression.span, "a query takes values, not types");
         }
         auto const parameter =
             argument.name ? std::ranges::find(parameters, argument.name.text) : parameters.begin();
@@ -601,14 +593,13 @@ Expr* Queries::call(Actor& grain, ExposedField const& index, ast::Call const& ex
     }
     Expr const* const range = arguments[1] ? arguments[1] : arguments[2];
     if (range && arguments[0]) {
-        return fail(Diagnostic{Code::S2001, range->span,
-                               fmt::format("`{}` takes either a value or a range", name.text)}
-                        .suggest("remove the value, or remove `from` and `to`"));
+        return fail(
+            diagnostic(Code::S2001, range->span, "`{}` takes either a value or a range", name.text)
+                .suggest("remove the value, or remove `from` and `to`"));
     }
     if (range && bound->kind == TypeKind::variants) {
-        return fail(Diagnostic{
-            Code::S2001, range->span,
-            fmt::format("`{}` takes no range, because {} is an enum", name.text, show(bound))}
+        return fail(diagnostic(Code::S2001, range->span,
+                               "`{}` takes no range, because {} is an enum", name.text, show(bound))
                         .note("an index holds the names of the cases, not their order")
                         .suggest("make one query for each case"));
     }

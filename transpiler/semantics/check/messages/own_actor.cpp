@@ -8,7 +8,6 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
-#include <fmt/format.h>
 #include <optional>
 #include <set>
 #include <sstream>
@@ -220,8 +219,8 @@ Expr* OwnActor::reminder_time(ast::Argument const& argument)
     constexpr std::int64_t min_reminder_ms = 1000;
     if (std::optional<std::int64_t> const time = literal_milliseconds(argument.value);
         time && *time < min_reminder_ms) {
-        report(Diagnostic{Code::S2001, argument.value->span,
-                          "the delay or period of a reminder must be at least 1000 milliseconds"}
+        report(diagnostic(Code::S2001, argument.value->span,
+                          "the delay or period of a reminder must be at least 1000 milliseconds")
                    .suggest("use `send_after` for shorter times"));
     }
     return parts_.expressions.check_time(argument.value);
@@ -231,9 +230,9 @@ Expr* OwnActor::cron_expression(ast::Argument const& argument)
 {
     if (auto const* literal = ast::get_if<ast::StringLiteral>(argument.value)) {
         if (std::optional<CronProblem> const problem = find_cron_problem(literal->value)) {
-            report(Diagnostic{Code::S2001, argument.value->span,
-                              fmt::format("'{}' is not a valid cron expression: {}", literal->value,
-                                          problem->reason)}
+            report(diagnostic(Code::S2001, argument.value->span,
+                              "'{}' is not a valid cron expression: {}", literal->value,
+                              problem->reason)
                        .suggest(problem->hint));
         }
     }
@@ -246,8 +245,8 @@ Expr* OwnActor::time_zone(ast::Argument const& argument)
     auto const is_unknown = environment_.options.is_unknown_time_zone;
     if (literal && is_unknown && is_unknown(literal->value)) {
         report(
-            Diagnostic{Code::S2001, argument.value->span,
-                       fmt::format("there is no time zone '{}'", literal->value)}
+            diagnostic(Code::S2001, argument.value->span, "there is no time zone '{}'",
+                       literal->value)
                 .suggest("write a name such as \"Europe/Berlin\" or \"UTC\"; if the zone is new, "
                          "update the package tzdata"));
     }
@@ -259,9 +258,9 @@ Expr* OwnActor::time_zone(ast::Argument const& argument)
 Expr* OwnActor::reminder(ast::Name name, CallArguments const& arguments)
 {
     if (!body_.actor->grain) {
-        return fail(
-            Diagnostic{Code::P0010, arguments.span, "only a grain can have reminders"}.suggest(
-                fmt::format("use `send_after`, or declare `grain {}`", body_.actor->name)));
+        return fail(diagnostic(Code::P0010, arguments.span, "only a grain can have reminders")
+                        .suggest(fmt::format("use `send_after`, or declare `grain {}`",
+                                             body_.actor->name)));
     }
     bool const reminds = name.text == "remind";
     Expr* what = nullptr;
@@ -293,8 +292,7 @@ Expr* OwnActor::reminder(ast::Name name, CallArguments const& arguments)
     }
     bool const has_one_form = cron ? !first && !every : first && !zone;
     if (!fits || !what || (reminds && !has_one_form)) {
-        return fail(Diagnostic{Code::S2001, arguments.span,
-                               fmt::format("invalid arguments for `{}`", name.text)}
+        return fail(diagnostic(Code::S2001, arguments.span, "invalid arguments for `{}`", name.text)
                         .suggest(reminds
                                      ? "write `self.remind(\"name\", after: 5000)` or `at: time`, "
                                        "and add `every: 60000` to repeat it; or write `cron: \"0 2 "
@@ -331,7 +329,7 @@ Expr* OwnActor::old_state_method(ast::Name name, CallArguments const& arguments)
 {
     if (name.text != "has") {
         return fail(
-            Diagnostic{Code::S0002, name.span, fmt::format("`old` has no function `{}`", name.text)}
+            diagnostic(Code::S0002, name.span, "`old` has no function `{}`", name.text)
                 .suggest("read a field with `old.name`, or test for it with `old.has(\"name\")`"));
     }
     if (arguments.written.size() != 1 || !arguments.written[0].value) {

@@ -6,7 +6,6 @@
 #include "semantics/program/walk.hpp"
 
 #include <algorithm>
-#include <fmt/format.h>
 #include <utility>
 
 namespace janus::semantics {
@@ -16,9 +15,9 @@ Stmt* Receives::receive(ast::Receive const& syntax, Want want)
     need_cluster(syntax.span, "`receive`");
     TypeRef const message = body_.actor ? body_.actor->message : nullptr;
     if (!message) {
-        report(Diagnostic{Code::S0012, syntax.span, "`receive` needs a mailbox"}.note(
-            body_.actor ? "this actor takes no messages"
-                        : "only code inside an actor has a mailbox"));
+        report(diagnostic(Code::S0012, syntax.span, "`receive` needs a mailbox")
+                   .note(body_.actor ? "this actor takes no messages"
+                                     : "only code inside an actor has a mailbox"));
         return nullptr;
     }
     Expr* timeout = syntax.after ? parts_.expressions.check_time(syntax.after->timeout) : nullptr;
@@ -196,7 +195,7 @@ Local* Receives::implicit_reply(Pattern& pattern, TypeRef message, Span arm)
 void Receives::report_reply_misuses()
 {
     for (Span const use : std::exchange(body_.reply_misuses, {})) {
-        report(Diagnostic{Code::S2001, use, "in this arm, `reply` can only send an error"}
+        report(diagnostic(Code::S2001, use, "in this arm, `reply` can only send an error")
                    .note("the arm matches a request for a value without binding its `Reply`")
                    .suggest("write `reply.send(Error.some_name())`, or give the case an arm that "
                             "binds its `Reply`: `| Get(reply) => reply.send(value)`"));
@@ -231,9 +230,8 @@ MatchArm Receives::received_arm(ast::ReceiveArm const& syntax, Local* message, W
         parts_.contracts.prepend(as<Block>(*made.body), {let});
     }
     for (ast::Annotation const& annotation : syntax.annotations) {
-        report(Diagnostic{Code::P0010, annotation.span,
-                          fmt::format("`@{}` is not allowed on an arm of a nested `receive`",
-                                      annotation.name.text)});
+        report(Code::P0010, annotation.span, "`@{}` is not allowed on an arm of a nested `receive`",
+               annotation.name.text);
     }
     return made;
 }

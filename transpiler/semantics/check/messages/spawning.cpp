@@ -11,7 +11,6 @@
 #include "semantics/program/type.hpp"
 
 #include <algorithm>
-#include <fmt/format.h>
 #include <utility>
 
 namespace janus::semantics {
@@ -49,8 +48,8 @@ Expr* Spawning::spawn(ast::Spawn const& expression)
         if (name && !task && !find_local(name->name.text) &&
             !is_callable_name(*body_.context.scope, name->name.text)) {
             parts_.calls.check_each(arguments);
-            Diagnostic problem{Code::S0001, name->name.span,
-                               fmt::format("undefined actor `{}`", name->name.text)};
+            auto problem =
+                diagnostic(Code::S0001, name->name.span, "undefined actor `{}`", name->name.text);
             suggest_nearest(
                 problem, name->name.text, names_where(*body_.context.scope, [](Symbol const& each) {
                     return each.kind == SymbolKind::actor || each.kind == SymbolKind::supervisor;
@@ -71,7 +70,7 @@ Expr* Spawning::spawn(ast::Spawn const& expression)
 
 Diagnostic misplaced_node_option(Symbol const& target, Span span)
 {
-    Diagnostic problem{Code::P0010, span, "only an actor can be given a `node`"};
+    auto problem = diagnostic(Code::P0010, span, "only an actor can be given a `node`");
     if (target.kind == SymbolKind::actor) {
         problem.suggest("the cluster places a grain; use `@requires` or `cluster.migrate`");
     } else if (target.kind == SymbolKind::supervisor) {
@@ -88,12 +87,12 @@ ast::Expr const* Spawning::node_option(ast::Spawn const& expression, Symbol cons
     ast::Expr const* node = nullptr;
     for (ast::Argument const& option : expression.options) {
         if (option.name.text != "node") {
-            report(Diagnostic{Code::P0010, option.name.span,
-                              fmt::format("`spawn` has no option `{}`", option.name.text)}
+            report(diagnostic(Code::P0010, option.name.span, "`spawn` has no option `{}`",
+                              option.name.text)
                        .note("its only option is `node`")
                        .suggest("write named arguments in parentheses: `spawn Worker(size: 1)`"));
         } else if (node != nullptr) {
-            report(Diagnostic{Code::S0008, option.name.span, "`node` is given twice"});
+            report(Code::S0008, option.name.span, "`node` is given twice");
         } else if (target.kind != SymbolKind::actor || target.actor->grain) {
             report(misplaced_node_option(target, option.name.span));
         } else {
@@ -113,8 +112,8 @@ NodeChoice Spawning::node_choice(ast::Expr const* value)
     }
     std::string_view const word = option_word(value);
     if (word != "any" && word != "other") {
-        report(Diagnostic{Code::S2001, value->span,
-                          "`node` must be `.any`, `.other` or the name of a node"}
+        report(diagnostic(Code::S2001, value->span,
+                          "`node` must be `.any`, `.other` or the name of a node")
                    .suggest(fmt::format("write a name as a string: `node: \"{}\"`", word)));
     }
     return {word};
@@ -316,8 +315,7 @@ Expr* SupervisorCalls::supervisor_method(Expr* receiver, ast::Name name,
     auto const found = environment_.prelude.functions.find(full);
     if (found == environment_.prelude.functions.end()) {
         return fail(
-            Diagnostic{Code::S0001, name.span,
-                       fmt::format("a supervisor has no method `{}`", name.text)}
+            diagnostic(Code::S0001, name.span, "a supervisor has no method `{}`", name.text)
                 .suggest(
                     "use `child`, `children`, `status`, `start_child`, `stop_child` or `stop`"));
     }
@@ -374,9 +372,8 @@ Expr* SupervisorCalls::supervisor_child(Expr* receiver, CallArguments const& arg
         }
         return intrinsic(Intrinsic::supervisor_child, {receiver, id}, type, arguments.span);
     }
-    Diagnostic problem{
-        Code::S0001, id->span,
-        fmt::format("supervisor `{}` has no child `{}`", supervisor.name, as<Text>(*id).value)};
+    auto problem = diagnostic(Code::S0001, id->span, "supervisor `{}` has no child `{}`",
+                              supervisor.name, as<Text>(*id).value);
     if (std::string const near{nearest_name(as<Text>(*id).value, names)}; !near.empty()) {
         problem.suggest(fmt::format("did you mean `{}`?", near));
         problem.edits = {{id->span, fmt::format("\"{}\"", near)}};
@@ -388,8 +385,7 @@ Expr* SupervisorCalls::start_child(Expr* receiver, CallArguments const& argument
 {
     Supervisor const& supervisor = *resolve(receiver->type)->supervisor;
     if (arguments.written.empty() || !arguments.written[0].value) {
-        return fail(
-            Diagnostic{Code::S2001, arguments.span, "`start_child` needs the id of a pool"});
+        return fail(Code::S2001, arguments.span, "`start_child` needs the id of a pool");
     }
     Expr* id = check_as(arguments.written[0].value, environment_.string());
     for (ChildSpec const& child : supervisor.children) {
@@ -419,9 +415,9 @@ Expr* SupervisorCalls::start_child(Expr* receiver, CallArguments const& argument
         made->type_arguments = list(child.type_arguments);
         return made;
     }
-    return fail(Diagnostic{Code::S0001, id->span,
-                           fmt::format("supervisor `{}` has no such pool", supervisor.name)}
-                    .suggest("declare one with `child Worker, kind: pool`"));
+    return fail(
+        diagnostic(Code::S0001, id->span, "supervisor `{}` has no such pool", supervisor.name)
+            .suggest("declare one with `child Worker, kind: pool`"));
 }
 
 } // namespace janus::semantics

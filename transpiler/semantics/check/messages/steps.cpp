@@ -10,7 +10,6 @@
 #include "semantics/program/walk.hpp"
 
 #include <algorithm>
-#include <fmt/format.h>
 #include <optional>
 
 namespace janus::semantics {
@@ -26,8 +25,8 @@ Expr* Steps::ask(ast::Call const& expression)
     std::vector<ast::Argument const*> placed;
     if (!parts_.function_calls.place_arguments(function, arguments, placed)) {
         return fail(
-            Diagnostic{Code::S2001, expression.span,
-                       "`step.ask` takes a name, a grain and a message"}
+            diagnostic(Code::S2001, expression.span,
+                       "`step.ask` takes a name, a grain and a message")
                 .note("the call happens exactly once, so it has no timeout and no key")
                 .suggest("write `step.ask(\"reserve\", Stock(item), .Reserve { count: 1 })`"));
     }
@@ -43,8 +42,7 @@ Expr* Steps::ask(ast::Call const& expression)
             : nullptr;
     if (!grain) {
         return fail(
-            Diagnostic{Code::S2001, target->span,
-                       fmt::format("`step.ask` needs a grain, found {}", show(type))}
+            diagnostic(Code::S2001, target->span, "`step.ask` needs a grain, found {}", show(type))
                 .suggest(
                     "name the grain or pass a `GrainRef`; ask a plain actor inside `step.run`"));
     }
@@ -97,7 +95,7 @@ Stmt* Steps::annotated(Stmt* made, ast::Stmt const& syntax)
             unknown_annotation(environment_, annotation, {"secret", "was"});
         } else if (!local) {
             report(
-                Diagnostic{Code::P0010, annotation.span, "`@secret` cannot be used with a pattern"}
+                diagnostic(Code::P0010, annotation.span, "`@secret` cannot be used with a pattern")
                     .suggest("declare the variable with a `let` of its own"));
         } else {
             local->is_secret = true;
@@ -247,15 +245,16 @@ std::string_view text_of(ast::Argument const& argument)
 
 Diagnostic invalid_arguments(Span annotation)
 {
-    return Diagnostic{Code::S2001, annotation, "invalid arguments for `@was`"}.suggest(
-        "write `@was(\"old_name\")`, or `@was(step: \"old name\")` for the step of a statement "
-        "that declares variables");
+    return diagnostic(Code::S2001, annotation, "invalid arguments for `@was`")
+        .suggest(
+            "write `@was(\"old_name\")`, or `@was(step: \"old name\")` for the step of a statement "
+            "that declares variables");
 }
 
 Diagnostic second_name(Span annotation)
 {
-    return Diagnostic{Code::S2001, annotation, "this already has a stored name"}.suggest(
-        "keep only the name that it was first stored under");
+    return diagnostic(Code::S2001, annotation, "this already has a stored name")
+        .suggest("keep only the name that it was first stored under");
 }
 
 } // namespace
@@ -309,10 +308,9 @@ void FormerNames::name_variables(std::vector<Local*> const& variables,
 {
     if (variables.size() != names.size()) {
         return report(
-            Diagnostic{Code::S2001, annotation,
-                       fmt::format("`@was` has {}, but this statement declares {}",
-                                   count_with_noun(names.size(), "name"),
-                                   count_with_noun(variables.size(), "variable"))}
+            diagnostic(Code::S2001, annotation, "`@was` has {}, but this statement declares {}",
+                       count_with_noun(names.size(), "name"),
+                       count_with_noun(variables.size(), "variable"))
                 .suggest(variables.empty()
                              ? "to name the step, write `@was(step: \"old name\")`"
                              : "list one name for each variable in order, also for a variable "
@@ -337,23 +335,22 @@ void FormerNames::name_step(std::vector<Call*> const& steps, ast::Argument const
     std::string_view const path = text.substr(text.starts_with('/') ? 1 : 0);
     if (!is_valid_stored_name(path)) {
         return report(
-            Diagnostic{Code::S7002, name.value->span, "this is not a valid name for a step"}
+            diagnostic(Code::S7002, name.value->span, "this is not a valid name for a step")
                 .note("a name has no quote, backslash or control character, and does "
                       "not begin with `#`")
                 .suggest("write the name that the step had first"));
     }
     if (steps.empty()) {
         return report(
-            Diagnostic{Code::S7002, annotation, "`@was` names a step, but this statement has none"}
+            diagnostic(Code::S7002, annotation, "`@was` names a step, but this statement has none")
                 .note("a step in a nested block, in a closure or in a called function does not "
                       "count")
                 .suggest("write `@was` before the statement that has the call `step.…(…)`"));
     }
     if (steps.size() > 1) {
         return report(
-            Diagnostic{
-                Code::S7002, annotation,
-                fmt::format("`@was` names one step, but this statement has {}", steps.size())}
+            diagnostic(Code::S7002, annotation, "`@was` names one step, but this statement has {}",
+                       steps.size())
                 .at(steps[0]->span, "one step is here")
                 .at(steps[1]->span, "another step is here")
                 .suggest("give the renamed step a statement of its own, such as a `let`"));

@@ -11,7 +11,6 @@
 
 #include <algorithm>
 #include <array>
-#include <fmt/format.h>
 #include <string_view>
 #include <utility>
 
@@ -55,8 +54,7 @@ Expr* Lookup::name(ast::NameExpr const& expression, TypeRef expected)
         return made;
     }
     if (!library_of(name.text).empty()) {
-        return fail(Diagnostic{Code::S2001, name.span,
-                               fmt::format("`{}` is a module, not a value", name.text)});
+        return fail(Code::S2001, name.span, "`{}` is a module, not a value", name.text);
     }
     return undefined(name, Role::value);
 }
@@ -81,9 +79,9 @@ Expr* Lookup::symbol_value(Symbol const& symbol, ast::Name name, TypeRef expecte
     case SymbolKind::global: {
         check_global(environment_, *symbol.global);
         if (!symbol.global->type) {
-            return fail(Diagnostic{Code::S2002, name.span,
-                                   fmt::format("the value of `{}` depends on itself", name.text)}
-                            .at(symbol.span, "declared here"));
+            return fail(
+                diagnostic(Code::S2002, name.span, "the value of `{}` depends on itself", name.text)
+                    .at(symbol.span, "declared here"));
         }
         auto* made = node<GlobalRef>(ExprKind::global, name.span, symbol.global->type);
         made->global = symbol.global;
@@ -93,15 +91,12 @@ Expr* Lookup::symbol_value(Symbol const& symbol, ast::Name name, TypeRef expecte
         if (symbol.actor->grain && symbol.actor->parameters.empty()) {
             return parts_.spawning.grain_reference({symbol, {}}, {}, name.span, false);
         }
-        return fail(Diagnostic{Code::S2001, name.span,
-                               fmt::format("`{}` is an actor, not a value", name.text)}
+        return fail(diagnostic(Code::S2001, name.span, "`{}` is an actor, not a value", name.text)
                         .suggest(fmt::format("start one with `spawn {}`", name.text)));
     case SymbolKind::module:
-        return fail(Diagnostic{Code::S2001, name.span,
-                               fmt::format("`{}` is a module, not a value", name.text)});
+        return fail(Code::S2001, name.span, "`{}` is a module, not a value", name.text);
     default:
-        return fail(Diagnostic{Code::S2001, name.span,
-                               fmt::format("`{}` is a type, not a value", name.text)});
+        return fail(Code::S2001, name.span, "`{}` is a type, not a value", name.text);
     }
 }
 
@@ -284,8 +279,8 @@ Expr* Lookup::undefined(ast::Name name, Role role, ast::Call const* syntax)
     // The user may have written a conversion as a call, such as `i64("3")` or `string(3)`.
     if (call && name.text.front() >= 'a') {
         if (TypeRef const type = types().find_named(name.text, {}, name.span)) {
-            Diagnostic problem{Code::S0002, name.span,
-                               fmt::format("`{}` is a type, not a function", name.text)};
+            auto problem =
+                diagnostic(Code::S0002, name.span, "`{}` is a type, not a function", name.text);
             if (syntax) {
                 offer_conversion(problem, environment_, *syntax, type);
             }
@@ -295,9 +290,8 @@ Expr* Lookup::undefined(ast::Name name, Role role, ast::Call const* syntax)
                                     : fmt::format("convert a number with `as {}`", name.text)));
         }
     }
-    Diagnostic problem{
-        call ? Code::S0002 : Code::S0001, name.span,
-        fmt::format("undefined {} `{}`", call ? "function" : "identifier", name.text)};
+    auto problem = diagnostic(call ? Code::S0002 : Code::S0001, name.span, "undefined {} `{}`",
+                              call ? "function" : "identifier", name.text);
     if (name.text == "self" && body_.context.self && !body_.actor) {
         offer_self_parameter(problem, environment_,
                              body_.frames.empty() ? nullptr : body_.frames.front()->function);
@@ -320,9 +314,8 @@ Expr* Lookup::undefined(ast::Name name, Role role, ast::Call const* syntax)
         return fail(std::move(problem));
     }
     if (!call && is_callable_name(*body_.context.scope, name.text)) {
-        return fail(
-            Diagnostic{Code::S0001, name.span, fmt::format("`{}` is not a value", name.text)}
-                .suggest(fmt::format("call it: `{}(…)`", name.text)));
+        return fail(diagnostic(Code::S0001, name.span, "`{}` is not a value", name.text)
+                        .suggest(fmt::format("call it: `{}(…)`", name.text)));
     }
     problem.note(call ? "no function with this name is in scope"
                       : "no binding with this name is in scope");
@@ -371,9 +364,8 @@ static Names visible_functions(ModuleScope const& module)
 
 Expr* Lookup::no_function_of_module(ModuleScope const& module, ast::Name name)
 {
-    Diagnostic problem{
-        Code::S0002, name.span,
-        fmt::format("module `{}` has no function `{}`", module_name(module), name.text)};
+    auto problem = diagnostic(Code::S0002, name.span, "module `{}` has no function `{}`",
+                              module_name(module), name.text);
     if (deserves_suggestion(environment_, problem)) {
         suggest_nearest(problem, name.text, visible_functions(module));
     }
@@ -385,9 +377,8 @@ Expr* Lookup::no_value_of_module(ModuleScope const& module, ast::Name name)
     if (module.is_poisoned(name.text)) {
         return error_node(name.span);
     }
-    Diagnostic problem{
-        Code::S0001, name.span,
-        fmt::format("module `{}` has no member `{}`", module_name(module), name.text)};
+    auto problem = diagnostic(Code::S0001, name.span, "module `{}` has no member `{}`",
+                              module_name(module), name.text);
     if (deserves_suggestion(environment_, problem)) {
         Names names = visible_functions(module);
         for (auto const& [known, symbol] : module.names) {

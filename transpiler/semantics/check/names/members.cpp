@@ -9,7 +9,6 @@
 #include "semantics/program/type.hpp"
 
 #include <algorithm>
-#include <fmt/format.h>
 #include <utility>
 
 namespace janus::semantics {
@@ -168,9 +167,8 @@ void Members::use_field(TypeRef owner, Field const& field, Span name)
 void Members::require_visible(TypeRef owner, Field const& field, Span use)
 {
     if (is_hidden(owner, field)) {
-        report(Diagnostic{
-            Code::S4004, use,
-            fmt::format("the field `{}` of `{}` is private", field.name, owner->structure->name)}
+        report(diagnostic(Code::S4004, use, "the field `{}` of `{}` is private", field.name,
+                          owner->structure->name)
                    .at(field.span, "declared here, without `pub`")
                    .suggest("call a function of the struct's file, or mark the field with `pub`"));
     }
@@ -210,8 +208,8 @@ Expr* Members::element_of(Expr* base, ast::TupleIndex const& expression)
         return error_node(expression.span);
     }
     if (type->kind != TypeKind::tuple || expression.index >= type->arguments.size()) {
-        return fail(Diagnostic{Code::S0001, expression.span,
-                               fmt::format("{} has no element {}", show(type), expression.index)});
+        return fail(Code::S0001, expression.span, "{} has no element {}", show(type),
+                    expression.index);
     }
     auto* made = node<TupleElement>(ExprKind::tuple_element, expression.span,
                                     type->arguments[expression.index]);
@@ -235,10 +233,9 @@ Expr* Members::no_member(Expr* base, ast::Name name, Span call)
         !methods.empty() && std::all_of(methods.begin(), methods.end(),
                                         [](Function const* method) { return method->is_static; });
     if (without_self) {
-        return fail(Diagnostic{
-            Code::S0001, name.span,
-            fmt::format("`{}` has no `self` parameter, so it cannot be called on a value",
-                        name.text)}
+        return fail(diagnostic(Code::S0001, name.span,
+                               "`{}` has no `self` parameter, so it cannot be called on a value",
+                               name.text)
                         .suggest(fmt::format("call `{}.{}(…)`", to_string(type), name.text))
                         .at(methods.front()->span, "declared here"));
     }
@@ -314,8 +311,7 @@ Expr* Members::index(ast::Index const& expression, TypeRef expected)
         return made;
     }
     if (expression.arguments.size() != 1 || expression.arguments[0].type) {
-        return fail(
-            Diagnostic{Code::S0005, expression.span, "an index must be a single value or range"});
+        return fail(Code::S0005, expression.span, "an index must be a single value or range");
     }
     if (!expression.optional) {
         return index_of(check(expression.base), expression, expected);
@@ -362,8 +358,7 @@ Expr* Members::index_of(Expr* base, ast::Index const& expression, TypeRef expect
     }
     if (!found) {
         check(argument.value);
-        Diagnostic problem{Code::S0005, expression.span,
-                           fmt::format("{} cannot be indexed", show(type))};
+        auto problem = diagnostic(Code::S0005, expression.span, "{} cannot be indexed", show(type));
         bool const part =
             type->kind == TypeKind::tuple && argument.value->kind == ast::ExprKind::int_literal;
         return fail(problem.suggest(part ? "write `.0` for the first element, `.1` for the second"
@@ -386,8 +381,7 @@ Expr* Members::slice_with_step(Expr* part, ast::Expr const* step)
         part = convert(Conversion::to_list, part, environment_.list(part->type->arguments[0]));
     }
     if (part->type->structure != environment_.builtins.list) {
-        return fail(Diagnostic{Code::S0005, step->span,
-                               fmt::format("{} cannot be sliced with a step", show(part->type))});
+        return fail(Code::S0005, step->span, "{} cannot be sliced with a step", show(part->type));
     }
     return call_builtin(builtin_method(*environment_.builtins.list, "step_by"), {part, count},
                         part->type, part->span);
@@ -404,8 +398,7 @@ Expr* Members::slice(Slice parts, TypeRef expected)
     bool const text = type->kind == TypeKind::structure &&
                       (type->structure == known.string || type->structure == known.bytes);
     if (!elements && !text) {
-        return fail(
-            Diagnostic{Code::S0005, parts.span, fmt::format("{} cannot be sliced", show(type))});
+        return fail(Code::S0005, parts.span, "{} cannot be sliced", show(type));
     }
     TypeRef const wanted = expected ? resolve(expected) : nullptr;
     bool const view =

@@ -7,7 +7,6 @@
 #include "semantics/program/places.hpp"
 
 #include <algorithm>
-#include <fmt/format.h>
 #include <utility>
 
 namespace janus::semantics {
@@ -63,17 +62,16 @@ void Places::require_place(Expr* receiver, ast::Name method, Span span)
     }
     Expr const* const base = &variable_of(*receiver);
     if (base->kind == ExprKind::global && !as<GlobalRef>(*base).global->mutable_) {
-        report(Diagnostic{Code::S0004, receiver->span,
-                          fmt::format("`{}` changes a module-level `let`", method.text)}
+        report(diagnostic(Code::S0004, receiver->span, "`{}` changes a module-level `let`",
+                          method.text)
                    .suggest("declare it with `var`"));
     } else if (base->kind != ExprKind::global && base->kind != ExprKind::call) {
-        report(Diagnostic{Code::S0004, span,
-                          fmt::format("`{}` would change a temporary value", method.text)}
+        report(diagnostic(Code::S0004, span, "`{}` would change a temporary value", method.text)
                    .suggest("put the value into a `var` first"));
     } else if (base->kind == ExprKind::call) {
-        report(Diagnostic{Code::S0004, span,
-                          fmt::format("`{}` would change a copy that is dropped", method.text)}
-                   .suggest("put the value into a `var` first"));
+        report(
+            diagnostic(Code::S0004, span, "`{}` would change a copy that is dropped", method.text)
+                .suggest("put the value into a `var` first"));
     }
 }
 
@@ -121,7 +119,7 @@ bool Places::check_assignable(Expr* target, Span span)
         }
         if (local->kind == LocalKind::state && local->name == "status" && body_.actor->workflow) {
             report(
-                Diagnostic{Code::S0004, span, "only the runtime changes the `status` of a workflow"}
+                diagnostic(Code::S0004, span, "only the runtime changes the `status` of a workflow")
                     .suggest("let `on_run` return or fail, or send the workflow `Cancel`"));
             return false;
         }
@@ -132,8 +130,7 @@ bool Places::check_assignable(Expr* target, Span span)
                         [&](Local const* state) { return state->name == name; });
         return report_immutable(
             environment_, *local,
-            Diagnostic{Code::S0004, span,
-                       fmt::format("cannot assign to immutable binding `{}`", name)}
+            diagnostic(Code::S0004, span, "cannot assign to immutable binding `{}`", name)
                 .suggest(hides_state ? fmt::format("this binding shadows the state field `{0}`; "
                                                    "rename it, as in `{0}: new_{0}`",
                                                    name)
@@ -152,13 +149,12 @@ bool Places::check_assignable(Expr* target, Span span)
         if (global.mutable_ || (target != base && of_script)) {
             return true;
         }
-        report(Diagnostic{Code::S0004, span,
-                          fmt::format("cannot assign to immutable binding `{}`", global.name)}
+        report(diagnostic(Code::S0004, span, "cannot assign to immutable binding `{}`", global.name)
                    .suggest("declare it with `var`")
                    .at(global.span, "declared here"));
         return false;
     }
-    report(Diagnostic{Code::P0014, span, "cannot assign to this expression"});
+    report(Code::P0014, span, "cannot assign to this expression");
     return false;
 }
 
@@ -200,15 +196,14 @@ Expr* Places::borrow(Expr* place, TypeRef type, Span span)
             base->kind == TypeKind::array || base->kind == TypeKind::slice || is_map(base) ||
             (base->kind == TypeKind::structure && base->structure == environment_.builtins.list);
         if (!elements) {
-            return fail(Diagnostic{Code::P0014, span,
-                                   fmt::format("an element of {} cannot be borrowed", show(base))}
-                            .suggest("read it into a `var`, and write it back"));
+            return fail(
+                diagnostic(Code::P0014, span, "an element of {} cannot be borrowed", show(base))
+                    .suggest("read it into a `var`, and write it back"));
         }
     }
     if (type && !inference_.unify(place->type, type)) {
-        return fail(Diagnostic{
-            Code::S2001, span,
-            fmt::format("expected a variable of type {}, found {}", show(type), show(place->type))}
+        return fail(diagnostic(Code::S2001, span, "expected a variable of type {}, found {}",
+                               show(type), show(place->type))
                         .note("a `&mut` reference is never converted"));
     }
     if (!check_assignable(place, span)) {
@@ -232,9 +227,8 @@ Expr* Places::reference_argument(ast::Expr const* written, TypeRef type, std::st
     if (is_error(value)) {
         return value;
     }
-    Diagnostic problem{
-        Code::S2001, written->span,
-        fmt::format("{} is a `&mut` parameter", parameter.empty() ? "this" : quoted(parameter))};
+    auto problem = diagnostic(Code::S2001, written->span, "{} is a `&mut` parameter",
+                              parameter.empty() ? "this" : quoted(parameter));
     if (name) {
         problem.suggest(fmt::format("borrow the variable: `&mut {}`", name->name.text));
         problem.edits = {{name->span, fmt::format("&mut {}", name->name.text)}};
@@ -267,8 +261,8 @@ Stmt* Places::let_reference(ast::Let const& syntax)
     made->value = referenced_place(operand, declared);
     if (is_inside_option(*made->value)) {
         made->value = fail(
-            Diagnostic{Code::P0014, operand->span,
-                       "this reference would dangle if the enclosing option became null"}
+            diagnostic(Code::P0014, operand->span,
+                       "this reference would dangle if the enclosing option became null")
                 .suggest("pass it directly to a function, or copy the value and write it back"));
     }
     made->local = declare(path->path[0].text, path->path[0].span, made->value->type, true);

@@ -6,8 +6,6 @@
 
 #include <algorithm>
 
-#include <fmt/format.h>
-
 namespace janus::semantics {
 
 Expr* BorrowedPatterns::subject(ast::Expr const* written, std::vector<Stmt*>& before)
@@ -37,7 +35,7 @@ Expr* BorrowedPatterns::borrow(Expr* place, std::vector<Stmt*>& before)
 {
     if (!is_error(place) && !path_of(*place)) {
         return fail(
-            Diagnostic{Code::S0004, place->span, "`&mut` would change a copy that is dropped"}
+            diagnostic(Code::S0004, place->span, "`&mut` would change a copy that is dropped")
                 .suggest("borrow a variable, a field or an element, as in `&mut users[id]`"));
     }
     place = parts_.places.borrow(place, nullptr, place->span);
@@ -227,9 +225,8 @@ bool BorrowedPatterns::refuse_copy(Local const& name, Span change)
     if (!copies_.contains(&name)) {
         return false;
     }
-    report(Diagnostic{
-        Code::S0004, change,
-        fmt::format("`{}` is a copy, although the value is matched with `&mut`", name.name)}
+    report(diagnostic(Code::S0004, change,
+                      "`{}` is a copy, although the value is matched with `&mut`", name.name)
                .at(name.span, "bound here")
                .note("alternatives, errors, bits and the end of a list are not borrowed")
                .suggest("write an arm for each alternative, or change the value through its own "

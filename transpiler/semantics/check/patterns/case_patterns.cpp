@@ -6,7 +6,6 @@
 #include "semantics/program/sendable.hpp"
 
 #include <algorithm>
-#include <fmt/format.h>
 #include <utility>
 
 namespace janus::semantics {
@@ -203,8 +202,7 @@ void CasePatterns::report_no_case(ast::PathPattern const& syntax, TypeRef type)
 {
     TypeRef const scrutinee = resolve(type);
     ast::Name const last = syntax.path.back();
-    Diagnostic problem{Code::S5003, last.span,
-                       fmt::format("{} has no case `{}`", show(type), last.text)};
+    auto problem = diagnostic(Code::S5003, last.span, "{} has no case `{}`", show(type), last.text);
     if (!suggest_nearest(problem, last.text, case_names(scrutinee)) && syntax.positional &&
         !begins_like_type(last.text)) {
         problem.suggest("if the previous arm has several statements, put them in `do … end`");
@@ -242,9 +240,8 @@ Pattern* CasePatterns::error_pattern(ast::PathPattern const& syntax, TypeRef typ
     if (owner.variants && owner.variants->kind == VariantsKind::error) {
         if (auto const reason = why_error_stays_local(*owner.variants);
             reason && resolve(type)->kind != TypeKind::open_error) {
-            report(Diagnostic{
-                Code::S3002, syntax.span,
-                fmt::format("only the name of a `{}` reaches the caller", owner.variants->name)}
+            report(diagnostic(Code::S3002, syntax.span,
+                              "only the name of a `{}` reaches the caller", owner.variants->name)
                        .note(*reason)
                        .suggest("match `AskError.Failed { name }`, or remove that field"));
         }
@@ -256,9 +253,9 @@ Pattern* CasePatterns::error_pattern(ast::PathPattern const& syntax, TypeRef typ
         return made;
     }
     std::string const name(syntax.path.back().text);
-    report(Diagnostic{Code::S5003, syntax.span,
-                      fmt::format("cannot infer which error type `{}` belongs to", name)}
-               .suggest(fmt::format("qualify it with its type: `SomeError.{}`", name)));
+    report(
+        diagnostic(Code::S5003, syntax.span, "cannot infer which error type `{}` belongs to", name)
+            .suggest(fmt::format("qualify it with its type: `SomeError.{}`", name)));
     return path_pattern(syntax, environment_.error_type(), mutable_bindings);
 }
 
@@ -296,9 +293,8 @@ Pattern* CasePatterns::protocol_pattern(ast::PathPattern const& syntax, TypeRef 
             continue;
         }
         if (found) {
-            report(Diagnostic{Code::S0006, syntax.span,
-                              fmt::format("`{}` is a message of both {} and {}", last.text,
-                                          show(found), show(part))}
+            report(diagnostic(Code::S0006, syntax.span, "`{}` is a message of both {} and {}",
+                              last.text, show(found), show(part))
                        .suggest(fmt::format("qualify it with its protocol: `{}.{}`",
                                             to_string(found), last.text)));
             path_pattern(syntax, found, mutable_bindings); // binds its names
@@ -382,8 +378,8 @@ NodeList<Pattern*> CasePatterns::field_patterns(ast::List<ast::FieldPattern> wri
         }
         auto const found = std::find(names.begin(), names.end(), field.name.text);
         if (found == names.end()) {
-            Diagnostic problem{Code::S5003, field.name.span,
-                               fmt::format("{} has no field `{}`", owner.name, field.name.text)};
+            auto problem = diagnostic(Code::S5003, field.name.span, "{} has no field `{}`",
+                                      owner.name, field.name.text);
             suggest_nearest(problem, field.name.text, names);
             if (!body_.context.scope->is_poisoned(field.name.text)) {
                 report(problem.at(owner.span, "declared here"));
@@ -416,9 +412,8 @@ Pattern* CasePatterns::case_pattern(ast::PathPattern const& syntax, TypeRef type
             break;
         }
         if (next >= elements.size()) {
-            report(Diagnostic{Code::S5003, element->span,
-                              fmt::format("case `{}` holds {}", case_.name,
-                                          count_with_noun(case_.fields.size(), "value"))}
+            report(diagnostic(Code::S5003, element->span, "case `{}` holds {}", case_.name,
+                              count_with_noun(case_.fields.size(), "value"))
                        .at(case_.span, "declared here"));
             parts_.patterns.pattern(element, environment_.error_type(), mutable_bindings);
             continue;

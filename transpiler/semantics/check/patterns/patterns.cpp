@@ -7,7 +7,6 @@
 #include "semantics/exhaustiveness/pattern_literals.hpp"
 
 #include <algorithm>
-#include <fmt/format.h>
 #include <utility>
 
 namespace janus::semantics {
@@ -41,9 +40,8 @@ Local* Patterns::bind_name(std::string_view name, Span span, TypeRef type, bool 
     if (!among) {
         for (Local const* earlier : bound_) {
             if (earlier->name == name) {
-                report(
-                    Diagnostic{Code::S0008, span, fmt::format("the pattern binds `{}` twice", name)}
-                        .at(earlier->span, "first bound here"));
+                report(diagnostic(Code::S0008, span, "the pattern binds `{}` twice", name)
+                           .at(earlier->span, "first bound here"));
             }
         }
         Local* const made = declare(name, span, type, mutable_);
@@ -63,16 +61,14 @@ Local* Patterns::bind_name(std::string_view name, Span span, TypeRef type, bool 
         among->seen.push_back(local);
         record_name(environment_, span, local);
         if (!inference_.unify(local->type, type)) {
-            report(Diagnostic{Code::S5003, span,
-                              fmt::format("`{}` is {} here but {} in another alternative", name,
-                                          show(type), show(local->type))}
+            report(diagnostic(Code::S5003, span, "`{}` is {} here but {} in another alternative",
+                              name, show(type), show(local->type))
                        .at(local->span, "first bound here"));
         }
         return local;
     }
-    report(
-        Diagnostic{Code::S5003, span, fmt::format("`{}` is not bound by every alternative", name)}
-            .suggest("use `_` where the value does not matter"));
+    report(diagnostic(Code::S5003, span, "`{}` is not bound by every alternative", name)
+               .suggest("use `_` where the value does not matter"));
     return declare(name, span, type, mutable_);
 }
 
@@ -92,8 +88,8 @@ Pattern* Patterns::either_pattern(ast::ManyPattern const& syntax, TypeRef type,
             bool const bound =
                 std::find(names.seen.begin(), names.seen.end(), local) != names.seen.end();
             if (!names.first && !bound) {
-                report(Diagnostic{Code::S5003, alternative->span,
-                                  fmt::format("this alternative does not bind `{}`", local->name)}
+                report(diagnostic(Code::S5003, alternative->span,
+                                  "this alternative does not bind `{}`", local->name)
                            .at(local->span, "bound here"));
             }
         }
@@ -419,8 +415,7 @@ Pattern* Patterns::list_pattern(ast::ManyPattern const& syntax, TypeRef type, bo
     for (ast::Pattern const* part : syntax.elements) {
         if (auto const* rest = ast::get_if<ast::RestPattern>(part)) {
             if (made->has_rest) {
-                report(
-                    Diagnostic{Code::S5003, part->span, "a list pattern can have only one `..`"});
+                report(Code::S5003, part->span, "a list pattern can have only one `..`");
             }
             made->has_rest = true;
             if (rest->name) {

@@ -6,7 +6,6 @@
 #include "semantics/declare/actor_annotations.hpp"
 
 #include <algorithm>
-#include <fmt/format.h>
 
 namespace janus::semantics {
 
@@ -238,7 +237,7 @@ Expr* Contexts::spawn(ast::WithContext const& syntax, Expr* nursery, Span span)
 {
     auto const* call = ast::get_if<ast::Call>(call_inside(syntax.operand));
     if (!call) {
-        return fail(Diagnostic{Code::S2001, span, "only a call takes a context"});
+        return fail(Code::S2001, span, "only a call takes a context");
     }
     return check_with_context(syntax,
                               [&] { return parts_.tasks.spawn_call(*call, nursery, span); });
@@ -260,8 +259,8 @@ Expr* Contexts::check_with_context(ast::WithContext const& syntax,
     return is_error(made)
                ? made
                : fail(
-                     Diagnostic{Code::S2001, syntax.context->span,
-                                "this call does not take a context"}
+                     diagnostic(Code::S2001, syntax.context->span,
+                                "this call does not take a context")
                          .note("a function takes a context if `with ctx` follows its result type"));
 }
 
@@ -299,8 +298,7 @@ Expr* Contexts::surrounding(Function const& callee, Span call)
         return root(call);
     }
     return fail(
-        Diagnostic{Code::S0101, call,
-                   fmt::format("`{}` needs a context, and there is none here", callee.name)}
+        diagnostic(Code::S0101, call, "`{}` needs a context, and there is none here", callee.name)
             .suggest(fmt::format(
                 "declare the enclosing function `with ctx`, or pass a context: `{}(…) with ctx`",
                 callee.name))
@@ -429,15 +427,12 @@ void Contexts::require(Function const& callee, CapabilityFacts const& facts, Spa
         for_each_proof(where, true, [&](ast::Name, std::string_view one) { need(one); });
     }
     if (holds == Truth::no || !missing.empty()) {
-        report(
-            Diagnostic{Code::S0101, call,
-                       fmt::format("`{}` needs {}, which this context does not have", callee.name,
-                                   missing.empty() ? "further capabilities" : listed(missing))}
-                .at(callee.span, "declared here"));
+        report(diagnostic(Code::S0101, call, "`{}` needs {}, which this context does not have",
+                          callee.name, missing.empty() ? "further capabilities" : listed(missing))
+                   .at(callee.span, "declared here"));
     } else if ((holds == Truth::unknown || !unknown.empty()) && !can_report_denial(callee)) {
-        report(Diagnostic{Code::S3001, call,
-                          fmt::format("`{}` needs {}, which this context may not have", callee.name,
-                                      unknown.empty() ? "further capabilities" : listed(unknown))}
+        report(diagnostic(Code::S3001, call, "`{}` needs {}, which this context may not have",
+                          callee.name, unknown.empty() ? "further capabilities" : listed(unknown))
                    .note("a function that returns an error union can fail with `CapabilityDenied` "
                          "instead")
                    .suggest("check first with `if ctx.has(…) do`, or require it with `with ctx "
@@ -516,8 +511,8 @@ Expr* Contexts::method(Expr* receiver, ast::Name name, CallArguments const& argu
     }
     auto const names = capability_names(arguments.written);
     if (!names || arguments.written.empty()) {
-        return fail(Diagnostic{Code::S2001, arguments.span,
-                               fmt::format("`{}` takes the names of capabilities", name.text)}
+        return fail(diagnostic(Code::S2001, arguments.span, "`{}` takes the names of capabilities",
+                               name.text)
                         .suggest(fmt::format("write `{}(.fs_read)`", name.text)));
     }
     for (ast::Argument const& argument : arguments.written) {

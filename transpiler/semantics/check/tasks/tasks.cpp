@@ -5,7 +5,6 @@
 #include "semantics/check/body/parts.hpp"
 
 #include <algorithm>
-#include <fmt/format.h>
 #include <utility>
 
 namespace janus::semantics {
@@ -35,7 +34,7 @@ void Tasks::require_await(Function const& function, Span call)
         return;
     }
     std::string const name{function.name};
-    Diagnostic problem{Code::S0005, call, fmt::format("missing `await`: `{}` is async", name)};
+    auto problem = diagnostic(Code::S0005, call, "missing `await`: `{}` is async", name);
     problem.edits = {{{call.file, call.begin, call.begin}, "await "}};
     report(
         problem.suggest(fmt::format("write `await {0}(…)`, or `spawn {0}(…)` in a nursery", name))
@@ -55,8 +54,8 @@ bool Tasks::find_nursery(ast::Spawn const& expression, Expr*& nursery)
     if (name && body_.context.scope->is_poisoned(name->name.text)) {
         return false; // the name's broken declaration may have been an actor
     }
-    report(Diagnostic{Code::S0100, expression.span, "spawn needs a nursery"}.suggest(
-        "put it inside `nursery do … end`"));
+    report(diagnostic(Code::S0100, expression.span, "spawn needs a nursery")
+               .suggest("put it inside `nursery do … end`"));
     return false;
 }
 
@@ -166,8 +165,7 @@ void Tasks::record_task_error(Local const& nursery, TypeRef result)
 Expr* Tasks::nursery_spawn(Expr* nursery, CallArguments const& arguments)
 {
     if (arguments.written.empty() || !arguments.written[0].value) {
-        return fail(
-            Diagnostic{Code::S2001, arguments.span, "`spawn` needs a function and its arguments"});
+        return fail(Code::S2001, arguments.span, "`spawn` needs a function and its arguments");
     }
     ast::Expr const* function = ast::without_parentheses(arguments.written[0].value);
     if (function->kind == ast::ExprKind::closure && arguments.written.size() == 1) {
@@ -198,7 +196,7 @@ Expr* Tasks::nursery_limit(ast::Nursery const& expression)
             continue;
         }
         report(
-            Diagnostic{Code::S2001, expression.span, "the only argument of a nursery is `limit:`"}
+            diagnostic(Code::S2001, expression.span, "the only argument of a nursery is `limit:`")
                 .suggest("write `nursery(limit: 4) do … end`"));
     }
     return limit;
@@ -268,10 +266,9 @@ void Tasks::check_task_errors(NurseryBlock& made)
             error->kind == TypeKind::variants) {
             narrower.push_back(error);
         } else {
-            report(Diagnostic{
-                Code::S2001, made.span,
-                fmt::format("error {} of a task does not fit the function's error type {}",
-                            show(error), show(function_error))}
+            report(diagnostic(Code::S2001, made.span,
+                              "error {} of a task does not fit the function's error type {}",
+                              show(error), show(function_error))
                        .suggest("handle it: `nursery do … end catch |e| do … end`"));
         }
     }
@@ -407,9 +404,8 @@ Expr* Channels::select(ast::Select const& syntax, Want want, TypeRef expected)
         bool const timeout = one.kind == ast::SelectCase::Kind::timeout;
         bool const operation = one.kind == ast::SelectCase::Kind::operation;
         if (!operation && (timeout ? made->timeout : made->default_body)) {
-            report(Diagnostic{
-                Code::S0008, one.span,
-                fmt::format("a `select` can have only one `{}`", timeout ? "timeout" : "default")});
+            report(Code::S0008, one.span, "a `select` can have only one `{}`",
+                   timeout ? "timeout" : "default");
         }
         if (operation) {
             cases.push_back(select_case(one));
@@ -480,8 +476,8 @@ SelectCase Channels::select_case(ast::SelectCase const& syntax)
     Call* call = channel_call(operation);
     if (!call) {
         if (!is_error(operation)) {
-            report(Diagnostic{Code::S0005, syntax.value->span,
-                              "a case of `select` must receive from a channel or send to one"}
+            report(diagnostic(Code::S0005, syntax.value->span,
+                              "a case of `select` must receive from a channel or send to one")
                        .suggest("write `case v = ch.recv()` or `case ch.send(v)`"));
         }
         one.channel = error_node(syntax.value->span);
@@ -496,7 +492,7 @@ SelectCase Channels::select_case(ast::SelectCase const& syntax)
     }
     TypeRef const element = resolve(one.channel->type)->arguments[0];
     if (syntax.binding && one.value) {
-        report(Diagnostic{Code::S2001, syntax.binding.span, "a send has no value to bind"});
+        report(Code::S2001, syntax.binding.span, "a send has no value to bind");
     } else if (syntax.binding && syntax.binding.text != "_") {
         one.local = declare(syntax.binding.text, syntax.binding.span, element, false);
     }
