@@ -12,11 +12,9 @@
 
 namespace janus::semantics {
 
-namespace {
-
 /// Returns the inputs that the translation of `root` has. None of them is to be emitted.
-std::vector<ModuleInput> inputs_seen_by(Module const& root, Program const& program,
-                                        std::vector<ModuleInput> const& all)
+static std::vector<ModuleInput> inputs_seen_by(Module const& root, Program const& program,
+                                               std::vector<ModuleInput> const& all)
 {
     std::vector<ModuleInput> seen;
     std::vector<int> new_index;
@@ -36,8 +34,6 @@ std::vector<ModuleInput> inputs_seen_by(Module const& root, Program const& progr
     }
     return seen;
 }
-
-} // namespace
 
 std::unique_ptr<Program> analyze(std::vector<ModuleInput> const& modules,
                                  AnalyzeOptions const& options, Diagnostics& diagnostics)

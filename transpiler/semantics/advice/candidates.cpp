@@ -9,8 +9,6 @@
 
 namespace janus::semantics {
 
-namespace {
-
 // This is well above the number of errors shown, because errors on unfinished lines are dropped.
 constexpr std::size_t max_searches_per_file = 5 * Diagnostics::max_errors_per_file;
 
@@ -21,7 +19,7 @@ constexpr auto callable_words = std::to_array<std::string_view>(
      "try_send", "spawn",   "return", "while",    "match",     "break",   "continue", "unless",
      "defer",    "await",   "func",   "struct",   "enum"});
 
-bool is_callable(Symbol const& symbol)
+static bool is_callable(Symbol const& symbol)
 {
     switch (symbol.kind) {
     case SymbolKind::functions:
@@ -38,7 +36,7 @@ bool is_callable(Symbol const& symbol)
 }
 
 /// Returns the methods of built-in types that the prelude does not declare.
-Names methods_without_declaration(Environment const& environment, TypeRef type)
+static Names methods_without_declaration(Environment const& environment, TypeRef type)
 {
     Builtins const& known = environment.builtins;
     if (type->kind != TypeKind::structure) {
@@ -58,8 +56,6 @@ Names methods_without_declaration(Environment const& environment, TypeRef type)
     }
     return {};
 }
-
-} // namespace
 
 bool deserves_suggestion(Environment& environment, Diagnostic const& problem)
 {

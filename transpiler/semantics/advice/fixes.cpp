@@ -180,15 +180,11 @@ std::string operand_help(Environment const& environment, BinaryOp op, TypeRef le
 
 // -- untyped parameters
 
-namespace {
-
-bool is_untyped(Inference const& inference, TypeRef type)
+static bool is_untyped(Inference const& inference, TypeRef type)
 {
     return type->kind == TypeKind::parameter ? type->flag
                                              : inference.is_variable(type, VariableKind::any);
 }
-
-} // namespace
 
 std::optional<Diagnostic> report_untyped(Inference& inference, LocalScopes const& scopes,
                                          std::vector<TypeRef> const& used, TypeRef error)
@@ -199,7 +195,7 @@ std::optional<Diagnostic> report_untyped(Inference& inference, LocalScopes const
             TypeRef const known = inference.resolve(local->type);
             bool const found = local->kind == LocalKind::parameter &&
                                known == inference.resolve(type) && is_untyped(inference, known) &&
-                               std::find(untyped.begin(), untyped.end(), local) == untyped.end();
+                               std::ranges::find(untyped, local) == untyped.end();
             if (found) {
                 untyped.push_back(local);
             }

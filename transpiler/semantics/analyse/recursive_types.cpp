@@ -259,7 +259,7 @@ bool Containment::leads_back(Field const& field, std::size_t owner) const
         return false;
     }
     auto direct = contents(field.type);
-    return std::any_of(direct.begin(), direct.end(), [&](std::size_t node) {
+    return std::ranges::any_of(direct, [&](std::size_t node) {
         return nodes_[node].component == nodes_[owner].component;
     });
 }
@@ -296,8 +296,8 @@ bool Containment::box(std::size_t index)
 void Containment::report(std::size_t index)
 {
     Node const& node = nodes_[index];
-    auto field = std::find_if(node.fields.begin(), node.fields.end(),
-                              [&](Field const* each) { return leads_back(*each, index); });
+    auto field = std::ranges::find_if(node.fields,
+                                      [&](Field const* each) { return leads_back(*each, index); });
     Span span = field == node.fields.end() ? node.entity->span : (*field)->span;
     bool const tuple = field != node.fields.end() && (*field)->type->kind == TypeKind::tuple;
     diagnostics_.add(
@@ -334,10 +334,9 @@ void Containment::run()
     find_held_parameters();
     find_components();
     for (std::vector<std::size_t> const& members : members_) {
-        bool const of_one_module =
-            std::all_of(members.begin(), members.end(), [&](std::size_t member) {
-                return nodes_[member].entity->module == nodes_[members.front()].entity->module;
-            });
+        bool const of_one_module = std::ranges::all_of(members, [&](std::size_t member) {
+            return nodes_[member].entity->module == nodes_[members.front()].entity->module;
+        });
         if (!of_one_module) {
             report_modules(members);
         }

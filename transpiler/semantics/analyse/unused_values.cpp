@@ -19,11 +19,9 @@ namespace janus::semantics {
 // Warns about values that the program computes and then drops. The checker collects them in
 // `BodyFindings::dropped`; see decision 106.
 
-namespace {
-
 using DropPlace = DroppedValue::Place;
 
-Diagnostic lost_error(DroppedValue const& dropped)
+static Diagnostic lost_error(DroppedValue const& dropped)
 {
     Expr const& value = *dropped.value;
     auto const warning = [&](std::string message, std::string help) {
@@ -64,7 +62,7 @@ Diagnostic lost_error(DroppedValue const& dropped)
                    "handle it with `catch`, or pass it on with `?`");
 }
 
-Diagnostic unused_value(Expr const& value)
+static Diagnostic unused_value(Expr const& value)
 {
     bool const compares = value.kind == ExprKind::binary && as<Binary>(value).op == BinaryOp::equal;
     char const* const help = compares ? "to assign, write `=`"
@@ -84,7 +82,7 @@ Diagnostic unused_value(Expr const& value)
 }
 
 /// Returns whether the value is the verdict on a password, whose errors may have been handled.
-bool is_password_verdict(Expr const& value)
+static bool is_password_verdict(Expr const& value)
 {
     if (value.kind == ExprKind::propagate) {
         return is_password_verdict(*as<Propagate>(value).operand);
@@ -103,7 +101,7 @@ bool is_password_verdict(Expr const& value)
 }
 
 /// Returns whether a statement may be there for the sake of this node.
-bool is_wanted_for_effect(ReachedNode reached)
+static bool is_wanted_for_effect(ReachedNode reached)
 {
     Expr const& node = *reached.node;
     Function const* const function =
@@ -117,7 +115,7 @@ bool is_wanted_for_effect(ReachedNode reached)
 }
 
 /// Returns whether the expression may do anything besides computing its value.
-bool may_have_effects(Program const& program, Expr& value)
+static bool may_have_effects(Program const& program, Expr& value)
 {
     // Creating an iterator runs nothing.
     if (value.kind == ExprKind::call && is_iterator(value.type) &&
@@ -133,8 +131,6 @@ bool may_have_effects(Program const& program, Expr& value)
     Accesses const summary = accesses_of(value);
     return summary.calls_values || writes_anything(summary);
 }
-
-} // namespace
 
 void warn_of_dropped_errors(Environment& environment, BodyFindings& body)
 {

@@ -84,8 +84,7 @@ void ActorState::storage_of(Field& field, ast::StateField const& syntax, MemoryT
 /// Returns whether the type contains an error type. That error has already been reported.
 static bool is_unknown(TypeRef type)
 {
-    return type->kind == TypeKind::error ||
-           std::any_of(type->arguments.begin(), type->arguments.end(), is_unknown);
+    return type->kind == TypeKind::error || std::ranges::any_of(type->arguments, is_unknown);
 }
 
 /// Returns why a member of an error set `A | B` in a valid type cannot be stored, or null. It reads
@@ -609,9 +608,8 @@ void Handlers::unreachable(TypeRef protocol)
 
 void Handlers::coverage()
 {
-    bool const unknown = std::any_of(actor_.arms.begin(), actor_.arms.end(), [](Arm const& arm) {
-        return has_pattern_error(*arm.pattern);
-    });
+    bool const unknown = std::ranges::any_of(
+        actor_.arms, [](Arm const& arm) { return has_pattern_error(*arm.pattern); });
     if (unknown || actor_.arms.empty()) {
         return;
     }
@@ -627,11 +625,10 @@ void Handlers::missing_cases(Variants const& protocol)
 {
     std::string missing;
     for (Case const& case_ : protocol.cases) {
-        bool const handled =
-            environment_.received_inside[&actor_].contains(&case_) ||
-            std::any_of(actor_.arms.begin(), actor_.arms.end(), [&](Arm const& arm) {
-                return std::find(arm.cases.begin(), arm.cases.end(), &case_) != arm.cases.end();
-            });
+        bool const handled = environment_.received_inside[&actor_].contains(&case_) ||
+                             std::ranges::any_of(actor_.arms, [&](Arm const& arm) {
+                                 return std::ranges::find(arm.cases, &case_) != arm.cases.end();
+                             });
         // Only a member that has asked for presence receives it.
         bool const is_optional =
             &protocol == environment_.builtins.group_event && case_.name == "Presence";

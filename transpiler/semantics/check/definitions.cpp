@@ -58,12 +58,10 @@ void check_test(Environment& environment, CheckedBody& body, ast::Block const& c
 // -- default values
 // Checks the default values of fields and parameters, each of them once.
 
-namespace {
-
 /// `Fields` is the container in which a struct or a case holds its fields.
 template <class Fields>
-void record_defaults(Environment& environment, FieldDefault where, ast::List<ast::Field> syntax,
-                     Fields& fields)
+static void record_defaults(Environment& environment, FieldDefault where,
+                            ast::List<ast::Field> syntax, Fields& fields)
 {
     for (std::size_t at = 0; at < syntax.size(); ++at) {
         where.value = syntax[at].value;
@@ -74,7 +72,7 @@ void record_defaults(Environment& environment, FieldDefault where, ast::List<ast
 }
 
 template <class Fields>
-void check_defaults(Environment& environment, TypeContext const& context, Fields& fields)
+static void check_defaults(Environment& environment, TypeContext const& context, Fields& fields)
 {
     for (Field& field : fields) {
         auto const found = environment.field_defaults.find(&field);
@@ -88,8 +86,6 @@ void check_defaults(Environment& environment, TypeContext const& context, Fields
         checker.finish();
     }
 }
-
-} // namespace
 
 void record_default_fields(Environment& environment, Declarations const& declarations)
 {
@@ -127,7 +123,7 @@ void check_default_fields(Environment& environment, Declarations const& declarat
 bool report_cyclic_default(Environment& environment, FunctionSyntax const& syntax, std::size_t at)
 {
     auto const& begun = syntax.begun_defaults;
-    if (std::find(begun.begin(), begun.end(), at) == begun.end()) {
+    if (std::ranges::find(begun, at) == begun.end()) {
         return false;
     }
     environment.report(Code::S2002, syntax.syntax->parameters[at].value->span,

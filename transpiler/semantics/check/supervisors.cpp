@@ -62,7 +62,7 @@ std::size_t SupervisorReader::choose(ast::Option const& option,
                                      std::vector<std::string_view> const& words)
 {
     std::string_view const word = option_word(option.value);
-    auto const found = std::find(words.begin(), words.end(), word);
+    auto const found = std::ranges::find(words, word);
     if (found != words.end()) {
         return static_cast<std::size_t>(found - words.begin());
     }
@@ -101,7 +101,7 @@ void SupervisorReader::unknown_option(ast::Option const& option,
         diagnostic(Code::P0010, option.name.span, "there is no option `{}`", option.name.text);
     std::string_view const name = option.name.text;
     bool const of_child = name == "restart" || name == "shutdown" || name == "significant";
-    if (of_child && std::find(known.begin(), known.end(), "strategy") != known.end()) {
+    if (of_child && std::ranges::find(known, "strategy") != known.end()) {
         problem.suggest(fmt::format("set this option on a child: `child Worker, {}: …`", name));
     } else if (!suggest_nearest(problem, name, known)) {
         problem.note(fmt::format("the options are {}", option_choices(known)));
@@ -496,7 +496,7 @@ public:
             if (!child.supervisor || child.pool) {
                 continue;
             }
-            auto const again = std::find(open_.begin(), open_.end(), child.supervisor);
+            auto const again = std::ranges::find(open_, child.supervisor);
             if (again != open_.end()) {
                 report(child, again);
             } else {

@@ -104,7 +104,7 @@ std::optional<std::size_t> AnnotationReader::choose(ast::Expr const* value, Span
                                                     std::vector<std::string_view> const& words)
 {
     std::string_view const word = first_word(value);
-    auto const found = std::find(words.begin(), words.end(), word);
+    auto const found = std::ranges::find(words, word);
     if (found != words.end()) {
         return static_cast<std::size_t>(found - words.begin());
     }
@@ -318,7 +318,7 @@ void AnnotationReader::read(ast::Annotation const& annotation)
     static std::vector<std::string_view> const grains{
         "lifecycle", "persist", "revision",    "evolve", "name", "was",
         "placement", "retry",   "idempotency", "view",   "key",  "expose"};
-    if (std::find(grains.begin(), grains.end(), name) != grains.end()) {
+    if (std::ranges::find(grains, name) != grains.end()) {
         return of_grain(annotation);
     }
     if (name == "requires") {

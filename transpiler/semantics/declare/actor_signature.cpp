@@ -18,10 +18,8 @@ namespace janus::semantics {
 // -- missing message types
 // Detects an actor whose `receive` matches cases although the actor declares no message type.
 
-namespace {
-
 /// Returns the case that an arm matches, or an empty name for a literal or a catch-all binding.
-ast::Name named_case(ModuleScope const& scope, ast::ReceiveArm const& arm)
+static ast::Name named_case(ModuleScope const& scope, ast::ReceiveArm const& arm)
 {
     auto const* path = ast::get_if<ast::PathPattern>(arm.pattern);
     if (!path) {
@@ -32,7 +30,7 @@ ast::Name named_case(ModuleScope const& scope, ast::ReceiveArm const& arm)
     return sure || (begins_like_type(name.text) && !scope.find(name.text)) ? name : ast::Name{};
 }
 
-ast::Name first_case(ModuleScope const& scope, ast::Actor const& actor)
+static ast::Name first_case(ModuleScope const& scope, ast::Actor const& actor)
 {
     for (ast::ActorMember const& member : actor.members) {
         if (member.receive) {
@@ -47,20 +45,17 @@ ast::Name first_case(ModuleScope const& scope, ast::Actor const& actor)
 }
 
 /// Returns the name of a message type that has this case, or an empty string.
-std::string_view protocol_with(ModuleScope const& scope, std::string_view name)
+static std::string_view protocol_with(ModuleScope const& scope, std::string_view name)
 {
     Names const found = names_where(scope, [name](Symbol const& symbol) {
         if (symbol.kind != SymbolKind::variants || symbol.variants->kind != VariantsKind::message) {
             return false;
         }
         auto const& cases = symbol.variants->cases;
-        return std::any_of(cases.begin(), cases.end(),
-                           [name](Case const& one) { return one.name == name; });
+        return std::ranges::any_of(cases, [name](Case const& one) { return one.name == name; });
     });
     return found.empty() ? std::string_view{} : found.front();
 }
-
-} // namespace
 
 /// Reports S2002 for such an actor, and suggests a message type. Returns whether it has reported.
 static bool report_missing_protocol(Environment& environment, ModuleScope const& scope,
@@ -148,9 +143,7 @@ void add_state_parts(Environment& environment, Actor& actor, Pattern& pattern, E
 
 // -- workflows
 
-namespace {
-
-std::optional<Diagnostic> find_unfit_workflow(Actor const& actor, ast::Actor const& syntax)
+static std::optional<Diagnostic> find_unfit_workflow(Actor const& actor, ast::Actor const& syntax)
 {
     auto const problem = [&](std::string text, std::string help) {
         return Diagnostic{Code::S7001, actor.span, std::move(text)}.suggest(std::move(help));
@@ -180,7 +173,7 @@ std::optional<Diagnostic> find_unfit_workflow(Actor const& actor, ast::Actor con
 }
 
 /// Returns whether the grain leaves the names of the compiler's fields free.
-bool check_workflow_names(Environment& environment, ast::Actor const& syntax)
+static bool check_workflow_names(Environment& environment, ast::Actor const& syntax)
 {
     static constexpr std::string_view reserved[] = {"status", "step",   "error",
                                                     "input",  "output", "frame"};
@@ -210,7 +203,7 @@ bool check_workflow_names(Environment& environment, ast::Actor const& syntax)
 }
 
 /// The program may read `status`, so it is declared now. The translation adds the other fields.
-void declare_workflow_columns(Environment& environment, Actor& grain)
+static void declare_workflow_columns(Environment& environment, Actor& grain)
 {
     Span const place{grain.span.file, grain.span.begin, grain.span.begin};
     TypeRef const status = environment.types.variants(environment.builtins.workflow_status);
@@ -221,8 +214,6 @@ void declare_workflow_columns(Environment& environment, Actor& grain)
                      {"step", place, environment.string()},
                      {"error", place, environment.string()}};
 }
-
-} // namespace
 
 ast::Hook const* find_run_hook(ast::Actor const& syntax)
 {
@@ -323,15 +314,14 @@ void ActorSignature::mixin(ast::NamedType const& type, std::string_view name)
 
 bool ActorSignature::writes(std::string_view method) const
 {
-    return std::any_of(syntax_.members.begin(), syntax_.members.end(),
-                       [&](ast::ActorMember const& member) {
-                           return member.function && member.function->name.text == method;
-                       });
+    return std::ranges::any_of(syntax_.members, [&](ast::ActorMember const& member) {
+        return member.function && member.function->name.text == method;
+    });
 }
 
 void ActorSignature::trait_methods(TypeRef trait, Span span)
 {
-    if (std::find(traits_.begin(), traits_.end(), trait) != traits_.end()) {
+    if (std::ranges::find(traits_, trait) != traits_.end()) {
         return;
     }
     traits_.push_back(trait);
@@ -349,10 +339,9 @@ void ActorSignature::trait_methods(TypeRef trait, Span span)
                                     .at(wanted->span, "declared here"));
             continue;
         }
-        auto const other =
-            std::find_if(inherited_.begin(), inherited_.end(), [&](Inherited const& earlier) {
-                return earlier.method->name == wanted->name;
-            });
+        auto const other = std::ranges::find_if(inherited_, [&](Inherited const& earlier) {
+            return earlier.method->name == wanted->name;
+        });
         if (other == inherited_.end()) {
             inherited_.push_back({wanted, trait});
         } else {
@@ -368,9 +357,8 @@ void ActorSignature::trait_methods(TypeRef trait, Span span)
 void ActorSignature::add_protocol(TypeRef protocol, Span span)
 {
     auto& all = actor_.protocols;
-    auto const same = std::find_if(all.begin(), all.end(), [protocol](TypeRef one) {
-        return one->variants == protocol->variants;
-    });
+    auto const same = std::ranges::find_if(
+        all, [protocol](TypeRef one) { return one->variants == protocol->variants; });
     if (same == all.end()) {
         return all.push_back(protocol);
     }

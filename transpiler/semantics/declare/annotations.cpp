@@ -80,7 +80,7 @@ private:
     void check(ast::List<ast::Annotation> annotations, Names const& known, Names const& later = {})
     {
         auto const in = [](Names const& names, std::string_view name) {
-            return std::find(names.begin(), names.end(), name) != names.end();
+            return std::ranges::find(names, name) != names.end();
         };
         for (ast::Annotation const& annotation : annotations) {
             std::string_view const name = annotation.name.text;
@@ -263,9 +263,8 @@ std::optional<std::int64_t> literal_milliseconds(ast::Expr const* value)
                                          {"days", 86'400'000}}};
     std::uint64_t factor = 1;
     if (auto const* member = ast::get_if<ast::Member>(value)) {
-        auto const unit = std::find_if(units.begin(), units.end(), [member](Unit const& one) {
-            return one.name == member->name.text;
-        });
+        auto const unit = std::ranges::find_if(
+            units, [member](Unit const& one) { return one.name == member->name.text; });
         if (unit == units.end()) {
             return std::nullopt;
         }
@@ -282,15 +281,13 @@ std::optional<std::int64_t> literal_milliseconds(ast::Expr const* value)
 
 // -- C pointers
 
-namespace {
-
-template <class Node> Node const* argument_as(ast::Argument const& argument)
+template <class Node> static Node const* argument_as(ast::Argument const& argument)
 {
     return argument.value && !argument.name ? ast::get_if<Node>(argument.value) : nullptr;
 }
 
 /// Reads the arguments into `marks`. If they are invalid, returns how the annotation is written.
-std::string_view read_c_arguments(ast::Annotation const& annotation, CMarks& marks)
+static std::string_view read_c_arguments(ast::Annotation const& annotation, CMarks& marks)
 {
     std::string_view const name = annotation.name.text;
     auto const& arguments = annotation.arguments;
@@ -322,8 +319,6 @@ std::string_view read_c_arguments(ast::Annotation const& annotation, CMarks& mar
     }
     return arguments.empty() ? "" : "no arguments";
 }
-
-} // namespace
 
 CMarks read_c_marks(Environment& environment, ast::List<ast::Annotation> annotations)
 {

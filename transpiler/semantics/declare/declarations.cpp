@@ -176,11 +176,9 @@ static std::string test_name(std::string_view title)
 
 // -- scripts
 
-namespace {
+static void add_names(ast::Pattern const* pattern, std::vector<ast::Name>& names);
 
-void add_names(ast::Pattern const* pattern, std::vector<ast::Name>& names);
-
-void add_names(ast::List<ast::FieldPattern> fields, std::vector<ast::Name>& names)
+static void add_names(ast::List<ast::FieldPattern> fields, std::vector<ast::Name>& names)
 {
     for (ast::FieldPattern const& field : fields) {
         if (field.pattern) {
@@ -192,7 +190,7 @@ void add_names(ast::List<ast::FieldPattern> fields, std::vector<ast::Name>& name
 }
 
 /// Appends the names that a pattern binds, judging by its syntax alone.
-void add_names(ast::Pattern const* pattern, std::vector<ast::Name>& names)
+static void add_names(ast::Pattern const* pattern, std::vector<ast::Name>& names)
 {
     if (auto const* path = ast::get_if<ast::PathPattern>(pattern)) {
         if (ast::Name const name = ast::single_name(path)) {
@@ -218,7 +216,7 @@ void add_names(ast::Pattern const* pattern, std::vector<ast::Name>& names)
     }
 }
 
-std::vector<ast::Name> bound_names(ast::Stmt const& statement)
+static std::vector<ast::Name> bound_names(ast::Stmt const& statement)
 {
     std::vector<ast::Name> names;
     if (auto const* var = ast::get_if<ast::Var>(&statement)) {
@@ -229,8 +227,6 @@ std::vector<ast::Name> bound_names(ast::Stmt const& statement)
     std::erase_if(names, [](ast::Name name) { return !name || name.text == "_"; });
     return names;
 }
-
-} // namespace
 
 bool is_script(ast::Module const& syntax)
 {

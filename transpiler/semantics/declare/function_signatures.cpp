@@ -14,10 +14,9 @@
 
 namespace janus::semantics {
 
-namespace {
-
 /// Returns the trait that a bound names. Reports an error and returns null if it is not a trait.
-TypeRef bound_trait(Environment& environment, TypeContext const& context, ast::Type const& bound)
+static TypeRef bound_trait(Environment& environment, TypeContext const& context,
+                           ast::Type const& bound)
 {
     if (TypeRef const trait = TypeReader{environment, context}.trait(bound)) {
         return trait->kind == TypeKind::dyn ? trait : nullptr;
@@ -25,8 +24,6 @@ TypeRef bound_trait(Environment& environment, TypeContext const& context, ast::T
     report_no_trait(environment, *context.scope, bound, "a bound must name a trait");
     return nullptr;
 }
-
-} // namespace
 
 std::vector<TypeParameter> make_generics(Environment& environment,
                                          ast::List<ast::GenericParameter> syntax,
@@ -59,11 +56,9 @@ std::vector<TypeParameter> make_generics(Environment& environment,
     return made;
 }
 
-namespace {
-
 /// Adds the bounds of `where T: Ord` to a type parameter of the function or of its enclosing type.
-void add_where_bounds(Environment& environment, Function& function, ast::Function const& syntax,
-                      TypeContext const& context)
+static void add_where_bounds(Environment& environment, Function& function,
+                             ast::Function const& syntax, TypeContext const& context)
 {
     for (ast::Bound const& bound : syntax.bounds) {
         std::vector<TypeRef> bounds;
@@ -90,7 +85,7 @@ void add_where_bounds(Environment& environment, Function& function, ast::Functio
 }
 
 /// Creates the implicit type parameter for a parameter that was written without a type.
-TypeRef implicit_parameter(Environment& environment, std::vector<TypeParameter>& generics)
+static TypeRef implicit_parameter(Environment& environment, std::vector<TypeParameter>& generics)
 {
     std::string_view name = environment.keep(fmt::format("A{}", generics.size() + 1));
     while (std::ranges::count(generics, name, &TypeParameter::name) != 0) {
@@ -100,8 +95,6 @@ TypeRef implicit_parameter(Environment& environment, std::vector<TypeParameter>&
     generics.push_back({name, type});
     return type;
 }
-
-} // namespace
 
 Local* make_parameter(Environment& environment, ast::Parameter const& syntax, TypeReader& reader,
                       TypeRef self, std::vector<TypeParameter>* generics)
@@ -139,10 +132,9 @@ Local* make_parameter(Environment& environment, ast::Parameter const& syntax, Ty
     return local;
 }
 
-namespace {
-
 /// Records the capabilities of `@requires(cap: [.fs_read])`, which a caller's context must have.
-void note_capabilities(Environment& environment, Function& function, ast::Function const& syntax)
+static void note_capabilities(Environment& environment, Function& function,
+                              ast::Function const& syntax)
 {
     ast::Annotation const* annotation = find_annotation(syntax.annotations, "requires");
     if (annotation && function.kind != FunctionKind::builtin) {
@@ -150,12 +142,14 @@ void note_capabilities(Environment& environment, Function& function, ast::Functi
     }
 }
 
-std::string_view former_name(Environment& environment, ast::List<ast::Annotation> annotations)
+static std::string_view former_name(Environment& environment,
+                                    ast::List<ast::Annotation> annotations)
 {
     return find_annotation(annotations, "was") ? read_stored_name(environment, annotations) : "";
 }
 
-void report_second_parameter(Environment& environment, Function const& function, ast::Name name)
+static void report_second_parameter(Environment& environment, Function const& function,
+                                    ast::Name name)
 {
     for (Local const* earlier : function.parameters) {
         if (earlier->name == name.text && name.text != "_") {
@@ -165,8 +159,6 @@ void report_second_parameter(Environment& environment, Function const& function,
         }
     }
 }
-
-} // namespace
 
 Function* make_builtin_method(Environment& environment, ast::Function const& syntax,
                               ModuleScope& scope)
@@ -223,9 +215,7 @@ void resolve_function(Environment& environment, Function& function, ast::Functio
 // -- implicit results
 // A function that is declared without `->` has a result only if its body returns a value.
 
-namespace {
-
-bool in_expression(ast::Expr const* expression)
+static bool in_expression(ast::Expr const* expression)
 {
     if (!expression) {
         return false;
@@ -275,7 +265,7 @@ bool in_expression(ast::Expr const* expression)
     }
 }
 
-bool in_statement(ast::Stmt const& statement)
+static bool in_statement(ast::Stmt const& statement)
 {
     switch (statement.kind) {
     case ast::StmtKind::expression:
@@ -304,8 +294,6 @@ bool in_statement(ast::Stmt const& statement)
         return false;
     }
 }
-
-} // namespace
 
 bool returns_value(ast::Block const& block)
 {

@@ -10,13 +10,11 @@
 
 namespace janus::semantics {
 
-namespace {
-
 constexpr std::uint32_t max_stored_tag = 0x1FFF'FFFF;
 
 /// Returns the explicit tag, or the folded FNV-1a hash of the name. This must match the runtime's
 /// codec.
-std::uint32_t tag_of(StoredName const& one)
+static std::uint32_t tag_of(StoredName const& one)
 {
     std::string_view const key = one.stored_as.empty() ? one.name : one.stored_as;
     if (key.starts_with('#')) {
@@ -30,7 +28,7 @@ std::uint32_t tag_of(StoredName const& one)
     return tag == 0 ? 1 : tag;
 }
 
-std::string_view one_name(Environment& environment, ast::Annotation const& annotation)
+static std::string_view one_name(Environment& environment, ast::Annotation const& annotation)
 {
     if (annotation.name.text == "was") {
         std::string_view const text = annotation_text(&annotation);
@@ -52,8 +50,6 @@ std::string_view one_name(Environment& environment, ast::Annotation const& annot
                          : "write `@was(\"old_name\")`"));
     return {};
 }
-
-} // namespace
 
 bool is_valid_stored_name(std::string_view name)
 {
@@ -98,10 +94,8 @@ void check_stored_names(Environment& environment, std::vector<StoredName> const&
 
 // -- message names
 
-namespace {
-
-void read_message_name(Environment& environment, Variants& message,
-                       ast::Annotation const& annotation)
+static void read_message_name(Environment& environment, Variants& message,
+                              ast::Annotation const& annotation)
 {
     std::string_view const text = annotation_text(&annotation);
     // A bracket would be mistaken for the type arguments of a generic message.
@@ -122,12 +116,10 @@ void read_message_name(Environment& environment, Variants& message,
     }
 }
 
-bool is_named_by_annotation(Variants const& message)
+static bool is_named_by_annotation(Variants const& message)
 {
     return !message.stored_name.empty() || !message.former_names.empty();
 }
-
-} // namespace
 
 void read_message_names(Environment& environment, Declarations const& declarations)
 {
@@ -164,9 +156,8 @@ void read_message_names(Environment& environment, Declarations const& declaratio
 
 // -- JSON names
 
-namespace {
-
-std::string_view read_json_name(Environment& environment, ast::List<ast::Annotation> annotations)
+static std::string_view read_json_name(Environment& environment,
+                                       ast::List<ast::Annotation> annotations)
 {
     std::string_view name;
     for (ast::Annotation const& annotation : annotations) {
@@ -188,7 +179,7 @@ std::string_view read_json_name(Environment& environment, ast::List<ast::Annotat
 
 /// `parts` are the fields or the cases that `syntax` declares.
 template <class Parts, class Syntax>
-void read_json_names_of(Environment& environment, Parts& parts, Syntax syntax)
+static void read_json_names_of(Environment& environment, Parts& parts, Syntax syntax)
 {
     std::map<std::string_view, std::size_t> taken;
     for (std::size_t at = 0; at < parts.size(); ++at) {
@@ -206,7 +197,7 @@ void read_json_names_of(Environment& environment, Parts& parts, Syntax syntax)
 }
 
 /// Reports a case whose fields cannot share an object with the tag.
-void check_tagged_case(Environment& environment, Case const& one, std::string_view tag)
+static void check_tagged_case(Environment& environment, Case const& one, std::string_view tag)
 {
     auto const check = [&](auto const& fields) {
         for (Field const& field : fields) {
@@ -236,7 +227,8 @@ void check_tagged_case(Environment& environment, Case const& one, std::string_vi
     }
 }
 
-void read_json_tag(Environment& environment, Variants& variants, ast::Annotation const& annotation)
+static void read_json_tag(Environment& environment, Variants& variants,
+                          ast::Annotation const& annotation)
 {
     bool const is_named =
         annotation.arguments.size() == 1 && annotation.arguments[0].name.text == "tag";
@@ -258,8 +250,6 @@ void read_json_tag(Environment& environment, Variants& variants, ast::Annotation
         check_tagged_case(environment, one, variants.json_tag);
     }
 }
-
-} // namespace
 
 void read_json_names(Environment& environment, Struct& structure, ast::Struct const& syntax)
 {

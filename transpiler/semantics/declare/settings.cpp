@@ -15,8 +15,6 @@ namespace janus::semantics {
 // -- settings
 // Declares the structs that are marked `@settings`.
 
-namespace {
-
 // The options of every program, and the other uses of janus.toml and of `JANUS_` variables.
 // tests/tools/driver/settings.sh compares this list with the output of `--help`.
 constexpr std::string_view reserved_settings =
@@ -26,7 +24,7 @@ constexpr std::string_view reserved_settings =
     "purge_after rehearsal_step repeat_as seed seeds serve shutdown sim store store_grace_period "
     "stuck_after time tls toolchain trusted_proxies version workers zone ";
 
-bool is_scalar_setting(TypeRef type)
+static bool is_scalar_setting(TypeRef type)
 {
     if (type->kind == TypeKind::variants) {
         return type->variants->payload_free && type->variants->kind == VariantsKind::enumeration &&
@@ -37,7 +35,8 @@ bool is_scalar_setting(TypeRef type)
            type->kind == TypeKind::error || is_library_type(type, {"String", "Duration"});
 }
 
-void check_setting_type(Environment& environment, Field const& field, ast::Field const& syntax)
+static void check_setting_type(Environment& environment, Field const& field,
+                               ast::Field const& syntax)
 {
     bool const has_elements =
         field.type->kind == TypeKind::option || is_library_type(field.type, {"List"});
@@ -51,7 +50,7 @@ void check_setting_type(Environment& environment, Field const& field, ast::Field
     }
 }
 
-void check_setting_name(Environment& environment, Field const& field)
+static void check_setting_name(Environment& environment, Field const& field)
 {
     std::string_view const name = field.name;
     if (name.starts_with('_') ||
@@ -67,7 +66,7 @@ void check_setting_name(Environment& environment, Field const& field)
     }
 }
 
-void declare_current(Environment& environment, Struct& settings, ModuleScope& scope)
+static void declare_current(Environment& environment, Struct& settings, ModuleScope& scope)
 {
     constexpr std::string_view name = "current";
     auto const refuse = [&](Span span) {
@@ -98,8 +97,6 @@ void declare_current(Environment& environment, Struct& settings, ModuleScope& sc
     settings.methods.push_back(&made);
     settings.current = &made;
 }
-
-} // namespace
 
 void declare_settings(Environment& environment, Declarations const& declarations)
 {
@@ -143,9 +140,7 @@ void declare_settings(Environment& environment, Declarations const& declarations
 // -- secrets
 // Reads the annotation `@secret`.
 
-namespace {
-
-bool read_secret_mark(Environment& environment, ast::List<ast::Annotation> annotations)
+static bool read_secret_mark(Environment& environment, ast::List<ast::Annotation> annotations)
 {
     ast::Annotation const* const mark = find_annotation(annotations, "secret");
     if (mark && !mark->arguments.empty()) {
@@ -156,15 +151,16 @@ bool read_secret_mark(Environment& environment, ast::List<ast::Annotation> annot
 }
 
 template <class Fields>
-void mark_secret_fields(Environment& environment, Fields& fields, ast::List<ast::Field> syntax)
+static void mark_secret_fields(Environment& environment, Fields& fields,
+                               ast::List<ast::Field> syntax)
 {
     for (std::size_t at = 0; at < syntax.size(); ++at) {
         fields[at].is_secret = read_secret_mark(environment, syntax[at].annotations);
     }
 }
 
-void mark_secret_parameters(Environment& environment, std::vector<Local*> const& parameters,
-                            ast::List<ast::Parameter> syntax)
+static void mark_secret_parameters(Environment& environment, std::vector<Local*> const& parameters,
+                                   ast::List<ast::Parameter> syntax)
 {
     for (ast::Parameter const& written : syntax) {
         if (!read_secret_mark(environment, written.annotations)) {
@@ -181,14 +177,14 @@ void mark_secret_parameters(Environment& environment, std::vector<Local*> const&
     }
 }
 
-bool declares_one_name(ast::StateField const& variable)
+static bool declares_one_name(ast::StateField const& variable)
 {
     auto const* const let = ast::get_if<ast::Let>(variable.statement);
     auto const* const path = let ? ast::get_if<ast::PathPattern>(let->pattern) : nullptr;
     return !let || (path && !path->positional && !path->named);
 }
 
-void check_secret_variable(Environment& environment, ast::StateField const& variable)
+static void check_secret_variable(Environment& environment, ast::StateField const& variable)
 {
     if (!read_secret_mark(environment, variable.annotations)) {
         return;
@@ -208,7 +204,7 @@ void check_secret_variable(Environment& environment, ast::StateField const& vari
     }
 }
 
-void read_secret_key(Environment& environment, Actor const& grain)
+static void read_secret_key(Environment& environment, Actor const& grain)
 {
     auto const part = std::ranges::find_if(grain.parameters, holds_secret);
     if (!grain.grain || part == grain.parameters.end()) {
@@ -227,7 +223,7 @@ void read_secret_key(Environment& environment, Actor const& grain)
 }
 
 /// The key in a `GrainRef` includes the keys of the references among its parts, at any depth.
-void mark_keys_with_secret_references(Declarations const& declarations)
+static void mark_keys_with_secret_references(Declarations const& declarations)
 {
     auto const refers_to_secret = [](Local const* parameter) {
         return any_part(parameter->type, [](TypeRef part) {
@@ -246,8 +242,6 @@ void mark_keys_with_secret_references(Declarations const& declarations)
         }
     }
 }
-
-} // namespace
 
 void read_secrets(Environment& environment, Declarations const& declarations)
 {

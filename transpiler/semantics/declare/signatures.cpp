@@ -197,11 +197,10 @@ std::string method_of_impl(Environment& environment, Impl const& impl, Function 
                        to_string(substitute(environment.types, wanted.result, self)));
 }
 
-namespace {
-
 /// Reports the problem with a label at the trait's declaration. A built-in trait has no source that
 /// the user could read, so its signature is spelled out instead.
-void report(Environment& environment, Diagnostic problem, Impl const& impl, Function const& wanted)
+static void report(Environment& environment, Diagnostic problem, Impl const& impl,
+                   Function const& wanted)
 {
     if (is_built_in(*impl.trait)) {
         problem.suggest(fmt::format("write `{}`", method_of_impl(environment, impl, wanted)));
@@ -210,8 +209,6 @@ void report(Environment& environment, Diagnostic problem, Impl const& impl, Func
     }
     environment.report(std::move(problem));
 }
-
-} // namespace
 
 void report_missing_method(Environment& environment, Impl const& impl, Function const& wanted,
                            Span span)
@@ -575,7 +572,7 @@ static std::vector<std::string_view> method_names(Trait const& trait)
 static std::string_view meant_method(Trait const& trait, ast::Function const& written)
 {
     std::vector<std::string_view> const names = method_names(trait);
-    bool const known = std::find(names.begin(), names.end(), written.name.text) != names.end();
+    bool const known = std::ranges::find(names, written.name.text) != names.end();
     return known ? std::string_view{} : nearest_name(written.name.text, names);
 }
 

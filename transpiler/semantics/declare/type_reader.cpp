@@ -16,8 +16,6 @@
 
 namespace janus::semantics {
 
-namespace {
-
 constexpr std::array<std::pair<std::string_view, TypeKind>, 23> scalar_names{{
     {"i8", TypeKind::i8},          {"i16", TypeKind::i16},     {"i32", TypeKind::i32},
     {"i64", TypeKind::i64},        {"i128", TypeKind::i128},   {"u8", TypeKind::u8},
@@ -44,8 +42,6 @@ constexpr std::array<std::pair<std::string_view, std::string_view>, 13> aliases{
     {"OwnedSlice", "List"},
     {"Buffer", "Bytes"},
 }};
-
-} // namespace
 
 MemoryTag memory_tag(std::string_view first, std::string_view second)
 {
@@ -274,10 +270,8 @@ TypeRef TypeReader::builtin(std::string_view name, std::vector<TypeRef> const& a
     return nullptr;
 }
 
-namespace {
-
 /// Returns the lowest profile in which this type of the prelude is available.
-Profile profile_of(Builtins const& known, Struct const& structure)
+static Profile profile_of(Builtins const& known, Struct const& structure)
 {
     for (Struct const* one :
          {known.actor_ref, known.grain_ref, known.reply, known.pid, known.child_status}) {
@@ -292,8 +286,6 @@ Profile profile_of(Builtins const& known, Struct const& structure)
     }
     return structure.builtin && structure.name == "CancelToken" ? Profile::service : Profile::core;
 }
-
-} // namespace
 
 TypeRef TypeReader::apply(Symbol const& symbol, std::vector<TypeRef> arguments, Span span)
 {
@@ -567,22 +559,18 @@ TypeRef TypeReader::read_dyn(ast::DynType const& type)
     return trait(*type.trait);
 }
 
-namespace {
-
-bool is_plain_enum(TypeRef type)
+static bool is_plain_enum(TypeRef type)
 {
     return type->kind == TypeKind::variants && !type->variants->builtin &&
            type->variants->kind == VariantsKind::enumeration;
 }
 
 /// Turns a plain `enum` into an error type, because it is used as the `E` of a `T ! E`.
-void make_error_set(Variants& variants)
+static void make_error_set(Variants& variants)
 {
     variants.kind = VariantsKind::error;
     variants.payload_free = false;
 }
-
-} // namespace
 
 /// Reads `A | B`, which is either a union of protocols or a union of error types. A union of error
 /// types becomes the open type `Error`.
@@ -593,11 +581,11 @@ TypeRef TypeReader::read_one_of(ast::ManyType const& type)
         return made;
     }
     auto const& parts = made->arguments;
-    auto const errors = std::count_if(parts.begin(), parts.end(), is_error_type);
+    auto const errors = std::ranges::count_if(parts, is_error_type);
     if (errors == static_cast<std::ptrdiff_t>(parts.size())) {
         return environment_.open_error();
     }
-    bool const protocols = std::all_of(parts.begin(), parts.end(), [](TypeRef part) {
+    bool const protocols = std::ranges::all_of(parts, [](TypeRef part) {
         return part->kind == TypeKind::variants || part->kind == TypeKind::parameter;
     });
     if (protocols && errors == 0) {
@@ -883,11 +871,11 @@ Number SizeReader::read(ast::Expr const* value, int depth)
 ast::Name unknown_name(TypeContext const& context, ast::Expr const& size)
 {
     auto const* name = ast::get_if<ast::NameExpr>(ast::without_parentheses(&size));
-    bool const known =
-        !name || (context.locals && context.locals->find(name->name.text)) ||
-        context.scope->find(name->name.text) ||
-        std::any_of(context.generics.begin(), context.generics.end(),
-                    [&](TypeParameter const& each) { return each.name == name->name.text; });
+    bool const known = !name || (context.locals && context.locals->find(name->name.text)) ||
+                       context.scope->find(name->name.text) ||
+                       std::ranges::any_of(context.generics, [&](TypeParameter const& each) {
+                           return each.name == name->name.text;
+                       });
     return known ? ast::Name{} : name->name;
 }
 
@@ -937,13 +925,11 @@ std::optional<std::uint64_t> array_size(Environment& environment, TypeContext co
 
 // -- undeclared structs
 
-namespace {
-
 constexpr std::size_t max_typo_distance = 2; // in edits
 
 /// Returns whether the program declares a type with a similar name, or a case with this name.
-bool may_mean_another(Environment const& environment, ModuleScope const& scope,
-                      std::string_view name)
+static bool may_mean_another(Environment const& environment, ModuleScope const& scope,
+                             std::string_view name)
 {
     std::vector<std::string_view> names;
     scope.collect_names(names);
@@ -953,15 +939,12 @@ bool may_mean_another(Environment const& environment, ModuleScope const& scope,
                edit_distance(known, name) <= max_typo_distance && !scope.prelude->find_own(known);
     };
     auto const has_case = [name](Variants const& variants) {
-        return std::any_of(variants.cases.begin(), variants.cases.end(),
-                           [name](Case const& one) { return one.name == name; });
+        return std::ranges::any_of(variants.cases,
+                                   [name](Case const& one) { return one.name == name; });
     };
     std::deque<Variants> const& variants = environment.program.variants;
-    return std::any_of(names.begin(), names.end(), near) ||
-           std::any_of(variants.begin(), variants.end(), has_case);
+    return std::ranges::any_of(names, near) || std::ranges::any_of(variants, has_case);
 }
-
-} // namespace
 
 Struct* declare_record(Environment& environment, ModuleScope& scope, ast::Literal const& literal)
 {

@@ -6,9 +6,7 @@
 
 namespace janus::semantics {
 
-namespace {
-
-void show_lost_names(CheckedBody const& body, bool is_shown)
+static void show_lost_names(CheckedBody const& body, bool is_shown)
 {
     if (!body.syntax) {
         return;
@@ -20,14 +18,12 @@ void show_lost_names(CheckedBody const& body, bool is_shown)
     scope->lost_in_body = is_shown ? &body.syntax->lost_names : nullptr;
 }
 
-CheckedBody& new_body(Environment& environment)
+static CheckedBody& new_body(Environment& environment)
 {
     CheckedBody& body = environment.bodies.emplace_back();
     body.number = environment.bodies.size() - 1;
     return body;
 }
-
-} // namespace
 
 CheckedBody& add_body(Environment& environment, ModuleScope& scope, Span code)
 {
@@ -96,9 +92,7 @@ void CheckingBody::exchange_state()
 
 // -- the editor's index
 
-namespace {
-
-void add_named_cases(Pattern const& pattern, std::vector<Case const*>& cases)
+static void add_named_cases(Pattern const& pattern, std::vector<Case const*>& cases)
 {
     if (pattern.kind == PatternKind::case_) {
         cases.push_back(as<CasePattern>(pattern).case_);
@@ -110,8 +104,6 @@ void add_named_cases(Pattern const& pattern, std::vector<Case const*>& cases)
         }
     }
 }
-
-} // namespace
 
 Target target_of(Symbol const& symbol)
 {

@@ -69,8 +69,8 @@ bool matches(Library const& library, std::string_view path)
 
 std::string_view library_of(std::string_view path)
 {
-    auto const found = std::find_if(libraries.begin(), libraries.end(),
-                                    [&](Library const& known) { return matches(known, path); });
+    auto const found =
+        std::ranges::find_if(libraries, [&](Library const& known) { return matches(known, path); });
     return found == libraries.end() ? std::string_view{} : found->name;
 }
 

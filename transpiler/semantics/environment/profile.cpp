@@ -184,8 +184,8 @@ std::string profile_message(std::string_view feature, Profile wanted, Profile cu
 void need_profile(Environment& environment, ModuleScope const& scope, Profile wanted, Span span,
                   std::string_view feature)
 {
-    bool const inside = std::any_of(scope.beyond_profile.begin(), scope.beyond_profile.end(),
-                                    [&](Span whole) { return whole.contains(span); });
+    bool const inside =
+        std::ranges::any_of(scope.beyond_profile, [&](Span whole) { return whole.contains(span); });
     if (inside || includes(scope.profile, wanted)) {
         return;
     }

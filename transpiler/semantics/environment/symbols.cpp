@@ -92,8 +92,7 @@ Symbol ModuleScope::find(std::string_view name) const
         }
         used_imports.insert(own.module);
         Symbol const namesake = own.module->module ? own.module->find_own(name) : Symbol{};
-        bool const open =
-            std::find(open_imports.begin(), open_imports.end(), own.module) != open_imports.end();
+        bool const open = std::ranges::find(open_imports, own.module) != open_imports.end();
         return open && namesake && (namesake.visible || !own.module->uses_visibility) ? namesake
                                                                                       : own;
     }
@@ -149,8 +148,7 @@ bool ModuleScope::is_poisoned(std::string_view name) const
                (scope.lost && scope.lost->contains(name));
     };
     auto const any_of = [&](std::vector<ModuleScope*> const& scopes) {
-        return std::any_of(scopes.begin(), scopes.end(),
-                           [&](ModuleScope const* scope) { return in(*scope); });
+        return std::ranges::any_of(scopes, [&](ModuleScope const* scope) { return in(*scope); });
     };
     return name == ast::missing_name || (lost_in_body && lost_in_body->contains(name)) ||
            in(*this) || any_of(open_imports) || (siblings && any_of(siblings->scopes));

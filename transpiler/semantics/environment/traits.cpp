@@ -23,17 +23,17 @@ bool is_error_type(TypeRef type)
 
 bool implies(Trait const& trait, Trait const& wanted)
 {
-    return &trait == &wanted ||
-           std::any_of(trait.supertraits.begin(), trait.supertraits.end(),
-                       [&](TypeRef super) { return implies(*super->trait, wanted); });
+    return &trait == &wanted || std::ranges::any_of(trait.supertraits, [&](TypeRef super) {
+        return implies(*super->trait, wanted);
+    });
 }
 
 namespace {
 
 bool has_bound(TypeRef parameter, Trait const* wanted)
 {
-    return std::any_of(parameter->bounds.begin(), parameter->bounds.end(),
-                       [&](TypeRef bound) { return implies(*bound->trait, *wanted); });
+    return std::ranges::any_of(parameter->bounds,
+                               [&](TypeRef bound) { return implies(*bound->trait, *wanted); });
 }
 
 /// Finds `wanted` among `trait` and its supertraits. Returns it with its type arguments, or null.
@@ -84,8 +84,7 @@ void methods_of_trait(Trait const& trait, std::string_view name, std::vector<Fun
         return;
     }
     for (Function* method : trait.methods) {
-        if (has_name(*method, name) &&
-            std::find(found.begin(), found.end(), method) == found.end()) {
+        if (has_name(*method, name) && std::ranges::find(found, method) == found.end()) {
             found.push_back(method);
         }
     }
@@ -104,7 +103,7 @@ struct Seen {
 /// Returns whether every part of a value passes the test. A recursive type is visited only once.
 template <class Test> bool all_parts(TypeRef type, Test const& test, Seen& seen)
 {
-    if (std::find(seen.types.begin(), seen.types.end(), type) != seen.types.end()) {
+    if (std::ranges::find(seen.types, type) != seen.types.end()) {
         return true;
     }
     seen.types.push_back(type);
@@ -115,14 +114,14 @@ template <class Test> bool all_parts(TypeRef type, Test const& test, Seen& seen)
     }
     bool const around = std::exchange(seen.declaration, true);
     auto holds = [&](Field const& field) { return !field.type || test(field.type, seen); };
-    auto all = [&](auto const& fields) { return std::all_of(fields.begin(), fields.end(), holds); };
+    auto all = [&](auto const& fields) { return std::ranges::all_of(fields, holds); };
     bool fits = true;
     if (type->kind == TypeKind::structure) {
         fits = all(type->structure->fields);
     }
     if (type->kind == TypeKind::variants) {
-        fits = std::all_of(type->variants->cases.begin(), type->variants->cases.end(),
-                           [&](Case const& case_) { return all(case_.fields); });
+        fits = std::ranges::all_of(type->variants->cases,
+                                   [&](Case const& case_) { return all(case_.fields); });
     }
     seen.declaration = around;
     return fits;
@@ -172,8 +171,8 @@ bool ordered(Environment const& environment, TypeRef type)
                has_bound(type, environment.builtins.numeric);
     }
     if (type->kind == TypeKind::tuple) {
-        return std::all_of(type->arguments.begin(), type->arguments.end(),
-                           [&](TypeRef part) { return ordered(environment, part); });
+        return std::ranges::all_of(type->arguments,
+                                   [&](TypeRef part) { return ordered(environment, part); });
     }
     if (implements_itself(environment, type, environment.builtins.ord)) {
         return true;
@@ -278,11 +277,9 @@ bool satisfies(Environment& environment, TypeRef type, Trait const* trait)
     if (type->kind == TypeKind::parameter) {
         return has_bound(type, trait);
     }
-    return std::any_of(environment.program.impls.begin(), environment.program.impls.end(),
-                       [&](Impl const& impl) {
-                           return impl.trait && impl.type && implies(*impl.trait, *trait) &&
-                                  matches(impl.type, type);
-                       });
+    return std::ranges::any_of(environment.program.impls, [&](Impl const& impl) {
+        return impl.trait && impl.type && implies(*impl.trait, *trait) && matches(impl.type, type);
+    });
 }
 
 bool satisfies(Environment& environment, TypeRef type, TypeRef trait)
@@ -295,7 +292,7 @@ bool satisfies(Environment& environment, TypeRef type, TypeRef trait)
         return iterable_element(environment, type) == trait->arguments[0];
     }
     std::vector<TypeRef> const all = implementations(environment, type, *trait->trait);
-    return std::find(all.begin(), all.end(), trait) != all.end();
+    return std::ranges::find(all, trait) != all.end();
 }
 
 std::vector<TypeRef> implementations(Environment& environment, TypeRef type, Trait const& trait)
@@ -303,7 +300,7 @@ std::vector<TypeRef> implementations(Environment& environment, TypeRef type, Tra
     std::vector<TypeRef> all;
     auto const add = [&](TypeRef implemented) {
         TypeRef const found = seen_as(environment.types, implemented, trait);
-        if (found && std::find(all.begin(), all.end(), found) == all.end()) {
+        if (found && std::ranges::find(all, found) == all.end()) {
             all.push_back(found);
         }
     };
@@ -373,7 +370,7 @@ static void keep_applicable(TypeRef type, std::vector<Function*>& methods)
                              method->owner->kind == type->kind;
         return !written || matches(method->owner, type);
     };
-    if (std::any_of(methods.begin(), methods.end(), fits)) {
+    if (std::ranges::any_of(methods, fits)) {
         std::erase_if(methods, [&](Function const* method) { return !fits(method); });
     }
 }
@@ -527,10 +524,8 @@ Function const* own_operation(Environment const& environment, TypeRef type, Trai
     return nullptr;
 }
 
-namespace {
-
 /// Returns the module that declares the type, or null for a built-in type.
-Module const* declaring_module(TypeRef type)
+static Module const* declaring_module(TypeRef type)
 {
     if (type->kind == TypeKind::structure) {
         return type->structure->module;
@@ -541,7 +536,7 @@ Module const* declaring_module(TypeRef type)
     return nullptr;
 }
 
-bool declares(Module const* module, TypeRef type)
+static bool declares(Module const* module, TypeRef type)
 {
     if (type->kind != TypeKind::unique) {
         return declaring_module(type) == module;
@@ -552,7 +547,7 @@ bool declares(Module const* module, TypeRef type)
 }
 
 /// Returns a type parameter that is written twice in `type`, or null.
-TypeRef repeated_parameter(TypeRef type, std::set<TypeRef>& seen)
+static TypeRef repeated_parameter(TypeRef type, std::set<TypeRef>& seen)
 {
     if (type->kind == TypeKind::parameter) {
         return seen.insert(type).second ? nullptr : type;
@@ -567,12 +562,11 @@ TypeRef repeated_parameter(TypeRef type, std::set<TypeRef>& seen)
 }
 
 /// Checks that the impl applies wherever `own_operation` finds it.
-bool check_type_arguments(Environment& environment, Impl const& impl, Span span)
+static bool check_type_arguments(Environment& environment, Impl const& impl, Span span)
 {
     std::string_view const trait = impl.trait->name;
     auto const open = [](TypeRef part) { return part->kind == TypeKind::parameter; };
-    if (impl.type->kind != TypeKind::unique &&
-        !std::all_of(impl.type->arguments.begin(), impl.type->arguments.end(), open)) {
+    if (impl.type->kind != TypeKind::unique && !std::ranges::all_of(impl.type->arguments, open)) {
         std::string const name(impl.type->structure ? impl.type->structure->name
                                                     : impl.type->variants->name);
         environment.report(diagnostic(Code::S2001, span,
@@ -592,13 +586,11 @@ bool check_type_arguments(Environment& environment, Impl const& impl, Span span)
     return true;
 }
 
-} // namespace
-
 bool implements_itself(Environment const& environment, TypeRef type, Trait const* trait)
 {
     auto const& broken = environment.broken_impls;
     return own_operation(environment, type, trait) ||
-           std::any_of(broken.begin(), broken.end(), [&](Impl const* impl) {
+           std::ranges::any_of(broken, [&](Impl const* impl) {
                return impl->trait == trait && impl->type->structure == type->structure &&
                       impl->type->variants == type->variants;
            });
@@ -690,9 +682,9 @@ namespace {
 
 bool mentions(TypeRef type, TypeRef wanted)
 {
-    return type &&
-           (type == wanted || std::any_of(type->arguments.begin(), type->arguments.end(),
-                                          [&](TypeRef part) { return mentions(part, wanted); }));
+    return type && (type == wanted || std::ranges::any_of(type->arguments, [&](TypeRef part) {
+                        return mentions(part, wanted);
+                    }));
 }
 
 void collect(Trait const& trait, std::vector<Function*>& all)
@@ -704,7 +696,7 @@ void collect(Trait const& trait, std::vector<Function*>& all)
         collect(*super->trait, all);
     }
     for (Function* method : trait.methods) {
-        bool const known = std::find(all.begin(), all.end(), method) != all.end();
+        bool const known = std::ranges::find(all, method) != all.end();
         if (!known && is_dynamic(*method)) {
             all.push_back(method);
         }
@@ -718,10 +710,9 @@ bool is_dynamic(Function const& method)
     if (method.is_static || !method.generics.empty() || mentions(method.result, method.owner)) {
         return false;
     }
-    return std::none_of(method.parameters.begin(), method.parameters.end(),
-                        [&](Local const* parameter) {
-                            return !parameter->self && mentions(parameter->type, method.owner);
-                        });
+    return std::ranges::none_of(method.parameters, [&](Local const* parameter) {
+        return !parameter->self && mentions(parameter->type, method.owner);
+    });
 }
 
 std::vector<Function*> dynamic_methods(Trait const& trait)

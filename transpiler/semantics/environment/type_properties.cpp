@@ -10,18 +10,16 @@
 
 namespace janus::semantics {
 
-namespace {
-
 /// The structs that enclose the current type. They stop the recursion in a struct that contains
 /// itself, which `find_recursive_types` reports.
 using Around = std::vector<Struct const*>;
 
-bool is_inside(Struct const* structure, Around const& around)
+static bool is_inside(Struct const* structure, Around const& around)
 {
-    return std::find(around.begin(), around.end(), structure) != around.end();
+    return std::ranges::find(around, structure) != around.end();
 }
 
-PartVerdict zero_value_rule(ValuePart part)
+static PartVerdict zero_value_rule(ValuePart part)
 {
     TypeRef type = part.type;
     if (part.field && part.field->initial) {
@@ -44,7 +42,7 @@ PartVerdict zero_value_rule(ValuePart part)
     return is_made_of_parts && type == part.type ? PartVerdict{InspectPart{}} : AcceptPart{};
 }
 
-void add_defaults(TypeRef type, Around& around, std::vector<Expr*>& found)
+static void add_defaults(TypeRef type, Around& around, std::vector<Expr*>& found)
 {
     bool const structure = type->kind == TypeKind::structure;
     bool const empty = type->kind == TypeKind::option || type->kind == TypeKind::function ||
@@ -69,8 +67,6 @@ void add_defaults(TypeRef type, Around& around, std::vector<Expr*>& found)
         around.pop_back();
     }
 }
-
-} // namespace
 
 std::optional<std::string> why_no_zero_value(TypeTable& types, TypeRef type)
 {
@@ -190,9 +186,7 @@ std::unordered_map<Expr const*, TypeRef> dropped_generic_values(Builtins const& 
 
 // -- keys of grains
 
-namespace {
-
-bool has_own_order(Environment& environment, TypeRef type)
+static bool has_own_order(Environment& environment, TypeRef type)
 {
     auto const reject_own_order = [&](ValuePart part) -> PartVerdict {
         if (own_operation(environment, part.type, environment.builtins.ord) ||
@@ -205,7 +199,7 @@ bool has_own_order(Environment& environment, TypeRef type)
 }
 
 /// Returns an empty string if the type is as good a key as its parts are.
-std::string_view ambiguity_of(Environment& environment, TypeRef type)
+static std::string_view ambiguity_of(Environment& environment, TypeRef type)
 {
     if (is_float(type)) {
         return "has 0.0 and -0.0, which are equal but would name two grains; use an integer";
@@ -227,8 +221,6 @@ std::string_view ambiguity_of(Environment& environment, TypeRef type)
     }
     return {};
 }
-
-} // namespace
 
 std::optional<std::string> why_key_is_ambiguous(Environment& environment, TypeRef type)
 {

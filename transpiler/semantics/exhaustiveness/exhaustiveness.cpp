@@ -50,12 +50,10 @@ struct Constructor {
 std::string pattern_text(TypeRef type, Constructor const& constructor,
                          std::vector<std::string> const& parts);
 
-namespace {
-
 using Kind = Constructor::Kind;
 using Column = std::vector<Pattern const*>;
 
-std::vector<Constructor> split_ordinals(TypeRef type, Column const& column)
+static std::vector<Constructor> split_ordinals(TypeRef type, Column const& column)
 {
     SortableInteger last = max_ordinal(type);
     std::set<SortableInteger> starts{min_ordinal(type)};
@@ -79,7 +77,7 @@ std::vector<Constructor> split_ordinals(TypeRef type, Column const& column)
     return constructors;
 }
 
-std::vector<Constructor> split_texts(Column const& column)
+static std::vector<Constructor> split_texts(Column const& column)
 {
     std::vector<Constructor> constructors;
     std::set<std::string> seen;
@@ -98,7 +96,7 @@ std::vector<Constructor> split_texts(Column const& column)
 
 /// Splits lists by length. One open constructor represents all lengths that no pattern
 /// distinguishes.
-std::vector<Constructor> split_lengths(TypeRef type, Column const& column)
+static std::vector<Constructor> split_lengths(TypeRef type, Column const& column)
 {
     if (type->kind == TypeKind::array) {
         return {{.kind = Kind::length, .arity = static_cast<std::size_t>(type->number)}};
@@ -119,7 +117,7 @@ std::vector<Constructor> split_lengths(TypeRef type, Column const& column)
     return constructors;
 }
 
-void add_cases(TypeRef type, std::vector<Constructor>& constructors)
+static void add_cases(TypeRef type, std::vector<Constructor>& constructors)
 {
     for (Case const& case_ : type->variants->cases) {
         constructors.push_back({.kind = Kind::case_,
@@ -133,7 +131,7 @@ void add_cases(TypeRef type, std::vector<Constructor>& constructors)
 }
 
 /// Splits the open type `Error` into the cases that the column mentions, and all other errors.
-std::vector<Constructor> split_open_errors(Column const& column)
+static std::vector<Constructor> split_open_errors(Column const& column)
 {
     std::vector<Constructor> constructors;
     std::set<Case const*> seen;
@@ -155,7 +153,7 @@ std::vector<Constructor> split_open_errors(Column const& column)
 
 /// Splits a struct according to its patterns: by length for a list, by literal for a string, and
 /// otherwise not at all.
-std::vector<Constructor> split_by_patterns(TypeRef type, Column const& column)
+static std::vector<Constructor> split_by_patterns(TypeRef type, Column const& column)
 {
     for (Pattern const* pattern : column) {
         if (pattern->kind == PatternKind::list) {
@@ -168,7 +166,7 @@ std::vector<Constructor> split_by_patterns(TypeRef type, Column const& column)
     return split_texts(column);
 }
 
-NodeList<Pattern* const> elements_of(Pattern const& pattern)
+static NodeList<Pattern* const> elements_of(Pattern const& pattern)
 {
     switch (pattern.kind) {
     case PatternKind::case_:
@@ -186,7 +184,7 @@ NodeList<Pattern* const> elements_of(Pattern const& pattern)
     }
 }
 
-bool literal_covers(Pattern const& pattern, Constructor const& constructor)
+static bool literal_covers(Pattern const& pattern, Constructor const& constructor)
 {
     Expr const* value = as<LiteralPattern>(pattern).value;
     TypeRef type = matched_type(pattern.type);
@@ -207,7 +205,7 @@ bool literal_covers(Pattern const& pattern, Constructor const& constructor)
     }
 }
 
-bool list_covers(ListPattern const& list, Constructor const& constructor)
+static bool list_covers(ListPattern const& list, Constructor const& constructor)
 {
     if (constructor.kind != Kind::length) {
         return false;
@@ -216,8 +214,6 @@ bool list_covers(ListPattern const& list, Constructor const& constructor)
     return list.has_rest ? constructor.arity >= named
                          : constructor.arity == named && !constructor.open;
 }
-
-} // namespace
 
 /// Returns the pattern inside any bindings. Returns null for a wildcard and for an opaque leaf.
 static Pattern const* strip_bindings(Pattern const* pattern)
@@ -244,11 +240,10 @@ static bool is_opaque(Pattern const& pattern)
     }
     if (pattern.kind == PatternKind::list) {
         auto const& list = as<ListPattern>(pattern);
-        return std::any_of(list.front.begin(), list.front.end(), opaque) ||
-               std::any_of(list.back.begin(), list.back.end(), opaque);
+        return std::ranges::any_of(list.front, opaque) || std::ranges::any_of(list.back, opaque);
     }
     auto elements = elements_of(pattern);
-    return std::any_of(elements.begin(), elements.end(), opaque);
+    return std::ranges::any_of(elements, opaque);
 }
 
 /// Returns all constructors of a type, split finely enough for the patterns of the column. The
@@ -334,7 +329,7 @@ using Kind = Constructor::Kind;
 
 bool all_wildcards(std::vector<std::string> const& parts)
 {
-    return std::all_of(parts.begin(), parts.end(), [](auto const& part) { return part == "_"; });
+    return std::ranges::all_of(parts, [](auto const& part) { return part == "_"; });
 }
 
 std::string joined(std::vector<std::string> const& parts)
@@ -514,7 +509,7 @@ void add(std::vector<Witness>& found, std::vector<Witness> more, std::size_t lim
         if (found.size() >= limit) {
             return;
         }
-        if (std::find(found.begin(), found.end(), witness) == found.end()) {
+        if (std::ranges::find(found, witness) == found.end()) {
             found.push_back(std::move(witness));
         }
     }
@@ -610,8 +605,8 @@ Case const* whole_case(Pattern const* pattern)
         return nullptr;
     }
     auto const& made = as<CasePattern>(*pattern);
-    bool const whole = std::all_of(made.elements.begin(), made.elements.end(),
-                                   [](Pattern const* element) { return !strip_bindings(element); });
+    bool const whole = std::ranges::all_of(
+        made.elements, [](Pattern const* element) { return !strip_bindings(element); });
     return whole ? made.case_ : nullptr;
 }
 
@@ -624,7 +619,7 @@ bool clearly_reached(std::vector<Row> const& before, Pattern const* pattern)
     if (!case_) {
         return !wanted && before.empty();
     }
-    return std::all_of(before.begin(), before.end(), [&](Row const& row) {
+    return std::ranges::all_of(before, [&](Row const& row) {
         Pattern const* other = strip_bindings(row[0]);
         return other && other->kind == PatternKind::case_ && as<CasePattern>(*other).case_ != case_;
     });
@@ -641,7 +636,7 @@ bool clearly_complete(TypeRef scrutinee, std::vector<Row> const& rows)
             return true;
         }
         if (Case const* case_ = whole_case(pattern);
-            case_ && std::find(cases.begin(), cases.end(), case_) == cases.end()) {
+            case_ && std::ranges::find(cases, case_) == cases.end()) {
             cases.push_back(case_);
         }
     }
@@ -668,8 +663,7 @@ bool has_pattern_error(Pattern const& pattern)
         return false;
     }
     auto const& parts = as<ManyPattern>(pattern).elements;
-    return std::any_of(parts.begin(), parts.end(),
-                       [](Pattern const* part) { return has_pattern_error(*part); });
+    return std::ranges::any_of(parts, [](Pattern const* part) { return has_pattern_error(*part); });
 }
 
 Coverage check_coverage(TypeRef scrutinee, std::vector<ArmPattern> const& arms)
@@ -701,10 +695,8 @@ Coverage check_coverage(TypeRef scrutinee, std::vector<ArmPattern> const& arms)
 
 // -- missing patterns
 
-namespace {
-
 /// Returns whether a last arm for the whole case would be reached.
-bool lacks_case(TypeRef scrutinee, std::vector<ArmPattern> arms, Case const& case_)
+static bool lacks_case(TypeRef scrutinee, std::vector<ArmPattern> arms, Case const& case_)
 {
     std::erase_if(arms, [&](ArmPattern const& arm) {
         return arm.pattern->kind == PatternKind::case_ &&
@@ -719,8 +711,6 @@ bool lacks_case(TypeRef scrutinee, std::vector<ArmPattern> arms, Case const& cas
     arms.push_back({&whole, false});
     return std::ranges::count(check_coverage(scrutinee, arms).unreachable, arms.size() - 1) == 0;
 }
-
-} // namespace
 
 std::string whole_case_pattern(Case const& case_)
 {

@@ -7,10 +7,8 @@
 
 namespace janus::semantics {
 
-namespace {
-
 /// Returns the variable or other value that the receiver is a part of.
-Expr const& root_of_receiver(Expr const& receiver)
+static Expr const& root_of_receiver(Expr const& receiver)
 {
     bool const is_new_value =
         receiver.kind == ExprKind::convert || receiver.kind == ExprKind::slice;
@@ -19,14 +17,14 @@ Expr const& root_of_receiver(Expr const& receiver)
 }
 
 /// Returns whether the call is of a method of the program, on a value other than a `&dyn`.
-bool has_static_receiver(Call const& call)
+static bool has_static_receiver(Call const& call)
 {
     Function const& method = *call.function;
     return method.kind == FunctionKind::method && !method.is_static &&
            call.arguments[0]->type->kind != TypeKind::dyn;
 }
 
-bool is_declared_changing(Environment const& environment, Function const& method)
+static bool is_declared_changing(Environment const& environment, Function const& method)
 {
     auto const found = environment.function_syntax.find(&method);
     if (found == environment.function_syntax.end() || method.is_static) {
@@ -36,8 +34,6 @@ bool is_declared_changing(Environment const& environment, Function const& method
     return self.mut || (self.type && self.type->kind == ast::TypeKind::reference &&
                         ast::as<ast::WrappedType>(*self.type).mut);
 }
-
-} // namespace
 
 /// Visits the calls of methods. `defer` and `spawn` evaluate the receiver into a variable of their
 /// own, unless they know that the call changes it; this visitor sees the receiver as it is written.

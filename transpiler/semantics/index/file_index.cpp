@@ -4,16 +4,15 @@
 
 namespace janus::semantics {
 
-namespace {
-
-bool touches(Span span, std::uint32_t offset)
+static bool touches(Span span, std::uint32_t offset)
 {
     return span.begin <= offset && offset <= span.end;
 }
 
 /// Returns the shortest site that touches the offset. Among equals, the first one wins.
 template <class Site>
-Site const* innermost(std::vector<Site> const& sites, Span Site::* span, std::uint32_t offset)
+static Site const* innermost(std::vector<Site> const& sites, Span Site::* span,
+                             std::uint32_t offset)
 {
     Site const* found = nullptr;
     for (Site const& site : sites) {
@@ -27,8 +26,6 @@ Site const* innermost(std::vector<Site> const& sites, Span Site::* span, std::ui
     }
     return found;
 }
-
-} // namespace
 
 Reference const* FileIndex::reference_at(std::uint32_t offset) const
 {

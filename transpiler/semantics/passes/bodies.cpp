@@ -227,10 +227,8 @@ static void prune_program(Environment& environment)
 
 // -- bodies
 
-namespace {
-
-CheckedBody& add_function_body(Environment& environment, Function& function, ModuleScope& scope,
-                               Span code)
+static CheckedBody& add_function_body(Environment& environment, Function& function,
+                                      ModuleScope& scope, Span code)
 {
     CheckedBody& body = add_body(environment, scope, code);
     body.function = &function;
@@ -238,7 +236,7 @@ CheckedBody& add_function_body(Environment& environment, Function& function, Mod
     return body;
 }
 
-void check_script(Environment& environment, Declarations const& declarations)
+static void check_script(Environment& environment, Declarations const& declarations)
 {
     Function& main = *declarations.script_main;
     ModuleScope& scope = *declarations.script_scope;
@@ -251,8 +249,6 @@ void check_script(Environment& environment, Declarations const& declarations)
     checker.script_body(main, declarations.script);
     checker.finish();
 }
-
-} // namespace
 
 void check_all_bodies(Environment& environment, Declarations const& declarations)
 {

@@ -14,10 +14,8 @@
 
 namespace janus::semantics {
 
-namespace {
-
 /// Checks that `main` has no parameters, and returns either an exit code or nothing.
-void check_main(Environment& environment, Function const& main)
+static void check_main(Environment& environment, Function const& main)
 {
     if (!main.parameters.empty()) {
         environment.report(diagnostic(Code::S2001, main.span, "`main` takes no parameters")
@@ -36,8 +34,6 @@ void check_main(Environment& environment, Function const& main)
                                .suggest("return an integer, or nothing"));
     }
 }
-
-} // namespace
 
 /// What the checks of the single declarations share, and what they collect for those of the whole
 /// program.

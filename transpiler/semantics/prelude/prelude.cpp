@@ -16,13 +16,11 @@
 
 namespace janus::semantics {
 
-namespace {
-
 // The parts of the prelude count their file numbers down from this one, so that their spans are not
 // mistaken for the user's.
 constexpr std::uint32_t first_prelude_file = std::numeric_limits<std::uint32_t>::max() - 1;
 
-ast::Module const& parse_part(Environment& environment, std::string_view part)
+static ast::Module const& parse_part(Environment& environment, std::string_view part)
 {
     std::string const name = fmt::format("{}.jan", part);
     std::string_view const text = embedded_template(name);
@@ -44,7 +42,7 @@ ast::Module const& parse_part(Environment& environment, std::string_view part)
 }
 
 /// Each literal that omits such a field checks its default again.
-void record_library_defaults(Environment& environment, Declarations const& declarations)
+static void record_library_defaults(Environment& environment, Declarations const& declarations)
 {
     auto const record = [&](auto const& declared, ast::List<ast::Field> syntax, auto& fields) {
         for (std::size_t at = 0; at < syntax.size(); ++at) {
@@ -64,8 +62,6 @@ void record_library_defaults(Environment& environment, Declarations const& decla
         }
     }
 }
-
-} // namespace
 
 void declare_prelude(Environment& environment, Declarations& declarations)
 {
@@ -288,16 +284,14 @@ void read_library_facts(Environment& environment)
 // The methods that several collections have in common are declared once in shared_methods.jan, and
 // are given here to each collection with its own types (decision 108).
 
-namespace {
-
-ast::Struct const& struct_at(ast::Module const& shared, std::size_t at)
+static ast::Struct const& struct_at(ast::Module const& shared, std::size_t at)
 {
     return ast::as<ast::Struct>(*ast::as<ast::DeclStmt>(*shared.items[at].statement).declaration);
 }
 
 /// Returns the context in which the shared declarations have the types of `owner`. The context
 /// refers to `scope`, to which this function adds the generic names `Adapted` and `SameMap`.
-TypeContext context_of(Environment& environment, Struct& owner, ModuleScope& scope)
+static TypeContext context_of(Environment& environment, Struct& owner, ModuleScope& scope)
 {
     Builtins const& known = environment.builtins;
     std::vector<TypeRef> parameters;
@@ -320,8 +314,8 @@ TypeContext context_of(Environment& environment, Struct& owner, ModuleScope& sco
 }
 
 /// Adds each shared method to `owner`, unless `owner` already has a method of that name.
-void add_methods(Environment& environment, Struct& owner, ast::Struct const& shared,
-                 TypeContext const& context)
+static void add_methods(Environment& environment, Struct& owner, ast::Struct const& shared,
+                        TypeContext const& context)
 {
     std::vector<Function*> const own = owner.methods;
     for (ast::Function const* syntax : shared.methods) {
@@ -335,8 +329,6 @@ void add_methods(Environment& environment, Struct& owner, ast::Struct const& sha
         owner.methods.push_back(method);
     }
 }
-
-} // namespace
 
 void add_shared_methods(Environment& environment, ast::Module const& shared)
 {

@@ -48,9 +48,7 @@ void Inference::bind(TypeRef variable, TypeRef type)
     variables_[resolve(variable)->number].bound = type;
 }
 
-namespace {
-
-bool kind_admits(VariableKind kind, TypeRef type)
+static bool kind_admits(VariableKind kind, TypeRef type)
 {
     switch (kind) {
     case VariableKind::any:
@@ -63,7 +61,7 @@ bool kind_admits(VariableKind kind, TypeRef type)
     return false;
 }
 
-bool same_head(TypeRef left, TypeRef right)
+static bool same_head(TypeRef left, TypeRef right)
 {
     return left->kind == right->kind && left->structure == right->structure &&
            left->variants == right->variants && left->trait == right->trait &&
@@ -71,8 +69,6 @@ bool same_head(TypeRef left, TypeRef right)
            left->number == right->number && left->flag == right->flag &&
            left->arguments.size() == right->arguments.size();
 }
-
-} // namespace
 
 bool Inference::unify(TypeRef left, TypeRef right)
 {

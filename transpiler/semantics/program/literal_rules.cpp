@@ -43,14 +43,12 @@ bool becomes_number(TypeRef from, TypeRef to)
            std::ranges::all_of(from->variants->cases, fits);
 }
 
-namespace {
-
-bool is_align(char letter)
+static bool is_align(char letter)
 {
     return letter == '<' || letter == '>' || letter == '^';
 }
 
-void skip_digits(std::string_view& rest)
+static void skip_digits(std::string_view& rest)
 {
     for (int count = 0; !rest.empty() && rest[0] >= '0' && rest[0] <= '9' && count < 4; ++count) {
         rest.remove_prefix(1);
@@ -58,7 +56,7 @@ void skip_digits(std::string_view& rest)
 }
 
 /// Parses a format and returns its final letter, or 0. Any input that is invalid remains in `rest`.
-char read_letter(std::string_view& rest)
+static char read_letter(std::string_view& rest)
 {
     if (rest.size() >= 2 && is_align(rest[1])) {
         rest.remove_prefix(2);
@@ -77,8 +75,6 @@ char read_letter(std::string_view& rest)
     rest.remove_prefix(1);
     return letter;
 }
-
-} // namespace
 
 std::string format_error(std::string_view format, TypeRef type)
 {

@@ -43,16 +43,14 @@ bool sees(Module const& module, Module const& other)
     return seen.contains(&other);
 }
 
-namespace {
-
-bool matches_any_value(Pattern const* pattern)
+static bool matches_any_value(Pattern const* pattern)
 {
     return pattern == nullptr || pattern->kind == PatternKind::wildcard ||
            (pattern->kind == PatternKind::binding && !as<BindingPattern>(*pattern).inner);
 }
 
 /// Returns whether the pattern matches every message of this case.
-bool matches_whole_case(Pattern const* pattern, Case const& message)
+static bool matches_whole_case(Pattern const* pattern, Case const& message)
 {
     if (matches_any_value(pattern)) {
         return true;
@@ -68,8 +66,6 @@ bool matches_whole_case(Pattern const* pattern, Case const& message)
     return pattern->kind == PatternKind::case_ && as<CasePattern>(*pattern).case_ == &message &&
            std::ranges::all_of(as<CasePattern>(*pattern).elements, matches_any_value);
 }
-
-} // namespace
 
 bool is_caller(TypeRef type)
 {

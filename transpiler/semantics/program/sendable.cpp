@@ -40,7 +40,7 @@ private:
 
 bool Check::enter(void const* entity)
 {
-    if (std::find(entered_.begin(), entered_.end(), entity) != entered_.end()) {
+    if (std::ranges::find(entered_, entity) != entered_.end()) {
         return false;
     }
     entered_.push_back(entity);
@@ -275,26 +275,24 @@ std::optional<std::string> why_not_grain_key(TypeTable& types, TypeRef type)
 
 // -- JSON
 
-namespace {
-
-PartVerdict reject_for_json(TypeRef type, std::string_view reason)
+static PartVerdict reject_for_json(TypeRef type, std::string_view reason)
 {
     return RejectPart{fmt::format("`{}` {}", to_string(type), reason)};
 }
 
-bool is_named_field(Field const* field)
+static bool is_named_field(Field const* field)
 {
     return field && !(field->name[0] >= '0' && field->name[0] <= '9');
 }
 
 /// A named field that is declared as a function or a C++ object is left out of the JSON, as it is
 /// left out of the text of its value.
-bool is_left_out_of_json(Field const* field)
+static bool is_left_out_of_json(Field const* field)
 {
     return is_named_field(field) && is_local_object(field->type);
 }
 
-bool may_be_written_as_null(TypeRef type)
+static bool may_be_written_as_null(TypeRef type)
 {
     if (type->kind == TypeKind::unique) {
         return may_be_written_as_null(type->arguments[0]);
@@ -302,7 +300,7 @@ bool may_be_written_as_null(TypeRef type)
     return type->kind == TypeKind::option || type->kind == TypeKind::void_;
 }
 
-PartVerdict json_encoding_rule(ValuePart part)
+static PartVerdict json_encoding_rule(ValuePart part)
 {
     TypeRef const type = part.type;
     if (is_left_out_of_json(part.field)) {
@@ -324,7 +322,7 @@ PartVerdict json_encoding_rule(ValuePart part)
     return InspectPart{};
 }
 
-PartVerdict json_decoding_rule(ValuePart part)
+static PartVerdict json_decoding_rule(ValuePart part)
 {
     TypeRef const type = part.type;
     if (is_left_out_of_json(part.field) && !part.field->initial) {
@@ -352,8 +350,6 @@ PartVerdict json_decoding_rule(ValuePart part)
     return json_encoding_rule(part);
 }
 
-} // namespace
-
 std::optional<std::string> why_not_json_encodable(TypeTable& types, TypeRef type)
 {
     return find_rejected_part(types, type, json_encoding_rule);
@@ -366,9 +362,7 @@ std::optional<std::string> why_not_json_decodable(TypeTable& types, TypeRef type
 
 // -- SQL
 
-namespace {
-
-bool fits_sql_column(TypeRef type, bool is_optional = false, bool is_element = false)
+static bool fits_sql_column(TypeRef type, bool is_optional = false, bool is_element = false)
 {
     if (type->kind == TypeKind::option) {
         return !is_optional && fits_sql_column(type->arguments[0], true, is_element);
@@ -388,14 +382,12 @@ bool fits_sql_column(TypeRef type, bool is_optional = false, bool is_element = f
            is_library_type(type, {"Bytes", "JsonValue", "SqlValue", "String", "Timestamp"});
 }
 
-std::string sql_column_problem(TypeRef type)
+static std::string sql_column_problem(TypeRef type)
 {
     return fmt::format("a column cannot hold `{}`; use a number, `bool`, `String`, `Bytes`, "
                        "`Timestamp`, `JsonValue` or an enum, or an option or a list of those",
                        to_string(type));
 }
-
-} // namespace
 
 std::optional<std::string> why_not_sql_value(TypeRef type)
 {

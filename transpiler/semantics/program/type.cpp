@@ -313,9 +313,9 @@ TypeRef TypeTable::intern(Type const& type)
     if (!type.bounds.empty()) {
         stored.bounds = argument_lists_.emplace_back(type.bounds.begin(), type.bounds.end());
     }
-    stored.open = type.kind == TypeKind::variable || type.kind == TypeKind::parameter ||
-                  std::any_of(type.arguments.begin(), type.arguments.end(),
-                              [](TypeRef argument) { return argument->open; });
+    stored.open =
+        type.kind == TypeKind::variable || type.kind == TypeKind::parameter ||
+        std::ranges::any_of(type.arguments, [](TypeRef argument) { return argument->open; });
     interned_.insert(&stored);
     return &stored;
 }

@@ -6,11 +6,9 @@
 
 namespace janus::semantics {
 
-namespace {
-
 constexpr std::string_view opaque_column = "opaque";
 
-std::string_view column_type_of(TypeRef declared)
+static std::string_view column_type_of(TypeRef declared)
 {
     TypeRef const type = without_option(declared);
     if (is_integer(type) && integer_bits(type) <= 64) {
@@ -29,8 +27,6 @@ std::string_view column_type_of(TypeRef declared)
     }
     return is_library_type(type, {"Timestamp"}) ? "timestamp" : opaque_column;
 }
-
-} // namespace
 
 TypeRef without_option(TypeRef type)
 {

@@ -2,30 +2,28 @@
 
 namespace janus::semantics {
 
-namespace {
-
-template <class Node> void child(Node*& slot, Visitor& visitor)
+template <class Node> static void child(Node*& slot, Visitor& visitor)
 {
     if (slot) {
         visitor.visit(slot);
     }
 }
 
-template <class Node> void children(NodeList<Node*> slots, Visitor& visitor)
+template <class Node> static void children(NodeList<Node*> slots, Visitor& visitor)
 {
     for (Node*& slot : slots) {
         child(slot, visitor);
     }
 }
 
-void bound(Local* local, Visitor& visitor)
+static void bound(Local* local, Visitor& visitor)
 {
     if (local) {
         visitor.bind(*local);
     }
 }
 
-void match_children(Match& node, Visitor& visitor)
+static void match_children(Match& node, Visitor& visitor)
 {
     child(node.value, visitor);
     for (MatchArm& arm : node.arms) {
@@ -34,8 +32,6 @@ void match_children(Match& node, Visitor& visitor)
         child(arm.body, visitor);
     }
 }
-
-} // namespace
 
 void Visitor::visit(Expr*& slot)
 {
@@ -65,9 +61,7 @@ void Visitor::visit_function(Function& function)
     child(function.body, *this);
 }
 
-namespace {
-
-void let_children(NodeList<Let*> lets, Visitor& visitor)
+static void let_children(NodeList<Let*> lets, Visitor& visitor)
 {
     for (Let*& let : lets) {
         Stmt* slot = let;
@@ -76,14 +70,14 @@ void let_children(NodeList<Let*> lets, Visitor& visitor)
     }
 }
 
-void spawn_children(SpawnTask& node, Visitor& visitor)
+static void spawn_children(SpawnTask& node, Visitor& visitor)
 {
     let_children(node.evaluated, visitor);
     child(node.nursery, visitor);
     child(node.closure, visitor);
 }
 
-void select_children(Select& node, Visitor& visitor)
+static void select_children(Select& node, Visitor& visitor)
 {
     for (SelectCase& one : node.cases) {
         child(one.channel, visitor);
@@ -99,7 +93,7 @@ void select_children(Select& node, Visitor& visitor)
     child(node.closed, visitor);
 }
 
-void nursery_children(NurseryBlock& node, Visitor& visitor)
+static void nursery_children(NurseryBlock& node, Visitor& visitor)
 {
     child(node.limit, visitor);
     if (Stmt* context = node.context) {
@@ -110,8 +104,6 @@ void nursery_children(NurseryBlock& node, Visitor& visitor)
     bound(node.error, visitor);
     child(node.handler, visitor);
 }
-
-} // namespace
 
 // This switch has no `default`, so that the compiler reports a new kind of node.
 void for_each_child(Expr& node, Visitor& visitor)
@@ -444,23 +436,19 @@ bool leaves(Expr& expression)
 
 // -- selections
 
-namespace {
-
-template <class Node> void visit_root(Node*& slot, Visitor& visitor)
+template <class Node> static void visit_root(Node*& slot, Visitor& visitor)
 {
     if (slot) {
         visitor.visit(slot);
     }
 }
 
-template <class Fields> void visit_defaults(Fields& fields, Visitor& visitor)
+template <class Fields> static void visit_defaults(Fields& fields, Visitor& visitor)
 {
     for (Field& field : fields) {
         visit_root(field.initial, visitor);
     }
 }
-
-} // namespace
 
 std::vector<Function*> Selection::selected_functions() const
 {

@@ -12,10 +12,8 @@
 
 namespace janus::semantics::workflow {
 
-namespace {
-
 /// Describes a type as far as the operations on its values depend on it.
-Digest label_of_type(TypeRef type)
+static Digest label_of_type(TypeRef type)
 {
     if (type->variants && type->variants->kind == VariantsKind::error) {
         Variants const& error = *type->variants; // A built-in error has no module.
@@ -42,13 +40,13 @@ Digest label_of_type(TypeRef type)
     return has_fixed_name ? digest_of(to_string(type)) : 0;
 }
 
-Digest label_of_case(Case const& one, TypeRef type)
+static Digest label_of_case(Case const& one, TypeRef type)
 {
     return digest_of(stored_name_of(one), static_cast<std::uint64_t>(one.number.value_or(0)),
                      label_of_type(type));
 }
 
-Digest label_of_callee(Function const& function, NodeList<TypeRef> type_arguments)
+static Digest label_of_callee(Function const& function, NodeList<TypeRef> type_arguments)
 {
     Digest label = digest_of("call", function.body != nullptr);
     if (!function.body || is_trait_method(function)) {
@@ -67,7 +65,7 @@ Digest label_of_callee(Function const& function, NodeList<TypeRef> type_argument
     return label;
 }
 
-Digest label_of_intrinsic(IntrinsicCall const& call)
+static Digest label_of_intrinsic(IntrinsicCall const& call)
 {
     Digest label = digest_of(name_of(call.intrinsic), call.text);
     if (call.actor) {
@@ -86,7 +84,7 @@ Digest label_of_intrinsic(IntrinsicCall const& call)
     return label;
 }
 
-Digest label_of_interpolation(Interpolation const& node)
+static Digest label_of_interpolation(Interpolation const& node)
 {
     Digest label = digest_of("interpolation");
     for (InterpolationPart const& part : node.parts) {
@@ -95,14 +93,14 @@ Digest label_of_interpolation(Interpolation const& node)
     return label;
 }
 
-bool is_sequence_in_given_order(TypeRef type)
+static bool is_sequence_in_given_order(TypeRef type)
 {
     return type->kind == TypeKind::array || type->kind == TypeKind::slice ||
            is_library_type(type, {"List", "Deque"});
 }
 
 /// Returns whether the call is known to pass the values in a list or an option on without a look.
-bool only_moves_values(Call const& call)
+static bool only_moves_values(Call const& call)
 {
     static constexpr std::string_view methods[] = {
         "push",  "append", "pop",  "insert",  "clear",   "extend", "reverse",  "swap",
@@ -119,7 +117,7 @@ bool only_moves_values(Call const& call)
             std::ranges::count(methods, callee.name) != 0);
 }
 
-Insight insight_of_callee(Function const& callee)
+static Insight insight_of_callee(Function const& callee)
 {
     if (callee.role == LibraryRole::encodes_json || callee.role == LibraryRole::decodes_json) {
         return Insight::text;
@@ -132,7 +130,7 @@ Insight insight_of_callee(Function const& callee)
     return callee.body && !is_generic ? Insight::none : Insight::everything;
 }
 
-Insight insight_of_conversion(Conversion conversion)
+static Insight insight_of_conversion(Conversion conversion)
 {
     using enum Conversion;
     constexpr std::array moving{some,    ok,     fail,      wrap_unique, unwrap_unique,  to_slice,
@@ -143,7 +141,7 @@ Insight insight_of_conversion(Conversion conversion)
     return std::ranges::count(moving, conversion) != 0 ? Insight::none : Insight::everything;
 }
 
-Insight insight_of_intrinsic(Intrinsic which)
+static Insight insight_of_intrinsic(Intrinsic which)
 {
     using enum Intrinsic;
     constexpr std::array passing{send, try_send, post, send_after, ask, assert_};
@@ -154,7 +152,7 @@ Insight insight_of_intrinsic(Intrinsic which)
                                                       : Insight::everything;
 }
 
-Digest with_declaration(Digest label, TypeRef part, Insight insight)
+static Digest with_declaration(Digest label, TypeRef part, Insight insight)
 {
     auto const add_fields = [&](auto const& fields) {
         for (Field const& field : fields) {
@@ -183,7 +181,7 @@ Digest with_declaration(Digest label, TypeRef part, Insight insight)
 }
 
 // This switch has no `default`, so that the compiler reports a new kind of node.
-Digest own_label_of(Expr const& node)
+static Digest own_label_of(Expr const& node)
 {
     switch (node.kind) {
     case ExprKind::integer:
@@ -274,8 +272,6 @@ Digest own_label_of(Expr const& node)
     }
     return digest_of(static_cast<unsigned>(node.kind), label_of_type(node.type));
 }
-
-} // namespace
 
 Insight insight_of(Expr const& node)
 {

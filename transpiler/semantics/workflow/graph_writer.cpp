@@ -227,17 +227,13 @@ GraphVariable* GraphVariables::of(Local const& local)
 
 // -- calls
 
-namespace {
-
 /// A larger function, counted with all that it calls, is hashed once instead of at each call.
 constexpr std::size_t max_inlined_nodes = 400;
 
-bool is_generic_function(Function const& function)
+static bool is_generic_function(Function const& function)
 {
     return !function.generics.empty() || (function.owner && function.owner->open);
 }
-
-} // namespace
 
 Local const* root_of_path(Expr const& path)
 {

@@ -12,13 +12,11 @@
 
 namespace janus::semantics::workflow {
 
-namespace {
-
 /// Nested scopes can double the code at each level, and the result is one C++ function.
 constexpr std::size_t max_states = 10'000;
 
 /// Returns whether the place is the same whenever it is evaluated.
-bool is_fixed_place(Expr const& place)
+static bool is_fixed_place(Expr const& place)
 {
     if (place.kind == ExprKind::index) {
         Expr const& index = *as<Index>(place).index;
@@ -33,7 +31,7 @@ bool is_fixed_place(Expr const& place)
                  : place.kind == ExprKind::local || place.kind == ExprKind::global;
 }
 
-Substitution type_arguments_of(Call const& call)
+static Substitution type_arguments_of(Call const& call)
 {
     Substitution types;
     if (TypeRef const owner = call.function->owner) {
@@ -48,7 +46,7 @@ Substitution type_arguments_of(Call const& call)
 
 /// Names the arguments that `defer f(…)` has evaluated after the parameters of `f`, so that another
 /// version cannot mistake one for another.
-void name_deferred_arguments(Flow& flow, Defer const& statement, Call const& call)
+static void name_deferred_arguments(Flow& flow, Defer const& statement, Call const& call)
 {
     std::size_t const count = std::min(call.arguments.size(), call.function->parameters.size());
     for (std::size_t at = 0; at < count; ++at) {
@@ -66,7 +64,7 @@ void name_deferred_arguments(Flow& flow, Defer const& statement, Call const& cal
 }
 
 /// The checker has turned a `timeout` into milliseconds.
-Expr* as_duration(Nodes& nodes, Expr* time)
+static Expr* as_duration(Nodes& nodes, Expr* time)
 {
     auto const* const call = time->kind == ExprKind::call ? &as<Call>(*time) : nullptr;
     bool const is_converted =
@@ -74,8 +72,6 @@ Expr* as_duration(Nodes& nodes, Expr* time)
         call->function->owner->structure == nodes.environment.builtins.duration;
     return is_converted ? call->arguments[0] : nodes.call("Duration.millis", {time});
 }
-
-} // namespace
 
 void Splitter::split_hook(Actor const& grain, Hook const& hook)
 {

@@ -15,10 +15,8 @@
 
 namespace janus::semantics {
 
-namespace {
-
-workflow::Machine build_machine(workflow::Nodes& nodes, workflow::StepUsers const& users,
-                                Handler hook)
+static workflow::Machine build_machine(workflow::Nodes& nodes, workflow::StepUsers const& users,
+                                       Handler hook)
 {
     workflow::Machine machine;
     workflow::Splitter(machine, nodes, users)
@@ -28,8 +26,6 @@ workflow::Machine build_machine(workflow::Nodes& nodes, workflow::StepUsers cons
     }
     return machine;
 }
-
-} // namespace
 
 void check_workflows(Environment& environment)
 {
@@ -75,9 +71,7 @@ void translate_workflows(Environment& environment)
 // Checks what only a function with steps may do, because a workflow inlines it: it may have former
 // names, and it may post although it is outside a grain.
 
-namespace {
-
-void refuse_former_names(Environment& environment, Function const& function)
+static void refuse_former_names(Environment& environment, Function const& function)
 {
     auto const refuse = [&](Span span) {
         environment.report(
@@ -95,8 +89,6 @@ void refuse_former_names(Environment& environment, Function const& function)
         }
     }
 }
-
-} // namespace
 
 void check_step_helpers(Environment& environment)
 {

@@ -98,7 +98,7 @@ ChangedPlace seen_by_caller(ChangedPlace place, Call const& call)
         return place;
     }
     auto const& parameters = call.function->parameters;
-    auto const found = std::find(parameters.begin(), parameters.end(), place.local);
+    auto const found = std::ranges::find(parameters, place.local);
     auto const at = static_cast<std::size_t>(found - parameters.begin());
     if (at >= call.arguments.size() || !(place.local->reference || place.local->self)) {
         return {};
@@ -285,8 +285,7 @@ struct ConcurrentCode {
             return true;
         }
         auto const& captures = task->captures;
-        return place.local->self ||
-               std::find(captures.begin(), captures.end(), place.local) != captures.end();
+        return place.local->self || std::ranges::find(captures, place.local) != captures.end();
     }
 };
 
@@ -382,8 +381,8 @@ std::string text_of(Expr const& place)
 
 bool is_among(std::set<ChangedPlace> const& places, ChangedPlace const& place)
 {
-    return std::any_of(places.begin(), places.end(),
-                       [&](ChangedPlace const& changed) { return overlap(changed, place); });
+    return std::ranges::any_of(
+        places, [&](ChangedPlace const& changed) { return overlap(changed, place); });
 }
 
 class LostUpdates final : public Visitor {
@@ -519,7 +518,7 @@ void LostUpdates::compare(std::vector<ConcurrentCode> const& branches)
                        is_among(other.changes.places, place);
             };
             bool const many = branch.many && !branch.fresh.contains(place.local);
-            if (many || std::any_of(branches.begin(), branches.end(), changes_it)) {
+            if (many || std::ranges::any_of(branches, changes_it)) {
                 diagnostics_.add(lost_update(update, "other tasks"));
             }
         }

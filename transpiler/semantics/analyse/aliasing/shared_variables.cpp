@@ -364,10 +364,11 @@ void SharedVariables::spread()
 bool SharedVariables::is_shared(Closure const& closure) const
 {
     return users_.contains(closure.function) ||
-           std::any_of(closure.captures.begin(), closure.captures.end(),
-                       [this](Local const* local) {
-                           return local->shared_cell || shares_storage(program_, local->type);
-                       }) ||
+           std::ranges::any_of(closure.captures,
+                               [this](Local const* local) {
+                                   return local->shared_cell ||
+                                          shares_storage(program_, local->type);
+                               }) ||
            uses_actor(closure);
 }
 
@@ -391,9 +392,9 @@ bool SharedVariables::may_run_anywhere(Expr const& function) const
     }
     auto const& closure = as<Closure>(function);
     return !is_shared(closure) && closure.self_capture == SelfCapture::copy &&
-           std::none_of(
-               closure.captures.begin(), closure.captures.end(),
-               [this](Local const* local) { return may_alias_variables(program_, local->type); });
+           std::ranges::none_of(closure.captures, [this](Local const* local) {
+               return may_alias_variables(program_, local->type);
+           });
 }
 
 void SharedVariables::decide()

@@ -307,7 +307,7 @@ private:
                                is_runtime_method(*as<Call>(*slot).function, "Reply", "wait");
             Local const* const reply =
                 waits ? changed_local(*as<Call>(*slot).arguments[0]) : nullptr;
-            if (reply && std::find(captures_.begin(), captures_.end(), reply) != captures_.end()) {
+            if (reply && std::ranges::find(captures_, reply) != captures_.end()) {
                 diagnostics_.add(
                     diagnostic(Code::S3002, slot->span,
                                "only the task that created a `Reply` can wait for it")

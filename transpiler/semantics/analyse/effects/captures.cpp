@@ -105,7 +105,7 @@ void CaptureFinder::use(Local& local)
         }
         captured_.insert(&local);
         auto& captures = frame.captures;
-        if (std::find(captures.begin(), captures.end(), &local) == captures.end()) {
+        if (std::ranges::find(captures, &local) == captures.end()) {
             captures.push_back(&local);
         }
     }
@@ -255,8 +255,8 @@ void CaptureFinder::borrow_self()
 {
     for (Made const& made : made_) {
         auto const& captures = made.closure->captures;
-        auto const self = std::find_if(captures.begin(), captures.end(),
-                                       [](Local const* local) { return local->self; });
+        auto const self =
+            std::ranges::find_if(captures, [](Local const* local) { return local->self; });
         if (self == captures.end()) {
             continue;
         }

@@ -16,10 +16,8 @@
 
 namespace janus::semantics {
 
-namespace {
-
 /// Returns whether the program may define how values of this type are compared, hashed or printed.
-bool may_have_impls(TypeRef type)
+static bool may_have_impls(TypeRef type)
 {
     bool const is_declared = (type->kind == TypeKind::structure && !type->structure->builtin) ||
                              type->kind == TypeKind::variants || type->kind == TypeKind::unique ||
@@ -29,7 +27,7 @@ bool may_have_impls(TypeRef type)
     return is_declared || std::ranges::any_of(type->arguments, may_have_impls);
 }
 
-bool has_generic_part(TypeRef type)
+static bool has_generic_part(TypeRef type)
 {
     return type->kind == TypeKind::parameter
                ? !is_any_number(type)
@@ -37,26 +35,26 @@ bool has_generic_part(TypeRef type)
 }
 
 /// Records that a value of this type may be created, compared, hashed or printed.
-void add_impls_of(TypeRef type, Accesses& found)
+static void add_impls_of(TypeRef type, Accesses& found)
 {
     found.calls_impls = found.calls_impls || may_have_impls(type);
     found.calls_generic_impls = found.calls_generic_impls || has_generic_part(type);
 }
 
-void add_impls_of(Expr const* operand, Accesses& found)
+static void add_impls_of(Expr const* operand, Accesses& found)
 {
     if (operand) {
         add_impls_of(operand->type, found);
     }
 }
 
-TypeRef error_type_in(TypeRef type)
+static TypeRef error_type_in(TypeRef type)
 {
     return type->kind == TypeKind::result ? type->arguments[1] : type;
 }
 
 /// Adds the impls that the node calls on its operands. A call is left to `effects_of_call_node`.
-void add_impls_of_operands(Expr const& node, Accesses& found)
+static void add_impls_of_operands(Expr const& node, Accesses& found)
 {
     if (node.kind == ExprKind::intrinsic) {
         for (Expr const* const argument : as<IntrinsicCall>(node).arguments) {
@@ -84,7 +82,7 @@ void add_impls_of_operands(Expr const& node, Accesses& found)
     }
 }
 
-EffectSet effects_of_intrinsic(Intrinsic which)
+static EffectSet effects_of_intrinsic(Intrinsic which)
 {
     switch (which) {
     case Intrinsic::spawn_actor:
@@ -153,7 +151,7 @@ EffectSet effects_of_intrinsic(Intrinsic which)
     return {EffectKind::unknown};
 }
 
-Accesses effects_of_call_node(Call const& call)
+static Accesses effects_of_call_node(Call const& call)
 {
     Function const& callee = *call.function;
     Accesses found = effects_of_entering(callee);
@@ -170,8 +168,6 @@ Accesses effects_of_call_node(Call const& call)
     }
     return found;
 }
-
-} // namespace
 
 bool holds_callbacks(TypeRef type)
 {

@@ -178,12 +178,10 @@ private:
     std::map<Function const*, Function const*> trait_methods_;
 };
 
-namespace {
-
 /// A loop nest with at most this many iterations is short enough to run without yielding.
 constexpr std::int64_t max_iterations_without_yield = 1000;
 
-std::string_view waiting_intrinsic(IntrinsicCall const& call)
+static std::string_view waiting_intrinsic(IntrinsicCall const& call)
 {
     switch (call.intrinsic) {
     case Intrinsic::ask:
@@ -215,13 +213,13 @@ std::string_view waiting_intrinsic(IntrinsicCall const& call)
     }
 }
 
-bool is_channel(TypeRef type)
+static bool is_channel(TypeRef type)
 {
     return type && type->kind == TypeKind::structure && type->structure->builtin &&
            type->structure->name == "Channel";
 }
 
-std::optional<std::int64_t> literal_value(Expr const* bound)
+static std::optional<std::int64_t> literal_value(Expr const* bound)
 {
     while (bound && bound->kind == ExprKind::convert) {
         bound = as<Convert>(*bound).operand;
@@ -234,7 +232,7 @@ std::optional<std::int64_t> literal_value(Expr const* bound)
 
 /// Returns the number of iterations of a loop such as `for i in 0..<10` or `for name in ["a",
 /// "b"]`. Returns nothing if the number is unknown or too large.
-std::optional<std::int64_t> constant_trip_count(For const& loop)
+static std::optional<std::int64_t> constant_trip_count(For const& loop)
 {
     Expr const& iterable = *loop.iterable;
     if (iterable.kind == ExprKind::list) {
@@ -253,8 +251,6 @@ std::optional<std::int64_t> constant_trip_count(For const& loop)
     }
     return std::max<std::int64_t>(*high - *low, 1);
 }
-
-} // namespace
 
 WaitSiteCollector::Region WaitSiteCollector::enter(WaitUnit unit)
 {
@@ -362,7 +358,7 @@ static bool takes_plain_function(Local const* parameter)
 void WaitSiteCollector::visit_call(Call& call)
 {
     auto const& parameters = call.function->parameters;
-    if (std::any_of(parameters.begin(), parameters.end(), takes_plain_function)) {
+    if (std::ranges::any_of(parameters, takes_plain_function)) {
         sites_.higher_order_calls.push_back({&call, module_});
     }
     for (Expr*& argument : call.arguments) {

@@ -22,10 +22,8 @@ namespace janus::semantics {
 // its next change, so a step may run many times and must have no effect on actors. All steps run
 // on the newest fields, so a step must not use a field that a later one has yet to convert.
 
-namespace {
-
-void check_effects_of_step(Program const& program, Actor const& grain, Migration const& step,
-                           Diagnostics& diagnostics)
+static void check_effects_of_step(Program const& program, Actor const& grain, Migration const& step,
+                                  Diagnostics& diagnostics)
 {
     auto const has_effect = [](ReachedNode node) { return !effect_on_actors(node).empty(); };
     if (auto const effect =
@@ -39,7 +37,7 @@ void check_effects_of_step(Program const& program, Actor const& grain, Migration
 }
 
 /// Returns each `old.field` in the step.
-std::vector<IntrinsicCall const*> old_fields_in(Migration const& step)
+static std::vector<IntrinsicCall const*> old_fields_in(Migration const& step)
 {
     struct Finder final : Visitor {
         using Visitor::visit;
@@ -59,7 +57,7 @@ std::vector<IntrinsicCall const*> old_fields_in(Migration const& step)
 }
 
 /// Returns the variable of the stored field that `read` names, if that has another type by now.
-Local const* converted_field(Actor const& grain, IntrinsicCall const& read)
+static Local const* converted_field(Actor const& grain, IntrinsicCall const& read)
 {
     for (std::size_t at = 0; at < grain.state.size(); ++at) {
         Field const& field = grain.state[at];
@@ -73,8 +71,8 @@ Local const* converted_field(Actor const& grain, IntrinsicCall const& read)
     return nullptr;
 }
 
-void check_earlier_uses(Program const& program, Actor const& grain, Migration const& step,
-                        IntrinsicCall const& read, Diagnostics& diagnostics)
+static void check_earlier_uses(Program const& program, Actor const& grain, Migration const& step,
+                               IntrinsicCall const& read, Diagnostics& diagnostics)
 {
     Local const* const field = converted_field(grain, read);
     auto const is_use = [&](ReachedNode reached) {
@@ -98,8 +96,6 @@ void check_earlier_uses(Program const& program, Actor const& grain, Migration co
         }
     }
 }
-
-} // namespace
 
 std::string_view effect_on_actors(ReachedNode operation)
 {
@@ -158,22 +154,21 @@ void check_migration_steps(Program const& program, Diagnostics& diagnostics)
 // runs that code without activating the grain. An exposed field must also get the same initial
 // value each time.
 
-namespace {
-
 /// Returns what the operation does, or an empty string if it needs no activation. The backfill runs
 /// on any thread, and does not wait for `main`.
-std::string need_of_activation(Program& program, ReachedNode operation)
+static std::string need_of_activation(Program& program, ReachedNode operation)
 {
     std::string_view const effect = effect_on_actors(operation);
     return effect.empty() ? use_of_variable(program, operation) : std::string(effect);
 }
 
-auto needs_activation(Program& program)
+static auto needs_activation(Program& program)
 {
     return [&program](ReachedNode one) { return !need_of_activation(program, one).empty(); };
 }
 
-void check_backfilled_field(Program& program, Actor& grain, Field& field, Diagnostics& diagnostics)
+static void check_backfilled_field(Program& program, Actor& grain, Field& field,
+                                   Diagnostics& diagnostics)
 {
     auto const reject = [&](Span operation, std::string_view problem, char const* hint) {
         diagnostics.add(
@@ -194,8 +189,8 @@ void check_backfilled_field(Program& program, Actor& grain, Field& field, Diagno
     }
 }
 
-void check_backfilled_migration(Program& program, Actor& grain, Migration& step,
-                                Diagnostics& diagnostics)
+static void check_backfilled_migration(Program& program, Actor& grain, Migration& step,
+                                       Diagnostics& diagnostics)
 {
     if (auto const effect = find_reached({program, Reach::possible_calls, &grain}, {step.body},
                                          needs_activation(program))) {
@@ -208,8 +203,6 @@ void check_backfilled_migration(Program& program, Actor& grain, Migration& step,
                 .suggest("set a field here, and act on that field in `on_activate`"));
     }
 }
-
-} // namespace
 
 void check_backfilled_fields(Program& program, Diagnostics& diagnostics)
 {
@@ -232,14 +225,12 @@ void check_backfilled_fields(Program& program, Diagnostics& diagnostics)
 // Finds out what decides the value of each exposed field in a stored row, so that a version of the
 // program never uses a column that another version has computed differently.
 
-namespace {
-
 // The runtime computes `status`, `step` and `error`, which are the first columns of a workflow.
 constexpr std::size_t runtime_columns_of_workflow = 3;
 
 /// Returns a text that changes with any of the code that `roots` may run.
-std::string text_of_reached_code(Program const& program, Actor const& grain,
-                                 std::vector<Expr*> const& roots)
+static std::string text_of_reached_code(Program const& program, Actor const& grain,
+                                        std::vector<Expr*> const& roots)
 {
     std::string text;
     find_reached({program, Reach::inputs, &grain, false}, roots, [&](ReachedNode reached) {
@@ -251,7 +242,8 @@ std::string text_of_reached_code(Program const& program, Actor const& grain,
 
 /// A literal is described by its value, so that widening its type or renaming its case keeps the
 /// column. Returns an empty string for zero, `false` and the empty string.
-std::string text_of_initial_value(Program const& program, Actor const& grain, Field const& field)
+static std::string text_of_initial_value(Program const& program, Actor const& grain,
+                                         Field const& field)
 {
     Expr const* const value = field.initial;
     if (value == nullptr || value->kind == ExprKind::none) {
@@ -273,7 +265,7 @@ std::string text_of_initial_value(Program const& program, Actor const& grain, Fi
 }
 
 /// Returns 0 only for an empty string.
-std::uint32_t nonzero_hash_of(std::string_view text)
+static std::uint32_t nonzero_hash_of(std::string_view text)
 {
     boost::crc_32_type checksum;
     checksum.process_bytes(text.data(), text.size());
@@ -281,7 +273,7 @@ std::uint32_t nonzero_hash_of(std::string_view text)
 }
 
 // A step may read what an earlier step has written to any other field.
-void find_origins_in(Program const& program, Actor& grain)
+static void find_origins_in(Program const& program, Actor& grain)
 {
     std::vector<std::pair<std::int64_t, std::string>> steps; // each with the revision it leads to
     for (Migration const& step : grain.migrations) {
@@ -310,8 +302,6 @@ void find_origins_in(Program const& program, Actor& grain)
             stored_name_of(*field) == field->name ? 0 : nonzero_hash_of(field->stored_as);
     }
 }
-
-} // namespace
 
 void find_column_origins(Program& program)
 {

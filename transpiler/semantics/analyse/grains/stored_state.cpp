@@ -19,10 +19,8 @@ namespace janus::semantics {
 // -- repeatable values
 // Finds out whether a field of a grain gets the same initial value in every activation.
 
-namespace {
-
 /// Returns whether the variable, or something that it refers to, may change while the program runs.
-bool may_change_later(Global const& global)
+static bool may_change_later(Global const& global)
 {
     // A function that other code has made may have captured a `var`.
     bool const is_plain_function = global.initial && named_function(*global.initial);
@@ -33,7 +31,7 @@ bool may_change_later(Global const& global)
            });
 }
 
-std::string_view reason_for_variation(ReachedNode reached)
+static std::string_view reason_for_variation(ReachedNode reached)
 {
     EffectSet const effects = reached.effects;
     if (effects.has({EffectKind::random})) {
@@ -54,8 +52,6 @@ std::string_view reason_for_variation(ReachedNode reached)
     }
     return {};
 }
-
-} // namespace
 
 std::optional<Variation> find_variation(Program const& program, Actor const& grain,
                                         Field const& field)

@@ -20,20 +20,16 @@ TypeRef FunctionBodies::common_result(Frame const& frame)
         }
     }
     TypeRef const common = parts_.coercions.common_type(results);
-    bool const unknown = std::any_of(results.begin(), results.end(),
-                                     [this](Expr* value) { return is_error(value); });
+    bool const unknown =
+        std::ranges::any_of(results, [this](Expr* value) { return is_error(value); });
     return common || !unknown ? common : environment_.error_type();
 }
 
-namespace {
-
 /// Returns the span of the body's `end`, which is the best place to report a missing value.
-Span end_keyword_span(Span body)
+static Span end_keyword_span(Span body)
 {
     return body.size() > 3 ? Span{body.file, body.end - 3, body.end} : body;
 }
-
-} // namespace
 
 /// Infers the result type of a function without `->`, and converts each returned value to it.
 void FunctionBodies::infer_result_of(Function& function, Frame& frame, Expr& body,

@@ -118,8 +118,8 @@ Expr* BodyPart::call_builtin(Function& function, std::vector<Expr*> arguments, T
 
 Function& BodyPart::builtin_method(Struct& owner, std::string_view name)
 {
-    return **std::find_if(owner.methods.begin(), owner.methods.end(),
-                          [&](Function const* method) { return method->name == name; });
+    return **std::ranges::find_if(owner.methods,
+                                  [&](Function const* method) { return method->name == name; });
 }
 
 Expr* BodyPart::convert(Conversion conversion, Expr* operand, TypeRef type)

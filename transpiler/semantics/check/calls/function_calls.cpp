@@ -109,13 +109,11 @@ Expr* FunctionCalls::function_argument(Function const& callee, ast::Expr const* 
     return inference_.unify(plain, type) ? value : parts_.coercions.mismatch(value, type);
 }
 
-namespace {
-
 /// Suppresses follow-up errors about the type parameters that an invalid argument left unresolved.
-void give_up_open(Inference& inference, Substitution const& substitution,
-                  std::vector<Expr*> const& arguments, TypeRef error)
+static void give_up_open(Inference& inference, Substitution const& substitution,
+                         std::vector<Expr*> const& arguments, TypeRef error)
 {
-    if (std::none_of(arguments.begin(), arguments.end(), [&](Expr const* argument) {
+    if (std::ranges::none_of(arguments, [&](Expr const* argument) {
             return argument && inference.resolve(argument->type) == error;
         })) {
         return;
@@ -126,8 +124,6 @@ void give_up_open(Inference& inference, Substitution const& substitution,
         }
     }
 }
-
-} // namespace
 
 Expr* FunctionCalls::call_function(Function& function, CallArguments const& arguments,
                                    TypeRef expected, std::vector<TypeRef> const& type_arguments,
@@ -631,7 +627,7 @@ std::optional<Diagnostic> find_naming_error(std::string const& callee, Names con
             continue;
         }
         named = true;
-        if (std::find(parameters.begin(), parameters.end(), name) == parameters.end()) {
+        if (std::ranges::find(parameters, name) == parameters.end()) {
             auto problem = diagnostic(Code::S0001, argument.name.span, "{} has no parameter `{}`",
                                       callee, name);
             if (name == "node") {
@@ -641,7 +637,7 @@ std::optional<Diagnostic> find_naming_error(std::string const& callee, Names con
             suggest_nearest(problem, name, parameters);
             return problem;
         }
-        if (std::find(given.begin(), given.end(), name) != given.end()) {
+        if (std::ranges::find(given, name) != given.end()) {
             return diagnostic(Code::S2001, argument.name.span, "`{}` is given twice", name);
         }
         given.push_back(name);

@@ -28,8 +28,8 @@ TypeRef Closures::closure_result(Frame const& frame, Expr*& body, bool known)
         results.push_back(body);
     }
     TypeRef result = known ? frame.result : parts_.coercions.common_type(results);
-    bool const failed = std::any_of(results.begin(), results.end(),
-                                    [&](Expr const* value) { return is_error(value); });
+    bool const failed =
+        std::ranges::any_of(results, [&](Expr const* value) { return is_error(value); });
     if (!result) {
         result = failed ? environment_.error_type() : scalar(TypeKind::void_);
     }
@@ -174,16 +174,12 @@ Expr* Closures::closure(ast::Closure const& expression, TypeRef expected)
 
 // -- named functions
 
-namespace {
-
-bool takes(Function const& function, std::vector<TypeRef> const& wanted)
+static bool takes(Function const& function, std::vector<TypeRef> const& wanted)
 {
     return std::equal(function.parameters.begin(), function.parameters.end(), wanted.begin(),
                       wanted.end(),
                       [](Local const* parameter, TypeRef type) { return parameter->type == type; });
 }
-
-} // namespace
 
 Expr* FunctionValues::function_value(std::vector<Function*> const& overloads, Span span,
                                      TypeRef expected)

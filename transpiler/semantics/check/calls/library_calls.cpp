@@ -195,8 +195,8 @@ Expr* LibraryCalls::intrinsic_value(ast::Name name, TypeRef expected)
         {"max", 2},
     }};
     constexpr std::array<std::string_view, 2> names{"first", "second"};
-    auto const found = std::find_if(known.begin(), known.end(),
-                                    [&](auto const& entry) { return entry.first == name.text; });
+    auto const found =
+        std::ranges::find_if(known, [&](auto const& entry) { return entry.first == name.text; });
     TypeRef const wanted = expected ? resolve(expected) : nullptr;
     if (found == known.end() || !wanted || wanted->kind != TypeKind::function) {
         return nullptr;

@@ -445,10 +445,10 @@ Expr* Methods::call_member(ast::Call const& expression, ast::Member const& calle
     }
     Struct const& result = *environment_.builtins.result;
     // In `channel.recv().map(f)` the method is that of the list or the option that was received.
-    bool const of_result =
-        name.text != "map" && name.text != "and_then" &&
-        std::any_of(result.methods.begin(), result.methods.end(),
-                    [&](Function const* method) { return method->name == name.text; });
+    bool const of_result = name.text != "map" && name.text != "and_then" &&
+                           std::ranges::any_of(result.methods, [&](Function const* method) {
+                               return method->name == name.text;
+                           });
     Expr* receiver = of_result ? parts_.channels.check_fallible(callee.base) : check(callee.base);
     return call_method(receiver, name, arguments.on(receiver), expected);
 }

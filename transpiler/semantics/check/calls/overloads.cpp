@@ -16,8 +16,8 @@ bool Overloads::may_satisfy_bounds(TypeRef type, Type const& wanted)
     if (given->kind == TypeKind::variable || given->kind == TypeKind::error) {
         return true;
     }
-    return std::all_of(wanted.bounds.begin(), wanted.bounds.end(),
-                       [&](TypeRef bound) { return satisfies(environment_, given, bound->trait); });
+    return std::ranges::all_of(
+        wanted.bounds, [&](TypeRef bound) { return satisfies(environment_, given, bound->trait); });
 }
 
 /// Returns whether the argument would need a numeric widening, which overload resolution does not
@@ -57,7 +57,7 @@ int Overloads::score_receiver(Function const& function, TypeRef given)
 static bool is_generic_part(TypeRef type)
 {
     return type->kind == TypeKind::parameter ||
-           std::any_of(type->arguments.begin(), type->arguments.end(), is_generic_part);
+           std::ranges::any_of(type->arguments, is_generic_part);
 }
 
 /// Counts the type constructors of `wanted` that match `given`, so that `[[T]]` scores higher than

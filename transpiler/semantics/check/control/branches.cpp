@@ -112,21 +112,21 @@ Expr* Branches::match(ast::Match const& expression, Want want, TypeRef expected)
 {
     auto* made = node<Match>(ExprKind::match, expression.span, nullptr);
     made->exhaustive = expression.incomplete;
-    bool const on_result =
-        std::any_of(expression.arms.begin(), expression.arms.end(),
-                    [](ast::MatchArm const& arm) { return is_result_pattern(arm.pattern); });
+    bool const on_result = std::ranges::any_of(
+        expression.arms, [](ast::MatchArm const& arm) { return is_result_pattern(arm.pattern); });
     std::vector<Stmt*> before;
     made->value = parts_.borrowed.subject(expression.value, before);
     if (!made->value) {
         made->value =
             on_result ? parts_.channels.check_fallible(expression.value) : check(expression.value);
     }
-    if (std::any_of(expression.arms.begin(), expression.arms.end(),
-                    [](ast::MatchArm const& arm) { return is_option_pattern(arm.pattern); })) {
+    if (std::ranges::any_of(expression.arms, [](ast::MatchArm const& arm) {
+            return is_option_pattern(arm.pattern);
+        })) {
         made->value = parts_.narrowing.as_declared(made->value);
     }
     std::vector<MatchArm> arms;
-    bool const apart = std::any_of(expression.arms.begin(), expression.arms.end(), takes_cancelled);
+    bool const apart = std::ranges::any_of(expression.arms, takes_cancelled);
     for (ast::MatchArm const& syntax : expression.arms) {
         MatchArm arm;
         arm.span = syntax.span;
@@ -166,7 +166,7 @@ bool has_closed_set(TypeRef type)
     case TypeKind::result:
         return true;
     case TypeKind::tuple:
-        return std::all_of(type->arguments.begin(), type->arguments.end(), has_closed_set);
+        return std::ranges::all_of(type->arguments, has_closed_set);
     default:
         return false;
     }
@@ -377,9 +377,8 @@ Stmt* WithChains::with_chain(ast::WithChain const& syntax, Want want)
     }
     statements.push_back(wrap(with_step(syntax, 0, state)));
     body_.scopes.pop();
-    bool const errors =
-        std::any_of(state.failures.begin(), state.failures.end(),
-                    [](WithState::Written const& one) { return one.error != nullptr; });
+    bool const errors = std::ranges::any_of(
+        state.failures, [](WithState::Written const& one) { return one.error != nullptr; });
     if (syntax.error && !errors) {
         report(Code::S2001, syntax.error.span, "no step of this `with` can fail with an error");
         inference_.unify(state.failure->type, environment_.option(environment_.open_error()));

@@ -164,8 +164,8 @@ Expr* NestedDeclarations::call(Local* local, CallArguments const& arguments, Spa
     for (ast::Argument const& argument : arguments.written) {
         std::size_t at = next++;
         if (argument.name) {
-            at = static_cast<std::size_t>(
-                std::find(names.begin(), names.end(), argument.name.text) - names.begin());
+            at = static_cast<std::size_t>(std::ranges::find(names, argument.name.text) -
+                                          names.begin());
         }
         if (at < placed.size()) {
             placed[at] = argument;

@@ -458,15 +458,13 @@ void Statements::drop_if_unused(Let const& binding)
 
 // -- bindings
 
-namespace {
-
 /// Returns whether the pattern can fail only because of the length of a list. A `let` accepts such
 /// a pattern, and panics at run time if the length differs.
-bool made_of_lists(Pattern const& pattern)
+static bool made_of_lists(Pattern const& pattern)
 {
     auto const all = [](NodeList<Pattern*> parts) {
-        return std::all_of(parts.begin(), parts.end(),
-                           [](Pattern const* part) { return !part || made_of_lists(*part); });
+        return std::ranges::all_of(
+            parts, [](Pattern const* part) { return !part || made_of_lists(*part); });
     };
     switch (pattern.kind) {
     case PatternKind::list:
@@ -486,12 +484,12 @@ bool made_of_lists(Pattern const& pattern)
     }
 }
 
-Diagnostic nothing_to_export(Span span)
+static Diagnostic nothing_to_export(Span span)
 {
     return {Code::P0010, span, "a binding inside a function cannot be exported"};
 }
 
-Diagnostic nothing_to_bind(Expr const& value, Span span)
+static Diagnostic nothing_to_bind(Expr const& value, Span span)
 {
     auto problem = diagnostic(Code::S2001, span, "this expression has no value to bind");
     Function const* called = value.kind == ExprKind::call ? as<Call>(value).function : nullptr;
@@ -506,8 +504,6 @@ Diagnostic nothing_to_bind(Expr const& value, Span span)
     }
     return problem;
 }
-
-} // namespace
 
 Stmt* Statements::let(ast::Let const& syntax)
 {

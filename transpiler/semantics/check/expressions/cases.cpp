@@ -60,15 +60,13 @@ Expr* Cases::bare_case(TypeRef type, Case const& case_, Span span, bool reply_is
     return case_with_fields(type, case_, {}, span, reply_is_optional);
 }
 
-namespace {
-
 /// Returns whether the fields are named by their positions, as in `Pair(i64, i64)`.
-bool is_positional(Case const& case_)
+static bool is_positional(Case const& case_)
 {
     return !case_.fields.empty() && case_.fields[0].name == "0";
 }
 
-Diagnostic unknown_case_field(Case const& case_, ast::Name name, Span value)
+static Diagnostic unknown_case_field(Case const& case_, ast::Name name, Span value)
 {
     Names names;
     for (Field const& known : case_.fields) {
@@ -85,8 +83,6 @@ Diagnostic unknown_case_field(Case const& case_, ast::Name name, Span value)
     }
     return problem.at(case_.span, "declared here");
 }
-
-} // namespace
 
 Expr* Cases::case_or_function(TypeRef type, Case const& case_, Span span, TypeRef expected)
 {
@@ -152,8 +148,8 @@ Expr* Cases::all_cases(TypeRef type, ast::Name name, Span span)
 /// Returns the index of the field, or the number of fields if there is no such field.
 static std::size_t position(Case const& case_, std::string_view name)
 {
-    auto const found = std::find_if(case_.fields.begin(), case_.fields.end(),
-                                    [name](Field const& field) { return field.name == name; });
+    auto const found = std::ranges::find_if(
+        case_.fields, [name](Field const& field) { return field.name == name; });
     return static_cast<std::size_t>(found - case_.fields.begin());
 }
 

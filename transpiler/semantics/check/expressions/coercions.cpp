@@ -30,11 +30,9 @@ private:
     Expr* call_prelude(std::string_view function, Expr* argument, TypeRef result);
 };
 
-namespace {
-
 /// Returns whether the string is a literal, or joins literals and module-level names for them.
 /// `entered` holds the enclosing names, because a cycle of initialisers is reported only later.
-bool is_literal_text(Expr const& text, std::vector<Global const*> entered = {})
+static bool is_literal_text(Expr const& text, std::vector<Global const*> entered = {})
 {
     if (text.kind == ExprKind::global) {
         Global const* const global = as<GlobalRef>(text).global;
@@ -51,8 +49,6 @@ bool is_literal_text(Expr const& text, std::vector<Global const*> entered = {})
     }
     return text.kind == ExprKind::string;
 }
-
-} // namespace
 
 Expr* SqlConversions::call_prelude(std::string_view function, Expr* argument, TypeRef result)
 {
@@ -186,8 +182,8 @@ bool Coercions::is_coercible(TypeRef from, TypeRef to)
     }
     // Narrows an ActorRef to one protocol
     if (from->kind == TypeKind::one_of && to->kind == TypeKind::variants) {
-        return std::any_of(from->arguments.begin(), from->arguments.end(),
-                           [&](TypeRef protocol) { return is_coercible(protocol, to); });
+        return std::ranges::any_of(from->arguments,
+                                   [&](TypeRef protocol) { return is_coercible(protocol, to); });
     }
     if (from->kind != to->kind || from->structure != to->structure ||
         from->variants != to->variants || from->number != to->number ||
@@ -204,9 +200,7 @@ bool Coercions::is_coercible(TypeRef from, TypeRef to)
 
 // -- converting
 
-namespace {
-
-double value_of(Integer const& literal)
+static double value_of(Integer const& literal)
 {
     // A negative number is negated first, because adding its low word to -2^64 would lose digits.
     bool const negative = literal.high >> 63 != 0;
@@ -215,8 +209,6 @@ double value_of(Integer const& literal)
     double const size = static_cast<double>(high) * 0x1p64 + static_cast<double>(low);
     return negative ? -size : size;
 }
-
-} // namespace
 
 Expr* Coercions::literal_as_float(Expr* literal, TypeRef numeric)
 {
@@ -241,15 +233,11 @@ Expr* Coercions::literal_as_float(Expr* literal, TypeRef numeric)
     return made;
 }
 
-namespace {
-
-bool is_plain_value_type(TypeKind result)
+static bool is_plain_value_type(TypeKind result)
 {
     return result != TypeKind::result && result != TypeKind::variable &&
            result != TypeKind::void_ && result != TypeKind::never;
 }
-
-} // namespace
 
 /// Converts a message to a union of protocols, an actor reference to one of its protocols, or a
 /// function to another function type. Returns null if there is no conversion.
@@ -257,7 +245,7 @@ Expr* Coercions::coerce_handle(Expr* expression, TypeRef from, TypeRef to)
 {
     if (to->kind == TypeKind::one_of) {
         auto const& protocols = to->arguments;
-        bool const known = std::find(protocols.begin(), protocols.end(), from) != protocols.end();
+        bool const known = std::ranges::find(protocols, from) != protocols.end();
         return known ? convert(Conversion::one_of, expression, to) : nullptr;
     }
     bool const is_from_grain = is_library_type(from, {"GrainRef"});

@@ -290,10 +290,8 @@ Expr const* not_constant(Environment const& environment, Expr& expression)
 // -- comptime
 // Checks `comptime e`, whose value must be constant.
 
-namespace {
-
 /// Returns a copy of the block in which a final `yield e` is replaced by `e`.
-ast::Block with_yielded_value(Environment& environment, ast::Block const& block)
+static ast::Block with_yielded_value(Environment& environment, ast::Block const& block)
 {
     ast::Block made = block;
     auto const* last =
@@ -310,8 +308,6 @@ ast::Block with_yielded_value(Environment& environment, ast::Block const& block)
     made.statements = environment.program.arena->list(statements);
     return made;
 }
-
-} // namespace
 
 /// Accepts only expressions that are already constant, and leaves their evaluation to the C++
 /// compiler.

@@ -136,8 +136,8 @@ TypeRef Literals::known_type(Expr const* made) const
     // After an element such as `(1, null)`, later tuples may write the optional part without
     // `Some`.
     auto const optional = [this](TypeRef part) { return resolve(part)->kind == TypeKind::option; };
-    bool const partly = type->kind == TypeKind::tuple &&
-                        std::any_of(type->arguments.begin(), type->arguments.end(), optional);
+    bool const partly =
+        type->kind == TypeKind::tuple && std::ranges::any_of(type->arguments, optional);
     bool const known = type->kind == TypeKind::variants || type->kind == TypeKind::function;
     return known || partly ? type : nullptr;
 }
@@ -170,8 +170,7 @@ Expr* Literals::array(ast::Many const& literal, TypeRef expected)
         TypeRef const hint = elements.empty() ? nullptr : known_type(elements.front());
         elements.push_back(element ? check_as(written, element) : check(written, hint));
     }
-    if (std::any_of(elements.begin(), elements.end(),
-                    [this](Expr* made) { return is_error(made); })) {
+    if (std::ranges::any_of(elements, [this](Expr* made) { return is_error(made); })) {
         return error_node(literal.span);
     }
     if (!element) {

@@ -177,9 +177,7 @@ Expr* Operators::range(ast::Range const& expression, TypeRef)
 
 // -- binary operators
 
-namespace {
-
-BinaryOp lowered(ast::BinaryOp op)
+static BinaryOp lowered(ast::BinaryOp op)
 {
     switch (op) {
     case ast::BinaryOp::equal:
@@ -220,8 +218,6 @@ BinaryOp lowered(ast::BinaryOp op)
         return BinaryOp::add;
     }
 }
-
-} // namespace
 
 Expr* Operators::binary(ast::Binary const& expression, TypeRef expected)
 {

@@ -321,8 +321,8 @@ Expr* Messages::message_of_protocols(TypeRef protocol, ast::Expr const* message,
     }
     Expr* value = check(message);
     TypeRef const given = resolve(value->type);
-    if (given == protocol || std::find(protocol->arguments.begin(), protocol->arguments.end(),
-                                       given) != protocol->arguments.end()) {
+    if (given == protocol ||
+        std::ranges::find(protocol->arguments, given) != protocol->arguments.end()) {
         return value;
     }
     return is_error(value) ? value : parts_.coercions.mismatch(value, protocol);
@@ -408,10 +408,8 @@ Expr* Messages::message_argument(TypeRef protocol, ast::Expr const* message, boo
 
 // -- groups
 
-namespace {
-
 /// Finds the members for which `join` would panic, as far as the expression names its actor.
-std::optional<Diagnostic> find_unfit_member(Expr const& member)
+static std::optional<Diagnostic> find_unfit_member(Expr const& member)
 {
     Actor const* const actor =
         member.kind == ExprKind::intrinsic ? as<IntrinsicCall>(member).actor : nullptr;
@@ -428,8 +426,6 @@ std::optional<Diagnostic> find_unfit_member(Expr const& member)
     }
     return std::nullopt;
 }
-
-} // namespace
 
 Expr* GroupCalls::method(Expr* receiver, ast::Name name, CallArguments const& arguments)
 {

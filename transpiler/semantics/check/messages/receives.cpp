@@ -38,14 +38,10 @@ Stmt* Receives::receive(ast::Receive const& syntax, Want want)
     return wrap(made);
 }
 
-namespace {
-
-bool never_ends(MatchArm const& arm)
+static bool never_ends(MatchArm const& arm)
 {
     return arm.body->type->kind == TypeKind::never;
 }
-
-} // namespace
 
 /// Checks a `receive` with an `after` clause, whose body runs if no message arrives in time.
 Expr* Receives::receive_with_timeout(ast::Receive const& syntax, Local* option, TypeRef message,
@@ -72,16 +68,14 @@ Expr* Receives::receive_with_timeout(ast::Receive const& syntax, Local* option, 
     made->arms = list(std::vector<MatchArm>{
         arm(some, handled),
         arm(parts_.patterns.wildcard(syntax.after->span, option->type), nothing)});
-    if (std::all_of(made->arms.begin(), made->arms.end(), never_ends)) {
+    if (std::ranges::all_of(made->arms, never_ends)) {
         made->type = scalar(TypeKind::never);
     }
     return made;
 }
 
-namespace {
-
 /// Returns whether the arms match every message of the protocol.
-bool covers_protocol(std::vector<MatchArm> const& arms, TypeRef protocol)
+static bool covers_protocol(std::vector<MatchArm> const& arms, TypeRef protocol)
 {
     std::vector<ArmPattern> rows;
     for (MatchArm const& arm : arms) {
@@ -92,8 +86,6 @@ bool covers_protocol(std::vector<MatchArm> const& arms, TypeRef protocol)
     }
     return protocol->kind == TypeKind::variants && check_coverage(protocol, rows).exhaustive();
 }
-
-} // namespace
 
 Expr* Receives::received_message(ast::Receive const& syntax, Local* message, TypeRef type,
                                  Want want)
@@ -116,7 +108,7 @@ Expr* Receives::received_message(ast::Receive const& syntax, Local* message, Typ
     }
     if (covers_protocol(arms, type)) {
         made->arms = list(arms);
-        if (std::all_of(arms.begin(), arms.end(), never_ends)) {
+        if (std::ranges::all_of(arms, never_ends)) {
             made->type = scalar(TypeKind::never);
         }
         return made;
@@ -131,11 +123,9 @@ Expr* Receives::received_message(ast::Receive const& syntax, Local* message, Typ
     return made;
 }
 
-namespace {
-
 /// Returns whether the pattern may match a case whose `Reply` has a value. `message` is the
 /// mailbox's message type.
-bool may_need_value(Pattern const& pattern, TypeRef message)
+static bool may_need_value(Pattern const& pattern, TypeRef message)
 {
     auto const needs_value = [](Case const& one) {
         return one.reply_field >= 0 &&
@@ -161,7 +151,7 @@ bool may_need_value(Pattern const& pattern, TypeRef message)
     return message->variants && std::ranges::any_of(message->variants->cases, needs_value);
 }
 
-void collect_cases(Pattern const& pattern, std::unordered_set<Case const*>& cases)
+static void collect_cases(Pattern const& pattern, std::unordered_set<Case const*>& cases)
 {
     if (pattern.kind == PatternKind::case_) {
         cases.insert(as<CasePattern>(pattern).case_);
@@ -175,8 +165,6 @@ void collect_cases(Pattern const& pattern, std::unordered_set<Case const*>& case
         }
     }
 }
-
-} // namespace
 
 Local* Receives::implicit_reply(Pattern& pattern, TypeRef message, Span arm)
 {

@@ -175,8 +175,8 @@ std::vector<Expr*> Spawning::constructor_arguments(std::vector<Local*> const& pa
             values[at] = default_of_actor_parameter(*parameters[at], type(at));
         }
     }
-    std::size_t const given = static_cast<std::size_t>(std::count_if(
-        values.begin(), values.end(), [](Expr const* value) { return value != nullptr; }));
+    std::size_t const given = static_cast<std::size_t>(
+        std::ranges::count_if(values, [](Expr const* value) { return value != nullptr; }));
     if (given != parameters.size() || arguments.size() > parameters.size()) {
         wrong_argument_count(what, parameters.size(), arguments.size(), span);
     }

@@ -198,8 +198,8 @@ static std::string_view advice_for(std::string_view word)
         {"range", "write `0..<n`"},
         {"typeof", "write the type explicitly: `let x: i64 = …`"},
     });
-    auto const found = std::find_if(known.begin(), known.end(),
-                                    [word](auto const& pair) { return pair.first == word; });
+    auto const found =
+        std::ranges::find_if(known, [word](auto const& pair) { return pair.first == word; });
     return found == known.end() ? std::string_view{} : found->second;
 }
 
@@ -210,8 +210,7 @@ static std::string_view advice_for(std::string_view word)
 static bool is_member(Environment& environment, TypeRef self, std::string_view name)
 {
     auto const has = [&](auto const& fields) {
-        return std::any_of(fields.begin(), fields.end(),
-                           [&](Field const& field) { return field.name == name; });
+        return std::ranges::any_of(fields, [&](Field const& field) { return field.name == name; });
     };
     return self && ((self->kind == TypeKind::structure && has(self->structure->fields)) ||
                     !methods_of(environment, self, name).empty());

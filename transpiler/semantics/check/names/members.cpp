@@ -230,8 +230,8 @@ Expr* Members::no_member(Expr* base, ast::Name name, Span call)
     }
     std::vector<Function*> const methods = methods_of(environment_, type, name.text);
     bool const without_self =
-        !methods.empty() && std::all_of(methods.begin(), methods.end(),
-                                        [](Function const* method) { return method->is_static; });
+        !methods.empty() &&
+        std::ranges::all_of(methods, [](Function const* method) { return method->is_static; });
     if (without_self) {
         return fail(diagnostic(Code::S0001, name.span,
                                "`{}` has no `self` parameter, so it cannot be called on a value",

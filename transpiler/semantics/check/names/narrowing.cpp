@@ -279,7 +279,7 @@ static source::Span assigned_in(ast::Block const& block, std::string_view name)
 
 bool NullTests::is_non_null(Local const* local) const
 {
-    return !shared(local) && std::any_of(tests_.begin(), tests_.end(), [&](Test const& test) {
+    return !shared(local) && std::ranges::any_of(tests_, [&](Test const& test) {
         return test.local == local && test.is_valid;
     });
 }

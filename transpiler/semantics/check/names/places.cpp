@@ -126,8 +126,8 @@ bool Places::check_assignable(Expr* target, Span span)
         std::string const name{local->name};
         bool const hides_state =
             body_.actor && local->kind != LocalKind::state &&
-            std::any_of(body_.actor->state_locals.begin(), body_.actor->state_locals.end(),
-                        [&](Local const* state) { return state->name == name; });
+            std::ranges::any_of(body_.actor->state_locals,
+                                [&](Local const* state) { return state->name == name; });
         return report_immutable(
             environment_, *local,
             diagnostic(Code::S0004, span, "cannot assign to immutable binding `{}`", name)

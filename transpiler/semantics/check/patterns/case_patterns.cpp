@@ -24,7 +24,7 @@ bool is_option_pattern(ast::Pattern const* pattern)
     }
     if (pattern->kind == ast::PatternKind::either) {
         auto const& parts = static_cast<ast::ManyPattern const*>(pattern)->elements;
-        return std::any_of(parts.begin(), parts.end(), is_option_pattern);
+        return std::ranges::any_of(parts, is_option_pattern);
     }
     if (pattern->kind == ast::PatternKind::literal) {
         return static_cast<ast::LiteralPattern const*>(pattern)->value->kind ==
@@ -376,7 +376,7 @@ NodeList<Pattern*> CasePatterns::field_patterns(ast::List<ast::FieldPattern> wri
         if (!field.name) {
             continue;
         }
-        auto const found = std::find(names.begin(), names.end(), field.name.text);
+        auto const found = std::ranges::find(names, field.name.text);
         if (found == names.end()) {
             auto problem = diagnostic(Code::S5003, field.name.span, "{} has no field `{}`",
                                       owner.name, field.name.text);

@@ -85,8 +85,7 @@ Pattern* Patterns::either_pattern(ast::ManyPattern const& syntax, TypeRef type,
         names.seen.clear();
         parts.push_back(pattern(alternative, type, mutable_bindings));
         for (Local const* local : names.names) {
-            bool const bound =
-                std::find(names.seen.begin(), names.seen.end(), local) != names.seen.end();
+            bool const bound = std::ranges::find(names.seen, local) != names.seen.end();
             if (!names.first && !bound) {
                 report(diagnostic(Code::S5003, alternative->span,
                                   "this alternative does not bind `{}`", local->name)
@@ -431,18 +430,14 @@ Pattern* Patterns::list_pattern(ast::ManyPattern const& syntax, TypeRef type, bo
     return made;
 }
 
-namespace {
-
 constexpr std::int64_t max_bit_width = 64;
 
-std::int64_t width_of(ast::Expr const& written)
+static std::int64_t width_of(ast::Expr const& written)
 {
     auto const& literal = ast::as<ast::IntLiteral>(written);
     bool const large = literal.too_large || literal.high || literal.low > max_bit_width;
     return large ? max_bit_width + 1 : static_cast<std::int64_t>(literal.low);
 }
-
-} // namespace
 
 Pattern* Patterns::bits_pattern(ast::BitsPattern const& syntax, TypeRef type, bool mutable_bindings)
 {

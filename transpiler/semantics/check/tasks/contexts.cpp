@@ -136,11 +136,9 @@ Truth evaluate(ast::Expr const* condition, std::string_view name, CapabilityFact
 
 // -- contexts
 
-namespace {
-
 /// Returns the call that a `with` clause applies to, looking through `await`, `try`, `?` and
 /// parentheses.
-ast::Expr const* call_inside(ast::Expr const* expression)
+static ast::Expr const* call_inside(ast::Expr const* expression)
 {
     for (;;) {
         switch (expression->kind) {
@@ -155,8 +153,6 @@ ast::Expr const* call_inside(ast::Expr const* expression)
         }
     }
 }
-
-} // namespace
 
 void Contexts::forget(Mark mark)
 {
@@ -316,7 +312,7 @@ Expr* Contexts::argument(Function const& callee, Span call)
     auto const same = [&](auto const& entry) {
         return entry.first.begin == call.begin && entry.first.end == call.end;
     };
-    auto const tail = std::find_if(pending_contexts_.begin(), pending_contexts_.end(), same);
+    auto const tail = std::ranges::find_if(pending_contexts_, same);
     Expr* context = nullptr;
     ast::WithContext const* written = nullptr;
     if (tail != pending_contexts_.end()) {
@@ -356,9 +352,7 @@ void Contexts::check_foreign(Function const& callee, Span call)
 // -- capabilities
 // Checks the capabilities of contexts, as far as they are known at compile time.
 
-namespace {
-
-std::string listed(std::vector<std::string_view> const& capabilities)
+static std::string listed(std::vector<std::string_view> const& capabilities)
 {
     std::string text;
     for (std::string_view const one : capabilities) {
@@ -366,8 +360,6 @@ std::string listed(std::vector<std::string_view> const& capabilities)
     }
     return text;
 }
-
-} // namespace
 
 /// Returns the `where` condition that the function declares on its context, or null.
 ast::Expr const* Contexts::where_of(Function const& function) const

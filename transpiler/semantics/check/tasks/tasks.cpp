@@ -27,9 +27,8 @@ Expr* Tasks::await(ast::Wrapped const& expression, Want want)
 
 void Tasks::require_await(Function const& function, Span call)
 {
-    bool const is_awaited = std::any_of(body_.awaited.begin(), body_.awaited.end(), [&](Span span) {
-        return span.begin == call.begin && span.end == call.end;
-    });
+    bool const is_awaited = std::ranges::any_of(
+        body_.awaited, [&](Span span) { return span.begin == call.begin && span.end == call.end; });
     if (!function.async || is_awaited) {
         return;
     }
@@ -258,8 +257,7 @@ void Tasks::check_task_errors(NurseryBlock& made)
     std::vector<TypeRef> narrower;
     for (TypeRef error : found->second) {
         error = resolve(error);
-        if (error == function_error ||
-            std::find(narrower.begin(), narrower.end(), error) != narrower.end()) {
+        if (error == function_error || std::ranges::find(narrower, error) != narrower.end()) {
             continue;
         }
         if (parts_.coercions.error_fits(error, function_error) &&
@@ -277,17 +275,13 @@ void Tasks::check_task_errors(NurseryBlock& made)
 
 // -- channels
 
-namespace {
-
-ast::Expr const* without_await(ast::Expr const* expression)
+static ast::Expr const* without_await(ast::Expr const* expression)
 {
     while (expression->kind == ast::ExprKind::paren || expression->kind == ast::ExprKind::await) {
         expression = static_cast<ast::Wrapped const*>(expression)->operand;
     }
     return expression;
 }
-
-} // namespace
 
 Expr* Channels::check_fallible(ast::Expr const* expression, TypeRef expected)
 {
@@ -436,7 +430,7 @@ void Channels::finish_select(Select& made, Want want, TypeRef expected, bool fal
     }
     // A `select` at the end of a block is treated as a statement if one of its branches has no
     // value.
-    bool const effect = std::any_of(branches.begin(), branches.end(), [this](Expr** branch) {
+    bool const effect = std::ranges::any_of(branches, [this](Expr** branch) {
         return resolve((*branch)->type)->kind == TypeKind::void_;
     });
     if (effect && want == Want::value) {

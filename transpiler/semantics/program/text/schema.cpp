@@ -27,21 +27,19 @@ namespace janus::semantics {
 // Spells a type argument as the runtime does in the stored name of a generic grain. It must agree
 // with `janus/values/type_spelling.hpp`.
 
-namespace {
-
-std::string dotted_type_name(Module const* owner, std::string_view declared)
+static std::string dotted_type_name(Module const* owner, std::string_view declared)
 {
     std::string name = (owner ? owner->path + "." : "") + std::string(declared);
     std::ranges::replace(name, '/', '.');
     return name;
 }
 
-std::string dotted_type_name(Entity const& entity)
+static std::string dotted_type_name(Entity const& entity)
 {
     return dotted_type_name(entity.module, entity.name);
 }
 
-Module const* module_of_unique(Program const& program, TypeRef type)
+static Module const* module_of_unique(Program const& program, TypeRef type)
 {
     for (Module const& owner : program.module_storage) {
         for (auto const& declared : owner.declarations) {
@@ -52,8 +50,6 @@ Module const* module_of_unique(Program const& program, TypeRef type)
     }
     return nullptr;
 }
-
-} // namespace
 
 /// Returns, for example, `[shop.Line]`.
 static std::string stored_spelling(Program const& program, TypeRef type)
@@ -95,7 +91,8 @@ static std::string stored_spelling(Program const& program, TypeRef type)
 }
 
 /// Returns the types that the program passes for the parameter, by their spellings.
-static std::map<std::string, TypeRef> arguments_of(Program const& program, TypeParameter const& parameter)
+static std::map<std::string, TypeRef> arguments_of(Program const& program,
+                                                   TypeParameter const& parameter)
 {
     std::map<std::string, TypeRef> sorted;
     for (auto [at, end] = program.type_arguments.equal_range(parameter.type); at != end; ++at) {
@@ -232,7 +229,7 @@ std::string step_object(WorkflowStep const& step, SourceLines const& lines,
 ///
 /// Hashes are hexadecimal strings. Empty lists of names are left out.
 static std::string workflow_member(WorkflowSteps const& workflow, source::SourceSet const& sources,
-                            DescribeType const& describe)
+                                   DescribeType const& describe)
 {
     SourceLines const lines(workflow, sources);
     std::vector<std::string> steps, blocks, handlers;
