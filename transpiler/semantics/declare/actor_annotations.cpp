@@ -41,34 +41,6 @@ Diagnostic removed_persist_policy(std::string_view word, Span span)
                            "grain is deactivated");
 }
 
-class AnnotationReader {
-public:
-    AnnotationReader(Environment& environment, Actor& actor)
-        : environment_(environment), actor_(actor)
-    {}
-
-    void read(ast::Annotation const& annotation);
-    /// Reports annotations that contradict each other. Call it after reading all of them.
-    void check_combination();
-
-private:
-    void of_grain(ast::Annotation const& annotation);
-    void lifecycle(ast::Annotation const& annotation);
-    void expiry(ast::Expr const* value, Span span);
-    void mailbox(ast::Annotation const& annotation);
-    void persist(ast::Annotation const& annotation);
-    void pledge(ast::Annotation const& annotation);
-    void wrong(ast::Annotation const& annotation, std::string help);
-    std::optional<std::int64_t> positive_time(ast::Expr const* value, Span span);
-    /// Returns the index of the value's word in `words`. Reports an error if it is not among them.
-    std::optional<std::size_t> choose(ast::Expr const* value, Span span,
-                                      std::vector<std::string_view> const& words);
-
-    Environment& environment_;
-    Actor& actor_;
-    Span expiry_span_;
-};
-
 constexpr std::uint64_t max_annotation_count = 0xffff'ffff;
 
 std::optional<std::int64_t> positive_number(Environment& environment, ast::Expr const* value,
@@ -86,264 +58,288 @@ std::optional<std::int64_t> positive_number(Environment& environment, ast::Expr 
     return std::nullopt;
 }
 
-void AnnotationReader::wrong(ast::Annotation const& annotation, std::string help)
-{
-    environment_.report(diagnostic(Code::S2001, annotation.span, "invalid arguments for `@{}`",
-                                   annotation.name.text)
-                            .suggest(std::move(help)));
-}
+class AnnotationReader {
+public:
+    AnnotationReader(Environment& environment, Actor& actor)
+        : environment_(environment), actor_(actor)
+    {}
 
-/// Returns the milliseconds of `30000` or `30.seconds`. Reports an error unless they are positive.
-std::optional<std::int64_t> AnnotationReader::positive_time(ast::Expr const* value, Span span)
-{
-    std::optional<std::int64_t> const time = literal_milliseconds(value);
-    return time && *time > 0 ? time : positive_number(environment_, value, span);
-}
-
-std::optional<std::size_t> AnnotationReader::choose(ast::Expr const* value, Span span,
-                                                    std::vector<std::string_view> const& words)
-{
-    std::string_view const word = first_word(value);
-    auto const found = std::ranges::find(words, word);
-    if (found != words.end()) {
-        return static_cast<std::size_t>(found - words.begin());
+    void read(ast::Annotation const& annotation)
+    {
+        std::string_view const name = annotation.name.text;
+        static std::vector<std::string_view> const grains{
+            "lifecycle", "persist", "revision",    "evolve", "name", "was",
+            "placement", "retry",   "idempotency", "view",   "key",  "expose"};
+        if (std::ranges::find(grains, name) != grains.end()) {
+            return of_grain(annotation);
+        }
+        if (name == "requires") {
+            actor_.options.capabilities = read_capabilities(environment_, annotation);
+            return;
+        }
+        if (name == "mailbox") {
+            return mailbox(annotation);
+        }
+        if (name == "reductions") {
+            actor_.options.reductions = read_reductions(environment_, annotation);
+            return;
+        }
+        if (name == "memory") {
+            actor_.options.memory = read_memory_tag(environment_, annotation);
+            return;
+        }
+        if (name == "pledge") {
+            return pledge(annotation);
+        }
+        std::vector<std::string_view> known{"requires", "mailbox", "reductions", "memory",
+                                            "pledge"};
+        known.insert(known.end(), grains.begin(), grains.end());
+        std::erase_if(known, [](std::string_view word) { return word == "was" || word == "key"; });
+        unknown_annotation(environment_, annotation, known);
     }
-    auto problem = diagnostic(Code::S2001, value ? value->span : span, "this must be {}",
-                              option_choices(words, "."));
-    if (std::string const near{nearest_name(word, words)}; !near.empty()) {
-        problem.suggest(fmt::format("did you mean `.{}`?", near));
-        if (value && value->kind != ast::ExprKind::call) {
-            problem.edits = {{value->span, "." + near}};
+
+    /// Reports annotations that contradict each other. Call it after reading all of them.
+    void check_combination()
+    {
+        if (actor_.options.expiry_ms && actor_.options.persist == Persist::never) {
+            environment_.report(
+                diagnostic(Code::S2001, expiry_span_,
+                           "a grain with `@persist(.none)` cannot expire")
+                    .suggest("remove `expiry` or `@persist`; expiry needs a state that the runtime "
+                             "stores by itself"));
         }
     }
-    environment_.report(std::move(problem));
-    return std::nullopt;
-}
 
-void AnnotationReader::lifecycle(ast::Annotation const& annotation)
-{
-    for (ast::Argument const& argument : annotation.arguments) {
-        if (argument.name.text == "activation") {
-            choose(argument.value, annotation.span, {"on_first_message"});
-            continue;
+private:
+    void of_grain(ast::Annotation const& annotation)
+    {
+        std::string_view const name = annotation.name.text;
+        if (!actor_.grain) {
+            environment_.report(
+                diagnostic(Code::P0010, annotation.span, "`@{}` can only be used on a grain", name)
+                    .suggest(fmt::format("declare `grain {}`", actor_.name)));
+            return;
         }
-        if (argument.name.text == "expiry") {
-            expiry(argument.value, annotation.span);
-            continue;
-        }
-        auto const* call = ast::get_if<ast::Call>(argument.value);
-        bool const known = argument.name.text == "deactivation" && call &&
-                           call->arguments.size() == 1 && first_word(call) == "idle_timeout";
-        if (!known) {
-            return wrong(annotation, "write `@lifecycle(deactivation: .idle_timeout(30000))` or "
-                                     "`@lifecycle(expiry: 30.days)`");
-        }
-        actor_.options.idle_timeout_ms = positive_time(call->arguments[0].value, annotation.span);
-    }
-}
-
-void AnnotationReader::expiry(ast::Expr const* value, Span span)
-{
-    // The scan for expired rows runs once a second. A smaller number probably lacks its unit.
-    constexpr std::int64_t min_expiry_ms = 1000;
-    expiry_span_ = span;
-    actor_.options.expiry_ms = positive_time(value, span);
-    if (actor_.options.expiry_ms && *actor_.options.expiry_ms < min_expiry_ms) {
-        environment_.report(
-            diagnostic(Code::S2001, value->span, "the expiry must be at least 1000 milliseconds")
-                .suggest("write the time with its unit, as in `30.days`"));
-    }
-}
-
-void AnnotationReader::check_combination()
-{
-    if (actor_.options.expiry_ms && actor_.options.persist == Persist::never) {
-        environment_.report(
-            diagnostic(Code::S2001, expiry_span_, "a grain with `@persist(.none)` cannot expire")
-                .suggest("remove `expiry` or `@persist`; expiry needs a state that the runtime "
-                         "stores by itself"));
-    }
-}
-
-void AnnotationReader::mailbox(ast::Annotation const& annotation)
-{
-    MailboxOptions& made = actor_.options.mailbox;
-    if (annotation.arguments.empty()) {
-        return wrong(annotation, "write `@mailbox(capacity: 100, bytes: 65536, policy: .reject)`");
-    }
-    for (ast::Argument const& argument : annotation.arguments) {
-        if (argument.name.text == "capacity") {
-            made.capacity = positive_number(environment_, argument.value, annotation.span,
-                                            max_annotation_count);
-        } else if (argument.name.text == "bytes") {
-            made.bytes = positive_number(environment_, argument.value, annotation.span);
-        } else if (argument.name.text == "policy") {
-            if (auto const at =
-                    choose(argument.value, annotation.span,
-                           {"suspend", "reject", "drop_new", "drop_oldest", "unbounded"})) {
-                made.policy = static_cast<MailboxPolicy>(*at);
+        ast::Expr const* first =
+            annotation.arguments.empty() ? nullptr : annotation.arguments[0].value;
+        if (name == "lifecycle") {
+            lifecycle(annotation);
+        } else if (name == "persist") {
+            persist(annotation);
+        } else if (name == "revision") {
+            if (auto const number =
+                    positive_number(environment_, first, annotation.span, max_annotation_count)) {
+                actor_.options.revision = static_cast<std::uint32_t>(*number);
             }
+        } else if (name == "retry") {
+            if (annotation.arguments.size() != 1 || annotation.arguments[0].name.text != "times") {
+                return wrong(annotation, "write `@retry(times: 100)`");
+            }
+            actor_.options.max_post_attempts =
+                positive_number(environment_, first, annotation.span, max_annotation_count);
+        } else if (name == "idempotency") {
+            if (annotation.arguments.size() != 1 || annotation.arguments[0].name.text != "keep") {
+                return wrong(annotation, "write `@idempotency(keep: 3600000)`");
+            }
+            actor_.options.key_retention_ms = positive_time(first, annotation.span);
+        } else if (name == "expose") {
+            actor_.options.is_exposed = true; // `read_exposed_cases` reads the arguments.
+        } else if (name == "view") {
+            read_view_name(environment_, actor_, annotation);
+        } else if (name == "evolve") {
+            if (auto const at = choose(first, annotation.span, {"keep", "refuse"})) {
+                actor_.options.refuses_unknown = *at == 1;
+            }
+        } else if (name == "key") {
+            environment_.report(
+                diagnostic(Code::S2001, annotation.span, "a key cannot be compared by its encoding")
+                    .suggest(
+                        "remove `@key`, and use a key whose equal values have one encoding, such "
+                        "as an integer, a `String` or a sorted list"));
+        } else if (name == "placement") {
+            if (annotation.arguments.size() != 1 || actor_.options.is_movable ||
+                actor_.options.is_pinned) {
+                return wrong(annotation,
+                             "write either `@placement(.movable)` or `@placement(.pinned)`");
+            }
+            auto const at = choose(first, annotation.span, {"movable", "pinned"});
+            actor_.options.is_movable = at == 0U;
+            actor_.options.is_pinned = at == 1U;
+        } else if (!is_valid_stored_name(annotation_text(&annotation))) {
+            wrong(annotation, "write `@name(\"module.Type\")`");
+        } else if (name == "name") {
+            actor_.options.stored_name = annotation_text(&annotation);
         } else {
+            environment_.report(
+                diagnostic(Code::S2001, annotation.span, "a grain type cannot have a former name")
+                    .note("a grain type has one stored name, which may differ from its name in the "
+                          "source")
+                    .suggest(
+                        fmt::format("write `@name(\"{}\")` if the states still have that name, and "
+                                    "remove `@was` if it has already moved them",
+                                    annotation_text(&annotation))));
+        }
+    }
+
+    void lifecycle(ast::Annotation const& annotation)
+    {
+        for (ast::Argument const& argument : annotation.arguments) {
+            if (argument.name.text == "activation") {
+                choose(argument.value, annotation.span, {"on_first_message"});
+                continue;
+            }
+            if (argument.name.text == "expiry") {
+                expiry(argument.value, annotation.span);
+                continue;
+            }
+            auto const* call = ast::get_if<ast::Call>(argument.value);
+            bool const known = argument.name.text == "deactivation" && call &&
+                               call->arguments.size() == 1 && first_word(call) == "idle_timeout";
+            if (!known) {
+                return wrong(annotation,
+                             "write `@lifecycle(deactivation: .idle_timeout(30000))` or "
+                             "`@lifecycle(expiry: 30.days)`");
+            }
+            actor_.options.idle_timeout_ms =
+                positive_time(call->arguments[0].value, annotation.span);
+        }
+    }
+
+    void expiry(ast::Expr const* value, Span span)
+    {
+        // The scan for expired rows runs once a second. A smaller number probably lacks its unit.
+        constexpr std::int64_t min_expiry_ms = 1000;
+        expiry_span_ = span;
+        actor_.options.expiry_ms = positive_time(value, span);
+        if (actor_.options.expiry_ms && *actor_.options.expiry_ms < min_expiry_ms) {
+            environment_.report(diagnostic(Code::S2001, value->span,
+                                           "the expiry must be at least 1000 milliseconds")
+                                    .suggest("write the time with its unit, as in `30.days`"));
+        }
+    }
+
+    void mailbox(ast::Annotation const& annotation)
+    {
+        MailboxOptions& made = actor_.options.mailbox;
+        if (annotation.arguments.empty()) {
             return wrong(annotation,
                          "write `@mailbox(capacity: 100, bytes: 65536, policy: .reject)`");
         }
-    }
-}
-
-void AnnotationReader::pledge(ast::Annotation const& annotation)
-{
-    static std::vector<std::string_view> const words{
-        "no_fs_read",     "no_fs_write", "no_fs_exec",  "no_net_connect", "no_net_listen",
-        "no_actor_spawn", "no_sys_env",  "no_sys_args", "no_fs",          "no_net"};
-    constexpr std::size_t single = 8; // Each word from this index on stands for a group of pledges.
-    constexpr std::string_view negation = "no_";
-    if (annotation.arguments.empty()) {
-        return wrong(annotation, "write `@pledge(.no_net, .no_fs_write)`");
-    }
-    for (ast::Argument const& argument : annotation.arguments) {
-        auto const at = choose(argument.value, annotation.span, words);
-        if (!at) {
-            return;
-        }
-        std::string_view const ability = words[*at].substr(negation.size());
-        for (std::size_t other = 0; other < single; ++other) {
-            std::string_view const one = words[other].substr(negation.size());
-            bool const part = *at >= single && one.starts_with(std::string(ability) + "_");
-            if (other == *at || part) {
-                actor_.options.pledges.push_back(one);
+        for (ast::Argument const& argument : annotation.arguments) {
+            if (argument.name.text == "capacity") {
+                made.capacity = positive_number(environment_, argument.value, annotation.span,
+                                                max_annotation_count);
+            } else if (argument.name.text == "bytes") {
+                made.bytes = positive_number(environment_, argument.value, annotation.span);
+            } else if (argument.name.text == "policy") {
+                if (auto const at =
+                        choose(argument.value, annotation.span,
+                               {"suspend", "reject", "drop_new", "drop_oldest", "unbounded"})) {
+                    made.policy = static_cast<MailboxPolicy>(*at);
+                }
+            } else {
+                return wrong(annotation,
+                             "write `@mailbox(capacity: 100, bytes: 65536, policy: .reject)`");
             }
         }
     }
-}
 
-void AnnotationReader::persist(ast::Annotation const& annotation)
-{
-    if (annotation.arguments.size() != 1) {
-        return wrong(annotation, "write `@persist(.turn)`");
+    void persist(ast::Annotation const& annotation)
+    {
+        if (annotation.arguments.size() != 1) {
+            return wrong(annotation, "write `@persist(.turn)`");
+        }
+        ast::Expr const* value = annotation.arguments[0].value;
+        if (std::string_view const word = first_word(value);
+            word == "manual" || word == "deactivate") {
+            environment_.report(removed_persist_policy(word, value->span));
+            return;
+        }
+        auto const at = choose(value, annotation.span, {"turn", "interval", "none"});
+        if (!at) {
+            return;
+        }
+        actor_.options.persist = static_cast<Persist>(*at);
+        actor_.options.names_persist = true;
+        auto const* call = ast::get_if<ast::Call>(value);
+        bool const timed = actor_.options.persist == Persist::interval;
+        if (timed != (call && call->arguments.size() == 1)) {
+            return wrong(annotation, timed ? "write the milliseconds: `@persist(.interval(1000))`"
+                                           : "only `.interval` takes a number");
+        }
+        if (timed) {
+            actor_.options.persist_interval_ms =
+                positive_time(call->arguments[0].value, annotation.span);
+        }
     }
-    ast::Expr const* value = annotation.arguments[0].value;
-    if (std::string_view const word = first_word(value); word == "manual" || word == "deactivate") {
-        environment_.report(removed_persist_policy(word, value->span));
-        return;
-    }
-    auto const at = choose(value, annotation.span, {"turn", "interval", "none"});
-    if (!at) {
-        return;
-    }
-    actor_.options.persist = static_cast<Persist>(*at);
-    actor_.options.names_persist = true;
-    auto const* call = ast::get_if<ast::Call>(value);
-    bool const timed = actor_.options.persist == Persist::interval;
-    if (timed != (call && call->arguments.size() == 1)) {
-        return wrong(annotation, timed ? "write the milliseconds: `@persist(.interval(1000))`"
-                                       : "only `.interval` takes a number");
-    }
-    if (timed) {
-        actor_.options.persist_interval_ms =
-            positive_time(call->arguments[0].value, annotation.span);
-    }
-}
 
-void AnnotationReader::of_grain(ast::Annotation const& annotation)
-{
-    std::string_view const name = annotation.name.text;
-    if (!actor_.grain) {
-        environment_.report(
-            diagnostic(Code::P0010, annotation.span, "`@{}` can only be used on a grain", name)
-                .suggest(fmt::format("declare `grain {}`", actor_.name)));
-        return;
+    void pledge(ast::Annotation const& annotation)
+    {
+        static std::vector<std::string_view> const words{
+            "no_fs_read",     "no_fs_write", "no_fs_exec",  "no_net_connect", "no_net_listen",
+            "no_actor_spawn", "no_sys_env",  "no_sys_args", "no_fs",          "no_net"};
+        constexpr std::size_t single =
+            8; // Each word from this index on stands for a group of pledges.
+        constexpr std::string_view negation = "no_";
+        if (annotation.arguments.empty()) {
+            return wrong(annotation, "write `@pledge(.no_net, .no_fs_write)`");
+        }
+        for (ast::Argument const& argument : annotation.arguments) {
+            auto const at = choose(argument.value, annotation.span, words);
+            if (!at) {
+                return;
+            }
+            std::string_view const ability = words[*at].substr(negation.size());
+            for (std::size_t other = 0; other < single; ++other) {
+                std::string_view const one = words[other].substr(negation.size());
+                bool const part = *at >= single && one.starts_with(std::string(ability) + "_");
+                if (other == *at || part) {
+                    actor_.options.pledges.push_back(one);
+                }
+            }
+        }
     }
-    ast::Expr const* first = annotation.arguments.empty() ? nullptr : annotation.arguments[0].value;
-    if (name == "lifecycle") {
-        lifecycle(annotation);
-    } else if (name == "persist") {
-        persist(annotation);
-    } else if (name == "revision") {
-        if (auto const number =
-                positive_number(environment_, first, annotation.span, max_annotation_count)) {
-            actor_.options.revision = static_cast<std::uint32_t>(*number);
-        }
-    } else if (name == "retry") {
-        if (annotation.arguments.size() != 1 || annotation.arguments[0].name.text != "times") {
-            return wrong(annotation, "write `@retry(times: 100)`");
-        }
-        actor_.options.max_post_attempts =
-            positive_number(environment_, first, annotation.span, max_annotation_count);
-    } else if (name == "idempotency") {
-        if (annotation.arguments.size() != 1 || annotation.arguments[0].name.text != "keep") {
-            return wrong(annotation, "write `@idempotency(keep: 3600000)`");
-        }
-        actor_.options.key_retention_ms = positive_time(first, annotation.span);
-    } else if (name == "expose") {
-        actor_.options.is_exposed = true; // `read_exposed_cases` reads the arguments.
-    } else if (name == "view") {
-        read_view_name(environment_, actor_, annotation);
-    } else if (name == "evolve") {
-        if (auto const at = choose(first, annotation.span, {"keep", "refuse"})) {
-            actor_.options.refuses_unknown = *at == 1;
-        }
-    } else if (name == "key") {
-        environment_.report(
-            diagnostic(Code::S2001, annotation.span, "a key cannot be compared by its encoding")
-                .suggest("remove `@key`, and use a key whose equal values have one encoding, such "
-                         "as an integer, a `String` or a sorted list"));
-    } else if (name == "placement") {
-        if (annotation.arguments.size() != 1 || actor_.options.is_movable ||
-            actor_.options.is_pinned) {
-            return wrong(annotation,
-                         "write either `@placement(.movable)` or `@placement(.pinned)`");
-        }
-        auto const at = choose(first, annotation.span, {"movable", "pinned"});
-        actor_.options.is_movable = at == 0U;
-        actor_.options.is_pinned = at == 1U;
-    } else if (!is_valid_stored_name(annotation_text(&annotation))) {
-        wrong(annotation, "write `@name(\"module.Type\")`");
-    } else if (name == "name") {
-        actor_.options.stored_name = annotation_text(&annotation);
-    } else {
-        environment_.report(
-            diagnostic(Code::S2001, annotation.span, "a grain type cannot have a former name")
-                .note("a grain type has one stored name, which may differ from its name in the "
-                      "source")
-                .suggest(
-                    fmt::format("write `@name(\"{}\")` if the states still have that name, and "
-                                "remove `@was` if it has already moved them",
-                                annotation_text(&annotation))));
-    }
-}
 
-void AnnotationReader::read(ast::Annotation const& annotation)
-{
-    std::string_view const name = annotation.name.text;
-    static std::vector<std::string_view> const grains{
-        "lifecycle", "persist", "revision",    "evolve", "name", "was",
-        "placement", "retry",   "idempotency", "view",   "key",  "expose"};
-    if (std::ranges::find(grains, name) != grains.end()) {
-        return of_grain(annotation);
+    void wrong(ast::Annotation const& annotation, std::string help)
+    {
+        environment_.report(diagnostic(Code::S2001, annotation.span, "invalid arguments for `@{}`",
+                                       annotation.name.text)
+                                .suggest(std::move(help)));
     }
-    if (name == "requires") {
-        actor_.options.capabilities = read_capabilities(environment_, annotation);
-        return;
+
+    /// Returns the milliseconds of `30000` or `30.seconds`. Reports an error unless they are
+    /// positive.
+    std::optional<std::int64_t> positive_time(ast::Expr const* value, Span span)
+    {
+        std::optional<std::int64_t> const time = literal_milliseconds(value);
+        return time && *time > 0 ? time : positive_number(environment_, value, span);
     }
-    if (name == "mailbox") {
-        return mailbox(annotation);
+
+    /// Returns the index of the value's word in `words`. Reports an error if it is not among them.
+    std::optional<std::size_t> choose(ast::Expr const* value, Span span,
+                                      std::vector<std::string_view> const& words)
+    {
+        std::string_view const word = first_word(value);
+        auto const found = std::ranges::find(words, word);
+        if (found != words.end()) {
+            return static_cast<std::size_t>(found - words.begin());
+        }
+        auto problem = diagnostic(Code::S2001, value ? value->span : span, "this must be {}",
+                                  option_choices(words, "."));
+        if (std::string const near{nearest_name(word, words)}; !near.empty()) {
+            problem.suggest(fmt::format("did you mean `.{}`?", near));
+            if (value && value->kind != ast::ExprKind::call) {
+                problem.edits = {{value->span, "." + near}};
+            }
+        }
+        environment_.report(std::move(problem));
+        return std::nullopt;
     }
-    if (name == "reductions") {
-        actor_.options.reductions = read_reductions(environment_, annotation);
-        return;
-    }
-    if (name == "memory") {
-        actor_.options.memory = read_memory_tag(environment_, annotation);
-        return;
-    }
-    if (name == "pledge") {
-        return pledge(annotation);
-    }
-    std::vector<std::string_view> known{"requires", "mailbox", "reductions", "memory", "pledge"};
-    known.insert(known.end(), grains.begin(), grains.end());
-    std::erase_if(known, [](std::string_view word) { return word == "was" || word == "key"; });
-    unknown_annotation(environment_, annotation, known);
-}
+
+    Environment& environment_;
+    Actor& actor_;
+    Span expiry_span_;
+};
 
 } // namespace
 

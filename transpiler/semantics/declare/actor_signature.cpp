@@ -267,21 +267,308 @@ public:
         : environment_(environment), actor_(actor), syntax_(syntax), scope_(scope)
     {}
 
-    void run();
+    void run()
+    {
+        actor_.generics = make_generics(environment_, syntax_.generics, context_);
+        context_.generics = actor_.generics;
+        clauses();
+        parameters();
+        if (actor_.protocols.size() == 1) {
+            actor_.message = actor_.protocols.front();
+        } else if (actor_.protocols.size() > 1) {
+            actor_.message = environment_.types.composite(TypeKind::one_of, actor_.protocols);
+            actor_.protocols.assign(actor_.message->arguments.begin(), // in the type's order
+                                    actor_.message->arguments.end());
+        } else if (!actor_.message && report_missing_protocol(environment_, scope_, syntax_)) {
+            actor_.message = environment_.error_type();
+        } else if (!actor_.message) {
+            for (ast::ActorMember const& member : syntax_.members) {
+                if (member.receive) {
+                    actor_.message = environment_.scalar(TypeKind::i64);
+                }
+            }
+        }
+        functions();
+        check_traits();
+        read_actor_annotations(environment_, actor_, syntax_.annotations);
+        stored_name();
+        resolve_workflow(environment_, actor_, syntax_);
+        resolve_columns(environment_, actor_, syntax_, context_);
+    }
 
 private:
-    void clauses();
-    void clause(ast::ClauseKind kind, ast::Type const* type);
-    void mixin(ast::NamedType const& type, std::string_view name);
-    void trait_methods(TypeRef trait, Span span);
-    bool writes(std::string_view method) const;
-    void add_protocol(TypeRef protocol, Span span);
-    bool binds_protocol(ast::Parameter const& parameter);
-    void parameters();
-    void functions();
-    Function* add_function(ast::Function const& syntax, TypeContext const& context);
-    void check_traits();
-    void stored_name();
+    void clauses()
+    {
+        for (ast::Clause const& one : syntax_.clauses) {
+            for (ast::Type const* type : one.types) {
+                clause(one.kind, type);
+            }
+        }
+    }
+
+    void clause(ast::ClauseKind kind, ast::Type const* type)
+    {
+        auto const* named = ast::get_if<ast::NamedType>(type);
+        if (!named) {
+            environment_.report(Code::P0010, type->span, "this must name a message or a trait");
+            return;
+        }
+        std::string_view const name = named->path.back().text;
+        Symbol const symbol = scope_.find(name);
+        if (!symbol && (name == "Storage" || name == "Caching")) {
+            return mixin(*named, name);
+        }
+        if (symbol.kind == SymbolKind::trait) {
+            TypeRef const trait = TypeReader{environment_, context_}.trait(*type);
+            if (trait->kind == TypeKind::dyn) {
+                trait_methods(trait, type->span);
+            }
+            return;
+        }
+        if (std::string_view const near = nearest_name(name, {"Storage", "Caching"});
+            !symbol && kind == ast::ClauseKind::with && !near.empty()) {
+            auto problem = diagnostic(Code::S0003, type->span, "undefined type `{}`", name);
+            environment_.report(
+                problem.suggest(fmt::format("did you mean `{}`?", near), std::string(near)));
+            return;
+        }
+        TypeRef const protocol = TypeReader{environment_, context_}.read(type);
+        if (protocol->kind == TypeKind::error) {
+            // The messages are unknown. The error type keeps the arms from being reported too.
+            actor_.message = protocol;
+            return;
+        }
+        if (kind == ast::ClauseKind::with || protocol->kind != TypeKind::variants ||
+            protocol->variants->payload_free) {
+            environment_.report(diagnostic(Code::P0010, type->span,
+                                           "`{}` is not a message protocol", to_string(protocol))
+                                    .suggest(fmt::format("declare it with `message {} {{ … }}`",
+                                                         to_string(protocol))));
+            return;
+        }
+        add_protocol(protocol, type->span);
+    }
+
+    void mixin(ast::NamedType const& type, std::string_view name)
+    {
+        TypeReader reader{environment_, context_};
+        if (!actor_.grain && name == "Storage") {
+            environment_.report(
+                diagnostic(Code::P0010, type.span, "`{}` can only be used in a grain", name)
+                    .suggest(fmt::format("declare `grain {}`", actor_.name)));
+            return;
+        }
+        if (name == "Storage") {
+            actor_.storage = true;
+            return;
+        }
+        actor_.cache_key =
+            type.arguments.size() == 2 ? reader.read(type.arguments[0]) : environment_.string();
+        actor_.cache_value = type.arguments.size() == 2
+                                 ? reader.read(type.arguments[1])
+                                 : environment_.types.structure(environment_.builtins.bytes);
+    }
+
+    void trait_methods(TypeRef trait, Span span)
+    {
+        if (std::ranges::find(traits_, trait) != traits_.end()) {
+            return;
+        }
+        traits_.push_back(trait);
+        for (TypeRef const super : trait->trait->supertraits) {
+            trait_methods(substitute(environment_.types, super, trait_arguments(trait)), span);
+        }
+        for (Function* wanted : trait->trait->methods) {
+            if (writes(wanted->name)) {
+                continue;
+            }
+            if (!environment_.function_syntax[wanted].syntax->body) {
+                environment_.report(diagnostic(Code::S0010, syntax_.name.span,
+                                               "`{}` does not implement `{}` of trait `{}`",
+                                               actor_.name, wanted->name, trait_name(trait))
+                                        .at(wanted->span, "declared here"));
+                continue;
+            }
+            auto const other = std::ranges::find_if(inherited_, [&](Inherited const& earlier) {
+                return earlier.method->name == wanted->name;
+            });
+            if (other == inherited_.end()) {
+                inherited_.push_back({wanted, trait});
+            } else {
+                environment_.report(
+                    diagnostic(Code::S0008, span, "`{}` is inherited from both `{}` and `{}`",
+                               wanted->name, trait_name(other->trait), trait_name(trait))
+                        .suggest(fmt::format("write `func {}` in the actor", wanted->name))
+                        .at(other->method->span, "also declared here"));
+            }
+        }
+    }
+
+    bool writes(std::string_view method) const
+    {
+        return std::ranges::any_of(syntax_.members, [&](ast::ActorMember const& member) {
+            return member.function && member.function->name.text == method;
+        });
+    }
+
+    void add_protocol(TypeRef protocol, Span span)
+    {
+        auto& all = actor_.protocols;
+        auto const same = std::ranges::find_if(
+            all, [protocol](TypeRef one) { return one->variants == protocol->variants; });
+        if (same == all.end()) {
+            return all.push_back(protocol);
+        }
+        if (*same == protocol) {
+            return environment_.report(
+                Code::S0008, span,
+                fmt::format("protocol `{}` is named twice", to_string(protocol)));
+        }
+        environment_.report(
+            diagnostic(Code::S0006, span,
+                       "`{}` has the same messages as `{}`, so patterns would be ambiguous",
+                       to_string(protocol), to_string(*same))
+                .suggest("declare a separate protocol for one of the two"));
+    }
+
+    /// Returns whether the parameter names the actor's protocol, as in `actor Counter(msg:
+    /// CounterMsg)`. It must be the only parameter, and the actor must have no `implements` clause.
+    bool binds_protocol(ast::Parameter const& parameter)
+    {
+        for (ast::Clause const& one : syntax_.clauses) {
+            if (one.kind == ast::ClauseKind::implements) {
+                return false;
+            }
+        }
+        auto const* named = ast::get_if<ast::NamedType>(parameter.type);
+        if (syntax_.parameters.size() != 1 || !named || named->path.size() != 1) {
+            return false;
+        }
+        Symbol const symbol = scope_.find(named->path[0].text);
+        if (symbol.kind != SymbolKind::variants || symbol.variants->payload_free) {
+            return false;
+        }
+        VariantsKind const kind = symbol.variants->kind;
+        return kind == VariantsKind::message ||
+               (kind != VariantsKind::error && actor_.protocols.empty());
+    }
+
+    void parameters()
+    {
+        TypeReader reader{environment_, context_};
+        for (ast::Parameter const& parameter : syntax_.parameters) {
+            TypeRef const type =
+                parameter.type ? reader.read(parameter.type) : environment_.error_type();
+            if (!parameter.type) {
+                environment_.report(
+                    Code::S2002, parameter.span,
+                    fmt::format("parameter `{}` needs a type", parameter.name.text));
+            }
+            Local* local = environment_.make_local(parameter.name.text, parameter.name.span, type);
+            if (parameter.type && binds_protocol(parameter)) {
+                if (type->kind == TypeKind::variants) {
+                    add_protocol(type, parameter.span);
+                }
+                local->kind = LocalKind::parameter;
+                actor_.message_local = local;
+                continue;
+            }
+            if (parameter.value) {
+                environment_.parameter_defaults[local] = {parameter.value, &scope_};
+            }
+            local->kind = LocalKind::actor_parameter;
+            for (Local const* earlier : actor_.parameters) {
+                if (earlier->name == local->name) {
+                    environment_.report(
+                        Code::S0008, local->span,
+                        fmt::format("parameter `{}` is declared twice", local->name));
+                }
+            }
+            actor_.parameters.push_back(local);
+        }
+    }
+
+    void functions()
+    {
+        for (ast::ActorMember const& member : syntax_.members) {
+            if (!member.function) {
+                continue;
+            }
+            if (member.function->body) {
+                add_function(*member.function, context_);
+            }
+        }
+        for (Inherited const& one : inherited_) {
+            FunctionSyntax const origin = environment_.function_syntax[one.method];
+            TypeContext context = inside_trait(context_, one.trait);
+            context.scope = origin.scope;
+            add_function(*origin.syntax, context)->inherited = true;
+        }
+    }
+
+    /// Adds a function of the actor; a `self` without a type is the actor itself.
+    Function* add_function(ast::Function const& syntax, TypeContext const& context)
+    {
+        ast::Function const* written = &syntax;
+        if (!syntax.parameters.empty() && syntax.parameters[0].name.text == "self" &&
+            !syntax.parameters[0].type) {
+            auto* bare = environment_.make<ast::Function>();
+            *bare = syntax;
+            bare->parameters = syntax.parameters.subspan(1);
+            written = bare;
+        }
+        Function* made =
+            make_function(environment_, *written, *context.scope, FunctionKind::actor_method);
+        made->actor = &actor_;
+        resolve_function(environment_, *made, *written, context);
+        environment_.function_syntax[made].outer_generics = context.generics;
+        actor_.functions.push_back(made);
+        return made;
+    }
+
+    /// Checks that the actor's own functions have the signatures that its traits declare.
+    void check_traits()
+    {
+        for (TypeRef const trait : traits_) {
+            Substitution const arguments = trait_arguments(trait);
+            auto const substituted = [&](TypeRef type) {
+                return type ? substitute(environment_.types, type, arguments) : nullptr;
+            };
+            for (Function const* wanted : trait->trait->methods) {
+                for (Function const* own : actor_.functions) {
+                    if (own->name != wanted->name || own->inherited) {
+                        continue;
+                    }
+                    std::size_t const skip =
+                        wanted->parameters.empty() || !wanted->parameters[0]->self ? 0 : 1;
+                    bool fits = own->parameters.size() + skip == wanted->parameters.size();
+                    for (std::size_t at = 0; fits && at < own->parameters.size(); ++at) {
+                        fits = own->parameters[at]->type ==
+                               substituted(wanted->parameters[at + skip]->type);
+                    }
+                    fits = fits && (!own->result || !wanted->result ||
+                                    own->result == substituted(wanted->result));
+                    if (!fits) {
+                        environment_.report(
+                            diagnostic(Code::S2001, own->span,
+                                       "`{}` does not match its signature in trait `{}`", own->name,
+                                       trait_name(trait))
+                                .at(wanted->span, "declared here"));
+                    }
+                }
+            }
+        }
+    }
+
+    void stored_name()
+    {
+        if (!actor_.options.stored_name.empty() || !scope_.module) {
+            return;
+        }
+        std::string path = scope_.module->path;
+        std::replace(path.begin(), path.end(), '/', '.');
+        actor_.options.stored_name = fmt::format("{}.{}", path, actor_.name);
+    }
 
     Environment& environment_;
     Actor& actor_;
@@ -291,305 +578,6 @@ private:
     std::vector<TypeRef> traits_; // of kind dyn
     std::vector<Inherited> inherited_;
 };
-
-void ActorSignature::mixin(ast::NamedType const& type, std::string_view name)
-{
-    TypeReader reader{environment_, context_};
-    if (!actor_.grain && name == "Storage") {
-        environment_.report(
-            diagnostic(Code::P0010, type.span, "`{}` can only be used in a grain", name)
-                .suggest(fmt::format("declare `grain {}`", actor_.name)));
-        return;
-    }
-    if (name == "Storage") {
-        actor_.storage = true;
-        return;
-    }
-    actor_.cache_key =
-        type.arguments.size() == 2 ? reader.read(type.arguments[0]) : environment_.string();
-    actor_.cache_value = type.arguments.size() == 2
-                             ? reader.read(type.arguments[1])
-                             : environment_.types.structure(environment_.builtins.bytes);
-}
-
-bool ActorSignature::writes(std::string_view method) const
-{
-    return std::ranges::any_of(syntax_.members, [&](ast::ActorMember const& member) {
-        return member.function && member.function->name.text == method;
-    });
-}
-
-void ActorSignature::trait_methods(TypeRef trait, Span span)
-{
-    if (std::ranges::find(traits_, trait) != traits_.end()) {
-        return;
-    }
-    traits_.push_back(trait);
-    for (TypeRef const super : trait->trait->supertraits) {
-        trait_methods(substitute(environment_.types, super, trait_arguments(trait)), span);
-    }
-    for (Function* wanted : trait->trait->methods) {
-        if (writes(wanted->name)) {
-            continue;
-        }
-        if (!environment_.function_syntax[wanted].syntax->body) {
-            environment_.report(diagnostic(Code::S0010, syntax_.name.span,
-                                           "`{}` does not implement `{}` of trait `{}`",
-                                           actor_.name, wanted->name, trait_name(trait))
-                                    .at(wanted->span, "declared here"));
-            continue;
-        }
-        auto const other = std::ranges::find_if(inherited_, [&](Inherited const& earlier) {
-            return earlier.method->name == wanted->name;
-        });
-        if (other == inherited_.end()) {
-            inherited_.push_back({wanted, trait});
-        } else {
-            environment_.report(
-                diagnostic(Code::S0008, span, "`{}` is inherited from both `{}` and `{}`",
-                           wanted->name, trait_name(other->trait), trait_name(trait))
-                    .suggest(fmt::format("write `func {}` in the actor", wanted->name))
-                    .at(other->method->span, "also declared here"));
-        }
-    }
-}
-
-void ActorSignature::add_protocol(TypeRef protocol, Span span)
-{
-    auto& all = actor_.protocols;
-    auto const same = std::ranges::find_if(
-        all, [protocol](TypeRef one) { return one->variants == protocol->variants; });
-    if (same == all.end()) {
-        return all.push_back(protocol);
-    }
-    if (*same == protocol) {
-        return environment_.report(
-            Code::S0008, span, fmt::format("protocol `{}` is named twice", to_string(protocol)));
-    }
-    environment_.report(
-        diagnostic(Code::S0006, span,
-                   "`{}` has the same messages as `{}`, so patterns would be ambiguous",
-                   to_string(protocol), to_string(*same))
-            .suggest("declare a separate protocol for one of the two"));
-}
-
-void ActorSignature::clause(ast::ClauseKind kind, ast::Type const* type)
-{
-    auto const* named = ast::get_if<ast::NamedType>(type);
-    if (!named) {
-        environment_.report(Code::P0010, type->span, "this must name a message or a trait");
-        return;
-    }
-    std::string_view const name = named->path.back().text;
-    Symbol const symbol = scope_.find(name);
-    if (!symbol && (name == "Storage" || name == "Caching")) {
-        return mixin(*named, name);
-    }
-    if (symbol.kind == SymbolKind::trait) {
-        TypeRef const trait = TypeReader{environment_, context_}.trait(*type);
-        if (trait->kind == TypeKind::dyn) {
-            trait_methods(trait, type->span);
-        }
-        return;
-    }
-    if (std::string_view const near = nearest_name(name, {"Storage", "Caching"});
-        !symbol && kind == ast::ClauseKind::with && !near.empty()) {
-        auto problem = diagnostic(Code::S0003, type->span, "undefined type `{}`", name);
-        environment_.report(
-            problem.suggest(fmt::format("did you mean `{}`?", near), std::string(near)));
-        return;
-    }
-    TypeRef const protocol = TypeReader{environment_, context_}.read(type);
-    if (protocol->kind == TypeKind::error) {
-        // The messages are unknown. The error type keeps the arms from being reported too.
-        actor_.message = protocol;
-        return;
-    }
-    if (kind == ast::ClauseKind::with || protocol->kind != TypeKind::variants ||
-        protocol->variants->payload_free) {
-        environment_.report(
-            diagnostic(Code::P0010, type->span, "`{}` is not a message protocol",
-                       to_string(protocol))
-                .suggest(fmt::format("declare it with `message {} {{ … }}`", to_string(protocol))));
-        return;
-    }
-    add_protocol(protocol, type->span);
-}
-
-void ActorSignature::clauses()
-{
-    for (ast::Clause const& one : syntax_.clauses) {
-        for (ast::Type const* type : one.types) {
-            clause(one.kind, type);
-        }
-    }
-}
-
-/// Returns whether the parameter names the actor's protocol, as in `actor Counter(msg:
-/// CounterMsg)`. It must be the only parameter, and the actor must have no `implements` clause.
-bool ActorSignature::binds_protocol(ast::Parameter const& parameter)
-{
-    for (ast::Clause const& one : syntax_.clauses) {
-        if (one.kind == ast::ClauseKind::implements) {
-            return false;
-        }
-    }
-    auto const* named = ast::get_if<ast::NamedType>(parameter.type);
-    if (syntax_.parameters.size() != 1 || !named || named->path.size() != 1) {
-        return false;
-    }
-    Symbol const symbol = scope_.find(named->path[0].text);
-    if (symbol.kind != SymbolKind::variants || symbol.variants->payload_free) {
-        return false;
-    }
-    VariantsKind const kind = symbol.variants->kind;
-    return kind == VariantsKind::message ||
-           (kind != VariantsKind::error && actor_.protocols.empty());
-}
-
-void ActorSignature::parameters()
-{
-    TypeReader reader{environment_, context_};
-    for (ast::Parameter const& parameter : syntax_.parameters) {
-        TypeRef const type =
-            parameter.type ? reader.read(parameter.type) : environment_.error_type();
-        if (!parameter.type) {
-            environment_.report(Code::S2002, parameter.span,
-                                fmt::format("parameter `{}` needs a type", parameter.name.text));
-        }
-        Local* local = environment_.make_local(parameter.name.text, parameter.name.span, type);
-        if (parameter.type && binds_protocol(parameter)) {
-            if (type->kind == TypeKind::variants) {
-                add_protocol(type, parameter.span);
-            }
-            local->kind = LocalKind::parameter;
-            actor_.message_local = local;
-            continue;
-        }
-        if (parameter.value) {
-            environment_.parameter_defaults[local] = {parameter.value, &scope_};
-        }
-        local->kind = LocalKind::actor_parameter;
-        for (Local const* earlier : actor_.parameters) {
-            if (earlier->name == local->name) {
-                environment_.report(Code::S0008, local->span,
-                                    fmt::format("parameter `{}` is declared twice", local->name));
-            }
-        }
-        actor_.parameters.push_back(local);
-    }
-}
-
-/// Adds a function of the actor; a `self` without a type is the actor itself.
-Function* ActorSignature::add_function(ast::Function const& syntax, TypeContext const& context)
-{
-    ast::Function const* written = &syntax;
-    if (!syntax.parameters.empty() && syntax.parameters[0].name.text == "self" &&
-        !syntax.parameters[0].type) {
-        auto* bare = environment_.make<ast::Function>();
-        *bare = syntax;
-        bare->parameters = syntax.parameters.subspan(1);
-        written = bare;
-    }
-    Function* made =
-        make_function(environment_, *written, *context.scope, FunctionKind::actor_method);
-    made->actor = &actor_;
-    resolve_function(environment_, *made, *written, context);
-    environment_.function_syntax[made].outer_generics = context.generics;
-    actor_.functions.push_back(made);
-    return made;
-}
-
-void ActorSignature::functions()
-{
-    for (ast::ActorMember const& member : syntax_.members) {
-        if (!member.function) {
-            continue;
-        }
-        if (member.function->body) {
-            add_function(*member.function, context_);
-        }
-    }
-    for (Inherited const& one : inherited_) {
-        FunctionSyntax const origin = environment_.function_syntax[one.method];
-        TypeContext context = inside_trait(context_, one.trait);
-        context.scope = origin.scope;
-        add_function(*origin.syntax, context)->inherited = true;
-    }
-}
-
-/// Checks that the actor's own functions have the signatures that its traits declare.
-void ActorSignature::check_traits()
-{
-    for (TypeRef const trait : traits_) {
-        Substitution const arguments = trait_arguments(trait);
-        auto const substituted = [&](TypeRef type) {
-            return type ? substitute(environment_.types, type, arguments) : nullptr;
-        };
-        for (Function const* wanted : trait->trait->methods) {
-            for (Function const* own : actor_.functions) {
-                if (own->name != wanted->name || own->inherited) {
-                    continue;
-                }
-                std::size_t const skip =
-                    wanted->parameters.empty() || !wanted->parameters[0]->self ? 0 : 1;
-                bool fits = own->parameters.size() + skip == wanted->parameters.size();
-                for (std::size_t at = 0; fits && at < own->parameters.size(); ++at) {
-                    fits = own->parameters[at]->type ==
-                           substituted(wanted->parameters[at + skip]->type);
-                }
-                fits = fits && (!own->result || !wanted->result ||
-                                own->result == substituted(wanted->result));
-                if (!fits) {
-                    environment_.report(
-                        diagnostic(Code::S2001, own->span,
-                                   "`{}` does not match its signature in trait `{}`", own->name,
-                                   trait_name(trait))
-                            .at(wanted->span, "declared here"));
-                }
-            }
-        }
-    }
-}
-
-void ActorSignature::stored_name()
-{
-    if (!actor_.options.stored_name.empty() || !scope_.module) {
-        return;
-    }
-    std::string path = scope_.module->path;
-    std::replace(path.begin(), path.end(), '/', '.');
-    actor_.options.stored_name = fmt::format("{}.{}", path, actor_.name);
-}
-
-void ActorSignature::run()
-{
-    actor_.generics = make_generics(environment_, syntax_.generics, context_);
-    context_.generics = actor_.generics;
-    clauses();
-    parameters();
-    if (actor_.protocols.size() == 1) {
-        actor_.message = actor_.protocols.front();
-    } else if (actor_.protocols.size() > 1) {
-        actor_.message = environment_.types.composite(TypeKind::one_of, actor_.protocols);
-        actor_.protocols.assign(actor_.message->arguments.begin(), // in the type's order
-                                actor_.message->arguments.end());
-    } else if (!actor_.message && report_missing_protocol(environment_, scope_, syntax_)) {
-        actor_.message = environment_.error_type();
-    } else if (!actor_.message) {
-        for (ast::ActorMember const& member : syntax_.members) {
-            if (member.receive) {
-                actor_.message = environment_.scalar(TypeKind::i64);
-            }
-        }
-    }
-    functions();
-    check_traits();
-    read_actor_annotations(environment_, actor_, syntax_.annotations);
-    stored_name();
-    resolve_workflow(environment_, actor_, syntax_);
-    resolve_columns(environment_, actor_, syntax_, context_);
-}
 
 } // namespace
 

@@ -308,6 +308,13 @@ Function* make_function(Environment& environment, ast::Function const& syntax, M
 
 namespace {
 
+/// Returns the C++ name. Without `= "…"`, it is the Janus name in the global namespace.
+static std::string cpp_name_of(ast::Extern const& syntax)
+{
+    return syntax.has_cpp_name ? std::string(syntax.cpp_name)
+                               : "::" + std::string(syntax.name.text);
+}
+
 /// Enters the declarations of one module into its scope.
 class Declarer {
 public:
@@ -315,8 +322,72 @@ public:
         : environment_(environment), declarations_(declarations), scope_(scope), tests_(tests)
     {}
 
-    void statement(ast::Stmt const& statement, bool entry, bool script);
-    void declaration(ast::Decl const& declaration);
+    void statement(ast::Stmt const& statement, bool entry, bool script)
+    {
+        if (auto const* nested = ast::get_if<ast::DeclStmt>(&statement)) {
+            return declaration(*nested->declaration);
+        }
+        if (statement.kind == ast::StmtKind::error && !script) {
+            return;
+        }
+        if (entry && script) {
+            declarations_.script.push_back(&statement);
+            return;
+        }
+        if (auto const* let = ast::get_if<ast::Let>(&statement); let && !let->otherwise) {
+            auto const* name = ast::get_if<ast::PathPattern>(let->pattern);
+            if (name && name->path.size() == 1 && !name->positional && !name->named) {
+                return global(statement, name->path[0], let->mutable_, let->visible);
+            }
+            if (auto const parts = module_parts(environment_, *let); !parts.empty()) {
+                for (ast::Let const* part : parts) {
+                    this->statement(*part, false, false);
+                }
+                return;
+            }
+        }
+        if (auto const* var = ast::get_if<ast::Var>(&statement)) {
+            return global(statement, var->name, true, var->visible);
+        }
+        if (std::optional<Diagnostic> misspelt = misspelt_declaration(statement, scope_)) {
+            return environment_.report(std::move(*misspelt));
+        }
+        environment_.report(
+            diagnostic(Code::P0010, statement.span, "this statement is outside any function")
+                .suggest(entry
+                             ? "move it into `func main`"
+                             : "only the first file of a program may have file-level statements"));
+    }
+
+    void declaration(ast::Decl const& declaration)
+    {
+        switch (declaration.kind) {
+        case ast::DeclKind::function:
+            return function(ast::as<ast::Function>(declaration));
+        case ast::DeclKind::extern_:
+            return extern_(ast::as<ast::Extern>(declaration));
+        case ast::DeclKind::structure:
+            return structure(ast::as<ast::Struct>(declaration));
+        case ast::DeclKind::variants:
+            return variants(ast::as<ast::Variants>(declaration));
+        case ast::DeclKind::trait:
+            return trait(ast::as<ast::Trait>(declaration));
+        case ast::DeclKind::impl:
+            return impl(ast::as<ast::Impl>(declaration));
+        case ast::DeclKind::alias:
+            return alias(ast::as<ast::Alias>(declaration));
+        case ast::DeclKind::actor:
+            return actor(ast::as<ast::Actor>(declaration));
+        case ast::DeclKind::supervisor:
+            return supervisor(ast::as<ast::Supervisor>(declaration));
+        case ast::DeclKind::test:
+            return test(ast::as<ast::Test>(declaration));
+        case ast::DeclKind::namespace_:
+            return name_space(ast::as<ast::Namespace>(declaration));
+        case ast::DeclKind::error:
+            return;
+        }
+    }
 
 private:
     template <class E> E& fill(E& entity, ast::Decl const& syntax)
@@ -331,23 +402,289 @@ private:
         scope_.uses_visibility = scope_.uses_visibility || syntax.visible;
         return entity;
     }
-    void enter(Entity const& entity, Symbol symbol);
-    void function(ast::Function const& syntax);
-    void structure(ast::Struct const& syntax);
-    void structure_here(ast::Struct const& syntax);
-    void variants(ast::Variants const& syntax);
-    void trait(ast::Trait const& syntax);
-    void impl(ast::Impl const& syntax);
-    void alias(ast::Alias const& syntax);
-    void actor(ast::Actor const& syntax);
-    void supervisor(ast::Supervisor const& syntax);
-    void extern_(ast::Extern const& syntax);
-    void extern_type(ast::Extern const& syntax);
-    void extern_enumeration(ast::Extern const& syntax);
-    void test(ast::Test const& syntax);
-    void global(ast::Stmt const& syntax, ast::Name name, bool mutable_, bool visible);
-    ModuleScope& space(ast::Name outer);
-    void name_space(ast::Namespace const& syntax);
+
+    void enter(Entity const& entity, Symbol symbol)
+    {
+        symbol.span = entity.span;
+        symbol.visible = entity.visible;
+        if (entity.name.empty()) {
+            return;
+        }
+        Symbol const earlier = scope_.find_own(entity.name);
+        if (earlier.kind == SymbolKind::module && earlier.module->parent == &scope_ &&
+            symbol.is_type()) {
+            symbol.module = earlier.module;
+            scope_.names[entity.name] = symbol;
+            return;
+        }
+        if (earlier) {
+            environment_.report(
+                diagnostic(Code::S0008, entity.span, "`{}` is declared twice", entity.name)
+                    .at(earlier.span, "first declared here"));
+            scope_.poisoned_names.insert(entity.name); // a use could mean either declaration
+            return;
+        }
+        scope_.names.emplace(entity.name, symbol);
+    }
+
+    void function(ast::Function const& syntax)
+    {
+        if (!syntax.owner.empty()) {
+            // `func Type.method(…)` is treated like a method in an impl of the type.
+            Impl& made = environment_.program.impls.emplace_back();
+            declarations_.outside_methods.push_back({&made, &syntax, &scope_});
+            add(Declaration::Kind::impl)->impl = &made;
+            return;
+        }
+        Function* made = make_function(environment_, syntax, scope_, FunctionKind::free);
+        scope_.uses_visibility = scope_.uses_visibility || syntax.visible;
+        if (auto found = scope_.names.find(made->name); found != scope_.names.end()) {
+            environment_.report(
+                diagnostic(Code::S0008, made->span, "`{}` is declared twice", made->name)
+                    .at(found->second.span, "first declared here"));
+            return;
+        }
+        scope_.functions[made->name].push_back(made);
+        declarations_.functions.push_back({made, &syntax, &scope_});
+        add(Declaration::Kind::function)->function = made;
+    }
+
+    void structure(ast::Struct const& syntax)
+    {
+        ModuleScope* around = &scope_;
+        for (ast::Name const outer : syntax.path.first(syntax.path.size() - 1)) {
+            around = &Declarer{environment_, declarations_, *around, tests_}.space(outer);
+        }
+        if (around != &scope_) {
+            return Declarer{environment_, declarations_, *around, tests_}.structure_here(syntax);
+        }
+        structure_here(syntax);
+    }
+
+    void structure_here(ast::Struct const& syntax)
+    {
+        Struct& made = fill(environment_.program.structs.emplace_back(), syntax);
+        made.builtin = scope_.module == nullptr;
+        Symbol symbol;
+        symbol.kind = SymbolKind::structure;
+        symbol.structure = &made;
+        enter(made, symbol);
+        declarations_.structs.push_back({&made, &syntax, &scope_});
+        add(Declaration::Kind::structure)->structure = &made;
+    }
+
+    void variants(ast::Variants const& syntax)
+    {
+        Variants& made = fill(environment_.program.variants.emplace_back(), syntax);
+        made.kind = static_cast<VariantsKind>(syntax.variants_kind);
+        made.builtin = scope_.module == nullptr;
+        if (made.builtin && made.cpp_name.empty()) {
+            made.cpp_name = "janus::" + std::string(made.name);
+        }
+        Symbol symbol;
+        symbol.kind = SymbolKind::variants;
+        symbol.variants = &made;
+        enter(made, symbol);
+        declarations_.variants.push_back({&made, &syntax, &scope_});
+        add(Declaration::Kind::variants)->variants = &made;
+    }
+
+    void trait(ast::Trait const& syntax)
+    {
+        Trait& made = fill(environment_.program.traits.emplace_back(), syntax);
+        Symbol symbol;
+        symbol.kind = SymbolKind::trait;
+        symbol.trait = &made;
+        enter(made, symbol);
+        declarations_.traits.push_back({&made, &syntax, &scope_});
+        add(Declaration::Kind::trait)->trait = &made;
+    }
+
+    void impl(ast::Impl const& syntax)
+    {
+        Impl& made = environment_.program.impls.emplace_back();
+        declarations_.impls.push_back({&made, &syntax, &scope_});
+        add(Declaration::Kind::impl)->impl = &made;
+    }
+
+    void alias(ast::Alias const& syntax)
+    {
+        AliasEntity& made = fill(environment_.aliases.emplace_back(), syntax);
+        made.syntax = &syntax;
+        made.scope = &scope_;
+        Symbol symbol;
+        symbol.kind = SymbolKind::alias;
+        symbol.alias = &made;
+        enter(made, symbol);
+        declarations_.aliases.push_back({&made, &syntax, &scope_});
+    }
+
+    void actor(ast::Actor const& syntax)
+    {
+        Actor& made = fill(environment_.program.actors.emplace_back(), syntax);
+        made.grain = syntax.grain;
+        Symbol symbol;
+        symbol.kind = SymbolKind::actor;
+        symbol.actor = &made;
+        enter(made, symbol);
+        declarations_.actors.push_back({&made, &syntax, &scope_});
+        add(Declaration::Kind::actor)->actor = &made;
+    }
+
+    void supervisor(ast::Supervisor const& syntax)
+    {
+        Supervisor& made = fill(environment_.program.supervisors.emplace_back(), syntax);
+        Symbol symbol;
+        symbol.kind = SymbolKind::supervisor;
+        symbol.supervisor = &made;
+        enter(made, symbol);
+        declarations_.supervisors.push_back({&made, &syntax, &scope_});
+        add(Declaration::Kind::supervisor)->supervisor = &made;
+    }
+
+    void extern_(ast::Extern const& syntax)
+    {
+        if (syntax.extern_kind == ast::ExternKind::type) {
+            return extern_type(syntax);
+        }
+        if (syntax.extern_kind == ast::ExternKind::enumeration) {
+            return extern_enumeration(syntax);
+        }
+        ast::Function const& signature = *syntax.function;
+        bool const prelude = scope_.module == nullptr;
+        Function* made = make_function(environment_, signature, scope_,
+                                       prelude ? FunctionKind::builtin : FunctionKind::extern_);
+        made->declaration = syntax.span;
+        made->visible = syntax.visible;
+        scope_.uses_visibility = scope_.uses_visibility || syntax.visible;
+        made->cpp_name = syntax.has_cpp_name ? syntax.cpp_name : signature.name.text;
+        made->c_abi = !syntax.has_cpp_name;
+        made->suspends = find_annotation(syntax.annotations, "waits") != nullptr;
+        made->error_matters = find_annotation(syntax.annotations, "optional") == nullptr;
+        made->property = prelude && find_annotation(syntax.annotations, "property") != nullptr;
+        made->blocking = find_annotation(syntax.annotations, "blocking") != nullptr;
+        made->simulable = prelude || find_annotation(syntax.annotations, "simulable") != nullptr;
+        made->foreign = prelude ? nullptr : read_foreign_function(environment_, syntax);
+        if (!prelude && !signature.owner.empty()) {
+            environment_.unsupported(signature.name.span, "an `extern` method",
+                                     "declare a plain `extern func`, and call it from a method");
+        }
+        std::string_view name = made->name;
+        if (!signature.owner.empty()) {
+            name = environment_.keep(fmt::format("{}.{}", signature.owner[0].text, made->name));
+        }
+        scope_.functions[name].push_back(made);
+        declarations_.functions.push_back({made, &signature, &scope_});
+        add(Declaration::Kind::function)->function = made;
+    }
+
+    void extern_type(ast::Extern const& syntax)
+    {
+        ExternType& made = fill(environment_.program.extern_types.emplace_back(), syntax);
+        made.cpp_name = cpp_name_of(syntax);
+        made.serializable = find_annotation(syntax.annotations, "serializable") != nullptr;
+        made.marks = read_c_marks(environment_, syntax.annotations);
+        Symbol symbol;
+        symbol.kind = SymbolKind::extern_type;
+        symbol.extern_type = &made;
+        enter(made, symbol);
+    }
+
+    /// Declares a C++ enum. Its cases get no numbers here, because the C++ header defines them.
+    void extern_enumeration(ast::Extern const& syntax)
+    {
+        Variants& made = fill(environment_.program.variants.emplace_back(), syntax);
+        made.kind = VariantsKind::enumeration;
+        made.cpp_name = cpp_name_of(syntax);
+        made.payload_free = true;
+        for (ast::Name const name : syntax.cases) {
+            for (Case const& earlier : made.cases) {
+                if (earlier.name == name.text) {
+                    environment_.report(
+                        diagnostic(Code::S0008, name.span, "case `{}` is declared twice", name.text)
+                            .at(earlier.span, "first declared here"));
+                }
+            }
+            Case& one = made.cases.emplace_back();
+            one.name = name.text;
+            one.span = name.span;
+        }
+        Symbol symbol;
+        symbol.kind = SymbolKind::variants;
+        symbol.variants = &made;
+        enter(made, symbol);
+        add(Declaration::Kind::variants)->variants = &made;
+    }
+
+    /// Declares a test as a function without parameters. An error that it returns fails the test.
+    void test(ast::Test const& syntax)
+    {
+        if (!tests_) {
+            return;
+        }
+        Function& made = environment_.program.functions.emplace_back();
+        made.name = environment_.keep(test_name(syntax.title));
+        made.span = made.declaration = syntax.span;
+        made.module = scope_.module;
+        made.result =
+            environment_.result(environment_.scalar(TypeKind::void_), environment_.open_error());
+        declarations_.tests.push_back({&made, &syntax, &scope_});
+        scope_.module->tests.push_back({syntax.title, syntax.span, &made});
+    }
+
+    void global(ast::Stmt const& syntax, ast::Name name, bool mutable_, bool visible)
+    {
+        Global& made = environment_.program.globals.emplace_back();
+        made.name = name.text;
+        made.span = name.span;
+        made.declaration = syntax.span;
+        made.module = scope_.module;
+        made.mutable_ = mutable_;
+        made.visible = visible;
+        scope_.uses_visibility = scope_.uses_visibility || visible;
+        Symbol symbol;
+        symbol.kind = SymbolKind::global;
+        symbol.global = &made;
+        enter(made, symbol);
+        declarations_.globals.push_back({&made, &syntax, &scope_});
+        environment_.global_syntax.emplace(&made, GlobalSyntax{&syntax, &scope_});
+        add(Declaration::Kind::global)->global = &made;
+    }
+
+    /// Returns the scope of the namespace `outer`, creating it on first use. A type may share the
+    /// name.
+    ModuleScope& space(ast::Name outer)
+    {
+        Symbol const earlier = scope_.find_own(outer.text);
+        if (earlier.module && earlier.module->parent == &scope_) {
+            return *earlier.module;
+        }
+        ModuleScope& inner = inner_scope(environment_, scope_);
+        inner.prefix = environment_.keep(fmt::format("{}{}.", scope_.prefix, outer.text));
+        if (earlier.is_type()) {
+            scope_.names[outer.text].module = &inner;
+            return inner;
+        }
+        Entity entity;
+        entity.name = outer.text;
+        entity.span = outer.span;
+        entity.visible = true;
+        Symbol symbol;
+        symbol.kind = SymbolKind::module;
+        symbol.module = &inner;
+        enter(entity, symbol);
+        return inner;
+    }
+
+    void name_space(ast::Namespace const& syntax)
+    {
+        Declarer declarer{environment_, declarations_, space(syntax.name), tests_};
+        for (ast::Item const& item : syntax.items) {
+            if (item.kind == ast::ItemKind::statement) {
+                declarer.statement(*item.statement, false, false);
+            }
+        }
+    }
 
     Declaration* add(Declaration::Kind kind)
     {
@@ -365,361 +702,6 @@ private:
     bool tests_;
     Declaration ignored_;
 };
-
-/// Returns the C++ name. Without `= "…"`, it is the Janus name in the global namespace.
-static std::string cpp_name_of(ast::Extern const& syntax)
-{
-    return syntax.has_cpp_name ? std::string(syntax.cpp_name)
-                               : "::" + std::string(syntax.name.text);
-}
-
-void Declarer::enter(Entity const& entity, Symbol symbol)
-{
-    symbol.span = entity.span;
-    symbol.visible = entity.visible;
-    if (entity.name.empty()) {
-        return;
-    }
-    Symbol const earlier = scope_.find_own(entity.name);
-    if (earlier.kind == SymbolKind::module && earlier.module->parent == &scope_ &&
-        symbol.is_type()) {
-        symbol.module = earlier.module;
-        scope_.names[entity.name] = symbol;
-        return;
-    }
-    if (earlier) {
-        environment_.report(
-            diagnostic(Code::S0008, entity.span, "`{}` is declared twice", entity.name)
-                .at(earlier.span, "first declared here"));
-        scope_.poisoned_names.insert(entity.name); // a use could mean either declaration
-        return;
-    }
-    scope_.names.emplace(entity.name, symbol);
-}
-
-void Declarer::function(ast::Function const& syntax)
-{
-    if (!syntax.owner.empty()) {
-        // `func Type.method(…)` is treated like a method in an impl of the type.
-        Impl& made = environment_.program.impls.emplace_back();
-        declarations_.outside_methods.push_back({&made, &syntax, &scope_});
-        add(Declaration::Kind::impl)->impl = &made;
-        return;
-    }
-    Function* made = make_function(environment_, syntax, scope_, FunctionKind::free);
-    scope_.uses_visibility = scope_.uses_visibility || syntax.visible;
-    if (auto found = scope_.names.find(made->name); found != scope_.names.end()) {
-        environment_.report(
-            diagnostic(Code::S0008, made->span, "`{}` is declared twice", made->name)
-                .at(found->second.span, "first declared here"));
-        return;
-    }
-    scope_.functions[made->name].push_back(made);
-    declarations_.functions.push_back({made, &syntax, &scope_});
-    add(Declaration::Kind::function)->function = made;
-}
-
-void Declarer::structure(ast::Struct const& syntax)
-{
-    ModuleScope* around = &scope_;
-    for (ast::Name const outer : syntax.path.first(syntax.path.size() - 1)) {
-        around = &Declarer{environment_, declarations_, *around, tests_}.space(outer);
-    }
-    if (around != &scope_) {
-        return Declarer{environment_, declarations_, *around, tests_}.structure_here(syntax);
-    }
-    structure_here(syntax);
-}
-
-void Declarer::structure_here(ast::Struct const& syntax)
-{
-    Struct& made = fill(environment_.program.structs.emplace_back(), syntax);
-    made.builtin = scope_.module == nullptr;
-    Symbol symbol;
-    symbol.kind = SymbolKind::structure;
-    symbol.structure = &made;
-    enter(made, symbol);
-    declarations_.structs.push_back({&made, &syntax, &scope_});
-    add(Declaration::Kind::structure)->structure = &made;
-}
-
-void Declarer::variants(ast::Variants const& syntax)
-{
-    Variants& made = fill(environment_.program.variants.emplace_back(), syntax);
-    made.kind = static_cast<VariantsKind>(syntax.variants_kind);
-    made.builtin = scope_.module == nullptr;
-    if (made.builtin && made.cpp_name.empty()) {
-        made.cpp_name = "janus::" + std::string(made.name);
-    }
-    Symbol symbol;
-    symbol.kind = SymbolKind::variants;
-    symbol.variants = &made;
-    enter(made, symbol);
-    declarations_.variants.push_back({&made, &syntax, &scope_});
-    add(Declaration::Kind::variants)->variants = &made;
-}
-
-void Declarer::trait(ast::Trait const& syntax)
-{
-    Trait& made = fill(environment_.program.traits.emplace_back(), syntax);
-    Symbol symbol;
-    symbol.kind = SymbolKind::trait;
-    symbol.trait = &made;
-    enter(made, symbol);
-    declarations_.traits.push_back({&made, &syntax, &scope_});
-    add(Declaration::Kind::trait)->trait = &made;
-}
-
-void Declarer::impl(ast::Impl const& syntax)
-{
-    Impl& made = environment_.program.impls.emplace_back();
-    declarations_.impls.push_back({&made, &syntax, &scope_});
-    add(Declaration::Kind::impl)->impl = &made;
-}
-
-void Declarer::alias(ast::Alias const& syntax)
-{
-    AliasEntity& made = fill(environment_.aliases.emplace_back(), syntax);
-    made.syntax = &syntax;
-    made.scope = &scope_;
-    Symbol symbol;
-    symbol.kind = SymbolKind::alias;
-    symbol.alias = &made;
-    enter(made, symbol);
-    declarations_.aliases.push_back({&made, &syntax, &scope_});
-}
-
-void Declarer::actor(ast::Actor const& syntax)
-{
-    Actor& made = fill(environment_.program.actors.emplace_back(), syntax);
-    made.grain = syntax.grain;
-    Symbol symbol;
-    symbol.kind = SymbolKind::actor;
-    symbol.actor = &made;
-    enter(made, symbol);
-    declarations_.actors.push_back({&made, &syntax, &scope_});
-    add(Declaration::Kind::actor)->actor = &made;
-}
-
-void Declarer::supervisor(ast::Supervisor const& syntax)
-{
-    Supervisor& made = fill(environment_.program.supervisors.emplace_back(), syntax);
-    Symbol symbol;
-    symbol.kind = SymbolKind::supervisor;
-    symbol.supervisor = &made;
-    enter(made, symbol);
-    declarations_.supervisors.push_back({&made, &syntax, &scope_});
-    add(Declaration::Kind::supervisor)->supervisor = &made;
-}
-
-void Declarer::extern_type(ast::Extern const& syntax)
-{
-    ExternType& made = fill(environment_.program.extern_types.emplace_back(), syntax);
-    made.cpp_name = cpp_name_of(syntax);
-    made.serializable = find_annotation(syntax.annotations, "serializable") != nullptr;
-    made.marks = read_c_marks(environment_, syntax.annotations);
-    Symbol symbol;
-    symbol.kind = SymbolKind::extern_type;
-    symbol.extern_type = &made;
-    enter(made, symbol);
-}
-
-/// Declares a C++ enum. Its cases get no numbers here, because the C++ header defines them.
-void Declarer::extern_enumeration(ast::Extern const& syntax)
-{
-    Variants& made = fill(environment_.program.variants.emplace_back(), syntax);
-    made.kind = VariantsKind::enumeration;
-    made.cpp_name = cpp_name_of(syntax);
-    made.payload_free = true;
-    for (ast::Name const name : syntax.cases) {
-        for (Case const& earlier : made.cases) {
-            if (earlier.name == name.text) {
-                environment_.report(
-                    diagnostic(Code::S0008, name.span, "case `{}` is declared twice", name.text)
-                        .at(earlier.span, "first declared here"));
-            }
-        }
-        Case& one = made.cases.emplace_back();
-        one.name = name.text;
-        one.span = name.span;
-    }
-    Symbol symbol;
-    symbol.kind = SymbolKind::variants;
-    symbol.variants = &made;
-    enter(made, symbol);
-    add(Declaration::Kind::variants)->variants = &made;
-}
-
-void Declarer::extern_(ast::Extern const& syntax)
-{
-    if (syntax.extern_kind == ast::ExternKind::type) {
-        return extern_type(syntax);
-    }
-    if (syntax.extern_kind == ast::ExternKind::enumeration) {
-        return extern_enumeration(syntax);
-    }
-    ast::Function const& signature = *syntax.function;
-    bool const prelude = scope_.module == nullptr;
-    Function* made = make_function(environment_, signature, scope_,
-                                   prelude ? FunctionKind::builtin : FunctionKind::extern_);
-    made->declaration = syntax.span;
-    made->visible = syntax.visible;
-    scope_.uses_visibility = scope_.uses_visibility || syntax.visible;
-    made->cpp_name = syntax.has_cpp_name ? syntax.cpp_name : signature.name.text;
-    made->c_abi = !syntax.has_cpp_name;
-    made->suspends = find_annotation(syntax.annotations, "waits") != nullptr;
-    made->error_matters = find_annotation(syntax.annotations, "optional") == nullptr;
-    made->property = prelude && find_annotation(syntax.annotations, "property") != nullptr;
-    made->blocking = find_annotation(syntax.annotations, "blocking") != nullptr;
-    made->simulable = prelude || find_annotation(syntax.annotations, "simulable") != nullptr;
-    made->foreign = prelude ? nullptr : read_foreign_function(environment_, syntax);
-    if (!prelude && !signature.owner.empty()) {
-        environment_.unsupported(signature.name.span, "an `extern` method",
-                                 "declare a plain `extern func`, and call it from a method");
-    }
-    std::string_view name = made->name;
-    if (!signature.owner.empty()) {
-        name = environment_.keep(fmt::format("{}.{}", signature.owner[0].text, made->name));
-    }
-    scope_.functions[name].push_back(made);
-    declarations_.functions.push_back({made, &signature, &scope_});
-    add(Declaration::Kind::function)->function = made;
-}
-
-void Declarer::global(ast::Stmt const& syntax, ast::Name name, bool mutable_, bool visible)
-{
-    Global& made = environment_.program.globals.emplace_back();
-    made.name = name.text;
-    made.span = name.span;
-    made.declaration = syntax.span;
-    made.module = scope_.module;
-    made.mutable_ = mutable_;
-    made.visible = visible;
-    scope_.uses_visibility = scope_.uses_visibility || visible;
-    Symbol symbol;
-    symbol.kind = SymbolKind::global;
-    symbol.global = &made;
-    enter(made, symbol);
-    declarations_.globals.push_back({&made, &syntax, &scope_});
-    environment_.global_syntax.emplace(&made, GlobalSyntax{&syntax, &scope_});
-    add(Declaration::Kind::global)->global = &made;
-}
-
-/// Declares a test as a function without parameters. An error that it returns fails the test.
-void Declarer::test(ast::Test const& syntax)
-{
-    if (!tests_) {
-        return;
-    }
-    Function& made = environment_.program.functions.emplace_back();
-    made.name = environment_.keep(test_name(syntax.title));
-    made.span = made.declaration = syntax.span;
-    made.module = scope_.module;
-    made.result =
-        environment_.result(environment_.scalar(TypeKind::void_), environment_.open_error());
-    declarations_.tests.push_back({&made, &syntax, &scope_});
-    scope_.module->tests.push_back({syntax.title, syntax.span, &made});
-}
-
-/// Returns the scope of the namespace `outer`, creating it on first use. A type may share the name.
-ModuleScope& Declarer::space(ast::Name outer)
-{
-    Symbol const earlier = scope_.find_own(outer.text);
-    if (earlier.module && earlier.module->parent == &scope_) {
-        return *earlier.module;
-    }
-    ModuleScope& inner = inner_scope(environment_, scope_);
-    inner.prefix = environment_.keep(fmt::format("{}{}.", scope_.prefix, outer.text));
-    if (earlier.is_type()) {
-        scope_.names[outer.text].module = &inner;
-        return inner;
-    }
-    Entity entity;
-    entity.name = outer.text;
-    entity.span = outer.span;
-    entity.visible = true;
-    Symbol symbol;
-    symbol.kind = SymbolKind::module;
-    symbol.module = &inner;
-    enter(entity, symbol);
-    return inner;
-}
-
-void Declarer::name_space(ast::Namespace const& syntax)
-{
-    Declarer declarer{environment_, declarations_, space(syntax.name), tests_};
-    for (ast::Item const& item : syntax.items) {
-        if (item.kind == ast::ItemKind::statement) {
-            declarer.statement(*item.statement, false, false);
-        }
-    }
-}
-
-void Declarer::declaration(ast::Decl const& declaration)
-{
-    switch (declaration.kind) {
-    case ast::DeclKind::function:
-        return function(ast::as<ast::Function>(declaration));
-    case ast::DeclKind::extern_:
-        return extern_(ast::as<ast::Extern>(declaration));
-    case ast::DeclKind::structure:
-        return structure(ast::as<ast::Struct>(declaration));
-    case ast::DeclKind::variants:
-        return variants(ast::as<ast::Variants>(declaration));
-    case ast::DeclKind::trait:
-        return trait(ast::as<ast::Trait>(declaration));
-    case ast::DeclKind::impl:
-        return impl(ast::as<ast::Impl>(declaration));
-    case ast::DeclKind::alias:
-        return alias(ast::as<ast::Alias>(declaration));
-    case ast::DeclKind::actor:
-        return actor(ast::as<ast::Actor>(declaration));
-    case ast::DeclKind::supervisor:
-        return supervisor(ast::as<ast::Supervisor>(declaration));
-    case ast::DeclKind::test:
-        return test(ast::as<ast::Test>(declaration));
-    case ast::DeclKind::namespace_:
-        return name_space(ast::as<ast::Namespace>(declaration));
-    case ast::DeclKind::error:
-        return;
-    }
-}
-
-void Declarer::statement(ast::Stmt const& statement, bool entry, bool script)
-{
-    if (auto const* nested = ast::get_if<ast::DeclStmt>(&statement)) {
-        return declaration(*nested->declaration);
-    }
-    if (statement.kind == ast::StmtKind::error && !script) {
-        return;
-    }
-    if (entry && script) {
-        declarations_.script.push_back(&statement);
-        return;
-    }
-    if (auto const* let = ast::get_if<ast::Let>(&statement); let && !let->otherwise) {
-        auto const* name = ast::get_if<ast::PathPattern>(let->pattern);
-        if (name && name->path.size() == 1 && !name->positional && !name->named) {
-            return global(statement, name->path[0], let->mutable_, let->visible);
-        }
-        if (auto const parts = module_parts(environment_, *let); !parts.empty()) {
-            for (ast::Let const* part : parts) {
-                this->statement(*part, false, false);
-            }
-            return;
-        }
-    }
-    if (auto const* var = ast::get_if<ast::Var>(&statement)) {
-        return global(statement, var->name, true, var->visible);
-    }
-    if (std::optional<Diagnostic> misspelt = misspelt_declaration(statement, scope_)) {
-        return environment_.report(std::move(*misspelt));
-    }
-    environment_.report(
-        diagnostic(Code::P0010, statement.span, "this statement is outside any function")
-            .suggest(entry ? "move it into `func main`"
-                           : "only the first file of a program may have file-level statements"));
-}
 
 } // namespace
 

@@ -773,23 +773,6 @@ constexpr std::int64_t max_array_size = 1 << 20;
 /// Bounds the recursion, because constants may be defined in terms of each other.
 constexpr int max_size_depth = 32;
 
-class SizeReader {
-public:
-    SizeReader(Environment& environment, TypeContext const& context)
-        : environment_(environment), context_(context)
-    {}
-
-    Number read(ast::Expr const* value, int depth = 0);
-
-private:
-    Number named(ast::Expr const* value, int depth);
-    Number combined(ast::Binary const& operation, int depth);
-    Number global(Global const* global, int depth);
-
-    Environment& environment_;
-    TypeContext const& context_;
-};
-
 Number combine(ast::BinaryOp op, std::int64_t left, std::int64_t right)
 {
     std::int64_t result = 0;
@@ -810,62 +793,73 @@ Number combine(ast::BinaryOp op, std::int64_t left, std::int64_t right)
     }
 }
 
-Number SizeReader::global(Global const* global, int depth)
-{
-    auto const found = environment_.global_syntax.find(global);
-    if (found == environment_.global_syntax.end() || global->mutable_) {
-        return {};
-    }
-    auto const* let = ast::get_if<ast::Let>(found->second.statement);
-    return let && let->value ? read(let->value, depth + 1) : Number{};
-}
+class SizeReader {
+public:
+    SizeReader(Environment& environment, TypeContext const& context)
+        : environment_(environment), context_(context)
+    {}
 
-/// Evaluates the name of a constant, such as `N` or `limits.N`.
-Number SizeReader::named(ast::Expr const* value, int depth)
-{
-    if (auto const* name = ast::get_if<ast::NameExpr>(value)) {
-        if (Local const* local =
-                context_.locals ? context_.locals->find(name->name.text) : nullptr) {
-            auto const found = environment_.local_constants.find(local);
-            return found == environment_.local_constants.end() ? Number{}
-                                                               : read(found->second, depth + 1);
+    Number read(ast::Expr const* value, int depth = 0)
+    {
+        if (depth > max_size_depth) {
+            return {};
         }
-        return global(context_.scope->find(name->name.text).global, depth);
+        if (auto const* literal = ast::get_if<ast::IntLiteral>(value)) {
+            return literal->too_large || literal->high || literal->low >> 62
+                       ? Number{}
+                       : static_cast<std::int64_t>(literal->low);
+        }
+        if (value->kind == ast::ExprKind::paren) {
+            return read(static_cast<ast::Wrapped const*>(value)->operand, depth + 1);
+        }
+        if (auto const* operation = ast::get_if<ast::Binary>(value)) {
+            return combined(*operation, depth);
+        }
+        return named(value, depth);
     }
-    auto const* member = ast::get_if<ast::Member>(value);
-    auto const* space = member ? ast::get_if<ast::NameExpr>(member->base) : nullptr;
-    Symbol const module =
-        space ? context_.scope->find_before(space->name.text, member->name.text) : Symbol{};
-    return module.kind == SymbolKind::module
-               ? global(module.module->find_own(member->name.text).global, depth)
-               : Number{};
-}
 
-Number SizeReader::combined(ast::Binary const& operation, int depth)
-{
-    Number const left = read(operation.left, depth + 1);
-    Number const right = read(operation.right, depth + 1);
-    return left && right ? combine(operation.op, *left, *right) : Number{};
-}
+private:
+    /// Evaluates the name of a constant, such as `N` or `limits.N`.
+    Number named(ast::Expr const* value, int depth)
+    {
+        if (auto const* name = ast::get_if<ast::NameExpr>(value)) {
+            if (Local const* local =
+                    context_.locals ? context_.locals->find(name->name.text) : nullptr) {
+                auto const found = environment_.local_constants.find(local);
+                return found == environment_.local_constants.end() ? Number{}
+                                                                   : read(found->second, depth + 1);
+            }
+            return global(context_.scope->find(name->name.text).global, depth);
+        }
+        auto const* member = ast::get_if<ast::Member>(value);
+        auto const* space = member ? ast::get_if<ast::NameExpr>(member->base) : nullptr;
+        Symbol const module =
+            space ? context_.scope->find_before(space->name.text, member->name.text) : Symbol{};
+        return module.kind == SymbolKind::module
+                   ? global(module.module->find_own(member->name.text).global, depth)
+                   : Number{};
+    }
 
-Number SizeReader::read(ast::Expr const* value, int depth)
-{
-    if (depth > max_size_depth) {
-        return {};
+    Number combined(ast::Binary const& operation, int depth)
+    {
+        Number const left = read(operation.left, depth + 1);
+        Number const right = read(operation.right, depth + 1);
+        return left && right ? combine(operation.op, *left, *right) : Number{};
     }
-    if (auto const* literal = ast::get_if<ast::IntLiteral>(value)) {
-        return literal->too_large || literal->high || literal->low >> 62
-                   ? Number{}
-                   : static_cast<std::int64_t>(literal->low);
+
+    Number global(Global const* global, int depth)
+    {
+        auto const found = environment_.global_syntax.find(global);
+        if (found == environment_.global_syntax.end() || global->mutable_) {
+            return {};
+        }
+        auto const* let = ast::get_if<ast::Let>(found->second.statement);
+        return let && let->value ? read(let->value, depth + 1) : Number{};
     }
-    if (value->kind == ast::ExprKind::paren) {
-        return read(static_cast<ast::Wrapped const*>(value)->operand, depth + 1);
-    }
-    if (auto const* operation = ast::get_if<ast::Binary>(value)) {
-        return combined(*operation, depth);
-    }
-    return named(value, depth);
-}
+
+    Environment& environment_;
+    TypeContext const& context_;
+};
 
 /// Returns the name if the size is a single undeclared name, and an empty name otherwise.
 ast::Name unknown_name(TypeContext const& context, ast::Expr const& size)

@@ -476,6 +476,18 @@ void expand(Row const& row, std::vector<Row>& rows)
     }
 }
 
+void add(std::vector<Witness>& found, std::vector<Witness> more, std::size_t limit)
+{
+    for (Witness& witness : more) {
+        if (found.size() >= limit) {
+            return;
+        }
+        if (std::ranges::find(found, witness) == found.end()) {
+            found.push_back(std::move(witness));
+        }
+    }
+}
+
 class WitnessSearch {
 public:
     explicit WitnessSearch(TypeRef scrutinee) : scrutinee_(scrutinee) {}
@@ -489,12 +501,87 @@ public:
     }
 
 private:
-    std::vector<Witness> find(std::vector<Row> const& rows, Row const& wanted, std::size_t limit);
+    std::vector<Witness> find(std::vector<Row> const& rows, Row const& wanted, std::size_t limit)
+    {
+        if (wanted.empty()) {
+            return rows.empty() ? std::vector<Witness>{Witness{}} : std::vector<Witness>{};
+        }
+        if (++steps_ > step_limit) {
+            return {Witness(wanted.size(), "_")};
+        }
+        std::vector<Row> expanded;
+        for (Row const& row : rows) {
+            expand(row, expanded);
+        }
+        std::vector<Row> alternatives;
+        expand(wanted, alternatives);
+        std::vector<Witness> found;
+        for (Row const& alternative : alternatives) {
+            add(found, find_for(alternative[0], expanded, alternative, limit), limit);
+        }
+        return found;
+    }
+
+    /// Continues `find` once the first column has no alternatives left.
     std::vector<Witness> find_for(Pattern const* first, std::vector<Row> const& rows,
-                                  Row const& wanted, std::size_t limit);
+                                  Row const& wanted, std::size_t limit)
+    {
+        std::vector<Pattern const*> column;
+        if (first) {
+            column.push_back(first);
+        }
+        for (Row const& row : rows) {
+            if (row[0]) {
+                column.push_back(row[0]);
+            }
+        }
+        TypeRef type = std::exchange(first_type_, nullptr);
+        if (!type && !column.empty()) {
+            type = column[0]->type;
+        }
+        std::vector<Constructor> constructors;
+        if (type) {
+            constructors = split(type, column);
+        } else {
+            constructors = {{.kind = Constructor::Kind::other}};
+        }
+
+        std::vector<Witness> found;
+        for (Constructor const& constructor : constructors) {
+            if (found.size() >= limit) {
+                break;
+            }
+            if (!first || covers(*first, constructor)) {
+                add(found, find_under(constructor, type, rows, wanted, limit), limit);
+            }
+        }
+        return found;
+    }
+
+    /// Continues `find` for the values whose first column was built by `constructor`.
     std::vector<Witness> find_under(Constructor const& constructor, TypeRef type,
                                     std::vector<Row> const& rows, Row const& wanted,
-                                    std::size_t limit);
+                                    std::size_t limit)
+    {
+        auto specialise = [&](Row const& row) {
+            return replace_first(row, row[0] ? parts(*row[0], constructor)
+                                             : Row(constructor.arity, nullptr));
+        };
+        std::vector<Row> remaining;
+        for (Row const& row : rows) {
+            if (!row[0] || covers(*row[0], constructor)) {
+                remaining.push_back(specialise(row));
+            }
+        }
+        std::vector<Witness> found = find(remaining, specialise(wanted), limit);
+        for (Witness& witness : found) {
+            auto end = witness.begin() + static_cast<std::ptrdiff_t>(constructor.arity);
+            std::string text = pattern_text(type, constructor, {witness.begin(), end});
+            witness.erase(witness.begin(), end);
+            witness.insert(witness.begin(), std::move(text));
+        }
+        return found;
+    }
 
     TypeRef scrutinee_;
     // The type of the outermost column, until that column is split. It is kept so that the column
@@ -502,101 +589,6 @@ private:
     TypeRef first_type_ = nullptr;
     int steps_ = 0;
 };
-
-void add(std::vector<Witness>& found, std::vector<Witness> more, std::size_t limit)
-{
-    for (Witness& witness : more) {
-        if (found.size() >= limit) {
-            return;
-        }
-        if (std::ranges::find(found, witness) == found.end()) {
-            found.push_back(std::move(witness));
-        }
-    }
-}
-
-std::vector<Witness> WitnessSearch::find(std::vector<Row> const& rows, Row const& wanted,
-                                         std::size_t limit)
-{
-    if (wanted.empty()) {
-        return rows.empty() ? std::vector<Witness>{Witness{}} : std::vector<Witness>{};
-    }
-    if (++steps_ > step_limit) {
-        return {Witness(wanted.size(), "_")};
-    }
-    std::vector<Row> expanded;
-    for (Row const& row : rows) {
-        expand(row, expanded);
-    }
-    std::vector<Row> alternatives;
-    expand(wanted, alternatives);
-    std::vector<Witness> found;
-    for (Row const& alternative : alternatives) {
-        add(found, find_for(alternative[0], expanded, alternative, limit), limit);
-    }
-    return found;
-}
-
-/// Continues `find` once the first column has no alternatives left.
-std::vector<Witness> WitnessSearch::find_for(Pattern const* first, std::vector<Row> const& rows,
-                                             Row const& wanted, std::size_t limit)
-{
-    std::vector<Pattern const*> column;
-    if (first) {
-        column.push_back(first);
-    }
-    for (Row const& row : rows) {
-        if (row[0]) {
-            column.push_back(row[0]);
-        }
-    }
-    TypeRef type = std::exchange(first_type_, nullptr);
-    if (!type && !column.empty()) {
-        type = column[0]->type;
-    }
-    std::vector<Constructor> constructors;
-    if (type) {
-        constructors = split(type, column);
-    } else {
-        constructors = {{.kind = Constructor::Kind::other}};
-    }
-
-    std::vector<Witness> found;
-    for (Constructor const& constructor : constructors) {
-        if (found.size() >= limit) {
-            break;
-        }
-        if (!first || covers(*first, constructor)) {
-            add(found, find_under(constructor, type, rows, wanted, limit), limit);
-        }
-    }
-    return found;
-}
-
-/// Continues `find` for the values whose first column was built by `constructor`.
-std::vector<Witness> WitnessSearch::find_under(Constructor const& constructor, TypeRef type,
-                                               std::vector<Row> const& rows, Row const& wanted,
-                                               std::size_t limit)
-{
-    auto specialise = [&](Row const& row) {
-        return replace_first(row, row[0] ? parts(*row[0], constructor)
-                                         : Row(constructor.arity, nullptr));
-    };
-    std::vector<Row> remaining;
-    for (Row const& row : rows) {
-        if (!row[0] || covers(*row[0], constructor)) {
-            remaining.push_back(specialise(row));
-        }
-    }
-    std::vector<Witness> found = find(remaining, specialise(wanted), limit);
-    for (Witness& witness : found) {
-        auto end = witness.begin() + static_cast<std::ptrdiff_t>(constructor.arity);
-        std::string text = pattern_text(type, constructor, {witness.begin(), end});
-        witness.erase(witness.begin(), end);
-        witness.insert(witness.begin(), std::move(text));
-    }
-    return found;
-}
 
 /// Returns the case if the pattern matches every value of one case, and null otherwise.
 Case const* whole_case(Pattern const* pattern)

@@ -33,6 +33,13 @@ template <class Record, class Key> void keep_last(std::vector<Record>& records, 
     records.erase(records.begin(), first.base());
 }
 
+std::vector<TypeRef> own_type_arguments(std::vector<TypeParameter> const& generics)
+{
+    std::vector<TypeRef> types;
+    std::ranges::transform(generics, std::back_inserter(types), &TypeParameter::type);
+    return types;
+}
+
 class IndexBuilder {
 public:
     IndexBuilder(ModuleScope const& scope, source::SourceFile const& file) : file_(file)
@@ -60,8 +67,73 @@ public:
         copy(&FileIndex::regions, &Region::range);
     }
 
-    void add_declarations(Environment const& environment);
-    FileIndex finish() &&;
+    void add_declarations(Environment const& environment)
+    {
+        Program& program = environment.program;
+        auto const no_parts = [](Entity const&) {};
+        define_all(program.structs, [&](Struct& one) {
+            for (std::size_t at = 0; !one.is_row && !one.implied && at < one.fields.size(); ++at) {
+                define(one.fields[at],
+                       program.types.structure(&one, own_type_arguments(one.generics)));
+            }
+        });
+        define_all(program.variants, [&](Variants& one) {
+            TypeRef const type = program.types.variants(&one, own_type_arguments(one.generics));
+            for (Case const& case_ : one.cases) {
+                define(case_, type);
+                for (Field const& field : case_.fields) {
+                    define(field, type);
+                }
+            }
+        });
+        for (Function const& function : program.functions) {
+            if (is_here(function.span) && function.kind != FunctionKind::closure &&
+                !function.variant_of && !(is_trait_method(function) && function.mutates_self)) {
+                define(function);
+                define_locals(function.parameters);
+            }
+        }
+        define_all(program.actors, [&](Actor const& one) {
+            define_locals(one.parameters);
+            define_locals(one.state_locals);
+            for (Hook const& hook : one.hooks) {
+                define_locals(hook.parameters);
+            }
+            if (one.message_local) {
+                define(*one.message_local);
+            }
+        });
+        define_all(program.supervisors,
+                   [&](Supervisor const& one) { define_locals(one.parameters); });
+        define_all(program.traits, no_parts);
+        define_all(program.globals, no_parts);
+        define_all(program.extern_types, no_parts);
+        define_all(environment.aliases, no_parts);
+    }
+
+    FileIndex finish() &&
+    {
+        finish_references();
+        finish_members();
+        finish_calls();
+        keep_last(index_.expressions, [](TypedExpression const& one) {
+            return std::pair(one.span.begin, one.span.end);
+        });
+        // A `send_after` is recorded after the `send` that it is made from.
+        keep_last(index_.messages,
+                  [](MessageSite const& one) { return std::pair(one.span.begin, one.span.end); });
+        keep_last(index_.arms, [](ArmSite const& one) { return one.head.begin; });
+        std::erase_if(index_.locals,
+                      [](VisibleLocal const& one) { return one.local->name.empty(); });
+        for (VisibleLocal& one : index_.locals) {
+            one.range.end = one.has_open_end ? skip(one.range.end, " \t\r\n") : one.range.end;
+        }
+        std::ranges::stable_sort(index_.locals, {},
+                                 [](VisibleLocal const& one) { return one.range.begin; });
+        std::ranges::stable_sort(index_.regions, {},
+                                 [](Region const& one) { return one.range.begin; });
+        return std::move(index_);
+    }
 
 private:
     [[nodiscard]] bool is_here(Span span) const { return span.file == file_.id(); }
@@ -98,126 +170,52 @@ private:
             std::min(file_.text().find_first_not_of(blanks, offset), file_.text().size()));
     }
 
-    void finish_references();
-    void finish_members();
-    void finish_calls();
+    void finish_references()
+    {
+        std::erase_if(index_.references, [this](Reference const& one) {
+            return one.span.empty() || !is_spelled_as(one, file_.text(one.span));
+        });
+        std::ranges::stable_partition(index_.references, std::not_fn(&Reference::is_definition));
+        keep_last(index_.references, [](Reference const& one) {
+            return std::pair(one.span.begin, std::holds_alternative<Field const*>(one.target));
+        });
+    }
+
+    void finish_members()
+    {
+        std::erase_if(index_.members, [this](MemberSite const& one) {
+            return one.name.begin == 0 || file_.text()[one.name.begin - 1] != '.';
+        });
+        // The first record counts, unless its receiver has an error.
+        std::ranges::stable_partition(index_.members, [](MemberSite const& one) {
+            return !one.type || one.type->kind != TypeKind::error;
+        });
+        std::ranges::reverse(index_.members);
+        keep_last(index_.members, [](MemberSite const& one) { return one.name.begin; });
+    }
+
+    void finish_calls()
+    {
+        for (CallSite& call : index_.calls) {
+            Reference const* const named =
+                call.callee || call.name.empty() ? nullptr : index_.reference_at(call.name.begin);
+            if (named && std::holds_alternative<Function const*>(named->target) &&
+                !(call.node && call.node->kind == ExprKind::intrinsic)) {
+                call.callee = std::get<Function const*>(named->target);
+            }
+            call.waits = (call.callee && call.callee->suspends) || (call.node && waits(*call.node));
+            // The cursor of an unfinished call may be after the blanks that follow it.
+            if (!call.arguments.empty() && call.arguments.back().end == call.span.end) {
+                call.span.end = skip(call.span.end, " \t");
+            }
+        }
+        keep_last(index_.calls,
+                  [](CallSite const& one) { return std::pair(one.span.begin, one.span.end); });
+    }
 
     source::SourceFile const& file_;
     FileIndex index_;
 };
-
-std::vector<TypeRef> own_type_arguments(std::vector<TypeParameter> const& generics)
-{
-    std::vector<TypeRef> types;
-    std::ranges::transform(generics, std::back_inserter(types), &TypeParameter::type);
-    return types;
-}
-
-void IndexBuilder::add_declarations(Environment const& environment)
-{
-    Program& program = environment.program;
-    auto const no_parts = [](Entity const&) {};
-    define_all(program.structs, [&](Struct& one) {
-        for (std::size_t at = 0; !one.is_row && !one.implied && at < one.fields.size(); ++at) {
-            define(one.fields[at], program.types.structure(&one, own_type_arguments(one.generics)));
-        }
-    });
-    define_all(program.variants, [&](Variants& one) {
-        TypeRef const type = program.types.variants(&one, own_type_arguments(one.generics));
-        for (Case const& case_ : one.cases) {
-            define(case_, type);
-            for (Field const& field : case_.fields) {
-                define(field, type);
-            }
-        }
-    });
-    for (Function const& function : program.functions) {
-        if (is_here(function.span) && function.kind != FunctionKind::closure &&
-            !function.variant_of && !(is_trait_method(function) && function.mutates_self)) {
-            define(function);
-            define_locals(function.parameters);
-        }
-    }
-    define_all(program.actors, [&](Actor const& one) {
-        define_locals(one.parameters);
-        define_locals(one.state_locals);
-        for (Hook const& hook : one.hooks) {
-            define_locals(hook.parameters);
-        }
-        if (one.message_local) {
-            define(*one.message_local);
-        }
-    });
-    define_all(program.supervisors, [&](Supervisor const& one) { define_locals(one.parameters); });
-    define_all(program.traits, no_parts);
-    define_all(program.globals, no_parts);
-    define_all(program.extern_types, no_parts);
-    define_all(environment.aliases, no_parts);
-}
-
-void IndexBuilder::finish_references()
-{
-    std::erase_if(index_.references, [this](Reference const& one) {
-        return one.span.empty() || !is_spelled_as(one, file_.text(one.span));
-    });
-    std::ranges::stable_partition(index_.references, std::not_fn(&Reference::is_definition));
-    keep_last(index_.references, [](Reference const& one) {
-        return std::pair(one.span.begin, std::holds_alternative<Field const*>(one.target));
-    });
-}
-
-void IndexBuilder::finish_members()
-{
-    std::erase_if(index_.members, [this](MemberSite const& one) {
-        return one.name.begin == 0 || file_.text()[one.name.begin - 1] != '.';
-    });
-    // The first record counts, unless its receiver has an error.
-    std::ranges::stable_partition(index_.members, [](MemberSite const& one) {
-        return !one.type || one.type->kind != TypeKind::error;
-    });
-    std::ranges::reverse(index_.members);
-    keep_last(index_.members, [](MemberSite const& one) { return one.name.begin; });
-}
-
-void IndexBuilder::finish_calls()
-{
-    for (CallSite& call : index_.calls) {
-        Reference const* const named =
-            call.callee || call.name.empty() ? nullptr : index_.reference_at(call.name.begin);
-        if (named && std::holds_alternative<Function const*>(named->target) &&
-            !(call.node && call.node->kind == ExprKind::intrinsic)) {
-            call.callee = std::get<Function const*>(named->target);
-        }
-        call.waits = (call.callee && call.callee->suspends) || (call.node && waits(*call.node));
-        // The cursor of an unfinished call may be after the blanks that follow it.
-        if (!call.arguments.empty() && call.arguments.back().end == call.span.end) {
-            call.span.end = skip(call.span.end, " \t");
-        }
-    }
-    keep_last(index_.calls,
-              [](CallSite const& one) { return std::pair(one.span.begin, one.span.end); });
-}
-
-FileIndex IndexBuilder::finish() &&
-{
-    finish_references();
-    finish_members();
-    finish_calls();
-    keep_last(index_.expressions,
-              [](TypedExpression const& one) { return std::pair(one.span.begin, one.span.end); });
-    // A `send_after` is recorded after the `send` that it is made from.
-    keep_last(index_.messages,
-              [](MessageSite const& one) { return std::pair(one.span.begin, one.span.end); });
-    keep_last(index_.arms, [](ArmSite const& one) { return one.head.begin; });
-    std::erase_if(index_.locals, [](VisibleLocal const& one) { return one.local->name.empty(); });
-    for (VisibleLocal& one : index_.locals) {
-        one.range.end = one.has_open_end ? skip(one.range.end, " \t\r\n") : one.range.end;
-    }
-    std::ranges::stable_sort(index_.locals, {},
-                             [](VisibleLocal const& one) { return one.range.begin; });
-    std::ranges::stable_sort(index_.regions, {}, [](Region const& one) { return one.range.begin; });
-    return std::move(index_);
-}
 
 } // namespace
 

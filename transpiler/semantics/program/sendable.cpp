@@ -23,74 +23,119 @@ class Check {
 public:
     explicit Check(bool storable) : storable_(storable) {}
 
-    Reason of(TypeRef type);
+    Reason of(TypeRef type)
+    {
+        switch (type->kind) {
+        case TypeKind::structure:
+            return of_structure(type);
+        case TypeKind::variants:
+            return of_variants(type);
+        case TypeKind::function: // A closure's captures are checked where it is sent.
+            return storable_ ? rejection(type, "is a function") : of_arguments(type);
+        case TypeKind::one_of:
+            return storable_ ? rejection(type, "is a message of one of several protocols")
+                             : of_arguments(type);
+        case TypeKind::range:
+            return storable_ ? Reason(rejection(type, "is a range; store its two ends instead"))
+                             : std::nullopt;
+        case TypeKind::reference:
+            return rejection(type, "is a reference to a value that it does not own");
+        case TypeKind::slice:
+            return rejection(type, "is a slice of elements that it does not own");
+        case TypeKind::dyn:
+            return rejection(type, "is a reference to a value of unknown type");
+        case TypeKind::extern_type:
+            if (type->extern_type->serializable) {
+                return std::nullopt;
+            }
+            return rejection(type,
+                             type->extern_type->is_handle()
+                                 ? "is a handle of a C object, which exists only in this process"
+                                 : "is a C++ type that is not declared `@serializable`");
+        case TypeKind::supervisor_ref:
+            return rejection(type, "is a supervisor; send its children instead");
+        default:
+            return of_arguments(type);
+        }
+    }
 
 private:
-    Reason of_arguments(TypeRef type);
-    Reason of_structure(TypeRef type);
-    Reason of_variants(TypeRef type);
+    Reason of_arguments(TypeRef type)
+    {
+        for (TypeRef argument : type->arguments) {
+            if (Reason reason = of(argument)) {
+                return reason;
+            }
+        }
+        return std::nullopt;
+    }
+
+    Reason of_structure(TypeRef type)
+    {
+        Struct const& structure = *type->structure;
+        if (structure.builtin) {
+            if (structure.name == "Task") {
+                return rejection(type, "is a running task");
+            }
+            if (structure.name == "Iter") {
+                return rejection(type, "iterates over elements that it does not own");
+            }
+            if (structure.name == "ActorRef") { // its protocol is checked where it is declared
+                return storable_
+                           ? Reason(rejection(
+                                 type, "may refer to an actor that does not outlive the process"))
+                           : std::nullopt;
+            }
+            if (structure.name == "GrainRef") {
+                return std::nullopt;
+            }
+            if (storable_ && structure.name == "ClusterGroup") {
+                return rejection(type, "is a group; store its name instead");
+            }
+            if (storable_ && (is_handle(type) || structure.name == "Pid")) {
+                return rejection(type, "does not outlive the process");
+            }
+        }
+        if (Reason reason = of_arguments(type)) {
+            return reason;
+        }
+        return enter(&structure) ? of_fields(structure.fields, std::string{structure.name})
+                                 : std::nullopt;
+    }
+
+    Reason of_variants(TypeRef type)
+    {
+        if (Reason reason = of_arguments(type)) {
+            return reason;
+        }
+        Variants const& variants = *type->variants;
+        if (!enter(&variants)) {
+            return std::nullopt;
+        }
+        for (Case const& case_ : variants.cases) {
+            std::string const owner = fmt::format("{}.{}", variants.name, case_.name);
+            if (Reason reason = of_fields(case_.fields, owner)) {
+                return reason;
+            }
+        }
+        return std::nullopt;
+    }
+
     template <class Fields> Reason of_fields(Fields const& fields, std::string const& owner);
 
     /// Returns false if the entity was visited before, which ends the search in a recursive type.
-    bool enter(void const* entity);
+    bool enter(void const* entity)
+    {
+        if (std::ranges::find(entered_, entity) != entered_.end()) {
+            return false;
+        }
+        entered_.push_back(entity);
+        return true;
+    }
 
     bool storable_;
     std::vector<void const*> entered_;
 };
-
-bool Check::enter(void const* entity)
-{
-    if (std::ranges::find(entered_, entity) != entered_.end()) {
-        return false;
-    }
-    entered_.push_back(entity);
-    return true;
-}
-
-Reason Check::of(TypeRef type)
-{
-    switch (type->kind) {
-    case TypeKind::structure:
-        return of_structure(type);
-    case TypeKind::variants:
-        return of_variants(type);
-    case TypeKind::function: // A closure's captures are checked where it is sent.
-        return storable_ ? rejection(type, "is a function") : of_arguments(type);
-    case TypeKind::one_of:
-        return storable_ ? rejection(type, "is a message of one of several protocols")
-                         : of_arguments(type);
-    case TypeKind::range:
-        return storable_ ? Reason(rejection(type, "is a range; store its two ends instead"))
-                         : std::nullopt;
-    case TypeKind::reference:
-        return rejection(type, "is a reference to a value that it does not own");
-    case TypeKind::slice:
-        return rejection(type, "is a slice of elements that it does not own");
-    case TypeKind::dyn:
-        return rejection(type, "is a reference to a value of unknown type");
-    case TypeKind::extern_type:
-        if (type->extern_type->serializable) {
-            return std::nullopt;
-        }
-        return rejection(type, type->extern_type->is_handle()
-                                   ? "is a handle of a C object, which exists only in this process"
-                                   : "is a C++ type that is not declared `@serializable`");
-    case TypeKind::supervisor_ref:
-        return rejection(type, "is a supervisor; send its children instead");
-    default:
-        return of_arguments(type);
-    }
-}
-
-Reason Check::of_arguments(TypeRef type)
-{
-    for (TypeRef argument : type->arguments) {
-        if (Reason reason = of(argument)) {
-            return reason;
-        }
-    }
-    return std::nullopt;
-}
 
 template <class Fields> Reason Check::of_fields(Fields const& fields, std::string const& owner)
 {
@@ -104,56 +149,6 @@ template <class Fields> Reason Check::of_fields(Fields const& fields, std::strin
                 return fmt::format("in `{}`: {}", owner, *reason);
             }
             return fmt::format("field `{}` of `{}`: {}", field.name, owner, *reason);
-        }
-    }
-    return std::nullopt;
-}
-
-Reason Check::of_structure(TypeRef type)
-{
-    Struct const& structure = *type->structure;
-    if (structure.builtin) {
-        if (structure.name == "Task") {
-            return rejection(type, "is a running task");
-        }
-        if (structure.name == "Iter") {
-            return rejection(type, "iterates over elements that it does not own");
-        }
-        if (structure.name == "ActorRef") { // its protocol is checked where it is declared
-            return storable_ ? Reason(rejection(
-                                   type, "may refer to an actor that does not outlive the process"))
-                             : std::nullopt;
-        }
-        if (structure.name == "GrainRef") {
-            return std::nullopt;
-        }
-        if (storable_ && structure.name == "ClusterGroup") {
-            return rejection(type, "is a group; store its name instead");
-        }
-        if (storable_ && (is_handle(type) || structure.name == "Pid")) {
-            return rejection(type, "does not outlive the process");
-        }
-    }
-    if (Reason reason = of_arguments(type)) {
-        return reason;
-    }
-    return enter(&structure) ? of_fields(structure.fields, std::string{structure.name})
-                             : std::nullopt;
-}
-
-Reason Check::of_variants(TypeRef type)
-{
-    if (Reason reason = of_arguments(type)) {
-        return reason;
-    }
-    Variants const& variants = *type->variants;
-    if (!enter(&variants)) {
-        return std::nullopt;
-    }
-    for (Case const& case_ : variants.cases) {
-        std::string const owner = fmt::format("{}.{}", variants.name, case_.name);
-        if (Reason reason = of_fields(case_.fields, owner)) {
-            return reason;
         }
     }
     return std::nullopt;

@@ -18,37 +18,6 @@ namespace janus::semantics::workflow {
 // The frame is the struct in which a workflow stores its variables. It is flat, so that each
 // collection in it has a journal and is not written again at every step.
 
-class StoredFrame final : private Visitor {
-public:
-    /// Declares the struct, and adds the fields of a workflow to the grain.
-    StoredFrame(Machine const& machine, Nodes& nodes, Actor& grain);
-
-    /// Replaces the stored locals in the code with members of the frame.
-    void rewrite(Expr*& code) { visit(code); }
-
-private:
-    Local* add_field(std::string_view name, TypeRef type);
-    Expr* member(Local const* local, Span span);
-    Expr* read(Local const* local, Span span);
-    void rewrite_let(Let const& let, Statements& code);
-    void rewrite_block(Block& block);
-    void copy_captures(Expr*& closure);
-
-    using Visitor::visit;
-    void visit(Expr*& slot) override;
-    void visit_function(Function& function) override;
-    void bind(Local& local) override;
-
-    Machine const& machine_;
-    Nodes& nodes_;
-    Actor& grain_;
-    Local* frame_ = nullptr;
-    Local* input_ = nullptr;
-    std::unordered_map<Local const*, Variable const*> variables_;
-    std::unordered_map<Local const*, Field const*> members_;
-    Statements* before_ = nullptr; // the statements before the one that is being rewritten
-};
-
 /// Returns whether a default calls a function, which a blank value must not do.
 template <class Fields> static bool has_computed_default(Fields const& fields)
 {
@@ -92,170 +61,192 @@ static bool is_transition(Stmt const& statement)
            !as<Block>(*value).value;
 }
 
-StoredFrame::StoredFrame(Machine const& machine, Nodes& nodes, Actor& grain)
-    : machine_(machine), nodes_(nodes), grain_(grain)
-{
-    Environment& environment = nodes.environment;
-    Struct& type = environment.program.structs.emplace_back();
-    type.name = environment.keep(fmt::format("{}Frame", grain.name));
-    type.module = grain.module;
-    grain.module->declarations.push_back(
-        {.kind = Declaration::Kind::structure, .structure = &type});
+class StoredFrame final : private Visitor {
+public:
+    /// Declares the struct, and adds the fields of a workflow to the grain.
+    StoredFrame(Machine const& machine, Nodes& nodes, Actor& grain)
+        : machine_(machine), nodes_(nodes), grain_(grain)
+    {
+        Environment& environment = nodes.environment;
+        Struct& type = environment.program.structs.emplace_back();
+        type.name = environment.keep(fmt::format("{}Frame", grain.name));
+        type.module = grain.module;
+        grain.module->declarations.push_back(
+            {.kind = Declaration::Kind::structure, .structure = &type});
 
-    auto const types = grain.workflow->protocol->arguments;
-    grain.state_locals.front()->mutable_ = true; // The runtime changes `status`.
-    add_field("step", environment.string());
-    add_field("error", environment.string());
-    input_ = add_field("input", environment.option(types[0]));
-    add_field("output", environment.option(types[1]));
-    frame_ = add_field("frame", environment.types.structure(&type));
+        auto const types = grain.workflow->protocol->arguments;
+        grain.state_locals.front()->mutable_ = true; // The runtime changes `status`.
+        add_field("step", environment.string());
+        add_field("error", environment.string());
+        input_ = add_field("input", environment.option(types[0]));
+        add_field("output", environment.option(types[1]));
+        frame_ = add_field("frame", environment.types.structure(&type));
 
-    std::map<std::string, Field*> by_name;
-    for (Variable const& variable : machine.variables) {
-        Local const& local = *variable.local;
-        variables_[&local] = &variable;
-        if (variable.home != Variable::Home::frame) {
-            continue;
-        }
-        Field*& field = by_name[variable.stored_name];
-        if (!field) {
-            field = &type.fields.emplace_back(Field{environment.keep(variable.name),
+        std::map<std::string, Field*> by_name;
+        for (Variable const& variable : machine.variables) {
+            Local const& local = *variable.local;
+            variables_[&local] = &variable;
+            if (variable.home != Variable::Home::frame) {
+                continue;
+            }
+            Field*& field = by_name[variable.stored_name];
+            if (!field) {
+                field =
+                    &type.fields.emplace_back(Field{environment.keep(variable.name),
                                                     {},
                                                     has_blank_value(environment.types, local.type)
                                                         ? local.type
                                                         : environment.option(local.type)});
-            field->stored_as =
-                variable.stored_name == variable.name ? "" : environment.keep(variable.stored_name);
-        }
-        field->is_secret = field->is_secret || local.is_secret;
-        frame_->has_alias = frame_->has_alias || local.has_alias;
-        members_[&local] = field;
-    }
-}
-
-Local* StoredFrame::add_field(std::string_view name, TypeRef type)
-{
-    grain_.state.push_back({name, {}, type});
-    Local* const local = grain_.state_locals.emplace_back(nodes_.variable(name, type));
-    local->kind = LocalKind::state;
-    return local;
-}
-
-Expr* StoredFrame::member(Local const* local, Span span)
-{
-    Field const* const field = members_.at(local);
-    return nodes_.add(
-        FieldAccess{{ExprKind::field, span, field->type}, nodes_.read(frame_, span), field});
-}
-
-/// Returns the place that holds the local, or null if the local is not stored.
-Expr* StoredFrame::read(Local const* local, Span span)
-{
-    Expr* const place = local == machine_.input    ? nodes_.read(input_, span)
-                        : members_.contains(local) ? member(local, span)
-                                                   : nullptr;
-    return place && place->type != local->type ? nodes_.method("unwrap", {place}, local->type)
-                                               : place;
-}
-
-void StoredFrame::rewrite_let(Let const& let, Statements& code)
-{
-    Variable const& variable = *variables_.at(let.local);
-    Expr* value = let.value;
-    if (!value) {
-        Local* const zero = nodes_.constant("zero", let.local->type);
-        code.push_back(nodes_.let(zero, nullptr, let.span));
-        value = nodes_.read(zero);
-    }
-    if (variable.home == Variable::Home::segment) {
-        return code.push_back(nodes_.assign(nodes_.read(let.local), value, let.span));
-    }
-    Expr* const place = member(let.local, {});
-    if (place->type != let.local->type) {
-        value = nodes_.convert(Conversion::some, value, place->type);
-    }
-    code.push_back(nodes_.assign(place, value, let.span));
-}
-
-void StoredFrame::rewrite_block(Block& block)
-{
-    Statements code;
-    Statements* const outer = std::exchange(before_, &code);
-    for (Stmt* statement : block.statements) {
-        visit(statement);
-        auto const declared =
-            variables_.find(statement->kind == StmtKind::let ? as<Let>(*statement).local : nullptr);
-        if (declared != variables_.end() && declared->second->home != Variable::Home::state) {
-            rewrite_let(as<Let>(*statement), code);
-        } else if (statement == block.statements.back() && is_transition(*statement)) {
-            std::ranges::copy(as<Block>(*as<ExprStmt>(*statement).value).statements,
-                              std::back_inserter(code));
-        } else {
-            code.push_back(statement);
-        }
-    }
-    if (block.value) {
-        visit(block.value);
-    }
-    block.statements = nodes_.list(code);
-    before_ = outer;
-}
-
-/// A closure that outlives its statement has copies of constants, as it has in any other code.
-void StoredFrame::copy_captures(Expr*& closure)
-{
-    struct Replacer final : Visitor {
-        using Visitor::visit;
-        void visit(Expr*& slot) override
-        {
-            if (slot->kind == ExprKind::local && copies.contains(as<LocalRef>(*slot).local)) {
-                as<LocalRef>(*slot).local = copies.at(as<LocalRef>(*slot).local);
+                field->stored_as = variable.stored_name == variable.name
+                                       ? ""
+                                       : environment.keep(variable.stored_name);
             }
-            for_each_child(*slot, *this);
-        }
-        std::unordered_map<Local const*, Local*> copies;
-    } replacer;
-    for (LocalRef const* const use : free_locals(closure)) {
-        if (Expr* const place = use->local->shared_cell ? nullptr : read(use->local, {})) {
-            Local* const copy = nodes_.constant(use->local->name, use->local->type);
-            before_->push_back(nodes_.let(copy, place));
-            replacer.copies[use->local] = copy;
+            field->is_secret = field->is_secret || local.is_secret;
+            frame_->has_alias = frame_->has_alias || local.has_alias;
+            members_[&local] = field;
         }
     }
-    replacer.visit(closure);
-}
 
-void StoredFrame::visit(Expr*& slot)
-{
-    if (slot->kind == ExprKind::block) {
-        return rewrite_block(as<Block>(*slot));
-    }
-    if (slot->kind == ExprKind::closure && as<Closure>(*slot).kept) {
-        copy_captures(slot);
-    }
-    if (Expr* const place =
-            slot->kind == ExprKind::local ? read(as<LocalRef>(*slot).local, slot->span) : nullptr) {
-        place->is_matched_in_place = slot->is_matched_in_place;
-        place->is_borrowed_name = slot->is_borrowed_name;
-        place->is_viewed_as_copy = slot->is_viewed_as_copy;
-        slot = place;
-        return;
-    }
-    for_each_child(*slot, *this);
-}
+    /// Replaces the stored locals in the code with members of the frame.
+    void rewrite(Expr*& code) { visit(code); }
 
-void StoredFrame::visit_function(Function& function)
-{
-    function.accesses = {}; // They name the locals of the original code.
-    Visitor::visit_function(function);
-}
-
-void StoredFrame::bind(Local& local)
-{
-    if (local.stands_for) {
-        visit(local.stands_for);
+private:
+    Local* add_field(std::string_view name, TypeRef type)
+    {
+        grain_.state.push_back({name, {}, type});
+        Local* const local = grain_.state_locals.emplace_back(nodes_.variable(name, type));
+        local->kind = LocalKind::state;
+        return local;
     }
-}
+
+    Expr* member(Local const* local, Span span)
+    {
+        Field const* const field = members_.at(local);
+        return nodes_.add(
+            FieldAccess{{ExprKind::field, span, field->type}, nodes_.read(frame_, span), field});
+    }
+
+    /// Returns the place that holds the local, or null if the local is not stored.
+    Expr* read(Local const* local, Span span)
+    {
+        Expr* const place = local == machine_.input    ? nodes_.read(input_, span)
+                            : members_.contains(local) ? member(local, span)
+                                                       : nullptr;
+        return place && place->type != local->type ? nodes_.method("unwrap", {place}, local->type)
+                                                   : place;
+    }
+
+    void rewrite_let(Let const& let, Statements& code)
+    {
+        Variable const& variable = *variables_.at(let.local);
+        Expr* value = let.value;
+        if (!value) {
+            Local* const zero = nodes_.constant("zero", let.local->type);
+            code.push_back(nodes_.let(zero, nullptr, let.span));
+            value = nodes_.read(zero);
+        }
+        if (variable.home == Variable::Home::segment) {
+            return code.push_back(nodes_.assign(nodes_.read(let.local), value, let.span));
+        }
+        Expr* const place = member(let.local, {});
+        if (place->type != let.local->type) {
+            value = nodes_.convert(Conversion::some, value, place->type);
+        }
+        code.push_back(nodes_.assign(place, value, let.span));
+    }
+
+    void rewrite_block(Block& block)
+    {
+        Statements code;
+        Statements* const outer = std::exchange(before_, &code);
+        for (Stmt* statement : block.statements) {
+            visit(statement);
+            auto const declared = variables_.find(
+                statement->kind == StmtKind::let ? as<Let>(*statement).local : nullptr);
+            if (declared != variables_.end() && declared->second->home != Variable::Home::state) {
+                rewrite_let(as<Let>(*statement), code);
+            } else if (statement == block.statements.back() && is_transition(*statement)) {
+                std::ranges::copy(as<Block>(*as<ExprStmt>(*statement).value).statements,
+                                  std::back_inserter(code));
+            } else {
+                code.push_back(statement);
+            }
+        }
+        if (block.value) {
+            visit(block.value);
+        }
+        block.statements = nodes_.list(code);
+        before_ = outer;
+    }
+
+    /// A closure that outlives its statement has copies of constants, as it has in any other code.
+    void copy_captures(Expr*& closure)
+    {
+        struct Replacer final : Visitor {
+            using Visitor::visit;
+            void visit(Expr*& slot) override
+            {
+                if (slot->kind == ExprKind::local && copies.contains(as<LocalRef>(*slot).local)) {
+                    as<LocalRef>(*slot).local = copies.at(as<LocalRef>(*slot).local);
+                }
+                for_each_child(*slot, *this);
+            }
+            std::unordered_map<Local const*, Local*> copies;
+        } replacer;
+        for (LocalRef const* const use : free_locals(closure)) {
+            if (Expr* const place = use->local->shared_cell ? nullptr : read(use->local, {})) {
+                Local* const copy = nodes_.constant(use->local->name, use->local->type);
+                before_->push_back(nodes_.let(copy, place));
+                replacer.copies[use->local] = copy;
+            }
+        }
+        replacer.visit(closure);
+    }
+
+    using Visitor::visit;
+
+    void visit(Expr*& slot) override
+    {
+        if (slot->kind == ExprKind::block) {
+            return rewrite_block(as<Block>(*slot));
+        }
+        if (slot->kind == ExprKind::closure && as<Closure>(*slot).kept) {
+            copy_captures(slot);
+        }
+        if (Expr* const place = slot->kind == ExprKind::local
+                                    ? read(as<LocalRef>(*slot).local, slot->span)
+                                    : nullptr) {
+            place->is_matched_in_place = slot->is_matched_in_place;
+            place->is_borrowed_name = slot->is_borrowed_name;
+            place->is_viewed_as_copy = slot->is_viewed_as_copy;
+            slot = place;
+            return;
+        }
+        for_each_child(*slot, *this);
+    }
+
+    void visit_function(Function& function) override
+    {
+        function.accesses = {}; // They name the locals of the original code.
+        Visitor::visit_function(function);
+    }
+
+    void bind(Local& local) override
+    {
+        if (local.stands_for) {
+            visit(local.stands_for);
+        }
+    }
+
+    Machine const& machine_;
+    Nodes& nodes_;
+    Actor& grain_;
+    Local* frame_ = nullptr;
+    Local* input_ = nullptr;
+    std::unordered_map<Local const*, Variable const*> variables_;
+    std::unordered_map<Local const*, Field const*> members_;
+    Statements* before_ = nullptr; // the statements before the one that is being rewritten
+};
 
 // -- the grain
 

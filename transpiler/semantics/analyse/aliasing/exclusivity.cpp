@@ -35,88 +35,86 @@ public:
     {}
 
     using Visitor::visit;
-    void visit(Expr*& slot) override;
+
+    void visit(Expr*& slot) override
+    {
+        check_arguments(*slot);
+        if (slot->kind == ExprKind::block) {
+            for (std::size_t at = 0; at < as<Block>(*slot).statements.size(); ++at) {
+                check_scope(as<Block>(*slot), at);
+            }
+        }
+        for_each_child(*slot, *this);
+    }
 
 private:
-    void check_arguments(Expr const& call);
-    void check_loan(Expr const& call, Expr const& argument, Path const& path);
-    void check_scope(Block& block, std::size_t statement);
+    void check_arguments(Expr const& call)
+    {
+        for (Expr const* argument : arguments_of(call)) {
+            if (Expr const* const place = lent_place(call, *argument)) {
+                check_loan(call, *argument, *path_of(*place));
+            }
+        }
+    }
+
+    void check_loan(Expr const& call, Expr const& argument, Path const& path)
+    {
+        Accesses const others = accesses_during(call, &argument);
+        Function const* const callee =
+            call.kind == ExprKind::call ? as<Call>(call).function : nullptr;
+        if (callee && callee->kind == FunctionKind::builtin) {
+            if (takes_callbacks(*callee) && visibly_accesses(others, path, Access::Kind::write)) {
+                diagnostics_.add(
+                    diagnostic(Code::S3010, call.span,
+                               "`{}` is changing `{}`, and so does the function it calls",
+                               callee->name, variable_name(path))
+                        .suggest("make one change after the other"));
+            }
+            return;
+        }
+        if (!visibly_accesses(others, path, Access::Kind::look) &&
+            !visibly_accesses(others, path, Access::Kind::copy)) {
+            return;
+        }
+        Lending const lending = lending_of(program_, call, argument);
+        bool const is_apart = lending == Lending::copied
+                                  ? visible_disturbance(others, path) || viewed_by(argument)
+                                  : visible_disturbance(others, path).moves;
+        if (lending != Lending::direct && is_apart &&
+            visibly_accesses(accesses_through(call, argument), path, Access::Kind::write)) {
+            diagnostics_.add(
+                diagnostic(Code::W0020, argument.span,
+                           "the call reads `{}` while this part of it is borrowed",
+                           variable_name(path))
+                    .note("such a read may not see what the call has written to this part")
+                    .suggest("pass the position or key, and let the function use the variable"));
+        }
+    }
+
+    /// Checks a `let` that refers to a place against the accesses in the rest of its block.
+    void check_scope(Block& block, std::size_t statement)
+    {
+        if (block.statements[statement]->kind != StmtKind::let) {
+            return;
+        }
+        auto const& let = as<Let>(*block.statements[statement]);
+        if (!let.local || !let.value || !let.local->reference) {
+            return;
+        }
+        std::optional<Path> const path = path_of(*let.value);
+        if (!path || path->is_fixed()) {
+            return;
+        }
+        Accesses rest = block.value ? accesses_of(*block.value) : Accesses{};
+        for (Stmt* later : block.statements.subspan(statement + 1)) {
+            rest.add(accesses_of(*later));
+        }
+        let.local->is_disturbed = bool(disturbance(program_, rest, *path));
+    }
 
     Program const& program_;
     Diagnostics& diagnostics_;
 };
-
-void ExclusivityCheck::visit(Expr*& slot)
-{
-    check_arguments(*slot);
-    if (slot->kind == ExprKind::block) {
-        for (std::size_t at = 0; at < as<Block>(*slot).statements.size(); ++at) {
-            check_scope(as<Block>(*slot), at);
-        }
-    }
-    for_each_child(*slot, *this);
-}
-
-void ExclusivityCheck::check_arguments(Expr const& call)
-{
-    for (Expr const* argument : arguments_of(call)) {
-        if (Expr const* const place = lent_place(call, *argument)) {
-            check_loan(call, *argument, *path_of(*place));
-        }
-    }
-}
-
-void ExclusivityCheck::check_loan(Expr const& call, Expr const& argument, Path const& path)
-{
-    Accesses const others = accesses_during(call, &argument);
-    Function const* const callee = call.kind == ExprKind::call ? as<Call>(call).function : nullptr;
-    if (callee && callee->kind == FunctionKind::builtin) {
-        if (takes_callbacks(*callee) && visibly_accesses(others, path, Access::Kind::write)) {
-            diagnostics_.add(diagnostic(Code::S3010, call.span,
-                                        "`{}` is changing `{}`, and so does the function it calls",
-                                        callee->name, variable_name(path))
-                                 .suggest("make one change after the other"));
-        }
-        return;
-    }
-    if (!visibly_accesses(others, path, Access::Kind::look) &&
-        !visibly_accesses(others, path, Access::Kind::copy)) {
-        return;
-    }
-    Lending const lending = lending_of(program_, call, argument);
-    bool const is_apart = lending == Lending::copied
-                              ? visible_disturbance(others, path) || viewed_by(argument)
-                              : visible_disturbance(others, path).moves;
-    if (lending != Lending::direct && is_apart &&
-        visibly_accesses(accesses_through(call, argument), path, Access::Kind::write)) {
-        diagnostics_.add(
-            diagnostic(Code::W0020, argument.span,
-                       "the call reads `{}` while this part of it is borrowed", variable_name(path))
-                .note("such a read may not see what the call has written to this part")
-                .suggest("pass the position or key, and let the function use the variable"));
-    }
-}
-
-/// Checks a `let` that refers to a place against the accesses in the rest of its block.
-void ExclusivityCheck::check_scope(Block& block, std::size_t statement)
-{
-    if (block.statements[statement]->kind != StmtKind::let) {
-        return;
-    }
-    auto const& let = as<Let>(*block.statements[statement]);
-    if (!let.local || !let.value || !let.local->reference) {
-        return;
-    }
-    std::optional<Path> const path = path_of(*let.value);
-    if (!path || path->is_fixed()) {
-        return;
-    }
-    Accesses rest = block.value ? accesses_of(*block.value) : Accesses{};
-    for (Stmt* later : block.statements.subspan(statement + 1)) {
-        rest.add(accesses_of(*later));
-    }
-    let.local->is_disturbed = bool(disturbance(program_, rest, *path));
-}
 
 /// The library calls `eq`, `compare` and `hash` in the middle of changing a collection.
 void check_built_in_impl(Program const& program, Function const& method, Diagnostics& diagnostics)

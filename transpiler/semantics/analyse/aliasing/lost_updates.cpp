@@ -385,6 +385,18 @@ bool is_among(std::set<ChangedPlace> const& places, ChangedPlace const& place)
         places, [&](ChangedPlace const& changed) { return overlap(changed, place); });
 }
 
+Diagnostic lost_update(WaitingUpdate const& update, std::string_view others)
+{
+    std::string const name = text_of(*update.place);
+    auto problem = diagnostic(
+        Code::W0015, update.span,
+        "`{}` is read before this waits, so changes that {} make meanwhile are lost", name, others);
+    std::string const then =
+        update.adds ? fmt::format("`{} {}= n`", name, name_of(*update.adds)) : "use `n`";
+    problem.suggest(fmt::format("wait first: `let n = …`, then {}", then));
+    return problem;
+}
+
 class LostUpdates final : public Visitor {
 public:
     LostUpdates(FunctionChanges const& functions, Diagnostics& diagnostics)
@@ -407,123 +419,105 @@ public:
         Visitor::visit_function(function);
     }
 
-    void visit(Actor& actor);
-    void note_globals(Changes const& changes);
+    /// Checks one actor. It handles one message at a time, so only `@reentrant` arms and tasks
+    /// outside nurseries, which may outlive their message, run concurrently with a handler.
+    void visit(Actor& actor)
+    {
+        std::vector<ConcurrentCode> branches(1);
+        std::set<ChangedPlace> by_reentrant;
+        auto const add_tasks = [&](Expr*& code) {
+            TaskCollector collector{functions_, false};
+            collector.visit(code);
+            for (ConcurrentCode& branch : collector.finish()) {
+                if (branch.task) {
+                    branch.many = true;
+                    branches.push_back(std::move(branch));
+                }
+            }
+        };
+        auto const add = [&](Expr*& code, bool reentrant) {
+            if (!code) {
+                return;
+            }
+            add_tasks(code);
+            ChangeCollector collector{functions_};
+            collector.visit(code);
+            if (reentrant) {
+                by_reentrant.insert(collector.found.places.begin(), collector.found.places.end());
+            }
+            branches.front().changes.merge(std::move(collector.found));
+        };
+        for (Arm& arm : actor.arms) {
+            add(arm.body, arm.reentrant);
+        }
+        for (Hook& hook : actor.hooks) {
+            add(hook.body, false);
+        }
+        add(actor.message_body, false);
+        add(actor.after_body, false);
+        for (Function* function : actor.functions) {
+            if (function->body) {
+                add_tasks(function->body);
+            }
+        }
+        compare(branches);
+        for (auto const& [where, update] : branches.front().changes.waiting) {
+            Local const* const local = where.first.local;
+            bool const shared = !local || local->kind == LocalKind::state;
+            if (shared && is_among(by_reentrant, where.first)) {
+                diagnostics_.add(lost_update(update, "`@reentrant` arms"));
+            }
+        }
+        for (ChangedPlace const& place : branches.front().changes.places) {
+            if (place.global) {
+                of_globals.places.insert(place);
+            }
+        }
+        note_globals(branches.front().changes);
+    }
+
+    void note_globals(Changes const& changes)
+    {
+        for (auto const& [where, update] : changes.waiting) {
+            if (where.first.global) {
+                of_globals.waiting.emplace(where, update);
+            }
+        }
+    }
 
     Changes of_globals;
 
 private:
-    void look_at(Expr*& code, bool in_nursery);
-    void compare(std::vector<ConcurrentCode> const& branches);
+    void look_at(Expr*& code, bool in_nursery)
+    {
+        TaskCollector collector{functions_, in_nursery};
+        collector.visit(code);
+        compare(collector.finish());
+    }
+
+    void compare(std::vector<ConcurrentCode> const& branches)
+    {
+        for (ConcurrentCode const& branch : branches) {
+            for (auto const& [where, update] : branch.changes.waiting) {
+                ChangedPlace const& place = where.first;
+                if (!branch.reaches(place)) {
+                    continue;
+                }
+                auto const changes_it = [&](ConcurrentCode const& other) {
+                    return &other != &branch && other.reaches(place) &&
+                           is_among(other.changes.places, place);
+                };
+                bool const many = branch.many && !branch.fresh.contains(place.local);
+                if (many || std::ranges::any_of(branches, changes_it)) {
+                    diagnostics_.add(lost_update(update, "other tasks"));
+                }
+            }
+        }
+    }
 
     FunctionChanges const& functions_;
     Diagnostics& diagnostics_;
 };
-
-Diagnostic lost_update(WaitingUpdate const& update, std::string_view others)
-{
-    std::string const name = text_of(*update.place);
-    auto problem = diagnostic(
-        Code::W0015, update.span,
-        "`{}` is read before this waits, so changes that {} make meanwhile are lost", name, others);
-    std::string const then =
-        update.adds ? fmt::format("`{} {}= n`", name, name_of(*update.adds)) : "use `n`";
-    problem.suggest(fmt::format("wait first: `let n = …`, then {}", then));
-    return problem;
-}
-
-/// Checks one actor. It handles one message at a time, so only `@reentrant` arms and tasks outside
-/// nurseries, which may outlive their message, run concurrently with a handler.
-void LostUpdates::visit(Actor& actor)
-{
-    std::vector<ConcurrentCode> branches(1);
-    std::set<ChangedPlace> by_reentrant;
-    auto const add_tasks = [&](Expr*& code) {
-        TaskCollector collector{functions_, false};
-        collector.visit(code);
-        for (ConcurrentCode& branch : collector.finish()) {
-            if (branch.task) {
-                branch.many = true;
-                branches.push_back(std::move(branch));
-            }
-        }
-    };
-    auto const add = [&](Expr*& code, bool reentrant) {
-        if (!code) {
-            return;
-        }
-        add_tasks(code);
-        ChangeCollector collector{functions_};
-        collector.visit(code);
-        if (reentrant) {
-            by_reentrant.insert(collector.found.places.begin(), collector.found.places.end());
-        }
-        branches.front().changes.merge(std::move(collector.found));
-    };
-    for (Arm& arm : actor.arms) {
-        add(arm.body, arm.reentrant);
-    }
-    for (Hook& hook : actor.hooks) {
-        add(hook.body, false);
-    }
-    add(actor.message_body, false);
-    add(actor.after_body, false);
-    for (Function* function : actor.functions) {
-        if (function->body) {
-            add_tasks(function->body);
-        }
-    }
-    compare(branches);
-    for (auto const& [where, update] : branches.front().changes.waiting) {
-        Local const* const local = where.first.local;
-        bool const shared = !local || local->kind == LocalKind::state;
-        if (shared && is_among(by_reentrant, where.first)) {
-            diagnostics_.add(lost_update(update, "`@reentrant` arms"));
-        }
-    }
-    for (ChangedPlace const& place : branches.front().changes.places) {
-        if (place.global) {
-            of_globals.places.insert(place);
-        }
-    }
-    note_globals(branches.front().changes);
-}
-
-void LostUpdates::note_globals(Changes const& changes)
-{
-    for (auto const& [where, update] : changes.waiting) {
-        if (where.first.global) {
-            of_globals.waiting.emplace(where, update);
-        }
-    }
-}
-
-void LostUpdates::look_at(Expr*& code, bool in_nursery)
-{
-    TaskCollector collector{functions_, in_nursery};
-    collector.visit(code);
-    compare(collector.finish());
-}
-
-void LostUpdates::compare(std::vector<ConcurrentCode> const& branches)
-{
-    for (ConcurrentCode const& branch : branches) {
-        for (auto const& [where, update] : branch.changes.waiting) {
-            ChangedPlace const& place = where.first;
-            if (!branch.reaches(place)) {
-                continue;
-            }
-            auto const changes_it = [&](ConcurrentCode const& other) {
-                return &other != &branch && other.reaches(place) &&
-                       is_among(other.changes.places, place);
-            };
-            bool const many = branch.many && !branch.fresh.contains(place.local);
-            if (many || std::ranges::any_of(branches, changes_it)) {
-                diagnostics_.add(lost_update(update, "other tasks"));
-            }
-        }
-    }
-}
 
 } // namespace
 

@@ -196,6 +196,19 @@ bool is_copy_of_place(Expr const& value)
     }
 }
 
+constexpr std::string_view help_for_parameter =
+    "declare the parameter as `&mut` to change the caller's value, or put it into a `var`";
+constexpr std::string_view help_for_binding =
+    "change the original through its own name, or put the value into a `var`";
+
+std::string_view help_for_copy(Local const& copy)
+{
+    if (copy.kind == LocalKind::parameter) {
+        return help_for_parameter;
+    }
+    return copy.copied_from.empty() ? help_for_binding : help_for_copied_part;
+}
+
 class LostWriteFinder final : public Visitor {
 public:
     LostWriteFinder(Diagnostics& diagnostics, Actor const* actor)
@@ -203,14 +216,127 @@ public:
     {}
 
     using Visitor::visit;
-    void visit(Expr*& slot) override;
-    void visit(Stmt*& slot) override;
-    void visit_function(Function& function) override;
+
+    void visit(Expr*& slot) override
+    {
+        if (slot->kind == ExprKind::local && as<LocalRef>(*slot).local != assigned_) {
+            std::uint32_t& last = last_reads_[as<LocalRef>(*slot).local];
+            last = is_deferred_ ? UINT32_MAX : std::max(last, slot->span.begin + 1);
+        }
+        if (slot->kind == ExprKind::call_value) {
+            check_call(*slot);
+        }
+        if (slot->kind == ExprKind::convert && as<Convert>(*slot).shares && !lent_.contains(slot)) {
+            report(slot->span,
+                   "a stored `&dyn` is a copy, so changing it would not change this value",
+                   "remove `&mut`", nullptr);
+        }
+        Local const* const outer = assigned_;
+        if (slot->kind == ExprKind::call) {
+            auto const& call = as<Call>(*slot);
+            check_call(call);
+            check_copied_objects(call);
+            // The length does not show a write to an element.
+            if (call.function->kind == FunctionKind::builtin && call.function->name == "len" &&
+                call.arguments[0]->kind == ExprKind::local &&
+                !copies_.contains(as<LocalRef>(*call.arguments[0]).local)) {
+                return;
+            }
+            for (Expr const* argument : changed_arguments(call)) {
+                assigned_ = changed_local(*argument);
+            }
+            // A call whose result is used counts as a read, because the result may reveal the
+            // write.
+            if (call.type->kind != TypeKind::void_) {
+                assigned_ = outer;
+            }
+        }
+        for_each_child(*slot, *this);
+        assigned_ = outer;
+    }
+
+    void visit(Stmt*& slot) override
+    {
+        Local const* const outer_assigned = assigned_;
+        std::optional<std::uint32_t> const outer_loop = outer_loop_;
+        if (slot->kind == StmtKind::assign) {
+            auto const& assignment = as<Assign>(*slot);
+            if (std::optional<Path> const path = path_of(*assignment.target)) {
+                bool const is_through_view = path->has(PathStep::Kind::view);
+                if (path->steps.empty()) {
+                    copies_.erase(path->local);
+                }
+                Span const target = assignment.target->span;
+                if (is_through_view) {
+                    check_writes(accesses_during(assignment), target, true);
+                } else {
+                    check_writes(Accesses{{{*path, Access::Kind::write}}}, target, false);
+                }
+            }
+            assigned_ = changed_local(*assignment.target);
+        } else if (slot->kind == StmtKind::let && as<Let>(*slot).local) {
+            auto const& [local, value] = std::pair{as<Let>(*slot).local, as<Let>(*slot).value};
+            origins_.emplace(local, Origin::let);
+            if (value && !local->name.empty() && !local->reference && !local->shared_cell &&
+                !local->has_alias && is_copy_of_place(*value)) {
+                copies_.insert(local);
+            }
+        } else if (slot->kind == StmtKind::let && as<Let>(*slot).pattern) {
+            Origin const outer = std::exchange(origin_, Origin::let);
+            for_each_child(*as<Let>(*slot).pattern, *this);
+            origin_ = outer;
+        } else if (slot->kind == StmtKind::for_) {
+            Origin const outer = std::exchange(origin_, Origin::loop);
+            for_each_child(*as<For>(*slot).pattern, *this);
+            origin_ = outer;
+        }
+        if (!outer_loop_ && (slot->kind == StmtKind::for_ || slot->kind == StmtKind::while_)) {
+            outer_loop_ = slot->span.begin;
+        }
+        bool const outer_deferred =
+            std::exchange(is_deferred_, is_deferred_ || slot->kind == StmtKind::defer);
+        for_each_child(*slot, *this);
+        if (actor_) {
+            note_field_view(*slot, field_views_);
+        }
+        is_deferred_ = outer_deferred;
+        assigned_ = outer_assigned;
+        outer_loop_ = outer_loop;
+    }
+
+    void visit_function(Function& function) override
+    {
+        for (Local const* parameter : function.parameters) {
+            origins_.emplace(parameter, function.kind == FunctionKind::closure
+                                            ? Origin::closure_parameter
+                                            : Origin::parameter);
+        }
+        Visitor::visit_function(function);
+    }
+
     void bind(Local& local) override { origins_.emplace(&local, origin_); }
 
     /// Reports the writes into a named copy that nothing reads afterwards. It is only a warning if
     /// a `let` or `var` made the copy, because the program then asked for one.
-    void report_unread();
+    void report_unread()
+    {
+        for (auto const& [local, span, noticed_from] : own_writes_) {
+            if (last_reads_[local] > noticed_from) {
+                continue;
+            }
+            std::string message = fmt::format(
+                "this changes only the copy `{}`, which is not read afterwards", local->name);
+            if (origins_[local] != Origin::let) {
+                report(span, std::move(message), help_for_copy(*local), local);
+            } else if (copies_.erase(local) != 0) {
+                diagnostics_.add(
+                    Diagnostic{Code::W0026, span, std::move(message)}
+                        .at(local->span, fmt::format("`{}` is copied here", local->name))
+                        .suggest("write it back, or refer to the original with `&mut`, or "
+                                 "with a slice such as `let part: []T = list[a..<b]`"));
+            }
+        }
+    }
 
 private:
     /// How a local that is not a `var` got its value.
@@ -221,13 +347,152 @@ private:
         std::uint32_t noticed_from; // A read at this offset or later may see the write.
     };
 
-    void check_call(Expr const& call);
-    void check_returned_copy(Call const& getter);
-    void check_copied_objects(Call const& call);
-    void check_writes(Accesses const& accesses, Span span, bool is_through_view);
-    bool check_write(Path const& path, Span span, bool is_through_view);
-    void report_member(Span span, Local const& member);
-    void report(Span span, std::string message, std::string_view help, Local const* local);
+    void check_call(Expr const& call)
+    {
+        std::vector<Expr*> const changed = changed_arguments(call);
+        for (Expr const* argument : arguments_of(call)) {
+            if (call.kind != ExprKind::call ||
+                as<Call>(call).function->kind != FunctionKind::builtin) {
+                lent_.insert(argument);
+            }
+            if (std::ranges::count(changed, argument) != 0) {
+                std::optional<Path> const path = path_of(*argument);
+                if (!path) {
+                    report(call.span, "this would change a copy that is dropped",
+                           "put the value into a `var` first", nullptr);
+                } else {
+                    check_writes({{{*path, Access::Kind::write}}}, argument->span, false);
+                }
+            } else if (argument->type->kind == TypeKind::slice ||
+                       argument->type->kind == TypeKind::dyn) {
+                Accesses const accesses = accesses_through(call, *argument);
+                check_writes(accesses, argument->span, true);
+                if (argument->kind == ExprKind::call && call.type->kind == TypeKind::void_ &&
+                    std::ranges::count(accesses.places, Access::Kind::write, &Access::kind) != 0) {
+                    check_returned_copy(as<Call>(*argument));
+                }
+            }
+        }
+    }
+
+    void check_returned_copy(Call const& getter)
+    {
+        if (Local const* const field = viewed_field(getter, field_views_)) {
+            return report_member(getter.span, *field);
+        }
+        if (Expr const* const copied = ReturnedCopy::of(*getter.function)) {
+            diagnostics_.add(diagnostic(Code::S0004, getter.span,
+                                        "this would change the copy that `{}` returns",
+                                        getter.function->name)
+                                 .at(copied->span, "copied here")
+                                 .suggest("change the original through its own name"));
+        }
+    }
+
+    void check_copied_objects(Call const& call)
+    {
+        Function const& callee = *call.function;
+        for (std::size_t at = 0; at < call.arguments.size() && at < callee.parameters.size();
+             ++at) {
+            if (Expr const* const copied = copied_object(call.arguments[at]);
+                copied && writes_through(callee, at)) {
+                report(copied->span,
+                       fmt::format("`{}` would change a copy of this value", callee.name),
+                       "pass the variable itself to a parameter of the type `&dyn`", nullptr);
+            }
+        }
+    }
+
+    void check_writes(Accesses const& accesses, Span span, bool is_through_view)
+    {
+        for (auto const& [path, kind] : accesses.places) {
+            if (kind == Access::Kind::write && path.has(PathStep::Kind::view) &&
+                field_views_.contains(path.local)) {
+                return report_member(span, *field_views_.at(path.local));
+            }
+            // What a view or a `&dyn` in a grain's `let` refers to is lost with the activation too.
+            bool const is_grain_field =
+                actor_ && actor_->grain && path.local && path.local->kind == LocalKind::state;
+            bool const writes_variable = kind == Access::Kind::write &&
+                                         (path.local || path.global) &&
+                                         (is_grain_field || !path.has(PathStep::Kind::view));
+            if (writes_variable && check_write(path, span, is_through_view)) {
+                return;
+            }
+        }
+    }
+
+    /// Returns whether it has reported the write.
+    bool check_write(Path const& path, Span span, bool is_through_view)
+    {
+        if (path.global) {
+            if (path.global->mutable_ || path.global->deferred) {
+                return false;
+            }
+            report(span, fmt::format("this would change a copy of `{}`", path.global->name),
+                   "declare it with `var`", nullptr);
+            return true;
+        }
+        Local const* const local = path.local;
+        if (copies_.contains(local)) {
+            own_writes_.push_back({local, span, outer_loop_.value_or(span.begin)});
+        }
+        if (local->mutable_) {
+            return false;
+        }
+        if (local->name.empty()) {
+            report(span, "this would change a copy that is dropped", help_for_binding, nullptr);
+            return true;
+        }
+        if (local->kind > LocalKind::parameter) {
+            report_member(span, *local);
+            return true;
+        }
+        auto const known = origins_.find(local);
+        Origin const origin = known == origins_.end() ? Origin::pattern : known->second;
+        bool const is_element = std::ranges::any_of(path.steps, [](PathStep const& step) {
+            return !step.field && step.kind != PathStep::Kind::removable;
+        });
+        if (origin == Origin::let && is_element) {
+            return false;
+        }
+        bool const has_own_copy =
+            origin == Origin::pattern || (origin == Origin::parameter && !local->shared_cell);
+        if (has_own_copy && is_element && !(is_through_view && origin == Origin::parameter)) {
+            own_writes_.push_back({local, span, outer_loop_.value_or(span.begin)});
+            return false;
+        }
+        if (origin == Origin::let) {
+            report(span, fmt::format("this changes `{}`, which is immutable", local->name),
+                   "declare it with `var`", local);
+        } else {
+            report(span, fmt::format("this would change only the copy `{}`", local->name),
+                   help_for_copy(*local), local);
+        }
+        return true;
+    }
+
+    /// Reports a write into a `let` or a parameter of an actor.
+    void report_member(Span span, Local const& member)
+    {
+        std::string_view help = "declare it with `var`";
+        if (member.kind == LocalKind::actor_parameter) {
+            help = "copy the parameter into a `var`";
+        } else if (actor_ && actor_->grain) {
+            help = "declare it with `var`, or with `@transient var` if it need not be stored";
+        }
+        report(span, fmt::format("this changes `{}`, which is immutable", member.name), help,
+               &member);
+    }
+
+    void report(Span span, std::string message, std::string_view help, Local const* local)
+    {
+        Diagnostic problem{Code::S0004, span, std::move(message)};
+        if (local && !local->name.empty()) {
+            problem.at(local->span, fmt::format("`{}` declared here", local->name));
+        }
+        diagnostics_.add(std::move(problem.suggest(std::string(help))));
+    }
 
     Diagnostics& diagnostics_;
     Actor const* actor_; // null outside actors
@@ -242,276 +507,6 @@ private:
     Local const* assigned_ = nullptr;         // the variable that the current statement changes
     std::optional<std::uint32_t> outer_loop_; // offset of the outermost loop around the code
 };
-
-void LostWriteFinder::report(Span span, std::string message, std::string_view help,
-                             Local const* local)
-{
-    Diagnostic problem{Code::S0004, span, std::move(message)};
-    if (local && !local->name.empty()) {
-        problem.at(local->span, fmt::format("`{}` declared here", local->name));
-    }
-    diagnostics_.add(std::move(problem.suggest(std::string(help))));
-}
-
-constexpr std::string_view help_for_parameter =
-    "declare the parameter as `&mut` to change the caller's value, or put it into a `var`";
-constexpr std::string_view help_for_binding =
-    "change the original through its own name, or put the value into a `var`";
-
-std::string_view help_for_copy(Local const& copy)
-{
-    if (copy.kind == LocalKind::parameter) {
-        return help_for_parameter;
-    }
-    return copy.copied_from.empty() ? help_for_binding : help_for_copied_part;
-}
-
-/// Reports a write into a `let` or a parameter of an actor.
-void LostWriteFinder::report_member(Span span, Local const& member)
-{
-    std::string_view help = "declare it with `var`";
-    if (member.kind == LocalKind::actor_parameter) {
-        help = "copy the parameter into a `var`";
-    } else if (actor_ && actor_->grain) {
-        help = "declare it with `var`, or with `@transient var` if it need not be stored";
-    }
-    report(span, fmt::format("this changes `{}`, which is immutable", member.name), help, &member);
-}
-
-/// Returns whether it has reported the write.
-bool LostWriteFinder::check_write(Path const& path, Span span, bool is_through_view)
-{
-    if (path.global) {
-        if (path.global->mutable_ || path.global->deferred) {
-            return false;
-        }
-        report(span, fmt::format("this would change a copy of `{}`", path.global->name),
-               "declare it with `var`", nullptr);
-        return true;
-    }
-    Local const* const local = path.local;
-    if (copies_.contains(local)) {
-        own_writes_.push_back({local, span, outer_loop_.value_or(span.begin)});
-    }
-    if (local->mutable_) {
-        return false;
-    }
-    if (local->name.empty()) {
-        report(span, "this would change a copy that is dropped", help_for_binding, nullptr);
-        return true;
-    }
-    if (local->kind > LocalKind::parameter) {
-        report_member(span, *local);
-        return true;
-    }
-    auto const known = origins_.find(local);
-    Origin const origin = known == origins_.end() ? Origin::pattern : known->second;
-    bool const is_element = std::ranges::any_of(path.steps, [](PathStep const& step) {
-        return !step.field && step.kind != PathStep::Kind::removable;
-    });
-    if (origin == Origin::let && is_element) {
-        return false;
-    }
-    bool const has_own_copy =
-        origin == Origin::pattern || (origin == Origin::parameter && !local->shared_cell);
-    if (has_own_copy && is_element && !(is_through_view && origin == Origin::parameter)) {
-        own_writes_.push_back({local, span, outer_loop_.value_or(span.begin)});
-        return false;
-    }
-    if (origin == Origin::let) {
-        report(span, fmt::format("this changes `{}`, which is immutable", local->name),
-               "declare it with `var`", local);
-    } else {
-        report(span, fmt::format("this would change only the copy `{}`", local->name),
-               help_for_copy(*local), local);
-    }
-    return true;
-}
-
-void LostWriteFinder::check_writes(Accesses const& accesses, Span span, bool is_through_view)
-{
-    for (auto const& [path, kind] : accesses.places) {
-        if (kind == Access::Kind::write && path.has(PathStep::Kind::view) &&
-            field_views_.contains(path.local)) {
-            return report_member(span, *field_views_.at(path.local));
-        }
-        // What a view or a `&dyn` in a grain's `let` refers to is lost with the activation too.
-        bool const is_grain_field =
-            actor_ && actor_->grain && path.local && path.local->kind == LocalKind::state;
-        bool const writes_variable = kind == Access::Kind::write && (path.local || path.global) &&
-                                     (is_grain_field || !path.has(PathStep::Kind::view));
-        if (writes_variable && check_write(path, span, is_through_view)) {
-            return;
-        }
-    }
-}
-
-void LostWriteFinder::check_call(Expr const& call)
-{
-    std::vector<Expr*> const changed = changed_arguments(call);
-    for (Expr const* argument : arguments_of(call)) {
-        if (call.kind != ExprKind::call || as<Call>(call).function->kind != FunctionKind::builtin) {
-            lent_.insert(argument);
-        }
-        if (std::ranges::count(changed, argument) != 0) {
-            std::optional<Path> const path = path_of(*argument);
-            if (!path) {
-                report(call.span, "this would change a copy that is dropped",
-                       "put the value into a `var` first", nullptr);
-            } else {
-                check_writes({{{*path, Access::Kind::write}}}, argument->span, false);
-            }
-        } else if (argument->type->kind == TypeKind::slice ||
-                   argument->type->kind == TypeKind::dyn) {
-            Accesses const accesses = accesses_through(call, *argument);
-            check_writes(accesses, argument->span, true);
-            if (argument->kind == ExprKind::call && call.type->kind == TypeKind::void_ &&
-                std::ranges::count(accesses.places, Access::Kind::write, &Access::kind) != 0) {
-                check_returned_copy(as<Call>(*argument));
-            }
-        }
-    }
-}
-
-void LostWriteFinder::check_returned_copy(Call const& getter)
-{
-    if (Local const* const field = viewed_field(getter, field_views_)) {
-        return report_member(getter.span, *field);
-    }
-    if (Expr const* const copied = ReturnedCopy::of(*getter.function)) {
-        diagnostics_.add(diagnostic(Code::S0004, getter.span,
-                                    "this would change the copy that `{}` returns",
-                                    getter.function->name)
-                             .at(copied->span, "copied here")
-                             .suggest("change the original through its own name"));
-    }
-}
-
-void LostWriteFinder::check_copied_objects(Call const& call)
-{
-    Function const& callee = *call.function;
-    for (std::size_t at = 0; at < call.arguments.size() && at < callee.parameters.size(); ++at) {
-        if (Expr const* const copied = copied_object(call.arguments[at]);
-            copied && writes_through(callee, at)) {
-            report(copied->span, fmt::format("`{}` would change a copy of this value", callee.name),
-                   "pass the variable itself to a parameter of the type `&dyn`", nullptr);
-        }
-    }
-}
-
-void LostWriteFinder::visit(Expr*& slot)
-{
-    if (slot->kind == ExprKind::local && as<LocalRef>(*slot).local != assigned_) {
-        std::uint32_t& last = last_reads_[as<LocalRef>(*slot).local];
-        last = is_deferred_ ? UINT32_MAX : std::max(last, slot->span.begin + 1);
-    }
-    if (slot->kind == ExprKind::call_value) {
-        check_call(*slot);
-    }
-    if (slot->kind == ExprKind::convert && as<Convert>(*slot).shares && !lent_.contains(slot)) {
-        report(slot->span, "a stored `&dyn` is a copy, so changing it would not change this value",
-               "remove `&mut`", nullptr);
-    }
-    Local const* const outer = assigned_;
-    if (slot->kind == ExprKind::call) {
-        auto const& call = as<Call>(*slot);
-        check_call(call);
-        check_copied_objects(call);
-        // The length does not show a write to an element.
-        if (call.function->kind == FunctionKind::builtin && call.function->name == "len" &&
-            call.arguments[0]->kind == ExprKind::local &&
-            !copies_.contains(as<LocalRef>(*call.arguments[0]).local)) {
-            return;
-        }
-        for (Expr const* argument : changed_arguments(call)) {
-            assigned_ = changed_local(*argument);
-        }
-        // A call whose result is used counts as a read, because the result may reveal the write.
-        if (call.type->kind != TypeKind::void_) {
-            assigned_ = outer;
-        }
-    }
-    for_each_child(*slot, *this);
-    assigned_ = outer;
-}
-
-void LostWriteFinder::visit(Stmt*& slot)
-{
-    Local const* const outer_assigned = assigned_;
-    std::optional<std::uint32_t> const outer_loop = outer_loop_;
-    if (slot->kind == StmtKind::assign) {
-        auto const& assignment = as<Assign>(*slot);
-        if (std::optional<Path> const path = path_of(*assignment.target)) {
-            bool const is_through_view = path->has(PathStep::Kind::view);
-            if (path->steps.empty()) {
-                copies_.erase(path->local);
-            }
-            Span const target = assignment.target->span;
-            if (is_through_view) {
-                check_writes(accesses_during(assignment), target, true);
-            } else {
-                check_writes(Accesses{{{*path, Access::Kind::write}}}, target, false);
-            }
-        }
-        assigned_ = changed_local(*assignment.target);
-    } else if (slot->kind == StmtKind::let && as<Let>(*slot).local) {
-        auto const& [local, value] = std::pair{as<Let>(*slot).local, as<Let>(*slot).value};
-        origins_.emplace(local, Origin::let);
-        if (value && !local->name.empty() && !local->reference && !local->shared_cell &&
-            !local->has_alias && is_copy_of_place(*value)) {
-            copies_.insert(local);
-        }
-    } else if (slot->kind == StmtKind::let && as<Let>(*slot).pattern) {
-        Origin const outer = std::exchange(origin_, Origin::let);
-        for_each_child(*as<Let>(*slot).pattern, *this);
-        origin_ = outer;
-    } else if (slot->kind == StmtKind::for_) {
-        Origin const outer = std::exchange(origin_, Origin::loop);
-        for_each_child(*as<For>(*slot).pattern, *this);
-        origin_ = outer;
-    }
-    if (!outer_loop_ && (slot->kind == StmtKind::for_ || slot->kind == StmtKind::while_)) {
-        outer_loop_ = slot->span.begin;
-    }
-    bool const outer_deferred =
-        std::exchange(is_deferred_, is_deferred_ || slot->kind == StmtKind::defer);
-    for_each_child(*slot, *this);
-    if (actor_) {
-        note_field_view(*slot, field_views_);
-    }
-    is_deferred_ = outer_deferred;
-    assigned_ = outer_assigned;
-    outer_loop_ = outer_loop;
-}
-
-void LostWriteFinder::visit_function(Function& function)
-{
-    for (Local const* parameter : function.parameters) {
-        origins_.emplace(parameter, function.kind == FunctionKind::closure
-                                        ? Origin::closure_parameter
-                                        : Origin::parameter);
-    }
-    Visitor::visit_function(function);
-}
-
-void LostWriteFinder::report_unread()
-{
-    for (auto const& [local, span, noticed_from] : own_writes_) {
-        if (last_reads_[local] > noticed_from) {
-            continue;
-        }
-        std::string message = fmt::format(
-            "this changes only the copy `{}`, which is not read afterwards", local->name);
-        if (origins_[local] != Origin::let) {
-            report(span, std::move(message), help_for_copy(*local), local);
-        } else if (copies_.erase(local) != 0) {
-            diagnostics_.add(Diagnostic{Code::W0026, span, std::move(message)}
-                                 .at(local->span, fmt::format("`{}` is copied here", local->name))
-                                 .suggest("write it back, or refer to the original with `&mut`, or "
-                                          "with a slice such as `let part: []T = list[a..<b]`"));
-        }
-    }
-}
 
 } // namespace
 

@@ -131,25 +131,272 @@ public:
     }
 
     using Visitor::visit;
-    void visit(Expr*& slot) override;
-    void visit(Stmt*& slot) override;
-    void bind(Local& local) override;
+
+    void visit(Expr*& slot) override
+    {
+        bool const outer = std::exchange(operand_carries_, false);
+        std::size_t const seen_before = carriers_seen_;
+        bool const is_closure = slot->kind == ExprKind::closure;
+        if (slot->kind == ExprKind::nursery) {
+            nurseries_.insert(as<NurseryBlock>(*slot).nursery);
+        }
+        closure_depth_ += is_closure ? 1 : 0;
+        for_each_child(*slot, *this);
+        closure_depth_ -= is_closure ? 1 : 0;
+        bool const is_carrier =
+            slot == view_ || (is_closure && carriers_seen_ != seen_before) ||
+            (slot->kind == ExprKind::local && flow_.holders.contains(as<LocalRef>(*slot).local) &&
+             can_hold(slot->type)) ||
+            (operand_carries_ && apply(*slot) && can_hold(slot->type));
+        if (is_carrier) {
+            ++carriers_seen_;
+            flow_.carriers.insert(slot);
+            flow_.is_stored =
+                flow_.is_stored || (slot->kind != ExprKind::local && !viewed_by(*slot));
+        }
+        operand_carries_ = outer || is_carrier;
+    }
+
+    void visit(Stmt*& slot) override
+    {
+        bool const outer = std::exchange(operand_carries_, false);
+        for_each_child(*slot, *this);
+        if (slot->kind == StmtKind::assign && carries(as<Assign>(*slot).value)) {
+            store(*as<Assign>(*slot).target, slot->span);
+        } else if (slot->kind == StmtKind::let && as<Let>(*slot).global && operand_carries_) {
+            note_escape(slot->span);
+        }
+        operand_carries_ = outer;
+    }
+
+    void bind(Local& local) override
+    {
+        if (!local.reference) {
+            own_.insert(&local);
+        }
+        if (operand_carries_ && can_hold(local.type)) {
+            flow_.holders.insert(&local);
+            flow_.is_stored = flow_.is_stored || !local.view_of;
+        }
+    }
 
 private:
     bool carries(Expr const* value) const { return flow_.carriers.contains(value); }
-    bool can_hold(TypeRef type) const;
-    void find_viewless(TypeRef declared, TypeRef given, ViewlessTypes& found) const;
-    void note_return(Span where);
+
+    bool can_hold(TypeRef type) const
+    {
+        return any_part(type, [this](TypeRef part) {
+            return part->kind == TypeKind::slice || part->kind == TypeKind::function ||
+                   part->kind == TypeKind::dyn || is_iterator(part) ||
+                   (part->kind == TypeKind::parameter && !viewless_.contains(part));
+        });
+    }
+
+    void find_viewless(TypeRef declared, TypeRef given, ViewlessTypes& found) const
+    {
+        if (!can_hold(given)) {
+            add_viewless(declared, found);
+        } else if (declared->kind == given->kind &&
+                   declared->arguments.size() == given->arguments.size()) {
+            for (std::size_t at = 0; at < declared->arguments.size(); ++at) {
+                find_viewless(declared->arguments[at], given->arguments[at], found);
+            }
+        }
+    }
+
+    /// A closure that returns the view is itself a carrier, and so is every call of that closure.
+    void note_return(Span where)
+    {
+        if (closure_depth_ == 0) {
+            flow_.returned_at = flow_.returned_at.value_or(where);
+            flow_.is_stored = true;
+        }
+    }
+
     void note_escape(Span where) { flow_.escapes_at = flow_.escapes_at.value_or(where); }
-    void store(Expr const& place, Span where);
-    ViewFlow const& enter(ViewReceiver const& receiver);
-    void pass_to_callback(Expr const& callback);
+
+    void store(Expr const& place, Span where)
+    {
+        flow_.is_stored = true;
+        std::optional<Path> const path = path_of(place);
+        if (path && own_.contains(path->local) && !path->has(PathStep::Kind::view)) {
+            flow_.holders.insert(path->local);
+        } else {
+            note_escape(where);
+        }
+    }
+
+    ViewFlow const& enter(ViewReceiver const& receiver)
+    {
+        ViewFlow const& inside = summaries_.of(receiver);
+        flow_.is_stored = flow_.is_stored || inside.is_stored;
+        if (inside.escapes_at) {
+            note_escape(*inside.escapes_at);
+        }
+        return inside;
+    }
+
+    void pass_to_callback(Expr const& callback)
+    {
+        auto const types = callback.type->arguments;
+        for (std::size_t at = 0; at + 1 < types.size(); ++at) {
+            if (!can_hold(types[at])) {
+                continue;
+            }
+            for (Function const* const candidate : summaries_.candidates_for(callback)) {
+                for (Function const* const function :
+                     bodies_behind(summaries_.program, *candidate)) {
+                    if (function->body && at < function->parameters.size()) {
+                        enter({function, function->parameters[at], {}});
+                    }
+                }
+            }
+        }
+    }
 
     // These note what an operation does with the view, and return whether its result may hold it.
-    bool apply(Expr const& operation);
-    bool apply_call(Expr const& call, Function const& callee);
-    bool apply_body(Expr const& call, Function const& callee);
-    bool apply_library(Expr const& call, Function const& callee);
+    bool apply(Expr const& operation)
+    {
+        switch (operation.kind) {
+        case ExprKind::call:
+            return apply_call(operation, *as<Call>(operation).function);
+        case ExprKind::call_value: {
+            Expr const* const callee = as<CallValue>(operation).callee;
+            bool is_in_result = carries(callee);
+            flow_.is_stored = true;
+            for (Function const* const candidate : summaries_.candidates_for(*callee)) {
+                is_in_result = apply_call(operation, *candidate) || is_in_result;
+            }
+            return is_in_result;
+        }
+        case ExprKind::return_:
+            note_return(operation.span);
+            return false;
+        case ExprKind::propagate:
+            if (auto const& made = as<Propagate>(operation);
+                !made.option && can_hold(made.operand->type->arguments.back())) {
+                note_return(operation.span);
+            }
+            return true;
+        case ExprKind::spawn_task: {
+            // A task ends with its nursery. A variable that only refers to a nursery is not its
+            // scope.
+            Expr const* const nursery = as<SpawnTask>(operation).nursery;
+            if (nursery && nursery->kind == ExprKind::local &&
+                nurseries_.contains(as<LocalRef>(*nursery).local)) {
+                store(*nursery, operation.span);
+            } else {
+                note_escape(operation.span);
+            }
+            return true;
+        }
+        case ExprKind::construct_case:
+            // An error converts to `Error`, whose type does not show what it holds.
+            if (Variants const* const type = operation.type->variants;
+                type && type->kind == VariantsKind::error) {
+                note_escape(operation.span);
+            }
+            return true;
+        case ExprKind::select:
+            for (SelectCase const& one : as<Select>(operation).cases) {
+                if (carries(one.value)) {
+                    note_escape(one.span);
+                }
+            }
+            return true;
+        case ExprKind::intrinsic:
+            if (!only_reads_operands(as<IntrinsicCall>(operation).intrinsic)) {
+                note_escape(operation.span);
+            }
+            return true;
+        default:
+            return true;
+        }
+    }
+
+    bool apply_call(Expr const& call, Function const& callee)
+    {
+        flow_.is_stored |= may_run_unseen_code(summaries_.program, effects_of_entering(callee));
+        bool is_in_result = false;
+        for (Function const* const function : bodies_behind(summaries_.program, callee)) {
+            is_in_result =
+                (function->body ? apply_body(call, *function) : apply_library(call, *function)) ||
+                is_in_result;
+        }
+        return is_in_result;
+    }
+
+    bool apply_body(Expr const& call, Function const& callee)
+    {
+        auto const arguments = arguments_of(call);
+        std::size_t const count = std::min(arguments.size(), callee.parameters.size());
+        ViewlessTypes viewless;
+        for (std::size_t at = 0; at < count; ++at) {
+            find_viewless(callee.parameters[at]->type, arguments[at]->type, viewless);
+        }
+        bool is_in_result = false;
+        for (std::size_t at = 0; at < count; ++at) {
+            if (!carries(arguments[at])) {
+                continue;
+            }
+            ViewFlow const& inside = enter({&callee, callee.parameters[at], viewless});
+            is_in_result = is_in_result || inside.returned_at;
+            for (std::size_t other = 0; other < count; ++other) {
+                Local const* const output = callee.parameters[other];
+                if (other == at || !inside.holders.contains(output)) {
+                    continue;
+                }
+                // A trait object may belong to any variable, and a type parameter may stand for
+                // one.
+                if (TypeKind const kind = arguments[other]->type->kind;
+                    output->self && (kind == TypeKind::dyn || kind == TypeKind::parameter)) {
+                    note_escape(call.span);
+                } else if (output->self || output->reference) {
+                    store(*arguments[other], call.span);
+                }
+            }
+        }
+        return is_in_result;
+    }
+
+    /// A function without a body may put an argument into its result, into what it changes, or into
+    /// a call of a callback.
+    bool apply_library(Expr const& call, Function const& callee)
+    {
+        auto const arguments = arguments_of(call);
+        bool const has_receiver = callee.owner && !callee.is_static && !arguments.empty();
+        bool is_given = false;
+        for (Expr const* const argument : arguments) {
+            bool const is_receiver = has_receiver && argument == arguments[0];
+            // The methods of a view use only its elements.
+            TypeRef const used = is_receiver && argument->type->kind == TypeKind::slice
+                                     ? argument->type->arguments[0]
+                                     : argument->type;
+            if (!carries(argument) || !can_hold(used)) {
+                continue;
+            }
+            is_given = true;
+            // A channel or a server keeps what it is given. An iterator is followed like a value.
+            bool const is_kept = has_receiver
+                                     ? !is_receiver && is_handle(arguments[0]->type) &&
+                                           !is_iterator(arguments[0]->type)
+                                     : used->kind == TypeKind::function && !is_iterator(call.type);
+            if (is_kept) {
+                note_escape(call.span);
+            }
+            for (Expr const* const changed : changed_arguments(call)) {
+                if (changed != argument && can_hold(changed->type)) {
+                    store(*changed, call.span);
+                }
+            }
+        }
+        for (Expr const* const argument : arguments) {
+            if (is_given && argument->type->kind == TypeKind::function) {
+                pass_to_callback(*argument);
+            }
+        }
+        return is_given;
+    }
 
     ViewSummaries& summaries_;
     ViewlessTypes const& viewless_;
@@ -161,262 +408,6 @@ private:
     std::size_t carriers_seen_ = 0;
     int closure_depth_ = 0;
 };
-
-bool ViewTracer::can_hold(TypeRef type) const
-{
-    return any_part(type, [this](TypeRef part) {
-        return part->kind == TypeKind::slice || part->kind == TypeKind::function ||
-               part->kind == TypeKind::dyn || is_iterator(part) ||
-               (part->kind == TypeKind::parameter && !viewless_.contains(part));
-    });
-}
-
-void ViewTracer::find_viewless(TypeRef declared, TypeRef given, ViewlessTypes& found) const
-{
-    if (!can_hold(given)) {
-        add_viewless(declared, found);
-    } else if (declared->kind == given->kind &&
-               declared->arguments.size() == given->arguments.size()) {
-        for (std::size_t at = 0; at < declared->arguments.size(); ++at) {
-            find_viewless(declared->arguments[at], given->arguments[at], found);
-        }
-    }
-}
-
-/// A closure that returns the view is itself a carrier, and so is every call of that closure.
-void ViewTracer::note_return(Span where)
-{
-    if (closure_depth_ == 0) {
-        flow_.returned_at = flow_.returned_at.value_or(where);
-        flow_.is_stored = true;
-    }
-}
-
-void ViewTracer::store(Expr const& place, Span where)
-{
-    flow_.is_stored = true;
-    std::optional<Path> const path = path_of(place);
-    if (path && own_.contains(path->local) && !path->has(PathStep::Kind::view)) {
-        flow_.holders.insert(path->local);
-    } else {
-        note_escape(where);
-    }
-}
-
-void ViewTracer::bind(Local& local)
-{
-    if (!local.reference) {
-        own_.insert(&local);
-    }
-    if (operand_carries_ && can_hold(local.type)) {
-        flow_.holders.insert(&local);
-        flow_.is_stored = flow_.is_stored || !local.view_of;
-    }
-}
-
-void ViewTracer::visit(Stmt*& slot)
-{
-    bool const outer = std::exchange(operand_carries_, false);
-    for_each_child(*slot, *this);
-    if (slot->kind == StmtKind::assign && carries(as<Assign>(*slot).value)) {
-        store(*as<Assign>(*slot).target, slot->span);
-    } else if (slot->kind == StmtKind::let && as<Let>(*slot).global && operand_carries_) {
-        note_escape(slot->span);
-    }
-    operand_carries_ = outer;
-}
-
-void ViewTracer::visit(Expr*& slot)
-{
-    bool const outer = std::exchange(operand_carries_, false);
-    std::size_t const seen_before = carriers_seen_;
-    bool const is_closure = slot->kind == ExprKind::closure;
-    if (slot->kind == ExprKind::nursery) {
-        nurseries_.insert(as<NurseryBlock>(*slot).nursery);
-    }
-    closure_depth_ += is_closure ? 1 : 0;
-    for_each_child(*slot, *this);
-    closure_depth_ -= is_closure ? 1 : 0;
-    bool const is_carrier =
-        slot == view_ || (is_closure && carriers_seen_ != seen_before) ||
-        (slot->kind == ExprKind::local && flow_.holders.contains(as<LocalRef>(*slot).local) &&
-         can_hold(slot->type)) ||
-        (operand_carries_ && apply(*slot) && can_hold(slot->type));
-    if (is_carrier) {
-        ++carriers_seen_;
-        flow_.carriers.insert(slot);
-        flow_.is_stored = flow_.is_stored || (slot->kind != ExprKind::local && !viewed_by(*slot));
-    }
-    operand_carries_ = outer || is_carrier;
-}
-
-bool ViewTracer::apply(Expr const& operation)
-{
-    switch (operation.kind) {
-    case ExprKind::call:
-        return apply_call(operation, *as<Call>(operation).function);
-    case ExprKind::call_value: {
-        Expr const* const callee = as<CallValue>(operation).callee;
-        bool is_in_result = carries(callee);
-        flow_.is_stored = true;
-        for (Function const* const candidate : summaries_.candidates_for(*callee)) {
-            is_in_result = apply_call(operation, *candidate) || is_in_result;
-        }
-        return is_in_result;
-    }
-    case ExprKind::return_:
-        note_return(operation.span);
-        return false;
-    case ExprKind::propagate:
-        if (auto const& made = as<Propagate>(operation);
-            !made.option && can_hold(made.operand->type->arguments.back())) {
-            note_return(operation.span);
-        }
-        return true;
-    case ExprKind::spawn_task: {
-        // A task ends with its nursery. A variable that only refers to a nursery is not its scope.
-        Expr const* const nursery = as<SpawnTask>(operation).nursery;
-        if (nursery && nursery->kind == ExprKind::local &&
-            nurseries_.contains(as<LocalRef>(*nursery).local)) {
-            store(*nursery, operation.span);
-        } else {
-            note_escape(operation.span);
-        }
-        return true;
-    }
-    case ExprKind::construct_case:
-        // An error converts to `Error`, whose type does not show what it holds.
-        if (Variants const* const type = operation.type->variants;
-            type && type->kind == VariantsKind::error) {
-            note_escape(operation.span);
-        }
-        return true;
-    case ExprKind::select:
-        for (SelectCase const& one : as<Select>(operation).cases) {
-            if (carries(one.value)) {
-                note_escape(one.span);
-            }
-        }
-        return true;
-    case ExprKind::intrinsic:
-        if (!only_reads_operands(as<IntrinsicCall>(operation).intrinsic)) {
-            note_escape(operation.span);
-        }
-        return true;
-    default:
-        return true;
-    }
-}
-
-bool ViewTracer::apply_call(Expr const& call, Function const& callee)
-{
-    flow_.is_stored |= may_run_unseen_code(summaries_.program, effects_of_entering(callee));
-    bool is_in_result = false;
-    for (Function const* const function : bodies_behind(summaries_.program, callee)) {
-        is_in_result =
-            (function->body ? apply_body(call, *function) : apply_library(call, *function)) ||
-            is_in_result;
-    }
-    return is_in_result;
-}
-
-ViewFlow const& ViewTracer::enter(ViewReceiver const& receiver)
-{
-    ViewFlow const& inside = summaries_.of(receiver);
-    flow_.is_stored = flow_.is_stored || inside.is_stored;
-    if (inside.escapes_at) {
-        note_escape(*inside.escapes_at);
-    }
-    return inside;
-}
-
-bool ViewTracer::apply_body(Expr const& call, Function const& callee)
-{
-    auto const arguments = arguments_of(call);
-    std::size_t const count = std::min(arguments.size(), callee.parameters.size());
-    ViewlessTypes viewless;
-    for (std::size_t at = 0; at < count; ++at) {
-        find_viewless(callee.parameters[at]->type, arguments[at]->type, viewless);
-    }
-    bool is_in_result = false;
-    for (std::size_t at = 0; at < count; ++at) {
-        if (!carries(arguments[at])) {
-            continue;
-        }
-        ViewFlow const& inside = enter({&callee, callee.parameters[at], viewless});
-        is_in_result = is_in_result || inside.returned_at;
-        for (std::size_t other = 0; other < count; ++other) {
-            Local const* const output = callee.parameters[other];
-            if (other == at || !inside.holders.contains(output)) {
-                continue;
-            }
-            // A trait object may belong to any variable, and a type parameter may stand for one.
-            if (TypeKind const kind = arguments[other]->type->kind;
-                output->self && (kind == TypeKind::dyn || kind == TypeKind::parameter)) {
-                note_escape(call.span);
-            } else if (output->self || output->reference) {
-                store(*arguments[other], call.span);
-            }
-        }
-    }
-    return is_in_result;
-}
-
-void ViewTracer::pass_to_callback(Expr const& callback)
-{
-    auto const types = callback.type->arguments;
-    for (std::size_t at = 0; at + 1 < types.size(); ++at) {
-        if (!can_hold(types[at])) {
-            continue;
-        }
-        for (Function const* const candidate : summaries_.candidates_for(callback)) {
-            for (Function const* const function : bodies_behind(summaries_.program, *candidate)) {
-                if (function->body && at < function->parameters.size()) {
-                    enter({function, function->parameters[at], {}});
-                }
-            }
-        }
-    }
-}
-
-/// A function without a body may put an argument into its result, into what it changes, or into
-/// a call of a callback.
-bool ViewTracer::apply_library(Expr const& call, Function const& callee)
-{
-    auto const arguments = arguments_of(call);
-    bool const has_receiver = callee.owner && !callee.is_static && !arguments.empty();
-    bool is_given = false;
-    for (Expr const* const argument : arguments) {
-        bool const is_receiver = has_receiver && argument == arguments[0];
-        // The methods of a view use only its elements.
-        TypeRef const used = is_receiver && argument->type->kind == TypeKind::slice
-                                 ? argument->type->arguments[0]
-                                 : argument->type;
-        if (!carries(argument) || !can_hold(used)) {
-            continue;
-        }
-        is_given = true;
-        // A channel or a server keeps what it is given. An iterator is followed like a value.
-        bool const is_kept =
-            has_receiver
-                ? !is_receiver && is_handle(arguments[0]->type) && !is_iterator(arguments[0]->type)
-                : used->kind == TypeKind::function && !is_iterator(call.type);
-        if (is_kept) {
-            note_escape(call.span);
-        }
-        for (Expr const* const changed : changed_arguments(call)) {
-            if (changed != argument && can_hold(changed->type)) {
-                store(*changed, call.span);
-            }
-        }
-    }
-    for (Expr const* const argument : arguments) {
-        if (is_given && argument->type->kind == TypeKind::function) {
-            pass_to_callback(*argument);
-        }
-    }
-    return is_given;
-}
 
 bool ViewSummaries::refine()
 {
@@ -657,13 +648,146 @@ private:
         std::string_view reason;
     };
 
-    bool may_be_in_grain(Path const& path) const;
-    bool has_own_storage(ViewSite const& site) const;
-    bool stands_alone(ViewSite const& site) const;
-    ViewExtent extent_of(ViewSite const& site, ViewFlow const& flow) const;
-    void check(ViewSite const& site);
-    void check_extent(ViewSite const& site, ViewFlow const& flow);
-    void report_escape(ViewSite const& site, ViewFlow const& flow);
+    bool may_be_in_grain(Path const& path) const
+    {
+        if (path.local && (path.local->reference || path.local->self)) {
+            return std::ranges::any_of(program_.actors, &Actor::grain);
+        }
+        return is_in_grain_ && path.local && path.local->kind == LocalKind::state;
+    }
+
+    /// Returns false for an unchanged parameter, capture or name in a pattern. Janus treats these
+    /// as copies, whereas their C++ may refer to the original.
+    bool has_own_storage(ViewSite const& site) const
+    {
+        auto const binding = found_.bindings.find(site.path.local);
+        return is_changeable(*site.list) ||
+               (binding != found_.bindings.end() && binding->second.is_let);
+    }
+
+    /// Returns whether the list is certainly in no collection and in no grain.
+    bool stands_alone(ViewSite const& site) const
+    {
+        Local const* const local = site.path.local;
+        bool const is_borrowed = local && (local->reference || local->self);
+        return site.path.is_fixed() && has_own_storage(site) && !is_borrowed &&
+               !may_be_in_grain(site.path);
+    }
+
+    ViewExtent extent_of(ViewSite const& site, ViewFlow const& flow) const
+    {
+        std::unordered_map<Block const*, bool>
+            lasts_to_end; // for each block that declares a holder
+        for (Local const* const holder : flow.holders) {
+            if (auto const binding = found_.bindings.find(holder);
+                binding != found_.bindings.end()) {
+                lasts_to_end[binding->second.block] |= binding->second.is_let;
+            }
+        }
+        // A temporary lasts until the end of the innermost statement.
+        auto const innermost =
+            std::find_if(site.around.rbegin(), site.around.rend(),
+                         [](BlockPosition at) { return at.statement() != nullptr; });
+        for (BlockPosition const& position : site.around) {
+            if (lasts_to_end.contains(nullptr) ||
+                (innermost == site.around.rend() && position.block != body_)) {
+                break;
+            }
+            if (innermost == site.around.rend() || &position == &*innermost ||
+                lasts_to_end.contains(position.block)) {
+                return lasts_to_end[position.block] || !position.statement()
+                           ? rest_of_block(position)
+                           : ViewExtent{{position.statement()}};
+            }
+        }
+        return {{}, body_};
+    }
+
+    void check(ViewSite const& site)
+    {
+        ViewFlow const flow = trace_view(program_, *body_, *site.view);
+        bool const escapes = flow.escapes_at || flow.returned_at;
+        bool const ends_with_call =
+            site.parent && std::ranges::count(arguments_of(*site.parent), site.view) != 0 &&
+            flow.holders.empty() && !flow.carriers.contains(site.parent);
+        if (is_changeable(*site.list)) {
+            if (escapes) {
+                report_escape(site, flow);
+            } else if (!ends_with_call) { // The loan of an argument protects it during the call.
+                check_extent(site, flow);
+            }
+        } else if (escapes || (flow.is_stored && !has_own_storage(site))) {
+            site.list->is_viewed_as_copy = true;
+        } else if (flow.is_stored) {
+            check_extent(site, flow);
+        }
+    }
+
+    void check_extent(ViewSite const& site, ViewFlow const& flow)
+    {
+        ViewExtent const extent = extent_of(site, flow);
+        Accesses const accesses = extent.accesses();
+        Disturbance const possible = disturbance(program_, accesses, site.path);
+        Disturbance const seen = visible_disturbance(accesses, site.path);
+        bool const is_removed =
+            possible.moves &&
+            ListRemovalSearch{program_, site.list->type}.finds_in(extent, accesses);
+        // A grain commits before it waits, and then looks only at the elements that it sees
+        // changing.
+        bool const is_committed =
+            accesses.waits && site.path.has(PathStep::Kind::shared) && may_be_in_grain(site.path);
+        if (!possible.shares && !is_removed && !is_committed) {
+            return;
+        }
+        // A `let` can pin the lists on the path until its block ends. A pinned list that is changed
+        // moves to new storage, which the view would not follow.
+        Local* const bound = site.bound_local();
+        if (bound && is_pinnable(site.path) &&
+            extent.statements == rest_of_block(site.around.back()).statements &&
+            !(seen.moves && (seen.shares || is_removed))) {
+            bound->is_disturbed = true;
+        } else if (!may_change(program_, accesses, *site.list)) {
+            site.list->is_viewed_as_copy = true; // Nothing can tell the difference.
+        } else {
+            auto const [event, reason] =
+                seen.shares       ? Hazard{"is copied and changed", "the copy would see"}
+                : is_committed    ? Hazard{"may be committed", "the next commit would miss"}
+                : possible.shares ? Hazard{"may be copied", "the copy would see"}
+                                  : Hazard{"may lose elements", "a removed element would see"};
+            diagnostics_.add(
+                diagnostic(Code::S3011, site.view->span,
+                           "`{}` {} while {} refers to an element of it", site.variable(), event,
+                           bound ? fmt::format("`{}`", bound->name) : "a stored value")
+                    .note(fmt::format("{} what is written through the slice", reason))
+                    .suggest(
+                        "borrow the element with `&mut`, or put the slice into an inner block"));
+        }
+    }
+
+    void report_escape(ViewSite const& site, ViewFlow const& flow)
+    {
+        bool const is_element = !site.path.is_fixed();
+        std::string_view const reason =
+            is_element ? "copies of the collection would see what is written through the slice"
+            : site.path.local->kind == LocalKind::state
+                ? "the grain would not store what is written through the slice later"
+                : "the borrowed list may be part of a collection or a grain, which would not "
+                  "notice "
+                  "later writes through the slice";
+        auto problem = diagnostic(Code::S3011, site.view->span,
+                                  "this slice {} `{}` may outlive the code that makes it",
+                                  is_element ? "into an element of" : "of", site.variable());
+        if (Span const where = flow.escapes_at ? *flow.escapes_at : *flow.returned_at;
+            where != site.view->span) {
+            problem.at(where,
+                       flow.escapes_at ? "the slice is kept here" : "the slice is returned here");
+        }
+        diagnostics_.add(
+            std::move(problem)
+                .note(std::string(reason))
+                .suggest(
+                    "keep a list, `[T]`, or take a slice of a copy that you make with `.copy()`"));
+    }
 
     Program& program_;
     Expr* body_;
@@ -671,139 +795,6 @@ private:
     Diagnostics& diagnostics_;
     ViewSiteFinder found_;
 };
-
-bool StoredViewCheck::may_be_in_grain(Path const& path) const
-{
-    if (path.local && (path.local->reference || path.local->self)) {
-        return std::ranges::any_of(program_.actors, &Actor::grain);
-    }
-    return is_in_grain_ && path.local && path.local->kind == LocalKind::state;
-}
-
-/// Returns false for an unchanged parameter, capture or name in a pattern. Janus treats these as
-/// copies, whereas their C++ may refer to the original.
-bool StoredViewCheck::has_own_storage(ViewSite const& site) const
-{
-    auto const binding = found_.bindings.find(site.path.local);
-    return is_changeable(*site.list) ||
-           (binding != found_.bindings.end() && binding->second.is_let);
-}
-
-/// Returns whether the list is certainly in no collection and in no grain.
-bool StoredViewCheck::stands_alone(ViewSite const& site) const
-{
-    Local const* const local = site.path.local;
-    bool const is_borrowed = local && (local->reference || local->self);
-    return site.path.is_fixed() && has_own_storage(site) && !is_borrowed &&
-           !may_be_in_grain(site.path);
-}
-
-ViewExtent StoredViewCheck::extent_of(ViewSite const& site, ViewFlow const& flow) const
-{
-    std::unordered_map<Block const*, bool> lasts_to_end; // for each block that declares a holder
-    for (Local const* const holder : flow.holders) {
-        if (auto const binding = found_.bindings.find(holder); binding != found_.bindings.end()) {
-            lasts_to_end[binding->second.block] |= binding->second.is_let;
-        }
-    }
-    // A temporary lasts until the end of the innermost statement.
-    auto const innermost = std::find_if(site.around.rbegin(), site.around.rend(),
-                                        [](BlockPosition at) { return at.statement() != nullptr; });
-    for (BlockPosition const& position : site.around) {
-        if (lasts_to_end.contains(nullptr) ||
-            (innermost == site.around.rend() && position.block != body_)) {
-            break;
-        }
-        if (innermost == site.around.rend() || &position == &*innermost ||
-            lasts_to_end.contains(position.block)) {
-            return lasts_to_end[position.block] || !position.statement()
-                       ? rest_of_block(position)
-                       : ViewExtent{{position.statement()}};
-        }
-    }
-    return {{}, body_};
-}
-
-void StoredViewCheck::check(ViewSite const& site)
-{
-    ViewFlow const flow = trace_view(program_, *body_, *site.view);
-    bool const escapes = flow.escapes_at || flow.returned_at;
-    bool const ends_with_call = site.parent &&
-                                std::ranges::count(arguments_of(*site.parent), site.view) != 0 &&
-                                flow.holders.empty() && !flow.carriers.contains(site.parent);
-    if (is_changeable(*site.list)) {
-        if (escapes) {
-            report_escape(site, flow);
-        } else if (!ends_with_call) { // The loan of an argument protects it during the call.
-            check_extent(site, flow);
-        }
-    } else if (escapes || (flow.is_stored && !has_own_storage(site))) {
-        site.list->is_viewed_as_copy = true;
-    } else if (flow.is_stored) {
-        check_extent(site, flow);
-    }
-}
-
-void StoredViewCheck::check_extent(ViewSite const& site, ViewFlow const& flow)
-{
-    ViewExtent const extent = extent_of(site, flow);
-    Accesses const accesses = extent.accesses();
-    Disturbance const possible = disturbance(program_, accesses, site.path);
-    Disturbance const seen = visible_disturbance(accesses, site.path);
-    bool const is_removed =
-        possible.moves && ListRemovalSearch{program_, site.list->type}.finds_in(extent, accesses);
-    // A grain commits before it waits, and then looks only at the elements that it sees changing.
-    bool const is_committed =
-        accesses.waits && site.path.has(PathStep::Kind::shared) && may_be_in_grain(site.path);
-    if (!possible.shares && !is_removed && !is_committed) {
-        return;
-    }
-    // A `let` can pin the lists on the path until its block ends. A pinned list that is changed
-    // moves to new storage, which the view would not follow.
-    Local* const bound = site.bound_local();
-    if (bound && is_pinnable(site.path) &&
-        extent.statements == rest_of_block(site.around.back()).statements &&
-        !(seen.moves && (seen.shares || is_removed))) {
-        bound->is_disturbed = true;
-    } else if (!may_change(program_, accesses, *site.list)) {
-        site.list->is_viewed_as_copy = true; // Nothing can tell the difference.
-    } else {
-        auto const [event, reason] =
-            seen.shares       ? Hazard{"is copied and changed", "the copy would see"}
-            : is_committed    ? Hazard{"may be committed", "the next commit would miss"}
-            : possible.shares ? Hazard{"may be copied", "the copy would see"}
-                              : Hazard{"may lose elements", "a removed element would see"};
-        diagnostics_.add(
-            diagnostic(Code::S3011, site.view->span, "`{}` {} while {} refers to an element of it",
-                       site.variable(), event,
-                       bound ? fmt::format("`{}`", bound->name) : "a stored value")
-                .note(fmt::format("{} what is written through the slice", reason))
-                .suggest("borrow the element with `&mut`, or put the slice into an inner block"));
-    }
-}
-
-void StoredViewCheck::report_escape(ViewSite const& site, ViewFlow const& flow)
-{
-    bool const is_element = !site.path.is_fixed();
-    std::string_view const reason =
-        is_element ? "copies of the collection would see what is written through the slice"
-        : site.path.local->kind == LocalKind::state
-            ? "the grain would not store what is written through the slice later"
-            : "the borrowed list may be part of a collection or a grain, which would not notice "
-              "later writes through the slice";
-    auto problem = diagnostic(Code::S3011, site.view->span,
-                              "this slice {} `{}` may outlive the code that makes it",
-                              is_element ? "into an element of" : "of", site.variable());
-    if (Span const where = flow.escapes_at ? *flow.escapes_at : *flow.returned_at;
-        where != site.view->span) {
-        problem.at(where,
-                   flow.escapes_at ? "the slice is kept here" : "the slice is returned here");
-    }
-    diagnostics_.add(
-        std::move(problem)
-            .note(std::string(reason))
-            .suggest("keep a list, `[T]`, or take a slice of a copy that you make with `.copy()`"));
-}
 
 /// Finds the bodies that make a view. Most bodies make none, and need no further work.
 class BodiesWithViews final : public Visitor {

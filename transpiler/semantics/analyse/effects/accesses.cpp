@@ -44,158 +44,171 @@ Function const* known_callee(Expr const& call)
 /// Records accesses, also under the other names that the same storage is known by.
 class Recorder {
 public:
-    void add(Path const& path, Access::Kind kind);
+    void add(Path const& path, Access::Kind kind)
+    {
+        found.places.insert({path, kind});
+        if (std::optional<Path> rest = path.after_view()) {
+            found.places.insert({std::move(*rest), kind});
+        }
+        if (path.local && path.local->view_of && path.has(PathStep::Kind::view)) {
+            add_through(*path.local->view_of, path.steps, kind);
+        }
+    }
+
     /// Adds an access to the part of an argument's value that `steps` lead to.
-    void add_through(Expr const& argument, PathSteps steps, Access::Kind kind);
-    void add_assignment(Assign const& assignment);
-    void add_operation(Expr const& operation, Expr const* except);
+    void add_through(Expr const& argument, PathSteps steps, Access::Kind kind)
+    {
+        bool const enters_view = !steps.empty() && steps.front().kind == PathStep::Kind::view;
+        Expr const* const viewed = enters_view ? viewed_by(argument) : nullptr;
+        if (viewed &&
+            (viewed->type->kind == TypeKind::slice || viewed->type->kind == TypeKind::dyn)) {
+            return add_through(*viewed, steps, kind);
+        }
+        std::optional<Path> path = path_of(viewed ? *viewed : argument);
+        if (!path && enters_view && !viewed) {
+            path = Path{nullptr, nullptr, argument.type, {}};
+        }
+        if (!path) {
+            return;
+        }
+        if (viewed && argument.type->kind == TypeKind::slice) {
+            bool const is_array = viewed->type->kind == TypeKind::array;
+            path->steps.push_back(
+                {is_array ? PathStep::Kind::fixed : PathStep::Kind::shared, steps.front().type});
+        }
+        path->steps.insert(path->steps.end(), steps.begin() + (viewed ? 1 : 0), steps.end());
+        add(*path, kind);
+    }
+
+    void add_assignment(Assign const& assignment)
+    {
+        Expr const* target = assignment.target;
+        // `map[key] = value` may add an entry, which moves the others.
+        if (!assignment.compound && target->kind == ExprKind::index &&
+            as<Index>(*target).base->type->arguments.size() == 2) {
+            target = as<Index>(*target).base;
+        }
+        add_through(*target, {}, Access::Kind::write);
+    }
+
+    void add_operation(Expr const& operation, Expr const* except)
+    {
+        found.add_flags(effects_of_node(operation));
+        if (operation.kind == ExprKind::call || operation.kind == ExprKind::call_value) {
+            add_call(operation);
+            for (Expr const* argument : arguments_of(operation)) {
+                if (argument != except) {
+                    add_argument(operation, *argument);
+                }
+            }
+        }
+    }
+
     /// Adds what a call does through one of its arguments.
-    void add_argument(Expr const& call, Expr const& argument);
+    void add_argument(Expr const& call, Expr const& argument)
+    {
+        Function const* const callee = known_callee(call);
+        auto const arguments = arguments_of(call);
+        auto const at =
+            static_cast<std::size_t>(std::ranges::find(arguments, &argument) - arguments.begin());
+        if (callee && at < callee->parameters.size()) {
+            Local const* const parameter = callee->parameters[at];
+            for (auto const& [path, kind] : callee->accesses.places) {
+                if (path.local != parameter) {
+                    continue;
+                }
+                std::vector<PathStep> steps = path.steps;
+                if (parameter->self && argument.type->kind == TypeKind::dyn) {
+                    steps.insert(steps.begin(), {PathStep::Kind::view, path.type});
+                }
+                add_through(argument, steps, kind);
+            }
+        } else if (at == 0 && call.kind == ExprKind::call &&
+                   as<Call>(call).function->mutates_self &&
+                   argument.type->kind == TypeKind::slice) {
+            PathStep const element{PathStep::Kind::view, argument.type->arguments[0]};
+            add_through(argument, {&element, 1}, Access::Kind::write);
+        } else if (call.kind == ExprKind::call_value &&
+                   std::ranges::count(as<CallValue>(call).written_through, at) != 0) {
+            bool const is_slice = argument.type->kind == TypeKind::slice;
+            PathStep const part{PathStep::Kind::view,
+                                is_slice ? argument.type->arguments[0] : argument.type};
+            add_through(argument, {&part, 1}, Access::Kind::write);
+        }
+        if (std::ranges::count(changed_arguments(call), &argument) == 0) {
+            return;
+        }
+        // Looking an element up for writing may move it, even if the callee then leaves it alone.
+        if (auto const path = path_of(argument);
+            path && (!callee || path->has(PathStep::Kind::shared))) {
+            add(*path, Access::Kind::write);
+        }
+    }
 
     Accesses found;
 
 private:
-    void add_call(Expr const& call);
-    void add_library_call(Call const& call);
-    void add_callback(Expr const& function);
+    /// Adds what a call does apart from the accesses through its arguments.
+    void add_call(Expr const& call)
+    {
+        Function const* const callee = known_callee(call);
+        if (!callee && call.kind == ExprKind::call) {
+            return add_library_call(as<Call>(call));
+        }
+        if (callee) {
+            found.add(accesses_beyond_parameters(*callee));
+        }
+        // These are among `Program::of_function_values`, but here diagnostics can rely on them.
+        for (Expr const* argument : arguments_of(call)) {
+            if ((!callee || callee->accesses.calls_values) && named_function(*argument)) {
+                add_callback(*argument);
+            }
+        }
+    }
+
+    void add_library_call(Call const& call)
+    {
+        for (std::size_t at = 0; at < call.arguments.size(); ++at) {
+            if (takes_callback(*call.function, at)) {
+                add_callback(*call.arguments[at]);
+            }
+        }
+    }
+
+    void add_callback(Expr const& function)
+    {
+        if (Function const* const known = named_function(function)) {
+            found.add(accesses_beyond_parameters(*known));
+        }
+    }
 };
-
-void Recorder::add(Path const& path, Access::Kind kind)
-{
-    found.places.insert({path, kind});
-    if (std::optional<Path> rest = path.after_view()) {
-        found.places.insert({std::move(*rest), kind});
-    }
-    if (path.local && path.local->view_of && path.has(PathStep::Kind::view)) {
-        add_through(*path.local->view_of, path.steps, kind);
-    }
-}
-
-void Recorder::add_through(Expr const& argument, PathSteps steps, Access::Kind kind)
-{
-    bool const enters_view = !steps.empty() && steps.front().kind == PathStep::Kind::view;
-    Expr const* const viewed = enters_view ? viewed_by(argument) : nullptr;
-    if (viewed && (viewed->type->kind == TypeKind::slice || viewed->type->kind == TypeKind::dyn)) {
-        return add_through(*viewed, steps, kind);
-    }
-    std::optional<Path> path = path_of(viewed ? *viewed : argument);
-    if (!path && enters_view && !viewed) {
-        path = Path{nullptr, nullptr, argument.type, {}};
-    }
-    if (!path) {
-        return;
-    }
-    if (viewed && argument.type->kind == TypeKind::slice) {
-        bool const is_array = viewed->type->kind == TypeKind::array;
-        path->steps.push_back(
-            {is_array ? PathStep::Kind::fixed : PathStep::Kind::shared, steps.front().type});
-    }
-    path->steps.insert(path->steps.end(), steps.begin() + (viewed ? 1 : 0), steps.end());
-    add(*path, kind);
-}
-
-void Recorder::add_assignment(Assign const& assignment)
-{
-    Expr const* target = assignment.target;
-    // `map[key] = value` may add an entry, which moves the others.
-    if (!assignment.compound && target->kind == ExprKind::index &&
-        as<Index>(*target).base->type->arguments.size() == 2) {
-        target = as<Index>(*target).base;
-    }
-    add_through(*target, {}, Access::Kind::write);
-}
-
-void Recorder::add_callback(Expr const& function)
-{
-    if (Function const* const known = named_function(function)) {
-        found.add(accesses_beyond_parameters(*known));
-    }
-}
-
-void Recorder::add_argument(Expr const& call, Expr const& argument)
-{
-    Function const* const callee = known_callee(call);
-    auto const arguments = arguments_of(call);
-    auto const at =
-        static_cast<std::size_t>(std::ranges::find(arguments, &argument) - arguments.begin());
-    if (callee && at < callee->parameters.size()) {
-        Local const* const parameter = callee->parameters[at];
-        for (auto const& [path, kind] : callee->accesses.places) {
-            if (path.local != parameter) {
-                continue;
-            }
-            std::vector<PathStep> steps = path.steps;
-            if (parameter->self && argument.type->kind == TypeKind::dyn) {
-                steps.insert(steps.begin(), {PathStep::Kind::view, path.type});
-            }
-            add_through(argument, steps, kind);
-        }
-    } else if (at == 0 && call.kind == ExprKind::call && as<Call>(call).function->mutates_self &&
-               argument.type->kind == TypeKind::slice) {
-        PathStep const element{PathStep::Kind::view, argument.type->arguments[0]};
-        add_through(argument, {&element, 1}, Access::Kind::write);
-    } else if (call.kind == ExprKind::call_value &&
-               std::ranges::count(as<CallValue>(call).written_through, at) != 0) {
-        bool const is_slice = argument.type->kind == TypeKind::slice;
-        PathStep const part{PathStep::Kind::view,
-                            is_slice ? argument.type->arguments[0] : argument.type};
-        add_through(argument, {&part, 1}, Access::Kind::write);
-    }
-    if (std::ranges::count(changed_arguments(call), &argument) == 0) {
-        return;
-    }
-    // Looking an element up for writing may move it, even if the callee then leaves it alone.
-    if (auto const path = path_of(argument);
-        path && (!callee || path->has(PathStep::Kind::shared))) {
-        add(*path, Access::Kind::write);
-    }
-}
-
-void Recorder::add_library_call(Call const& call)
-{
-    for (std::size_t at = 0; at < call.arguments.size(); ++at) {
-        if (takes_callback(*call.function, at)) {
-            add_callback(*call.arguments[at]);
-        }
-    }
-}
-
-/// Adds what a call does apart from the accesses through its arguments.
-void Recorder::add_call(Expr const& call)
-{
-    Function const* const callee = known_callee(call);
-    if (!callee && call.kind == ExprKind::call) {
-        return add_library_call(as<Call>(call));
-    }
-    if (callee) {
-        found.add(accesses_beyond_parameters(*callee));
-    }
-    // These are among `Program::of_function_values`, but here diagnostics can rely on them.
-    for (Expr const* argument : arguments_of(call)) {
-        if ((!callee || callee->accesses.calls_values) && named_function(*argument)) {
-            add_callback(*argument);
-        }
-    }
-}
-
-void Recorder::add_operation(Expr const& operation, Expr const* except)
-{
-    found.add_flags(effects_of_node(operation));
-    if (operation.kind == ExprKind::call || operation.kind == ExprKind::call_value) {
-        add_call(operation);
-        for (Expr const* argument : arguments_of(operation)) {
-            if (argument != except) {
-                add_argument(operation, *argument);
-            }
-        }
-    }
-}
 
 class AccessCollector final : public Visitor {
 public:
     using Visitor::visit;
-    void visit(Expr*& slot) override;
-    void visit(Stmt*& slot) override;
+
+    void visit(Expr*& slot) override { read(*slot, operands_); }
+
+    void visit(Stmt*& slot) override
+    {
+        recorder.found.add_flags(effects_of_node(*slot));
+        if (slot->kind == StmtKind::assign) {
+            auto& assignment = as<Assign>(*slot);
+            read(*assignment.target, Access::Kind::count);
+            read(*assignment.value, Access::Kind::copy);
+            return recorder.add_assignment(assignment);
+        }
+        if (slot->kind == StmtKind::let) {
+            auto const& let = as<Let>(*slot);
+            if (!let.value && let.local) {
+                for (Expr* value : defaults_in_zero(let.local->type)) {
+                    read(*value, Access::Kind::copy);
+                }
+            }
+        }
+        for_each_child(*slot, *this);
+    }
+
     void visit(Pattern*& slot) override
     {
         recorder.found.add_flags(effects_of_node(*slot));
@@ -207,116 +220,88 @@ public:
     std::unordered_set<Local const*> bound;
 
 private:
-    void read(Expr& value, Access::Kind kind);
-    void visit_indices(Expr const& place);
-    void visit_call(Call& call);
-    void visit_closure(Closure const& closure);
+    void read(Expr& value, Access::Kind kind)
+    {
+        if (std::optional<Path> const path = path_of(value)) {
+            visit_indices(value);
+            return recorder.add(*path, kind);
+        }
+        Access::Kind const outer =
+            std::exchange(operands_, is_printing(value) ? Access::Kind::look : Access::Kind::copy);
+        if (value.kind == ExprKind::closure) {
+            visit_closure(as<Closure>(value));
+        } else if (value.kind == ExprKind::call) {
+            visit_call(as<Call>(value));
+        } else {
+            for_each_child(value, *this);
+        }
+        operands_ = outer;
+        recorder.add_operation(value, nullptr);
+    }
+
+    void visit_indices(Expr const& place)
+    {
+        Expr const* part = &place;
+        for (; Expr const* const whole = whole_of(*part); part = whole) {
+            if (part->kind != ExprKind::index) {
+                continue;
+            }
+            read(*as<Index>(*part).index, Access::Kind::copy);
+            recorder.add_operation(*part, nullptr);
+        }
+        if (part->kind != ExprKind::local && part->kind != ExprKind::global) {
+            read(const_cast<Expr&>(*part), Access::Kind::copy);
+        }
+    }
+
+    void visit_call(Call& call)
+    {
+        Function const& callee = *call.function;
+        std::vector<Expr*> const changed = changed_arguments(call);
+        for (std::size_t at = 0; at < call.arguments.size(); ++at) {
+            Expr& argument = *call.arguments[at];
+            bool const is_receiver = at == 0 && callee.owner && !callee.is_static;
+            std::optional<Path> path = path_of(argument);
+            if (path && std::ranges::count(changed, &argument) != 0) {
+                read(argument, Access::Kind::count);
+            } else if (path && is_receiver && callee.kind == FunctionKind::builtin &&
+                       !takes_callbacks(callee) && !holds_callbacks(call.type) &&
+                       !may_contain(call.type, argument.type)) {
+                // The result holds copies of elements at most.
+                bool const counts = reads_only_length(callee);
+                read(argument, counts ? Access::Kind::count : Access::Kind::look);
+                if (!counts && !argument.type->arguments.empty()) {
+                    path->steps.push_back(
+                        {PathStep::Kind::shared, argument.type->arguments.back()});
+                    recorder.add(*path, Access::Kind::copy);
+                }
+            } else {
+                read(argument, Access::Kind::copy);
+            }
+        }
+    }
+
+    /// Making a closure may copy the `self` that it uses. Its body runs later, but what it does to
+    /// a
+    /// `&mut` parameter happens before the function that makes it returns.
+    void visit_closure(Closure const& closure)
+    {
+        Accesses const later = accesses_beyond_parameters(*closure.function);
+        for (Access const& access : later.places) {
+            Local* const local = access.path.local;
+            if (local && local->self) {
+                recorder.add({local, nullptr, local->type, {}},
+                             closure.self_capture == SelfCapture::mutable_reference
+                                 ? Access::Kind::count
+                                 : Access::Kind::copy);
+            } else if (local && local->reference) {
+                recorder.add(access.path, access.kind);
+            }
+        }
+    }
 
     Access::Kind operands_ = Access::Kind::copy; // what the current node does with its operands
 };
-
-void AccessCollector::visit_indices(Expr const& place)
-{
-    Expr const* part = &place;
-    for (; Expr const* const whole = whole_of(*part); part = whole) {
-        if (part->kind != ExprKind::index) {
-            continue;
-        }
-        read(*as<Index>(*part).index, Access::Kind::copy);
-        recorder.add_operation(*part, nullptr);
-    }
-    if (part->kind != ExprKind::local && part->kind != ExprKind::global) {
-        read(const_cast<Expr&>(*part), Access::Kind::copy);
-    }
-}
-
-void AccessCollector::read(Expr& value, Access::Kind kind)
-{
-    if (std::optional<Path> const path = path_of(value)) {
-        visit_indices(value);
-        return recorder.add(*path, kind);
-    }
-    Access::Kind const outer =
-        std::exchange(operands_, is_printing(value) ? Access::Kind::look : Access::Kind::copy);
-    if (value.kind == ExprKind::closure) {
-        visit_closure(as<Closure>(value));
-    } else if (value.kind == ExprKind::call) {
-        visit_call(as<Call>(value));
-    } else {
-        for_each_child(value, *this);
-    }
-    operands_ = outer;
-    recorder.add_operation(value, nullptr);
-}
-
-void AccessCollector::visit(Expr*& slot)
-{
-    read(*slot, operands_);
-}
-
-/// Making a closure may copy the `self` that it uses. Its body runs later, but what it does to a
-/// `&mut` parameter happens before the function that makes it returns.
-void AccessCollector::visit_closure(Closure const& closure)
-{
-    Accesses const later = accesses_beyond_parameters(*closure.function);
-    for (Access const& access : later.places) {
-        Local* const local = access.path.local;
-        if (local && local->self) {
-            recorder.add({local, nullptr, local->type, {}},
-                         closure.self_capture == SelfCapture::mutable_reference
-                             ? Access::Kind::count
-                             : Access::Kind::copy);
-        } else if (local && local->reference) {
-            recorder.add(access.path, access.kind);
-        }
-    }
-}
-
-void AccessCollector::visit_call(Call& call)
-{
-    Function const& callee = *call.function;
-    std::vector<Expr*> const changed = changed_arguments(call);
-    for (std::size_t at = 0; at < call.arguments.size(); ++at) {
-        Expr& argument = *call.arguments[at];
-        bool const is_receiver = at == 0 && callee.owner && !callee.is_static;
-        std::optional<Path> path = path_of(argument);
-        if (path && std::ranges::count(changed, &argument) != 0) {
-            read(argument, Access::Kind::count);
-        } else if (path && is_receiver && callee.kind == FunctionKind::builtin &&
-                   !takes_callbacks(callee) && !holds_callbacks(call.type) &&
-                   !may_contain(call.type, argument.type)) {
-            // The result holds copies of elements at most.
-            bool const counts = reads_only_length(callee);
-            read(argument, counts ? Access::Kind::count : Access::Kind::look);
-            if (!counts && !argument.type->arguments.empty()) {
-                path->steps.push_back({PathStep::Kind::shared, argument.type->arguments.back()});
-                recorder.add(*path, Access::Kind::copy);
-            }
-        } else {
-            read(argument, Access::Kind::copy);
-        }
-    }
-}
-
-void AccessCollector::visit(Stmt*& slot)
-{
-    recorder.found.add_flags(effects_of_node(*slot));
-    if (slot->kind == StmtKind::assign) {
-        auto& assignment = as<Assign>(*slot);
-        read(*assignment.target, Access::Kind::count);
-        read(*assignment.value, Access::Kind::copy);
-        return recorder.add_assignment(assignment);
-    }
-    if (slot->kind == StmtKind::let) {
-        auto const& let = as<Let>(*slot);
-        if (!let.value && let.local) {
-            for (Expr* value : defaults_in_zero(let.local->type)) {
-                read(*value, Access::Kind::copy);
-            }
-        }
-    }
-    for_each_child(*slot, *this);
-}
 
 /// Cuts the path short, so that a recursive function has a small, finite set of accesses. An access
 /// to the shorter path covers the original one.

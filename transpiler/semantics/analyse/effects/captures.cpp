@@ -39,8 +39,58 @@ public:
         : program_(program), diagnostics_(diagnostics)
     {}
 
-    void visit(Expr*& slot) override;
-    void visit(Stmt*& slot) override;
+    void visit(Expr*& slot) override
+    {
+        for (Expr const* argument : changed_arguments(*slot)) {
+            change(changed_local(*argument));
+        }
+        change_through_views(*slot);
+        switch (slot->kind) {
+        case ExprKind::local:
+            use(*as<LocalRef>(*slot).local);
+            kept_.insert(as<LocalRef>(*slot).local);
+            return;
+        case ExprKind::call_value: {
+            auto& called = as<CallValue>(*slot);
+            if (called.callee->kind != ExprKind::local) {
+                break;
+            }
+            use(*as<LocalRef>(*called.callee).local);
+            for (Expr*& argument : called.arguments) {
+                visit(argument);
+            }
+            return;
+        }
+        case ExprKind::closure:
+            visit_closure(as<Closure>(*slot));
+            return;
+        case ExprKind::call: {
+            auto const& call = as<Call>(*slot);
+            for (std::size_t at = 0; at < call.arguments.size(); ++at) {
+                visit_argument(as<Call>(*slot), at);
+            }
+            return;
+        }
+        default:
+            break;
+        }
+        for_each_child(*slot, *this);
+    }
+
+    void visit(Stmt*& slot) override
+    {
+        if (slot->kind == StmtKind::assign) {
+            for (Local* local : written_locals(accesses_during(as<Assign>(*slot)))) {
+                change(local);
+            }
+        }
+        if (slot->kind == StmtKind::let) {
+            auto const& let = as<Let>(*slot);
+            holder_ = let.value && let.value->kind == ExprKind::closure ? let.local : nullptr;
+        }
+        for_each_child(*slot, *this);
+    }
+
     void bind(Local& local) override
     {
         if (!frames_.empty()) {
@@ -49,10 +99,84 @@ public:
     }
     using Visitor::visit;
 
-    void mark_shared_cells();
-    void find_kept();
-    void borrow_self();
-    void refuse_kept_references();
+    void mark_shared_cells()
+    {
+        for (Local* local : captured_) {
+            local->shared_cell =
+                !local->self && !local->reference &&
+                (changed_.contains(local) || (local->has_alias && local->mutable_));
+        }
+    }
+
+    /// A function is kept if a kept closure uses it, or if it is passed to a parameter that is
+    /// kept.
+    void find_kept()
+    {
+        for (bool more = true; more;) {
+            more = false;
+            for (auto const& [argument, parameter] : passed_) {
+                more = (is_kept(parameter) && kept_.insert(argument).second) || more;
+            }
+            for (auto made = made_.rbegin(); made != made_.rend(); ++made) {
+                Closure& closure = *made->closure;
+                if (closure.kept || made->borrowed || (made->holder && !is_kept(made->holder))) {
+                    continue;
+                }
+                closure.kept = true;
+                more = true;
+                kept_.insert(closure.captures.begin(), closure.captures.end());
+            }
+        }
+    }
+
+    /// Lets closures borrow the `self` of their method. A closure that may outlive the call gets a
+    /// copy instead, and it is an error to change that copy. A closure that runs in another actor
+    /// gets a copy unless the method changes `self`, so that HTTP handlers can run in parallel.
+    void borrow_self()
+    {
+        for (Made const& made : made_) {
+            auto const& captures = made.closure->captures;
+            auto const self =
+                std::ranges::find_if(captures, [](Local const* local) { return local->self; });
+            if (self == captures.end()) {
+                continue;
+            }
+            if (made.closure->kept && made.changes_self) {
+                diagnostics_.add(
+                    diagnostic(Code::S6001, made.closure->span, "this closure changes `self`")
+                        .note("the closure may outlive the value that the method is called on")
+                        .suggest(
+                            "change a `var` in the closure, and copy it into `self` afterwards"));
+            }
+            if (made.closure->kept) {
+                made.closure->self_capture = SelfCapture::copy;
+            } else if (changed_.contains(*self)) {
+                made.closure->self_capture = SelfCapture::mutable_reference;
+            } else if (!run_by_other_actors_.contains(made.closure)) {
+                made.closure->self_capture = SelfCapture::const_reference;
+            }
+        }
+    }
+
+    /// Reports the closures that capture a `&mut` reference and may outlive it.
+    void refuse_kept_references()
+    {
+        std::unordered_set<Local const*> reported;
+        for (Made const& made : made_) {
+            for (Local const* local : made.closure->captures) {
+                if (local->reference && (made.closure->kept || local->stands_for) &&
+                    reported.insert(local).second) {
+                    diagnostics_.add(
+                        diagnostic(Code::S6001, local->span,
+                                   "a closure uses `{}`, which is a `&mut` reference", local->name)
+                            .note("the closure may outlive the borrowed value")
+                            .suggest("copy the value into a `var`, use the `var` in the closure, "
+                                     "and write it back"));
+                }
+            }
+        }
+    }
+
     bool is_kept(Local const* local) const { return local->is_kept || kept_.contains(local); }
 
 private:
@@ -68,12 +192,86 @@ private:
         bool borrowed = false;         // passed to a library function that does not keep it
         bool changes_self = false;
     };
-    void use(Local& local);
-    void visit_argument(Call& call, std::size_t at);
-    void visit_closure(Closure& closure);
+
+    void use(Local& local)
+    {
+        if (frames_.empty() || local.kind == LocalKind::state ||
+            local.kind == LocalKind::actor_parameter) {
+            return;
+        }
+        auto owner = owners_.find(&local); // not found if it is declared outside all closures
+        std::size_t depth = owner == owners_.end() ? 0 : owner->second;
+        for (std::size_t i = frames_.size(); i > depth; --i) {
+            Frame& frame = frames_[i - 1];
+            if (frame.itself == &local) {
+                return;
+            }
+            captured_.insert(&local);
+            auto& captures = frame.captures;
+            if (std::ranges::find(captures, &local) == captures.end()) {
+                captures.push_back(&local);
+            }
+        }
+    }
+
+    /// Visits one argument. A function that is passed as an argument is kept if the callee does
+    /// more than call it.
+    void visit_argument(Call& call, std::size_t at)
+    {
+        Expr*& argument = call.arguments[at];
+        Function const& callee = *call.function;
+        bool const known = callee.body && at < callee.parameters.size() &&
+                           !is_trait_method(callee) && callee.kind != FunctionKind::actor_method &&
+                           !(callee.owner && !callee.is_static && at == 0);
+        if (argument->kind == ExprKind::closure) {
+            borrowed_ = is_borrowed(call, at);
+            holder_ = known ? callee.parameters[at] : nullptr;
+            if (callee.role == LibraryRole::serves_http || callee.cpp_name == "janus::sim_on") {
+                run_by_other_actors_.insert(argument);
+            }
+        } else if (argument->kind == ExprKind::local && (known || is_borrowed(call, at))) {
+            if (known) {
+                passed_.emplace_back(as<LocalRef>(*argument).local, callee.parameters[at]);
+            }
+            return use(*as<LocalRef>(*argument).local);
+        }
+        visit(argument);
+    }
+
+    void visit_closure(Closure& closure)
+    {
+        Local const* const holder = std::exchange(holder_, nullptr);
+        bool const borrowed = std::exchange(borrowed_, false);
+        frames_.push_back({{}, holder && holder->function ? holder : nullptr});
+        visit_function(*closure.function);
+        closure.captures = program_.arena->list(frames_.back().captures);
+        made_.push_back({&closure, holder, borrowed, frames_.back().changes_self});
+        frames_.pop_back();
+    }
+
     void visit_call(Call& call);
-    void change(Local* local);
-    void change_through_views(Expr const& call);
+
+    void change(Local* local)
+    {
+        if (!local) {
+            return;
+        }
+        changed_.insert(local);
+        for (Frame& frame : frames_) {
+            frame.changes_self = frame.changes_self || local->self;
+        }
+    }
+
+    void change_through_views(Expr const& call)
+    {
+        for (Expr const* argument : arguments_of(call)) {
+            if (argument->type->kind == TypeKind::slice || argument->type->kind == TypeKind::dyn) {
+                for (Local* local : written_locals(accesses_through(call, *argument))) {
+                    change(local);
+                }
+            }
+        }
+    }
 
     Program& program_;
     Diagnostics& diagnostics_;
@@ -89,211 +287,6 @@ private:
     std::unordered_set<Local const*> kept_; // locals that are used other than by calling them
     std::vector<std::pair<Local const*, Local const*>> passed_; // an argument and its parameter
 };
-
-void CaptureFinder::use(Local& local)
-{
-    if (frames_.empty() || local.kind == LocalKind::state ||
-        local.kind == LocalKind::actor_parameter) {
-        return;
-    }
-    auto owner = owners_.find(&local); // not found if it is declared outside all closures
-    std::size_t depth = owner == owners_.end() ? 0 : owner->second;
-    for (std::size_t i = frames_.size(); i > depth; --i) {
-        Frame& frame = frames_[i - 1];
-        if (frame.itself == &local) {
-            return;
-        }
-        captured_.insert(&local);
-        auto& captures = frame.captures;
-        if (std::ranges::find(captures, &local) == captures.end()) {
-            captures.push_back(&local);
-        }
-    }
-}
-
-void CaptureFinder::change(Local* local)
-{
-    if (!local) {
-        return;
-    }
-    changed_.insert(local);
-    for (Frame& frame : frames_) {
-        frame.changes_self = frame.changes_self || local->self;
-    }
-}
-
-void CaptureFinder::change_through_views(Expr const& call)
-{
-    for (Expr const* argument : arguments_of(call)) {
-        if (argument->type->kind == TypeKind::slice || argument->type->kind == TypeKind::dyn) {
-            for (Local* local : written_locals(accesses_through(call, *argument))) {
-                change(local);
-            }
-        }
-    }
-}
-
-void CaptureFinder::visit_closure(Closure& closure)
-{
-    Local const* const holder = std::exchange(holder_, nullptr);
-    bool const borrowed = std::exchange(borrowed_, false);
-    frames_.push_back({{}, holder && holder->function ? holder : nullptr});
-    visit_function(*closure.function);
-    closure.captures = program_.arena->list(frames_.back().captures);
-    made_.push_back({&closure, holder, borrowed, frames_.back().changes_self});
-    frames_.pop_back();
-}
-
-/// Visits one argument. A function that is passed as an argument is kept if the callee does more
-/// than call it.
-void CaptureFinder::visit_argument(Call& call, std::size_t at)
-{
-    Expr*& argument = call.arguments[at];
-    Function const& callee = *call.function;
-    bool const known = callee.body && at < callee.parameters.size() && !is_trait_method(callee) &&
-                       callee.kind != FunctionKind::actor_method &&
-                       !(callee.owner && !callee.is_static && at == 0);
-    if (argument->kind == ExprKind::closure) {
-        borrowed_ = is_borrowed(call, at);
-        holder_ = known ? callee.parameters[at] : nullptr;
-        if (callee.role == LibraryRole::serves_http || callee.cpp_name == "janus::sim_on") {
-            run_by_other_actors_.insert(argument);
-        }
-    } else if (argument->kind == ExprKind::local && (known || is_borrowed(call, at))) {
-        if (known) {
-            passed_.emplace_back(as<LocalRef>(*argument).local, callee.parameters[at]);
-        }
-        return use(*as<LocalRef>(*argument).local);
-    }
-    visit(argument);
-}
-
-void CaptureFinder::visit(Expr*& slot)
-{
-    for (Expr const* argument : changed_arguments(*slot)) {
-        change(changed_local(*argument));
-    }
-    change_through_views(*slot);
-    switch (slot->kind) {
-    case ExprKind::local:
-        use(*as<LocalRef>(*slot).local);
-        kept_.insert(as<LocalRef>(*slot).local);
-        return;
-    case ExprKind::call_value: {
-        auto& called = as<CallValue>(*slot);
-        if (called.callee->kind != ExprKind::local) {
-            break;
-        }
-        use(*as<LocalRef>(*called.callee).local);
-        for (Expr*& argument : called.arguments) {
-            visit(argument);
-        }
-        return;
-    }
-    case ExprKind::closure:
-        visit_closure(as<Closure>(*slot));
-        return;
-    case ExprKind::call: {
-        auto const& call = as<Call>(*slot);
-        for (std::size_t at = 0; at < call.arguments.size(); ++at) {
-            visit_argument(as<Call>(*slot), at);
-        }
-        return;
-    }
-    default:
-        break;
-    }
-    for_each_child(*slot, *this);
-}
-
-void CaptureFinder::visit(Stmt*& slot)
-{
-    if (slot->kind == StmtKind::assign) {
-        for (Local* local : written_locals(accesses_during(as<Assign>(*slot)))) {
-            change(local);
-        }
-    }
-    if (slot->kind == StmtKind::let) {
-        auto const& let = as<Let>(*slot);
-        holder_ = let.value && let.value->kind == ExprKind::closure ? let.local : nullptr;
-    }
-    for_each_child(*slot, *this);
-}
-
-void CaptureFinder::mark_shared_cells()
-{
-    for (Local* local : captured_) {
-        local->shared_cell = !local->self && !local->reference &&
-                             (changed_.contains(local) || (local->has_alias && local->mutable_));
-    }
-}
-
-/// A function is kept if a kept closure uses it, or if it is passed to a parameter that is kept.
-void CaptureFinder::find_kept()
-{
-    for (bool more = true; more;) {
-        more = false;
-        for (auto const& [argument, parameter] : passed_) {
-            more = (is_kept(parameter) && kept_.insert(argument).second) || more;
-        }
-        for (auto made = made_.rbegin(); made != made_.rend(); ++made) {
-            Closure& closure = *made->closure;
-            if (closure.kept || made->borrowed || (made->holder && !is_kept(made->holder))) {
-                continue;
-            }
-            closure.kept = true;
-            more = true;
-            kept_.insert(closure.captures.begin(), closure.captures.end());
-        }
-    }
-}
-
-/// Lets closures borrow the `self` of their method. A closure that may outlive the call gets a copy
-/// instead, and it is an error to change that copy. A closure that runs in another actor gets a
-/// copy unless the method changes `self`, so that HTTP handlers can run in parallel.
-void CaptureFinder::borrow_self()
-{
-    for (Made const& made : made_) {
-        auto const& captures = made.closure->captures;
-        auto const self =
-            std::ranges::find_if(captures, [](Local const* local) { return local->self; });
-        if (self == captures.end()) {
-            continue;
-        }
-        if (made.closure->kept && made.changes_self) {
-            diagnostics_.add(
-                diagnostic(Code::S6001, made.closure->span, "this closure changes `self`")
-                    .note("the closure may outlive the value that the method is called on")
-                    .suggest("change a `var` in the closure, and copy it into `self` afterwards"));
-        }
-        if (made.closure->kept) {
-            made.closure->self_capture = SelfCapture::copy;
-        } else if (changed_.contains(*self)) {
-            made.closure->self_capture = SelfCapture::mutable_reference;
-        } else if (!run_by_other_actors_.contains(made.closure)) {
-            made.closure->self_capture = SelfCapture::const_reference;
-        }
-    }
-}
-
-/// Reports the closures that capture a `&mut` reference and may outlive it.
-void CaptureFinder::refuse_kept_references()
-{
-    std::unordered_set<Local const*> reported;
-    for (Made const& made : made_) {
-        for (Local const* local : made.closure->captures) {
-            if (local->reference && (made.closure->kept || local->stands_for) &&
-                reported.insert(local).second) {
-                diagnostics_.add(
-                    diagnostic(Code::S6001, local->span,
-                               "a closure uses `{}`, which is a `&mut` reference", local->name)
-                        .note("the closure may outlive the borrowed value")
-                        .suggest("copy the value into a `var`, use the `var` in the closure, "
-                                 "and write it back"));
-            }
-        }
-    }
-}
 
 } // namespace
 

@@ -118,66 +118,6 @@ struct WaitSites {
     std::vector<LocalRef*> nested_calls;
 };
 
-/// The walk that fills in `WaitSites`.
-class WaitSiteCollector : public Visitor {
-public:
-    explicit WaitSiteCollector(WaitSites& sites) : sites_(sites) {}
-
-    void collect(Program& program);
-
-    void visit(Expr*& slot) override;
-    void visit(Stmt*& slot) override;
-    void visit_function(Function& function) override;
-    using Visitor::visit;
-
-private:
-    struct Region {
-        WaitUnit* unit;
-        int loops;
-        std::int64_t iterations;
-        int deferred;
-    };
-    /// How the parent expression uses a function value; see `FunctionValue`.
-    struct Surroundings {
-        Function const* passed_to = nullptr;
-        Expr** conversion = nullptr;
-        Local* owner = nullptr;
-        bool called = false;
-    };
-    Region enter(WaitUnit unit);
-    void leave(Region outer);
-    void collect_code(Expr*& body, WaitUnit unit);
-    void collect_forbidden(Expr*& value, std::string_view place, std::string_view help);
-    void collect_function(Function& function);
-    void collect_initial_values(Program& program);
-    void collect_actor(Actor& actor);
-    void collect_hook(Hook& hook);
-    void collect_supervisor(Supervisor& supervisor);
-    void find_trait_methods(Program& program);
-
-    void add_site(Span span, std::string what, Function* callee = nullptr);
-    void visit_call(Call& call);
-    void visit_call_value(CallValue& call);
-    void visit_match(Match& match);
-    void visit_spawn(SpawnTask& spawn);
-    void visit_for(For& loop);
-    void visit_while(While& loop);
-    void add_yield_site(Stmt const& loop, bool& may_yield);
-    void visit_let(Let& let);
-    void collect_closure(Expr*& slot, Surroundings around);
-    void add_value(Expr*& slot, Function* function, Surroundings around);
-
-    WaitSites& sites_;
-    WaitUnit* unit_ = nullptr;
-    Module* module_ = nullptr; // the module that is being visited
-    int loops_ = 0;
-    std::int64_t iterations_ = 1; // product of the trip counts of the enclosing short loops
-    int deferred_ = 0;            // number of enclosing `defer`s
-    Surroundings around_;         // applies to the expression that is visited next
-    /// Maps a method to its declaration in the trait.
-    std::map<Function const*, Function const*> trait_methods_;
-};
-
 /// A loop nest with at most this many iterations is short enough to run without yielding.
 constexpr std::int64_t max_iterations_without_yield = 1000;
 
@@ -252,426 +192,459 @@ static std::optional<std::int64_t> constant_trip_count(For const& loop)
     return std::max<std::int64_t>(*high - *low, 1);
 }
 
-WaitSiteCollector::Region WaitSiteCollector::enter(WaitUnit unit)
-{
-    Region outer{unit_, loops_, iterations_, deferred_};
-    unit_ = &sites_.units.emplace_back(std::move(unit));
-    loops_ = 0;
-    iterations_ = 1;
-    deferred_ = 0;
-    return outer;
-}
-
-void WaitSiteCollector::leave(Region outer)
-{
-    unit_ = outer.unit;
-    loops_ = outer.loops;
-    iterations_ = outer.iterations;
-    deferred_ = outer.deferred;
-}
-
-void WaitSiteCollector::collect_code(Expr*& body, WaitUnit unit)
-{
-    if (!body) {
-        return;
-    }
-    Region outer = enter(std::move(unit));
-    visit(body);
-    leave(outer);
-}
-
-void WaitSiteCollector::collect_forbidden(Expr*& value, std::string_view place,
-                                          std::string_view help)
-{
-    WaitUnit unit;
-    unit.place = place;
-    unit.help = help;
-    collect_code(value, std::move(unit));
-}
-
-void WaitSiteCollector::add_site(Span span, std::string what, Function* callee)
-{
-    if (unit_) {
-        unit_->sites.push_back({span, std::move(what), callee});
-    }
-}
-
-void WaitSiteCollector::visit(Expr*& slot)
-{
-    Expr& node = *slot;
-    Surroundings around = std::exchange(around_, {});
-    switch (node.kind) {
-    case ExprKind::call:
-        visit_call(as<Call>(node));
-        break;
-    case ExprKind::call_value:
-        visit_call_value(as<CallValue>(node));
-        break;
-    case ExprKind::match:
-        visit_match(as<Match>(node));
-        break;
-    case ExprKind::closure:
-        collect_closure(slot, around);
-        break;
-    case ExprKind::convert:
-        if (as<Convert>(node).conversion == Conversion::plain_function) {
-            around.conversion = &slot;
-        }
-        around_ = around;
-        visit(as<Convert>(node).operand);
-        break;
-    case ExprKind::function_reference:
-        add_value(slot, as<FunctionRef>(node).function, around);
-        break;
-    case ExprKind::local:
-        add_value(slot, as<LocalRef>(node).local->function, around);
-        break;
-    case ExprKind::nursery:
-    case ExprKind::select:
-        for_each_child(node, *this);
-        add_site(node.span, node.kind == ExprKind::nursery ? "a nursery" : "`select`");
-        break;
-    case ExprKind::spawn_task:
-        visit_spawn(as<SpawnTask>(node));
-        break;
-    case ExprKind::intrinsic: {
-        for_each_child(node, *this);
-        auto& call = as<IntrinsicCall>(node);
-        call.in_loop = call.intrinsic == Intrinsic::send && loops_ > 0;
-        if (auto what = waiting_intrinsic(call); !what.empty()) {
-            add_site(call.span, std::string{what});
-        }
-        break;
-    }
-    default:
-        for_each_child(node, *this);
-        break;
-    }
-}
-
 /// Returns whether the parameter has a function type that is not `async`.
 static bool takes_plain_function(Local const* parameter)
 {
     return parameter->type && parameter->type->kind == TypeKind::function && !parameter->type->flag;
 }
 
-void WaitSiteCollector::visit_call(Call& call)
-{
-    auto const& parameters = call.function->parameters;
-    if (std::ranges::any_of(parameters, takes_plain_function)) {
-        sites_.higher_order_calls.push_back({&call, module_});
-    }
-    for (Expr*& argument : call.arguments) {
-        around_.passed_to = call.function;
-        visit(argument);
-    }
-    add_site(call.span, quoted(call.function->name), call.function);
-}
+/// The walk that fills in `WaitSites`.
+class WaitSiteCollector : public Visitor {
+public:
+    explicit WaitSiteCollector(WaitSites& sites) : sites_(sites) {}
 
-void WaitSiteCollector::visit_call_value(CallValue& call)
-{
-    Expr& callee = *call.callee;
-    Function* known = nullptr;
-    if (callee.kind == ExprKind::local && as<LocalRef>(callee).local->function) {
-        known = as<LocalRef>(callee).local->function;
-        sites_.nested_calls.push_back(&as<LocalRef>(callee));
-    } else {
-        around_.called = true;
-        visit(call.callee);
-        around_ = {};
-    }
-    for (Expr*& argument : call.arguments) {
-        visit(argument);
-    }
-    if (known) {
-        add_site(call.span, quoted(as<LocalRef>(callee).local->name), known);
-    } else if (callee.kind == ExprKind::closure) {
-        add_site(call.span, "this closure", as<Closure>(callee).function);
-    } else if (callee.type && callee.type->flag) {
-        add_site(call.span, fmt::format("calling an `{}`", to_string(callee.type)));
-    }
-}
-
-/// Visits a spawn. Spawning never waits, even if the task does.
-void WaitSiteCollector::visit_spawn(SpawnTask& spawn)
-{
-    for (Let* evaluated : spawn.evaluated) {
-        Stmt* slot = evaluated;
-        visit(slot);
-    }
-    if (spawn.nursery) {
-        visit(spawn.nursery);
-    }
-    around_.called = true;
-    visit(spawn.closure);
-}
-
-void WaitSiteCollector::visit_match(Match& match)
-{
-    visit(match.value);
-    for (MatchArm& arm : match.arms) {
-        visit(arm.pattern);
-        collect_forbidden(arm.guard, "a guard", "do it before the `match` and test the result");
-        visit(arm.body);
-    }
-}
-
-void WaitSiteCollector::add_value(Expr*& slot, Function* function, Surroundings around)
-{
-    if (function) {
-        sites_.values.push_back(
-            {&slot, function, around.passed_to, around.conversion, around.owner, around.called});
-    }
-}
-
-void WaitSiteCollector::collect_closure(Expr*& slot, Surroundings around)
-{
-    Function& function = *as<Closure>(*slot).function;
-    // A closure of a suspending type is called as one, whether it waits or not.
-    if (slot->type && slot->type->flag) {
-        function.suspends = true;
-    }
-    add_value(slot, &function, around);
-    collect_function(function);
-}
-
-void WaitSiteCollector::visit_function(Function& function)
-{
-    collect_function(function);
-}
-
-void WaitSiteCollector::visit(Stmt*& slot)
-{
-    switch (slot->kind) {
-    case StmtKind::let:
-        return visit_let(as<Let>(*slot));
-    case StmtKind::while_:
-        return visit_while(as<While>(*slot));
-    case StmtKind::for_:
-        return visit_for(as<For>(*slot));
-    case StmtKind::defer:
-        ++deferred_;
-        for_each_child(*slot, *this);
-        --deferred_;
-        return;
-    default:
-        return for_each_child(*slot, *this);
-    }
-}
-
-void WaitSiteCollector::visit_let(Let& let)
-{
-    if (let.value && let.value->kind == ExprKind::closure && let.local && let.local->function) {
-        around_.owner = let.local;
-    }
-    for_each_child(let, *this);
-}
-
-/// Records a loop that may yield. Loops in a `defer` never yield, because it must run to its end.
-void WaitSiteCollector::add_yield_site(Stmt const& loop, bool& may_yield)
-{
-    if (unit_ && unit_->may_yield && deferred_ == 0) {
-        unit_->sites.push_back({loop.span, "this loop", nullptr, &may_yield});
-    }
-}
-
-void WaitSiteCollector::visit_while(While& loop)
-{
-    ++loops_;
-    std::int64_t const outer = std::exchange(iterations_, 1);
-    for_each_child(loop, *this);
-    iterations_ = outer;
-    --loops_;
-    add_yield_site(loop, loop.may_yield);
-}
-
-void WaitSiteCollector::visit_for(For& loop)
-{
-    visit(loop.iterable);
-    std::int64_t const outer = iterations_;
-    std::int64_t const iterations =
-        constant_trip_count(loop).value_or(max_iterations_without_yield + 1) * outer;
-    bool const counted = iterations > max_iterations_without_yield;
-    iterations_ = counted ? 1 : iterations;
-    ++loops_;
-    visit(loop.pattern);
-    visit(loop.body);
-    --loops_;
-    iterations_ = outer;
-    if (is_channel(loop.iterable->type)) {
-        add_site(loop.iterable->span, "receiving from a channel");
-    }
-    if (counted) {
-        add_yield_site(loop, loop.may_yield);
-    }
-}
-
-void WaitSiteCollector::collect_function(Function& function)
-{
-    if (function.kind != FunctionKind::closure) {
-        module_ = function.module;
-    }
-    for (Expr*& value : function.defaults) {
-        collect_forbidden(value, "a default value", "pass the value at the call");
-    }
-    if (!function.body) {
-        return;
-    }
-    WaitUnit unit;
-    unit.function = &function;
-    bool const of_actor = function.kind == FunctionKind::actor_method && !function.supervisor;
-    unit.may_yield = of_actor || function.async || function.task_body || function.is_step_effect ||
-                     function.reductions.has_value();
-    if (auto trait = trait_methods_.find(&function);
-        trait != trait_methods_.end() && !trait->second->async) {
-        unit.place = "a trait method that is not `async`";
-        unit.help = fmt::format("declare `{}` as `async func` in the trait", function.name);
-    } else {
-        unit.suspends = &function.suspends;
-    }
-    collect_code(function.body, std::move(unit));
-}
-
-void WaitSiteCollector::collect_hook(Hook& hook)
-{
-    if (hook.kind == ast::HookKind::on_crash) {
-        collect_forbidden(hook.body, "`on_crash`",
-                          "move it to `on_start`, which runs when a supervisor restarts the actor");
-        return;
-    }
-    if (hook.kind == ast::HookKind::on_authorize) {
-        collect_forbidden(hook.body, "`on_authorize`",
-                          "keep what the decision needs in a field, or let `identify` put it into "
-                          "the caller's `roles`");
-        return;
-    }
-    WaitUnit unit;
-    unit.suspends = &hook.suspends;
-    unit.may_yield = true;
-    collect_code(hook.body, std::move(unit));
-}
-
-void WaitSiteCollector::collect_actor(Actor& actor)
-{
-    module_ = actor.module;
-    for (Field& field : actor.state) {
-        collect_forbidden(field.initial, "the initial value of a state field",
-                          "set the field in `on_start`");
-    }
-    auto const collect_turn = [&](Expr*& body, bool& suspends) {
-        WaitUnit unit;
-        unit.suspends = &suspends;
-        unit.may_yield = true;
-        suspends = false;
-        collect_code(body, std::move(unit));
-    };
-    for (Hook& hook : actor.hooks) {
-        collect_hook(hook);
-    }
-    for (auto& migration : actor.migrations) {
-        collect_forbidden(migration.body, "a schema migration", "move it to `on_activate`");
-    }
-    for (Arm& arm : actor.arms) {
-        collect_forbidden(arm.guard, "a guard", "do it in the arm and test the result there");
-        if (serves_view(actor, arm)) {
-            collect_forbidden(arm.body, "the arm of a live view",
-                              "do it in a call, and keep its result in a field");
-        } else {
-            collect_turn(arm.body, arm.suspends);
-        }
-    }
-    collect_turn(actor.message_body, actor.message_suspends);
-    collect_forbidden(actor.after_timeout, "the timeout of an `after`",
-                      "keep the timeout in a state field");
-    collect_turn(actor.after_body, actor.after_suspends);
-}
-
-void WaitSiteCollector::collect_supervisor(Supervisor& supervisor)
-{
-    auto option = [this](Expr*& value) {
-        collect_forbidden(value, "a supervisor's option", "pass the value as a parameter");
-    };
-    option(supervisor.max_restarts);
-    option(supervisor.max_seconds);
-    for (Expr*& part : supervisor.backoff) {
-        option(part);
-    }
-    option(supervisor.backoff_jitter);
-    option(supervisor.backoff_reset_ms);
-    for (ChildSpec& child : supervisor.children) {
-        for (Expr*& argument : child.arguments) {
-            collect_forbidden(argument, "an argument of a supervisor's child",
-                              "pass the value as a parameter of the supervisor");
-        }
-        option(child.node.name);
-        option(child.shutdown_ms);
-        option(child.start_timeout_ms);
-    }
-}
-
-/// Marks every implementation of an `async` trait method as suspending, because a caller cannot
-/// know which implementation runs.
-void WaitSiteCollector::find_trait_methods(Program& program)
-{
-    for (Trait& trait : program.traits) {
-        for (Function* method : trait.methods) {
-            trait_methods_[method] = method;
-            method->suspends = method->suspends || method->async;
-        }
-    }
-    for (Impl& impl : program.impls) {
-        if (!impl.trait) {
-            continue;
-        }
-        for (std::size_t i = 0; i < impl.methods.size() && i < impl.trait->methods.size(); ++i) {
-            Function* declared = impl.trait->methods[i];
-            if (!impl.methods[i]) {
-                continue;
+    void collect(Program& program)
+    {
+        find_trait_methods(program);
+        collect_initial_values(program);
+        for (Function& function : program.functions) {
+            if (function.kind == FunctionKind::extern_ && function.blocking) {
+                function.suspends = true;
             }
-            trait_methods_.emplace(impl.methods[i], declared);
-            impl.methods[i]->suspends = impl.methods[i]->suspends || declared->async;
+            if (function.kind != FunctionKind::closure) {
+                collect_function(function);
+            }
+        }
+        for (Actor& actor : program.actors) {
+            collect_actor(actor);
+        }
+        for (Supervisor& supervisor : program.supervisors) {
+            collect_supervisor(supervisor);
         }
     }
-}
 
-void WaitSiteCollector::collect_initial_values(Program& program)
-{
-    for (Struct& structure : program.structs) {
-        for (Field& field : structure.fields) {
-            collect_forbidden(field.initial, "a default value", "set the field explicitly");
+    void visit(Expr*& slot) override
+    {
+        Expr& node = *slot;
+        Surroundings around = std::exchange(around_, {});
+        switch (node.kind) {
+        case ExprKind::call:
+            visit_call(as<Call>(node));
+            break;
+        case ExprKind::call_value:
+            visit_call_value(as<CallValue>(node));
+            break;
+        case ExprKind::match:
+            visit_match(as<Match>(node));
+            break;
+        case ExprKind::closure:
+            collect_closure(slot, around);
+            break;
+        case ExprKind::convert:
+            if (as<Convert>(node).conversion == Conversion::plain_function) {
+                around.conversion = &slot;
+            }
+            around_ = around;
+            visit(as<Convert>(node).operand);
+            break;
+        case ExprKind::function_reference:
+            add_value(slot, as<FunctionRef>(node).function, around);
+            break;
+        case ExprKind::local:
+            add_value(slot, as<LocalRef>(node).local->function, around);
+            break;
+        case ExprKind::nursery:
+        case ExprKind::select:
+            for_each_child(node, *this);
+            add_site(node.span, node.kind == ExprKind::nursery ? "a nursery" : "`select`");
+            break;
+        case ExprKind::spawn_task:
+            visit_spawn(as<SpawnTask>(node));
+            break;
+        case ExprKind::intrinsic: {
+            for_each_child(node, *this);
+            auto& call = as<IntrinsicCall>(node);
+            call.in_loop = call.intrinsic == Intrinsic::send && loops_ > 0;
+            if (auto what = waiting_intrinsic(call); !what.empty()) {
+                add_site(call.span, std::string{what});
+            }
+            break;
+        }
+        default:
+            for_each_child(node, *this);
+            break;
         }
     }
-    for (Variants& variants : program.variants) {
-        for (Case& case_ : variants.cases) {
-            for (Field& field : case_.fields) {
+
+    void visit(Stmt*& slot) override
+    {
+        switch (slot->kind) {
+        case StmtKind::let:
+            return visit_let(as<Let>(*slot));
+        case StmtKind::while_:
+            return visit_while(as<While>(*slot));
+        case StmtKind::for_:
+            return visit_for(as<For>(*slot));
+        case StmtKind::defer:
+            ++deferred_;
+            for_each_child(*slot, *this);
+            --deferred_;
+            return;
+        default:
+            return for_each_child(*slot, *this);
+        }
+    }
+
+    void visit_function(Function& function) override { collect_function(function); }
+
+    using Visitor::visit;
+
+private:
+    struct Region {
+        WaitUnit* unit;
+        int loops;
+        std::int64_t iterations;
+        int deferred;
+    };
+    /// How the parent expression uses a function value; see `FunctionValue`.
+    struct Surroundings {
+        Function const* passed_to = nullptr;
+        Expr** conversion = nullptr;
+        Local* owner = nullptr;
+        bool called = false;
+    };
+
+    Region enter(WaitUnit unit)
+    {
+        Region outer{unit_, loops_, iterations_, deferred_};
+        unit_ = &sites_.units.emplace_back(std::move(unit));
+        loops_ = 0;
+        iterations_ = 1;
+        deferred_ = 0;
+        return outer;
+    }
+
+    void leave(Region outer)
+    {
+        unit_ = outer.unit;
+        loops_ = outer.loops;
+        iterations_ = outer.iterations;
+        deferred_ = outer.deferred;
+    }
+
+    void collect_code(Expr*& body, WaitUnit unit)
+    {
+        if (!body) {
+            return;
+        }
+        Region outer = enter(std::move(unit));
+        visit(body);
+        leave(outer);
+    }
+
+    void collect_forbidden(Expr*& value, std::string_view place, std::string_view help)
+    {
+        WaitUnit unit;
+        unit.place = place;
+        unit.help = help;
+        collect_code(value, std::move(unit));
+    }
+
+    void collect_function(Function& function)
+    {
+        if (function.kind != FunctionKind::closure) {
+            module_ = function.module;
+        }
+        for (Expr*& value : function.defaults) {
+            collect_forbidden(value, "a default value", "pass the value at the call");
+        }
+        if (!function.body) {
+            return;
+        }
+        WaitUnit unit;
+        unit.function = &function;
+        bool const of_actor = function.kind == FunctionKind::actor_method && !function.supervisor;
+        unit.may_yield = of_actor || function.async || function.task_body ||
+                         function.is_step_effect || function.reductions.has_value();
+        if (auto trait = trait_methods_.find(&function);
+            trait != trait_methods_.end() && !trait->second->async) {
+            unit.place = "a trait method that is not `async`";
+            unit.help = fmt::format("declare `{}` as `async func` in the trait", function.name);
+        } else {
+            unit.suspends = &function.suspends;
+        }
+        collect_code(function.body, std::move(unit));
+    }
+
+    void collect_initial_values(Program& program)
+    {
+        for (Struct& structure : program.structs) {
+            for (Field& field : structure.fields) {
                 collect_forbidden(field.initial, "a default value", "set the field explicitly");
             }
         }
+        for (Variants& variants : program.variants) {
+            for (Case& case_ : variants.cases) {
+                for (Field& field : case_.fields) {
+                    collect_forbidden(field.initial, "a default value", "set the field explicitly");
+                }
+            }
+        }
+        for (Global& global : program.globals) {
+            collect_forbidden(global.initial, "a module-level initialiser", "compute it in `main`");
+        }
     }
-    for (Global& global : program.globals) {
-        collect_forbidden(global.initial, "a module-level initialiser", "compute it in `main`");
-    }
-}
 
-void WaitSiteCollector::collect(Program& program)
-{
-    find_trait_methods(program);
-    collect_initial_values(program);
-    for (Function& function : program.functions) {
-        if (function.kind == FunctionKind::extern_ && function.blocking) {
+    void collect_actor(Actor& actor)
+    {
+        module_ = actor.module;
+        for (Field& field : actor.state) {
+            collect_forbidden(field.initial, "the initial value of a state field",
+                              "set the field in `on_start`");
+        }
+        auto const collect_turn = [&](Expr*& body, bool& suspends) {
+            WaitUnit unit;
+            unit.suspends = &suspends;
+            unit.may_yield = true;
+            suspends = false;
+            collect_code(body, std::move(unit));
+        };
+        for (Hook& hook : actor.hooks) {
+            collect_hook(hook);
+        }
+        for (auto& migration : actor.migrations) {
+            collect_forbidden(migration.body, "a schema migration", "move it to `on_activate`");
+        }
+        for (Arm& arm : actor.arms) {
+            collect_forbidden(arm.guard, "a guard", "do it in the arm and test the result there");
+            if (serves_view(actor, arm)) {
+                collect_forbidden(arm.body, "the arm of a live view",
+                                  "do it in a call, and keep its result in a field");
+            } else {
+                collect_turn(arm.body, arm.suspends);
+            }
+        }
+        collect_turn(actor.message_body, actor.message_suspends);
+        collect_forbidden(actor.after_timeout, "the timeout of an `after`",
+                          "keep the timeout in a state field");
+        collect_turn(actor.after_body, actor.after_suspends);
+    }
+
+    void collect_hook(Hook& hook)
+    {
+        if (hook.kind == ast::HookKind::on_crash) {
+            collect_forbidden(
+                hook.body, "`on_crash`",
+                "move it to `on_start`, which runs when a supervisor restarts the actor");
+            return;
+        }
+        if (hook.kind == ast::HookKind::on_authorize) {
+            collect_forbidden(
+                hook.body, "`on_authorize`",
+                "keep what the decision needs in a field, or let `identify` put it into "
+                "the caller's `roles`");
+            return;
+        }
+        WaitUnit unit;
+        unit.suspends = &hook.suspends;
+        unit.may_yield = true;
+        collect_code(hook.body, std::move(unit));
+    }
+
+    void collect_supervisor(Supervisor& supervisor)
+    {
+        auto option = [this](Expr*& value) {
+            collect_forbidden(value, "a supervisor's option", "pass the value as a parameter");
+        };
+        option(supervisor.max_restarts);
+        option(supervisor.max_seconds);
+        for (Expr*& part : supervisor.backoff) {
+            option(part);
+        }
+        option(supervisor.backoff_jitter);
+        option(supervisor.backoff_reset_ms);
+        for (ChildSpec& child : supervisor.children) {
+            for (Expr*& argument : child.arguments) {
+                collect_forbidden(argument, "an argument of a supervisor's child",
+                                  "pass the value as a parameter of the supervisor");
+            }
+            option(child.node.name);
+            option(child.shutdown_ms);
+            option(child.start_timeout_ms);
+        }
+    }
+
+    /// Marks every implementation of an `async` trait method as suspending, because a caller cannot
+    /// know which implementation runs.
+    void find_trait_methods(Program& program)
+    {
+        for (Trait& trait : program.traits) {
+            for (Function* method : trait.methods) {
+                trait_methods_[method] = method;
+                method->suspends = method->suspends || method->async;
+            }
+        }
+        for (Impl& impl : program.impls) {
+            if (!impl.trait) {
+                continue;
+            }
+            for (std::size_t i = 0; i < impl.methods.size() && i < impl.trait->methods.size();
+                 ++i) {
+                Function* declared = impl.trait->methods[i];
+                if (!impl.methods[i]) {
+                    continue;
+                }
+                trait_methods_.emplace(impl.methods[i], declared);
+                impl.methods[i]->suspends = impl.methods[i]->suspends || declared->async;
+            }
+        }
+    }
+
+    void add_site(Span span, std::string what, Function* callee = nullptr)
+    {
+        if (unit_) {
+            unit_->sites.push_back({span, std::move(what), callee});
+        }
+    }
+
+    void visit_call(Call& call)
+    {
+        auto const& parameters = call.function->parameters;
+        if (std::ranges::any_of(parameters, takes_plain_function)) {
+            sites_.higher_order_calls.push_back({&call, module_});
+        }
+        for (Expr*& argument : call.arguments) {
+            around_.passed_to = call.function;
+            visit(argument);
+        }
+        add_site(call.span, quoted(call.function->name), call.function);
+    }
+
+    void visit_call_value(CallValue& call)
+    {
+        Expr& callee = *call.callee;
+        Function* known = nullptr;
+        if (callee.kind == ExprKind::local && as<LocalRef>(callee).local->function) {
+            known = as<LocalRef>(callee).local->function;
+            sites_.nested_calls.push_back(&as<LocalRef>(callee));
+        } else {
+            around_.called = true;
+            visit(call.callee);
+            around_ = {};
+        }
+        for (Expr*& argument : call.arguments) {
+            visit(argument);
+        }
+        if (known) {
+            add_site(call.span, quoted(as<LocalRef>(callee).local->name), known);
+        } else if (callee.kind == ExprKind::closure) {
+            add_site(call.span, "this closure", as<Closure>(callee).function);
+        } else if (callee.type && callee.type->flag) {
+            add_site(call.span, fmt::format("calling an `{}`", to_string(callee.type)));
+        }
+    }
+
+    void visit_match(Match& match)
+    {
+        visit(match.value);
+        for (MatchArm& arm : match.arms) {
+            visit(arm.pattern);
+            collect_forbidden(arm.guard, "a guard", "do it before the `match` and test the result");
+            visit(arm.body);
+        }
+    }
+
+    /// Visits a spawn. Spawning never waits, even if the task does.
+    void visit_spawn(SpawnTask& spawn)
+    {
+        for (Let* evaluated : spawn.evaluated) {
+            Stmt* slot = evaluated;
+            visit(slot);
+        }
+        if (spawn.nursery) {
+            visit(spawn.nursery);
+        }
+        around_.called = true;
+        visit(spawn.closure);
+    }
+
+    void visit_for(For& loop)
+    {
+        visit(loop.iterable);
+        std::int64_t const outer = iterations_;
+        std::int64_t const iterations =
+            constant_trip_count(loop).value_or(max_iterations_without_yield + 1) * outer;
+        bool const counted = iterations > max_iterations_without_yield;
+        iterations_ = counted ? 1 : iterations;
+        ++loops_;
+        visit(loop.pattern);
+        visit(loop.body);
+        --loops_;
+        iterations_ = outer;
+        if (is_channel(loop.iterable->type)) {
+            add_site(loop.iterable->span, "receiving from a channel");
+        }
+        if (counted) {
+            add_yield_site(loop, loop.may_yield);
+        }
+    }
+
+    void visit_while(While& loop)
+    {
+        ++loops_;
+        std::int64_t const outer = std::exchange(iterations_, 1);
+        for_each_child(loop, *this);
+        iterations_ = outer;
+        --loops_;
+        add_yield_site(loop, loop.may_yield);
+    }
+
+    /// Records a loop that may yield. Loops in a `defer` never yield, because it must run to its
+    /// end.
+    void add_yield_site(Stmt const& loop, bool& may_yield)
+    {
+        if (unit_ && unit_->may_yield && deferred_ == 0) {
+            unit_->sites.push_back({loop.span, "this loop", nullptr, &may_yield});
+        }
+    }
+
+    void visit_let(Let& let)
+    {
+        if (let.value && let.value->kind == ExprKind::closure && let.local && let.local->function) {
+            around_.owner = let.local;
+        }
+        for_each_child(let, *this);
+    }
+
+    void collect_closure(Expr*& slot, Surroundings around)
+    {
+        Function& function = *as<Closure>(*slot).function;
+        // A closure of a suspending type is called as one, whether it waits or not.
+        if (slot->type && slot->type->flag) {
             function.suspends = true;
         }
-        if (function.kind != FunctionKind::closure) {
-            collect_function(function);
+        add_value(slot, &function, around);
+        collect_function(function);
+    }
+
+    void add_value(Expr*& slot, Function* function, Surroundings around)
+    {
+        if (function) {
+            sites_.values.push_back({&slot, function, around.passed_to, around.conversion,
+                                     around.owner, around.called});
         }
     }
-    for (Actor& actor : program.actors) {
-        collect_actor(actor);
-    }
-    for (Supervisor& supervisor : program.supervisors) {
-        collect_supervisor(supervisor);
-    }
-}
+
+    WaitSites& sites_;
+    WaitUnit* unit_ = nullptr;
+    Module* module_ = nullptr; // the module that is being visited
+    int loops_ = 0;
+    std::int64_t iterations_ = 1; // product of the trip counts of the enclosing short loops
+    int deferred_ = 0;            // number of enclosing `defer`s
+    Surroundings around_;         // applies to the expression that is visited next
+    /// Maps a method to its declaration in the trait.
+    std::map<Function const*, Function const*> trait_methods_;
+};
 
 /// Walks the program. Also sets `in_loop` of sends. Reports nothing.
 static WaitSites collect_wait_sites(Program& program)
@@ -747,207 +720,6 @@ bool is_used_as_plain(FunctionValue const& value)
     return !value.owner && !value.called && !value.conversion && !(type && type->flag);
 }
 
-class Solver {
-public:
-    Solver(Program& program, WaitSites& sites, Diagnostics& diagnostics)
-        : program_(program), sites_(sites), diagnostics_(diagnostics)
-    {}
-
-    /// Finds the units that suspend because they wait, directly or through calls.
-    void solve();
-    /// Redirects the calls that pass suspending functions to variants of their callees. Returns
-    /// whether any call has changed, in which case the new variants must be analysed too.
-    bool redirect(WaitingVariants& variants);
-    /// Decides which loops yield, corrects the types of function values, and reports illegal waits.
-    void finish();
-
-private:
-    void suspend(WaitUnit& unit, WaitSite const& cause);
-    void propagate_to_callers();
-    void note_causes();
-    void find_yielding();
-    void keep_plain(Function* function);
-    void find_plain();
-    void let_loops_yield();
-    void count(WaitUnit const& unit);
-    void report(WaitUnit const& unit);
-    void settle(FunctionValue const& value);
-    void report(FunctionValue const& value);
-    void report(HigherOrderCall const& site);
-    bool redirect(HigherOrderCall const& site, WaitingVariants& variants);
-
-    TypeRef with_flag(TypeRef function_type, bool suspends);
-
-    Program& program_;
-    WaitSites& sites_;
-    Diagnostics& diagnostics_;
-    std::multimap<Function const*, std::pair<WaitUnit*, WaitSite const*>> callers_;
-    std::map<Function const*, WaitUnit const*> bodies_;
-    std::vector<Function const*> worklist_; // suspending functions whose callers are not marked yet
-};
-
-/// Marks the unit as suspending. Each function enters the work list at most once.
-void Solver::suspend(WaitUnit& unit, WaitSite const& cause)
-{
-    if (unit.cause) {
-        return;
-    }
-    unit.cause = &cause;
-    if (!unit.suspends) {
-        return;
-    }
-    *unit.suspends = true;
-    if (unit.function) {
-        worklist_.push_back(unit.function);
-    }
-}
-
-void Solver::propagate_to_callers()
-{
-    while (!worklist_.empty()) {
-        Function const* function = worklist_.back();
-        worklist_.pop_back();
-        auto [begin, end] = callers_.equal_range(function);
-        for (auto caller = begin; caller != end; ++caller) {
-            suspend(*caller->second.first, *caller->second.second);
-        }
-    }
-}
-
-void Solver::note_causes()
-{
-    for (WaitUnit const& unit : sites_.units) {
-        if (!unit.function || !unit.cause) {
-            continue;
-        }
-        unit.function->wait_causes.clear();
-        for (WaitSite const& site : unit.sites) {
-            if (waits(site)) {
-                unit.function->wait_causes.push_back({site.span, site.what, site.callee});
-            }
-        }
-    }
-}
-
-/// Sets `Function::can_yield`.
-void Solver::find_yielding()
-{
-    auto const mark = [this](WaitUnit const& unit) {
-        if (unit.function && unit.suspends && !*unit.suspends &&
-            !std::exchange(unit.function->can_yield, true)) {
-            worklist_.push_back(unit.function);
-        }
-    };
-    for (WaitUnit const& unit : sites_.units) {
-        if (std::ranges::any_of(unit.sites, [](WaitSite const& site) {
-                return site.may_yield || (site.callee && site.callee->can_yield);
-            })) {
-            mark(unit);
-        }
-    }
-    while (!worklist_.empty()) {
-        auto const [begin, end] = callers_.equal_range(worklist_.back());
-        worklist_.pop_back();
-        std::for_each(begin, end, [&](auto const& caller) { mark(*caller.second.first); });
-    }
-}
-
-/// Forbids the function, and everything that it calls, to yield in loops.
-void Solver::keep_plain(Function* function)
-{
-    std::vector<Function*> found{function};
-    while (!found.empty()) {
-        Function* const next = found.back();
-        found.pop_back();
-        if (!next->can_yield || std::exchange(next->is_kept_plain, true)) {
-            continue;
-        }
-        auto const body = bodies_.find(next);
-        if (body == bodies_.end()) {
-            continue;
-        }
-        for (WaitSite const& site : body->second->sites) {
-            if (site.callee) {
-                found.push_back(site.callee);
-            }
-        }
-    }
-}
-
-/// Finds the functions whose loops must not yield. A function that loops but never waits can thus
-/// still be used in a guard, in `on_crash` or as a plain closure.
-void Solver::find_plain()
-{
-    for (WaitUnit const& unit : sites_.units) {
-        if (unit.suspends) {
-            continue;
-        }
-        for (WaitSite const& site : unit.sites) {
-            if (site.callee) {
-                keep_plain(site.callee);
-            }
-        }
-    }
-    for (FunctionValue const& value : sites_.values) {
-        if (is_used_as_plain(value)) {
-            keep_plain(value.function);
-        }
-    }
-}
-
-void Solver::let_loops_yield()
-{
-    for (WaitUnit& unit : sites_.units) {
-        if (!unit.suspends || (unit.function && unit.function->is_kept_plain)) {
-            continue;
-        }
-        for (WaitSite const& site : unit.sites) {
-            if (site.may_yield || (site.callee && site.callee->suspends)) {
-                suspend(unit, site);
-            }
-        }
-    }
-    propagate_to_callers();
-    for (WaitUnit const& unit : sites_.units) {
-        if (unit.cause && unit.suspends) {
-            count(unit);
-        }
-        if (unit.function) {
-            unit.function->only_yields = unit.function->can_yield && unit.function->suspends;
-        }
-    }
-}
-
-void Solver::count(WaitUnit const& unit)
-{
-    for (WaitSite const& site : unit.sites) {
-        if (site.may_yield) {
-            *site.may_yield = true;
-        }
-        bool const calls = site.callee && site.callee->suspends;
-        if (calls && unit.may_yield && unit.function) {
-            unit.function->counts_calls = true;
-        }
-    }
-}
-
-void Solver::solve()
-{
-    for (WaitUnit& unit : sites_.units) {
-        if (unit.function) {
-            bodies_[unit.function] = &unit;
-        }
-        for (WaitSite const& site : unit.sites) {
-            if (waits(site)) {
-                suspend(unit, site);
-            } else if (site.callee) {
-                callers_.emplace(site.callee, std::pair{&unit, &site});
-            }
-        }
-    }
-    propagate_to_callers();
-}
-
 namespace {
 
 /// Returns whether the argument suspends although its parameter has a plain function type.
@@ -965,168 +737,350 @@ bool waits_unexpectedly(Call const& call, std::size_t at)
 
 } // namespace
 
-bool Solver::redirect(HigherOrderCall const& site, WaitingVariants& variants)
-{
-    Call& call = *site.call;
-    WaitingParameters waiting(call.function->parameters.size(), false);
-    bool any = false;
-    for (std::size_t at = 0; at < call.arguments.size() && at < waiting.size(); ++at) {
-        waiting[at] = waits_unexpectedly(call, at);
-        any = any || waiting[at];
+class Solver {
+public:
+    Solver(Program& program, WaitSites& sites, Diagnostics& diagnostics)
+        : program_(program), sites_(sites), diagnostics_(diagnostics)
+    {}
+
+    /// Finds the units that suspend because they wait, directly or through calls.
+    void solve()
+    {
+        for (WaitUnit& unit : sites_.units) {
+            if (unit.function) {
+                bodies_[unit.function] = &unit;
+            }
+            for (WaitSite const& site : unit.sites) {
+                if (waits(site)) {
+                    suspend(unit, site);
+                } else if (site.callee) {
+                    callers_.emplace(site.callee, std::pair{&unit, &site});
+                }
+            }
+        }
+        propagate_to_callers();
     }
-    Function* version = any ? variants.find(*call.function, waiting, site.user) : nullptr;
-    if (!version) {
-        return false;
+
+    /// Redirects the calls that pass suspending functions to variants of their callees. Returns
+    /// whether any call has changed, in which case the new variants must be analysed too.
+    bool redirect(WaitingVariants& variants)
+    {
+        bool changed = false;
+        for (HigherOrderCall const& site : sites_.higher_order_calls) {
+            changed = redirect(site, variants) || changed;
+        }
+        return changed;
     }
-    call.function = version;
-    for (std::size_t at = 0; at < waiting.size(); ++at) {
-        if (waiting[at]) {
-            call.arguments[at]->type = with_flag(call.arguments[at]->type, true);
+
+    /// Decides which loops yield, corrects the types of function values, and reports illegal waits.
+    void finish()
+    {
+        note_causes();
+        find_yielding();
+        find_plain();
+        let_loops_yield();
+        for (WaitUnit const& unit : sites_.units) {
+            if (unit.cause && !unit.suspends) {
+                report(unit);
+            }
+        }
+        for (FunctionValue const& value : sites_.values) {
+            settle(value);
+        }
+        for (HigherOrderCall const& site : sites_.higher_order_calls) {
+            report(site);
+        }
+        for (LocalRef* call : sites_.nested_calls) {
+            call->type = with_flag(call->type, call->local->function->suspends);
         }
     }
-    return true;
-}
 
-bool Solver::redirect(WaitingVariants& variants)
-{
-    bool changed = false;
-    for (HigherOrderCall const& site : sites_.higher_order_calls) {
-        changed = redirect(site, variants) || changed;
-    }
-    return changed;
-}
-
-void Solver::finish()
-{
-    note_causes();
-    find_yielding();
-    find_plain();
-    let_loops_yield();
-    for (WaitUnit const& unit : sites_.units) {
-        if (unit.cause && !unit.suspends) {
-            report(unit);
+private:
+    /// Marks the unit as suspending. Each function enters the work list at most once.
+    void suspend(WaitUnit& unit, WaitSite const& cause)
+    {
+        if (unit.cause) {
+            return;
+        }
+        unit.cause = &cause;
+        if (!unit.suspends) {
+            return;
+        }
+        *unit.suspends = true;
+        if (unit.function) {
+            worklist_.push_back(unit.function);
         }
     }
-    for (FunctionValue const& value : sites_.values) {
-        settle(value);
-    }
-    for (HigherOrderCall const& site : sites_.higher_order_calls) {
-        report(site);
-    }
-    for (LocalRef* call : sites_.nested_calls) {
-        call->type = with_flag(call->type, call->local->function->suspends);
-    }
-}
 
-void Solver::report(WaitUnit const& unit)
-{
-    for (WaitSite const& site : unit.sites) {
-        if (!waits(site)) {
-            continue;
+    void propagate_to_callers()
+    {
+        while (!worklist_.empty()) {
+            Function const* function = worklist_.back();
+            worklist_.pop_back();
+            auto [begin, end] = callers_.equal_range(function);
+            for (auto caller = begin; caller != end; ++caller) {
+                suspend(*caller->second.first, *caller->second.second);
+            }
         }
-        auto problem = diagnostic(Code::S0012, site.span, "{} cannot wait, but {} does", unit.place,
-                                  site.what);
-        explain_wait(problem, site.callee);
-        diagnostics_.add(std::move(problem).suggest(unit.help));
     }
-}
 
-TypeRef Solver::with_flag(TypeRef function_type, bool suspends)
-{
-    if (!function_type || function_type->kind != TypeKind::function ||
-        function_type->flag == suspends) {
-        return function_type;
-    }
-    auto parts = function_type->arguments;
-    return program_.types.composite(TypeKind::function, {parts.begin(), parts.end()}, suspends);
-}
-
-/// Makes the type of a function value agree with whether its function suspends.
-void Solver::settle(FunctionValue const& value)
-{
-    Expr& node = **value.slot;
-    bool suspends = value.function->suspends;
-    if (value.owner || value.called) {
-        if (value.owner) {
-            value.owner->type = with_flag(value.owner->type, suspends);
+    void note_causes()
+    {
+        for (WaitUnit const& unit : sites_.units) {
+            if (!unit.function || !unit.cause) {
+                continue;
+            }
+            unit.function->wait_causes.clear();
+            for (WaitSite const& site : unit.sites) {
+                if (waits(site)) {
+                    unit.function->wait_causes.push_back({site.span, site.what, site.callee});
+                }
+            }
         }
-        node.type = with_flag(node.type, suspends);
-        return;
     }
-    bool expected = node.type && node.type->flag;
-    if (suspends == expected) {
-        return;
-    }
-    TypeRef type = with_flag(node.type, suspends);
-    if (!suspends) {
-        auto* wrapped = program_.arena->make<Convert>();
-        wrapped->kind = ExprKind::convert;
-        wrapped->span = node.span;
-        wrapped->type = node.type;
-        wrapped->conversion = Conversion::plain_function;
-        wrapped->operand = &node;
-        node.type = type;
-        *value.slot = wrapped;
-    } else if (value.conversion) { // The function suspends, so the conversion is unnecessary.
-        node.type = type;
-        *value.conversion = &node;
-    } else if (!value.passed_to || !value.passed_to->is_broken) {
-        report(value);
-    }
-}
 
-void Solver::report(FunctionValue const& value)
-{
-    Expr const& node = **value.slot;
-    bool closure = node.kind == ExprKind::closure;
-    std::string async_type = quoted(to_string(with_flag(node.type, true)));
-    std::string subject = closure ? "a closure" : quoted(value.function->name);
-    std::string place = value.passed_to
-                            ? fmt::format("{} passed to `{}`", subject, value.passed_to->name)
-                            : fmt::format("{} used as a `{}`", subject, to_string(node.type));
-    WaitCause const* const cause = main_cause(*value.function, {});
-    auto problem = diagnostic(Code::S0012, node.span, "{} cannot wait", place);
-    if (closure && cause) {
-        problem =
-            diagnostic(Code::S0012, cause->span, "{} cannot wait, but {} does", place, cause->what);
-        explain_wait(problem, cause->callee);
-        problem.at(node.span, "this closure");
-    } else {
-        explain_wait(problem, value.function);
-    }
-    bool const kept = value.passed_to &&
-                      (value.passed_to->name == "on_cancel" || value.passed_to->name == "monitor");
-    if (kept) {
-        problem.suggest(
-            "use an operation that does not wait: `try_send`, or a message to an actor");
-    } else if (value.passed_to && value.passed_to->role == LibraryRole::installs_stand_in) {
-        problem.suggest("only the stand-in of a `@blocking` or `@waits` function may wait");
-    } else if (value.passed_to && !value.passed_to->body) {
-        problem.suggest("write a `for` loop instead");
-    } else if (value.passed_to) {
-        problem.suggest(fmt::format("give the parameter of `{}` the type {}", value.passed_to->name,
-                                    async_type));
-    } else {
-        problem.suggest(fmt::format("give the variable or field the type {}", async_type));
-    }
-    diagnostics_.add(std::move(problem));
-}
-
-/// Reports each value of an `async fn` type that is passed to a callee with no variant for it.
-void Solver::report(HigherOrderCall const& site)
-{
-    Call const& call = *site.call;
-    for (std::size_t at = 0; at < call.arguments.size() && at < call.function->parameters.size();
-         ++at) {
-        Expr const& given = *call.arguments[at];
-        if (named_function(given) || !waits_unexpectedly(call, at) || call.function->is_broken) {
-            continue;
+    /// Sets `Function::can_yield`.
+    void find_yielding()
+    {
+        auto const mark = [this](WaitUnit const& unit) {
+            if (unit.function && unit.suspends && !*unit.suspends &&
+                !std::exchange(unit.function->can_yield, true)) {
+                worklist_.push_back(unit.function);
+            }
+        };
+        for (WaitUnit const& unit : sites_.units) {
+            if (std::ranges::any_of(unit.sites, [](WaitSite const& site) {
+                    return site.may_yield || (site.callee && site.callee->can_yield);
+                })) {
+                mark(unit);
+            }
         }
-        diagnostics_.add(diagnostic(Code::S0012, given.span, "`{}` passed to `{}` cannot wait",
-                                    to_string(given.type), call.function->name)
-                             .suggest("write a `for` loop instead"));
+        while (!worklist_.empty()) {
+            auto const [begin, end] = callers_.equal_range(worklist_.back());
+            worklist_.pop_back();
+            std::for_each(begin, end, [&](auto const& caller) { mark(*caller.second.first); });
+        }
     }
-}
+
+    /// Forbids the function, and everything that it calls, to yield in loops.
+    void keep_plain(Function* function)
+    {
+        std::vector<Function*> found{function};
+        while (!found.empty()) {
+            Function* const next = found.back();
+            found.pop_back();
+            if (!next->can_yield || std::exchange(next->is_kept_plain, true)) {
+                continue;
+            }
+            auto const body = bodies_.find(next);
+            if (body == bodies_.end()) {
+                continue;
+            }
+            for (WaitSite const& site : body->second->sites) {
+                if (site.callee) {
+                    found.push_back(site.callee);
+                }
+            }
+        }
+    }
+
+    /// Finds the functions whose loops must not yield. A function that loops but never waits can
+    /// thus still be used in a guard, in `on_crash` or as a plain closure.
+    void find_plain()
+    {
+        for (WaitUnit const& unit : sites_.units) {
+            if (unit.suspends) {
+                continue;
+            }
+            for (WaitSite const& site : unit.sites) {
+                if (site.callee) {
+                    keep_plain(site.callee);
+                }
+            }
+        }
+        for (FunctionValue const& value : sites_.values) {
+            if (is_used_as_plain(value)) {
+                keep_plain(value.function);
+            }
+        }
+    }
+
+    void let_loops_yield()
+    {
+        for (WaitUnit& unit : sites_.units) {
+            if (!unit.suspends || (unit.function && unit.function->is_kept_plain)) {
+                continue;
+            }
+            for (WaitSite const& site : unit.sites) {
+                if (site.may_yield || (site.callee && site.callee->suspends)) {
+                    suspend(unit, site);
+                }
+            }
+        }
+        propagate_to_callers();
+        for (WaitUnit const& unit : sites_.units) {
+            if (unit.cause && unit.suspends) {
+                count(unit);
+            }
+            if (unit.function) {
+                unit.function->only_yields = unit.function->can_yield && unit.function->suspends;
+            }
+        }
+    }
+
+    void count(WaitUnit const& unit)
+    {
+        for (WaitSite const& site : unit.sites) {
+            if (site.may_yield) {
+                *site.may_yield = true;
+            }
+            bool const calls = site.callee && site.callee->suspends;
+            if (calls && unit.may_yield && unit.function) {
+                unit.function->counts_calls = true;
+            }
+        }
+    }
+
+    void report(WaitUnit const& unit)
+    {
+        for (WaitSite const& site : unit.sites) {
+            if (!waits(site)) {
+                continue;
+            }
+            auto problem = diagnostic(Code::S0012, site.span, "{} cannot wait, but {} does",
+                                      unit.place, site.what);
+            explain_wait(problem, site.callee);
+            diagnostics_.add(std::move(problem).suggest(unit.help));
+        }
+    }
+
+    /// Makes the type of a function value agree with whether its function suspends.
+    void settle(FunctionValue const& value)
+    {
+        Expr& node = **value.slot;
+        bool suspends = value.function->suspends;
+        if (value.owner || value.called) {
+            if (value.owner) {
+                value.owner->type = with_flag(value.owner->type, suspends);
+            }
+            node.type = with_flag(node.type, suspends);
+            return;
+        }
+        bool expected = node.type && node.type->flag;
+        if (suspends == expected) {
+            return;
+        }
+        TypeRef type = with_flag(node.type, suspends);
+        if (!suspends) {
+            auto* wrapped = program_.arena->make<Convert>();
+            wrapped->kind = ExprKind::convert;
+            wrapped->span = node.span;
+            wrapped->type = node.type;
+            wrapped->conversion = Conversion::plain_function;
+            wrapped->operand = &node;
+            node.type = type;
+            *value.slot = wrapped;
+        } else if (value.conversion) { // The function suspends, so the conversion is unnecessary.
+            node.type = type;
+            *value.conversion = &node;
+        } else if (!value.passed_to || !value.passed_to->is_broken) {
+            report(value);
+        }
+    }
+
+    void report(FunctionValue const& value)
+    {
+        Expr const& node = **value.slot;
+        bool closure = node.kind == ExprKind::closure;
+        std::string async_type = quoted(to_string(with_flag(node.type, true)));
+        std::string subject = closure ? "a closure" : quoted(value.function->name);
+        std::string place = value.passed_to
+                                ? fmt::format("{} passed to `{}`", subject, value.passed_to->name)
+                                : fmt::format("{} used as a `{}`", subject, to_string(node.type));
+        WaitCause const* const cause = main_cause(*value.function, {});
+        auto problem = diagnostic(Code::S0012, node.span, "{} cannot wait", place);
+        if (closure && cause) {
+            problem = diagnostic(Code::S0012, cause->span, "{} cannot wait, but {} does", place,
+                                 cause->what);
+            explain_wait(problem, cause->callee);
+            problem.at(node.span, "this closure");
+        } else {
+            explain_wait(problem, value.function);
+        }
+        bool const kept = value.passed_to && (value.passed_to->name == "on_cancel" ||
+                                              value.passed_to->name == "monitor");
+        if (kept) {
+            problem.suggest(
+                "use an operation that does not wait: `try_send`, or a message to an actor");
+        } else if (value.passed_to && value.passed_to->role == LibraryRole::installs_stand_in) {
+            problem.suggest("only the stand-in of a `@blocking` or `@waits` function may wait");
+        } else if (value.passed_to && !value.passed_to->body) {
+            problem.suggest("write a `for` loop instead");
+        } else if (value.passed_to) {
+            problem.suggest(fmt::format("give the parameter of `{}` the type {}",
+                                        value.passed_to->name, async_type));
+        } else {
+            problem.suggest(fmt::format("give the variable or field the type {}", async_type));
+        }
+        diagnostics_.add(std::move(problem));
+    }
+
+    /// Reports each value of an `async fn` type that is passed to a callee with no variant for it.
+    void report(HigherOrderCall const& site)
+    {
+        Call const& call = *site.call;
+        for (std::size_t at = 0;
+             at < call.arguments.size() && at < call.function->parameters.size(); ++at) {
+            Expr const& given = *call.arguments[at];
+            if (named_function(given) || !waits_unexpectedly(call, at) ||
+                call.function->is_broken) {
+                continue;
+            }
+            diagnostics_.add(diagnostic(Code::S0012, given.span, "`{}` passed to `{}` cannot wait",
+                                        to_string(given.type), call.function->name)
+                                 .suggest("write a `for` loop instead"));
+        }
+    }
+
+    bool redirect(HigherOrderCall const& site, WaitingVariants& variants)
+    {
+        Call& call = *site.call;
+        WaitingParameters waiting(call.function->parameters.size(), false);
+        bool any = false;
+        for (std::size_t at = 0; at < call.arguments.size() && at < waiting.size(); ++at) {
+            waiting[at] = waits_unexpectedly(call, at);
+            any = any || waiting[at];
+        }
+        Function* version = any ? variants.find(*call.function, waiting, site.user) : nullptr;
+        if (!version) {
+            return false;
+        }
+        call.function = version;
+        for (std::size_t at = 0; at < waiting.size(); ++at) {
+            if (waiting[at]) {
+                call.arguments[at]->type = with_flag(call.arguments[at]->type, true);
+            }
+        }
+        return true;
+    }
+
+    TypeRef with_flag(TypeRef function_type, bool suspends)
+    {
+        if (!function_type || function_type->kind != TypeKind::function ||
+            function_type->flag == suspends) {
+            return function_type;
+        }
+        auto parts = function_type->arguments;
+        return program_.types.composite(TypeKind::function, {parts.begin(), parts.end()}, suspends);
+    }
+
+    Program& program_;
+    WaitSites& sites_;
+    Diagnostics& diagnostics_;
+    std::multimap<Function const*, std::pair<WaitUnit*, WaitSite const*>> callers_;
+    std::map<Function const*, WaitUnit const*> bodies_;
+    std::vector<Function const*> worklist_; // suspending functions whose callers are not marked yet
+};
 
 } // namespace
 

@@ -275,7 +275,34 @@ public:
           bodies_(bodies_of_grain(grain))
     {}
 
-    void run();
+    void run()
+    {
+        std::ranges::for_each(bodies_, [this](Expr* body) { find_referrers(body); });
+        follow_loans();
+        std::erase_if(referrers_, [this](Referrer const& one) {
+            ViewFlow const flow = trace_view(program_, *one.body, *one.value);
+            return !flow.escapes_at && !flow.returned_at;
+        });
+        if (!has_task_with_use_ && referrers_.empty()) {
+            return;
+        }
+        std::vector<Expr const*> receivers;
+        for (Expr const* const task : find_outliving_tasks()) {
+            Expr const& code = *background_code_of(*task);
+            if (LocalRef const* const use = find_use(code)) {
+                report(*task, *use, nullptr);
+            } else if (!referrers_.empty() && may_get_referrer(code)) {
+                receivers.push_back(task);
+            }
+        }
+        for (std::size_t at = 0; !receivers.empty() && at < referrers_.size(); ++at) {
+            Referrer const& one = referrers_[at];
+            auto const known = std::ranges::find(
+                receivers, trace_view(program_, *one.body, *one.value).escapes_at.value_or(Span()),
+                &Expr::span);
+            report(known != receivers.end() ? **known : *receivers.front(), *one.use, one.value);
+        }
+    }
 
 private:
     /// A function, a view or a `&dyn` that refers to a field.
@@ -292,19 +319,323 @@ private:
         LocalRef const* use;
     };
 
-    Field const* guarded_field(Expr const& node) const;
-    LocalRef const* find_use(Expr const& code) const;
-    void find_referrers(Expr* body);
-    std::vector<Function const*> possible_callees(Expr const& call);
-    void note_loan(Expr const& call, std::size_t at, LocalRef const& use);
-    void follow_loans();
-    void reach(std::vector<Expr*> const& roots, ListedNodes& nodes);
-    std::vector<Expr*> list_function_values() const;
-    void add_possible_callees(Expr const& value, ListedNodes& nodes);
-    std::vector<Expr const*> find_outliving_tasks();
-    bool may_get_referrer(Expr const& code);
-    std::string_view name_in_source(LocalRef const& use) const;
-    void report(Expr const& task, LocalRef const& use, Expr const* through);
+    /// Returns the stored or session field that the node names, or null.
+    Field const* guarded_field(Expr const& node) const
+    {
+        for (std::size_t at = 0; node.kind == ExprKind::local && at < grain_.state_locals.size();
+             ++at) {
+            Field const& field = grain_.state[at];
+            bool const is_stored =
+                field.mutable_ && !field.transient && grain_.options.persist != Persist::never;
+            bool const is_guarded = guarded_ == GuardedState::fields
+                                        ? is_stored || is_session_field(field)
+                                        : field.name == "frame";
+            if (grain_.state_locals[at] == as<LocalRef>(node).local && is_guarded) {
+                return &field;
+            }
+        }
+        return nullptr;
+    }
+
+    /// Returns a mention of such a field in the code, or in the grain's functions that the code
+    /// names.
+    LocalRef const* find_use(Expr const& code) const
+    {
+        ListedNodes nodes;
+        nodes.add(&code);
+        for (std::size_t at = 0; at < nodes.all.size(); ++at) {
+            Expr const& node = *nodes.all[at];
+            if (guarded_field(node)) {
+                return &as<LocalRef>(node);
+            }
+            Function const* const named =
+                node.kind == ExprKind::call ? as<Call>(node).function : named_function(node);
+            if (named && (named->actor || named->kind == FunctionKind::closure)) {
+                nodes.add(named->body);
+            }
+            if (node.kind == ExprKind::local) {
+                nodes.add(as<LocalRef>(node).local->stands_for);
+            }
+        }
+        return nullptr;
+    }
+
+    void find_referrers(Expr* body)
+    {
+        ListedNodes nodes;
+        nodes.add(body);
+        std::set<Expr const*> consumed; // functions that no other code can get hold of
+        for (Expr const* const node : nodes.all) {
+            if (Expr const* const code = background_code_of(*node)) {
+                consumed.insert(code);
+                has_task_with_use_ = has_task_with_use_ || find_use(*code);
+            } else if (node->kind == ExprKind::call) {
+                auto const& call = as<Call>(*node);
+                for (std::size_t at = 0; at < call.arguments.size(); ++at) {
+                    if (is_borrowed(call, at) ||
+                        call.function->declared_effects.has({EffectKind::watches})) {
+                        consumed.insert(unconverted(call.arguments[at]));
+                    }
+                }
+            }
+            auto const arguments = arguments_of(*node);
+            for (std::size_t at = 0; !background_code_of(*node) && at < arguments.size(); ++at) {
+                Expr const& root = changed_root(*arguments[at]);
+                if (LocalRef const* const use =
+                        root.kind == ExprKind::local ? find_use(root) : nullptr) {
+                    note_loan(*node, at, *use);
+                }
+            }
+            // S3011 already makes a view of a list end with the code that makes it.
+            Expr const* const viewed = viewed_by(*node);
+            bool const is_view = viewed && !(node->type->kind == TypeKind::slice &&
+                                             viewed->type->kind == TypeKind::structure);
+            if (is_view || (is_function_literal(*node) && !consumed.contains(node))) {
+                if (LocalRef const* const use = find_use(is_view ? changed_root(*viewed) : *node)) {
+                    referrers_.push_back({body, node, use});
+                }
+            }
+        }
+    }
+
+    std::vector<Function const*> possible_callees(Expr const& call)
+    {
+        if (call.kind == ExprKind::call) {
+            return bodies_behind(program_, *as<Call>(call).function);
+        }
+        Expr const& value = *as<CallValue>(call).callee;
+        if (Function const* const named = named_function(value)) {
+            return bodies_behind(program_, *named);
+        }
+        ListedNodes values;
+        add_possible_callees(value, values);
+        std::vector<Function const*> callees;
+        for (Expr const* const node : values.all) {
+            if (is_function_literal(*node)) {
+                std::ranges::copy(bodies_behind(program_, *named_function(*node)),
+                                  std::back_inserter(callees));
+            }
+        }
+        return callees;
+    }
+
+    void note_loan(Expr const& call, std::size_t at, LocalRef const& use)
+    {
+        for (Function const* const callee : possible_callees(call)) {
+            if (!callee->body || at >= callee->parameters.size()) {
+                continue;
+            }
+            Local const* const parameter = callee->parameters[at];
+            bool const is_lent = parameter->reference ||
+                                 (parameter->self && callee->mutates_self) ||
+                                 parameter->type->kind == TypeKind::slice;
+            if (is_lent && std::ranges::count(loans_, parameter, &Loan::parameter) == 0) {
+                loans_.push_back({callee->body, parameter, &use});
+            }
+        }
+    }
+
+    /// A task cannot capture a borrowed value (S6001, S3011), except as a `&dyn`.
+    void follow_loans()
+    {
+        for (std::size_t next = 0; next < loans_.size(); ++next) {
+            Loan const loan = loans_[next];
+            auto const is_lent = [&](Expr const& value) {
+                std::optional<Path> const path = path_of(changed_root(value));
+                return path && path->local == loan.parameter;
+            };
+            ListedNodes nodes;
+            nodes.add(loan.body);
+            for (Expr const* const node : nodes.all) {
+                if (viewed_by(*node) && node->type->kind == TypeKind::dyn && is_lent(*node)) {
+                    referrers_.push_back({loan.body, node, loan.use});
+                }
+                auto const arguments = arguments_of(*node);
+                for (std::size_t at = 0; at < arguments.size(); ++at) {
+                    if (is_lent(*arguments[at])) {
+                        note_loan(*node, at, *loan.use);
+                    }
+                }
+            }
+        }
+    }
+
+    /// Adds the nodes of all code that the roots may run.
+    void reach(std::vector<Expr*> const& roots, ListedNodes& nodes)
+    {
+        std::ranges::for_each(roots, [&](Expr const* root) { nodes.add(root); });
+        std::vector<Expr*> searched = roots;
+        for (std::size_t at = 0; at < nodes.all.size();) {
+            for (; at < nodes.all.size(); ++at) {
+                Expr const& node = *nodes.all[at];
+                if (node.kind == ExprKind::call_value) {
+                    add_possible_callees(*as<CallValue>(node).callee, nodes);
+                }
+                for (Expr const* const argument : arguments_of(node)) {
+                    if (node.kind == ExprKind::call && is_native(*as<Call>(node).function)) {
+                        add_possible_callees(*unconverted(argument), nodes);
+                    }
+                }
+                if (Function const* const named = node.kind == ExprKind::call
+                                                      ? as<Call>(node).function
+                                                      : named_function(node)) {
+                    for (Function const* const function : bodies_behind(program_, *named)) {
+                        nodes.add(function->body);
+                        searched.push_back(function->body);
+                    }
+                }
+            }
+            // This adds the code that no node names, such as a `to_string` or the default of a
+            // field.
+            find_reached({program_, Reach::possible_calls, &grain_, false}, searched,
+                         [&](ReachedNode reached) {
+                             nodes.add(reached.node);
+                             return false;
+                         });
+        }
+    }
+
+    /// Leaves out the bodies of tasks, and the functions that only another actor can call.
+    std::vector<Expr*> list_function_values() const
+    {
+        ListedNodes own;
+        std::ranges::for_each(bodies_, [&](Expr const* body) { own.add(body); });
+        ListedNodes whole;
+        for_each_root(program_, whole);
+        std::set<Expr const*> task_bodies;
+        std::vector<Expr*> values;
+        for (Expr* const node : whole.all) {
+            task_bodies.insert(background_code_of(*node));
+            if (!is_function_literal(*node) || task_bodies.contains(node)) {
+                continue;
+            }
+            bool const needs_actor = node->kind == ExprKind::closure
+                                         ? uses_actor(as<Closure>(*node))
+                                         : as<FunctionRef>(*node).function->actor != nullptr;
+            if (!needs_actor || own.contains(node)) {
+                values.push_back(node);
+            }
+        }
+        return values;
+    }
+
+    /// A function value may have come in a message, and so may be any one of its type.
+    void add_possible_callees(Expr const& value, ListedNodes& nodes)
+    {
+        if (value.type->kind != TypeKind::function || named_function(value)) {
+            return;
+        }
+        if (!function_values_) {
+            function_values_ = list_function_values();
+        }
+        for (Expr const* const other : *function_values_) {
+            if (std::ranges::equal(other->type->arguments, value.type->arguments, may_be_same)) {
+                nodes.add(other);
+            }
+        }
+    }
+
+    std::vector<Expr const*> find_outliving_tasks()
+    {
+        ListedNodes nodes;
+        reach(bodies_, nodes);
+        // The grain continues after such code has been cut short, perhaps before an `await`.
+        std::vector<Expr*> interruptible_roots;
+        for (Arm const& arm : grain_.arms) {
+            if (!arm.resumes.empty()) {
+                interruptible_roots.push_back(arm.body);
+            }
+        }
+        std::set<Local const*> nurseries;
+        std::set<Expr const*> awaited;
+        for (Expr* const node : nodes.all) {
+            std::ranges::copy(tasks_awaited_by(*node), std::inserter(awaited, awaited.end()));
+            if (node->kind == ExprKind::nursery) {
+                nurseries.insert(as<NurseryBlock>(*node).nursery);
+                interruptible_roots.push_back(as<NurseryBlock>(*node).body);
+            }
+        }
+        ListedNodes interruptible;
+        reach(interruptible_roots, interruptible);
+        bool const keeps_nursery = std::ranges::any_of(nodes.all, may_keep_nursery);
+        auto const ends_with_turn = [&](SpawnTask const& task) {
+            bool const is_in_own_nursery = task.nursery && task.nursery->kind == ExprKind::local &&
+                                           nurseries.contains(as<LocalRef>(*task.nursery).local);
+            return is_in_own_nursery || (task.nursery && !keeps_nursery) ||
+                   (awaited.contains(&task) && !interruptible.contains(&task));
+        };
+        std::vector<Expr const*> tasks;
+        std::ranges::copy_if(nodes.all, std::back_inserter(tasks), [&](Expr const* node) {
+            return node->kind == ExprKind::spawn_task ? !ends_with_turn(as<SpawnTask>(*node))
+                                                      : background_code_of(*node) != nullptr;
+        });
+        return tasks;
+    }
+
+    bool may_get_referrer(Expr const& code)
+    {
+        if (!is_function_literal(code) ||
+            std::ranges::any_of(program_.variants, is_error_that_may_refer) ||
+            (code.kind == ExprKind::closure &&
+             std::ranges::any_of(as<Closure>(code).captures, may_refer_to_field, &Local::type))) {
+            return true;
+        }
+        ListedNodes nodes;
+        reach({const_cast<Expr*>(&code)}, nodes);
+        return std::ranges::any_of(nodes.all, [](Expr const* node) {
+            return calls_foreign_code(*node) ||
+                   (is_shared_source(*node) && may_refer_to_field(node->type));
+        });
+    }
+
+    std::string_view name_in_source(LocalRef const& use) const
+    {
+        if (guarded_ == GuardedState::workflow_variables) {
+            ListedNodes nodes;
+            std::ranges::for_each(bodies_, [&](Expr const* body) { nodes.add(body); });
+            for (Expr const* const node : nodes.all) {
+                if (node->kind == ExprKind::field && as<FieldAccess>(*node).base == &use) {
+                    return as<FieldAccess>(*node).field->name;
+                }
+            }
+        }
+        return use.local->name;
+    }
+
+    void report(Expr const& task, LocalRef const& use, Expr const* through)
+    {
+        Span const place = through ? through->span : task.span;
+        if (std::ranges::count(reported_, place) != 0) {
+            return;
+        }
+        reported_.push_back(place);
+        bool const is_task = task.kind == ExprKind::spawn_task;
+        std::string_view const what = is_task ? "task" : "callback";
+        std::string_view const name = name_in_source(use);
+        std::string const field = fmt::format(
+            "the {} {} `{}`", is_session_field(*guarded_field(use)) ? "session" : "stored",
+            guarded_ == GuardedState::fields ? "field" : "variable", name);
+        Diagnostic problem{
+            Code::S3004, place,
+            through ? fmt::format(
+                          "this value refers to {}, and may reach a {} that outlives its handler",
+                          field, what)
+                    : fmt::format("this {} uses {}, but may outlive its handler", what, field)};
+        if (!place.contains(use.span)) {
+            problem.at(use.span, fmt::format("`{}` is used here", name));
+        }
+        if (through) {
+            problem.at(task.span, fmt::format("this {} may get hold of the value", what));
+        }
+        if (is_task) {
+            problem.note(
+                "only a task in a `nursery`, or one that is surely awaited, belongs to the turn");
+        }
+        diagnostics_.add(std::move(problem).suggest(fmt::format(
+            "give the {} a copy, as in `let copy = {}`, and have it send its result to the "
+            "grain: `self.send(.Done {{ … }})`",
+            what, name)));
+    }
 
     Program& program_;
     Actor& grain_;
@@ -317,349 +648,6 @@ private:
     std::optional<std::vector<Expr*>> function_values_; // of the whole program
     std::vector<Span> reported_; // the waiting variant of a function repeats its tasks
 };
-
-/// Returns the stored or session field that the node names, or null.
-Field const* OutlivingTaskCheck::guarded_field(Expr const& node) const
-{
-    for (std::size_t at = 0; node.kind == ExprKind::local && at < grain_.state_locals.size();
-         ++at) {
-        Field const& field = grain_.state[at];
-        bool const is_stored =
-            field.mutable_ && !field.transient && grain_.options.persist != Persist::never;
-        bool const is_guarded = guarded_ == GuardedState::fields
-                                    ? is_stored || is_session_field(field)
-                                    : field.name == "frame";
-        if (grain_.state_locals[at] == as<LocalRef>(node).local && is_guarded) {
-            return &field;
-        }
-    }
-    return nullptr;
-}
-
-/// Returns a mention of such a field in the code, or in the grain's functions that the code names.
-LocalRef const* OutlivingTaskCheck::find_use(Expr const& code) const
-{
-    ListedNodes nodes;
-    nodes.add(&code);
-    for (std::size_t at = 0; at < nodes.all.size(); ++at) {
-        Expr const& node = *nodes.all[at];
-        if (guarded_field(node)) {
-            return &as<LocalRef>(node);
-        }
-        Function const* const named =
-            node.kind == ExprKind::call ? as<Call>(node).function : named_function(node);
-        if (named && (named->actor || named->kind == FunctionKind::closure)) {
-            nodes.add(named->body);
-        }
-        if (node.kind == ExprKind::local) {
-            nodes.add(as<LocalRef>(node).local->stands_for);
-        }
-    }
-    return nullptr;
-}
-
-void OutlivingTaskCheck::find_referrers(Expr* body)
-{
-    ListedNodes nodes;
-    nodes.add(body);
-    std::set<Expr const*> consumed; // functions that no other code can get hold of
-    for (Expr const* const node : nodes.all) {
-        if (Expr const* const code = background_code_of(*node)) {
-            consumed.insert(code);
-            has_task_with_use_ = has_task_with_use_ || find_use(*code);
-        } else if (node->kind == ExprKind::call) {
-            auto const& call = as<Call>(*node);
-            for (std::size_t at = 0; at < call.arguments.size(); ++at) {
-                if (is_borrowed(call, at) ||
-                    call.function->declared_effects.has({EffectKind::watches})) {
-                    consumed.insert(unconverted(call.arguments[at]));
-                }
-            }
-        }
-        auto const arguments = arguments_of(*node);
-        for (std::size_t at = 0; !background_code_of(*node) && at < arguments.size(); ++at) {
-            Expr const& root = changed_root(*arguments[at]);
-            if (LocalRef const* const use =
-                    root.kind == ExprKind::local ? find_use(root) : nullptr) {
-                note_loan(*node, at, *use);
-            }
-        }
-        // S3011 already makes a view of a list end with the code that makes it.
-        Expr const* const viewed = viewed_by(*node);
-        bool const is_view = viewed && !(node->type->kind == TypeKind::slice &&
-                                         viewed->type->kind == TypeKind::structure);
-        if (is_view || (is_function_literal(*node) && !consumed.contains(node))) {
-            if (LocalRef const* const use = find_use(is_view ? changed_root(*viewed) : *node)) {
-                referrers_.push_back({body, node, use});
-            }
-        }
-    }
-}
-
-std::vector<Function const*> OutlivingTaskCheck::possible_callees(Expr const& call)
-{
-    if (call.kind == ExprKind::call) {
-        return bodies_behind(program_, *as<Call>(call).function);
-    }
-    Expr const& value = *as<CallValue>(call).callee;
-    if (Function const* const named = named_function(value)) {
-        return bodies_behind(program_, *named);
-    }
-    ListedNodes values;
-    add_possible_callees(value, values);
-    std::vector<Function const*> callees;
-    for (Expr const* const node : values.all) {
-        if (is_function_literal(*node)) {
-            std::ranges::copy(bodies_behind(program_, *named_function(*node)),
-                              std::back_inserter(callees));
-        }
-    }
-    return callees;
-}
-
-void OutlivingTaskCheck::note_loan(Expr const& call, std::size_t at, LocalRef const& use)
-{
-    for (Function const* const callee : possible_callees(call)) {
-        if (!callee->body || at >= callee->parameters.size()) {
-            continue;
-        }
-        Local const* const parameter = callee->parameters[at];
-        bool const is_lent = parameter->reference || (parameter->self && callee->mutates_self) ||
-                             parameter->type->kind == TypeKind::slice;
-        if (is_lent && std::ranges::count(loans_, parameter, &Loan::parameter) == 0) {
-            loans_.push_back({callee->body, parameter, &use});
-        }
-    }
-}
-
-/// A task cannot capture a borrowed value (S6001, S3011), except as a `&dyn`.
-void OutlivingTaskCheck::follow_loans()
-{
-    for (std::size_t next = 0; next < loans_.size(); ++next) {
-        Loan const loan = loans_[next];
-        auto const is_lent = [&](Expr const& value) {
-            std::optional<Path> const path = path_of(changed_root(value));
-            return path && path->local == loan.parameter;
-        };
-        ListedNodes nodes;
-        nodes.add(loan.body);
-        for (Expr const* const node : nodes.all) {
-            if (viewed_by(*node) && node->type->kind == TypeKind::dyn && is_lent(*node)) {
-                referrers_.push_back({loan.body, node, loan.use});
-            }
-            auto const arguments = arguments_of(*node);
-            for (std::size_t at = 0; at < arguments.size(); ++at) {
-                if (is_lent(*arguments[at])) {
-                    note_loan(*node, at, *loan.use);
-                }
-            }
-        }
-    }
-}
-
-/// Adds the nodes of all code that the roots may run.
-void OutlivingTaskCheck::reach(std::vector<Expr*> const& roots, ListedNodes& nodes)
-{
-    std::ranges::for_each(roots, [&](Expr const* root) { nodes.add(root); });
-    std::vector<Expr*> searched = roots;
-    for (std::size_t at = 0; at < nodes.all.size();) {
-        for (; at < nodes.all.size(); ++at) {
-            Expr const& node = *nodes.all[at];
-            if (node.kind == ExprKind::call_value) {
-                add_possible_callees(*as<CallValue>(node).callee, nodes);
-            }
-            for (Expr const* const argument : arguments_of(node)) {
-                if (node.kind == ExprKind::call && is_native(*as<Call>(node).function)) {
-                    add_possible_callees(*unconverted(argument), nodes);
-                }
-            }
-            if (Function const* const named =
-                    node.kind == ExprKind::call ? as<Call>(node).function : named_function(node)) {
-                for (Function const* const function : bodies_behind(program_, *named)) {
-                    nodes.add(function->body);
-                    searched.push_back(function->body);
-                }
-            }
-        }
-        // This adds the code that no node names, such as a `to_string` or the default of a field.
-        find_reached({program_, Reach::possible_calls, &grain_, false}, searched,
-                     [&](ReachedNode reached) {
-                         nodes.add(reached.node);
-                         return false;
-                     });
-    }
-}
-
-/// Leaves out the bodies of tasks, and the functions that only another actor can call.
-std::vector<Expr*> OutlivingTaskCheck::list_function_values() const
-{
-    ListedNodes own;
-    std::ranges::for_each(bodies_, [&](Expr const* body) { own.add(body); });
-    ListedNodes whole;
-    for_each_root(program_, whole);
-    std::set<Expr const*> task_bodies;
-    std::vector<Expr*> values;
-    for (Expr* const node : whole.all) {
-        task_bodies.insert(background_code_of(*node));
-        if (!is_function_literal(*node) || task_bodies.contains(node)) {
-            continue;
-        }
-        bool const needs_actor = node->kind == ExprKind::closure
-                                     ? uses_actor(as<Closure>(*node))
-                                     : as<FunctionRef>(*node).function->actor != nullptr;
-        if (!needs_actor || own.contains(node)) {
-            values.push_back(node);
-        }
-    }
-    return values;
-}
-
-/// A function value may have come in a message, and so may be any one of its type.
-void OutlivingTaskCheck::add_possible_callees(Expr const& value, ListedNodes& nodes)
-{
-    if (value.type->kind != TypeKind::function || named_function(value)) {
-        return;
-    }
-    if (!function_values_) {
-        function_values_ = list_function_values();
-    }
-    for (Expr const* const other : *function_values_) {
-        if (std::ranges::equal(other->type->arguments, value.type->arguments, may_be_same)) {
-            nodes.add(other);
-        }
-    }
-}
-
-std::vector<Expr const*> OutlivingTaskCheck::find_outliving_tasks()
-{
-    ListedNodes nodes;
-    reach(bodies_, nodes);
-    // The grain continues after such code has been cut short, perhaps before an `await`.
-    std::vector<Expr*> interruptible_roots;
-    for (Arm const& arm : grain_.arms) {
-        if (!arm.resumes.empty()) {
-            interruptible_roots.push_back(arm.body);
-        }
-    }
-    std::set<Local const*> nurseries;
-    std::set<Expr const*> awaited;
-    for (Expr* const node : nodes.all) {
-        std::ranges::copy(tasks_awaited_by(*node), std::inserter(awaited, awaited.end()));
-        if (node->kind == ExprKind::nursery) {
-            nurseries.insert(as<NurseryBlock>(*node).nursery);
-            interruptible_roots.push_back(as<NurseryBlock>(*node).body);
-        }
-    }
-    ListedNodes interruptible;
-    reach(interruptible_roots, interruptible);
-    bool const keeps_nursery = std::ranges::any_of(nodes.all, may_keep_nursery);
-    auto const ends_with_turn = [&](SpawnTask const& task) {
-        bool const is_in_own_nursery = task.nursery && task.nursery->kind == ExprKind::local &&
-                                       nurseries.contains(as<LocalRef>(*task.nursery).local);
-        return is_in_own_nursery || (task.nursery && !keeps_nursery) ||
-               (awaited.contains(&task) && !interruptible.contains(&task));
-    };
-    std::vector<Expr const*> tasks;
-    std::ranges::copy_if(nodes.all, std::back_inserter(tasks), [&](Expr const* node) {
-        return node->kind == ExprKind::spawn_task ? !ends_with_turn(as<SpawnTask>(*node))
-                                                  : background_code_of(*node) != nullptr;
-    });
-    return tasks;
-}
-
-bool OutlivingTaskCheck::may_get_referrer(Expr const& code)
-{
-    if (!is_function_literal(code) ||
-        std::ranges::any_of(program_.variants, is_error_that_may_refer) ||
-        (code.kind == ExprKind::closure &&
-         std::ranges::any_of(as<Closure>(code).captures, may_refer_to_field, &Local::type))) {
-        return true;
-    }
-    ListedNodes nodes;
-    reach({const_cast<Expr*>(&code)}, nodes);
-    return std::ranges::any_of(nodes.all, [](Expr const* node) {
-        return calls_foreign_code(*node) ||
-               (is_shared_source(*node) && may_refer_to_field(node->type));
-    });
-}
-
-std::string_view OutlivingTaskCheck::name_in_source(LocalRef const& use) const
-{
-    if (guarded_ == GuardedState::workflow_variables) {
-        ListedNodes nodes;
-        std::ranges::for_each(bodies_, [&](Expr const* body) { nodes.add(body); });
-        for (Expr const* const node : nodes.all) {
-            if (node->kind == ExprKind::field && as<FieldAccess>(*node).base == &use) {
-                return as<FieldAccess>(*node).field->name;
-            }
-        }
-    }
-    return use.local->name;
-}
-
-void OutlivingTaskCheck::report(Expr const& task, LocalRef const& use, Expr const* through)
-{
-    Span const place = through ? through->span : task.span;
-    if (std::ranges::count(reported_, place) != 0) {
-        return;
-    }
-    reported_.push_back(place);
-    bool const is_task = task.kind == ExprKind::spawn_task;
-    std::string_view const what = is_task ? "task" : "callback";
-    std::string_view const name = name_in_source(use);
-    std::string const field =
-        fmt::format("the {} {} `{}`", is_session_field(*guarded_field(use)) ? "session" : "stored",
-                    guarded_ == GuardedState::fields ? "field" : "variable", name);
-    Diagnostic problem{
-        Code::S3004, place,
-        through
-            ? fmt::format("this value refers to {}, and may reach a {} that outlives its handler",
-                          field, what)
-            : fmt::format("this {} uses {}, but may outlive its handler", what, field)};
-    if (!place.contains(use.span)) {
-        problem.at(use.span, fmt::format("`{}` is used here", name));
-    }
-    if (through) {
-        problem.at(task.span, fmt::format("this {} may get hold of the value", what));
-    }
-    if (is_task) {
-        problem.note(
-            "only a task in a `nursery`, or one that is surely awaited, belongs to the turn");
-    }
-    diagnostics_.add(std::move(problem).suggest(
-        fmt::format("give the {} a copy, as in `let copy = {}`, and have it send its result to the "
-                    "grain: `self.send(.Done {{ … }})`",
-                    what, name)));
-}
-
-void OutlivingTaskCheck::run()
-{
-    std::ranges::for_each(bodies_, [this](Expr* body) { find_referrers(body); });
-    follow_loans();
-    std::erase_if(referrers_, [this](Referrer const& one) {
-        ViewFlow const flow = trace_view(program_, *one.body, *one.value);
-        return !flow.escapes_at && !flow.returned_at;
-    });
-    if (!has_task_with_use_ && referrers_.empty()) {
-        return;
-    }
-    std::vector<Expr const*> receivers;
-    for (Expr const* const task : find_outliving_tasks()) {
-        Expr const& code = *background_code_of(*task);
-        if (LocalRef const* const use = find_use(code)) {
-            report(*task, *use, nullptr);
-        } else if (!referrers_.empty() && may_get_referrer(code)) {
-            receivers.push_back(task);
-        }
-    }
-    for (std::size_t at = 0; !receivers.empty() && at < referrers_.size(); ++at) {
-        Referrer const& one = referrers_[at];
-        auto const known = std::ranges::find(
-            receivers, trace_view(program_, *one.body, *one.value).escapes_at.value_or(Span()),
-            &Expr::span);
-        report(known != receivers.end() ? **known : *receivers.front(), *one.use, one.value);
-    }
-}
 
 } // namespace
 

@@ -18,18 +18,6 @@ namespace janus::semantics {
 // The implicit conversions to `sql.Text` and `sql.Value`. The former is the only way to make the
 // text of a statement, and accepts only literals, so that no input can become SQL.
 
-class SqlConversions : public BodyPart {
-public:
-    explicit SqlConversions(BodyPart const& other) : BodyPart(other) {}
-
-    /// Converts the expression if `to` is one of the two types, or reports that a string is not a
-    /// literal. Returns null if neither conversion applies.
-    Expr* try_convert(Expr* expression, TypeRef to);
-
-private:
-    Expr* call_prelude(std::string_view function, Expr* argument, TypeRef result);
-};
-
 /// Returns whether the string is a literal, or joins literals and module-level names for them.
 /// `entered` holds the enclosing names, because a cycle of initialisers is reported only later.
 static bool is_literal_text(Expr const& text, std::vector<Global const*> entered = {})
@@ -50,40 +38,49 @@ static bool is_literal_text(Expr const& text, std::vector<Global const*> entered
     return text.kind == ExprKind::string;
 }
 
-Expr* SqlConversions::call_prelude(std::string_view function, Expr* argument, TypeRef result)
-{
-    return call_builtin(*environment_.prelude.functions.find(function)->second.front(), {argument},
-                        result, argument->span);
-}
+class SqlConversions : public BodyPart {
+public:
+    explicit SqlConversions(BodyPart const& other) : BodyPart(other) {}
 
-Expr* SqlConversions::try_convert(Expr* expression, TypeRef to)
-{
-    TypeRef const from = resolve(expression->type);
-    if (is_library_type(to, {"SqlText"}) && from == environment_.string()) {
-        if (is_literal_text(*expression)) {
-            return call_prelude("sql.text", expression, to);
+    /// Converts the expression if `to` is one of the two types, or reports that a string is not a
+    /// literal. Returns null if neither conversion applies.
+    Expr* try_convert(Expr* expression, TypeRef to)
+    {
+        TypeRef const from = resolve(expression->type);
+        if (is_library_type(to, {"SqlText"}) && from == environment_.string()) {
+            if (is_literal_text(*expression)) {
+                return call_prelude("sql.text", expression, to);
+            }
+            bool const is_interpolated = expression->kind == ExprKind::interpolation;
+            return fail(
+                Diagnostic{Code::S2035, expression->span,
+                           is_interpolated ? "an interpolated string cannot be the text of SQL"
+                                           : "a computed string cannot be the text of SQL"}
+                    .note("input that becomes part of the text could change the statement")
+                    .suggest(
+                        expression->kind == ExprKind::local
+                            ? "if the variable holds a literal, give it the type `sql.Text`"
+                            : "write `$1` in a literal, and pass the value in the list after it"));
         }
-        bool const is_interpolated = expression->kind == ExprKind::interpolation;
-        return fail(
-            Diagnostic{Code::S2035, expression->span,
-                       is_interpolated ? "an interpolated string cannot be the text of SQL"
-                                       : "a computed string cannot be the text of SQL"}
-                .note("input that becomes part of the text could change the statement")
-                .suggest(expression->kind == ExprKind::local
-                             ? "if the variable holds a literal, give it the type `sql.Text`"
-                             : "write `$1` in a literal, and pass the value in the list after it"));
+        if (!is_library_type(to, {"SqlValue"}) || inference_.is_variable(from, VariableKind::any)) {
+            return nullptr;
+        }
+        if (expression->kind == ExprKind::none) { // Nothing else would give `null` a type.
+            inference_.unify(from, environment_.option(to));
+        }
+        auto& call = as<Call>(*call_prelude("sql.value", expression, to));
+        call.type_arguments = list(std::vector{from});
+        body_.type_lists.push_back(call.type_arguments);
+        return &call;
     }
-    if (!is_library_type(to, {"SqlValue"}) || inference_.is_variable(from, VariableKind::any)) {
-        return nullptr;
+
+private:
+    Expr* call_prelude(std::string_view function, Expr* argument, TypeRef result)
+    {
+        return call_builtin(*environment_.prelude.functions.find(function)->second.front(),
+                            {argument}, result, argument->span);
     }
-    if (expression->kind == ExprKind::none) { // Nothing else would give `null` a type.
-        inference_.unify(from, environment_.option(to));
-    }
-    auto& call = as<Call>(*call_prelude("sql.value", expression, to));
-    call.type_arguments = list(std::vector{from});
-    body_.type_lists.push_back(call.type_arguments);
-    return &call;
-}
+};
 
 // -- possible conversions
 // Decides whether one type converts implicitly to another. coercions.cpp performs the conversion.
