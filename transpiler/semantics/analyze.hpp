@@ -5,8 +5,6 @@
 #include "diagnostics/diagnostics.hpp"
 #include "semantics/environment/options.hpp"
 #include "semantics/program/program.hpp"
-#include "source/source_file.hpp"
-#include "syntax/ast.hpp"
 
 #include <memory>
 #include <string>

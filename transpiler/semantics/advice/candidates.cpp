@@ -3,9 +3,7 @@
 #include "semantics/environment/library.hpp"
 #include "semantics/program/report.hpp"
 
-#include <algorithm>
 #include <array>
-#include <optional>
 
 namespace janus::semantics {
 

@@ -3,8 +3,6 @@
 #include "semantics/environment/traits.hpp"
 #include "semantics/program/report.hpp"
 
-#include <algorithm>
-
 namespace janus::semantics {
 
 /// Returns null if the function has no declaration of its own, or if a trait fixes its signature.

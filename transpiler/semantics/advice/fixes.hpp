@@ -2,7 +2,6 @@
 #pragma once
 
 #include "semantics/environment/environment.hpp"
-#include "semantics/environment/symbols.hpp"
 #include "semantics/program/inference.hpp"
 
 #include <optional>

@@ -6,7 +6,6 @@
 #include "semantics/program/view.hpp"
 
 #include <fmt/ranges.h>
-#include <span>
 
 namespace janus::semantics {
 

@@ -11,11 +11,6 @@
 #include "semantics/program/places.hpp"
 #include "semantics/program/report.hpp"
 #include "semantics/program/value_parts.hpp"
-#include "semantics/program/walk.hpp"
-
-#include <algorithm>
-#include <map>
-#include <tuple>
 
 namespace janus::semantics {
 

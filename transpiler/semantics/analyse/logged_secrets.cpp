@@ -3,7 +3,6 @@
 #include "semantics/program/value_parts.hpp"
 #include "semantics/program/walk.hpp"
 
-#include <algorithm>
 #include <utility>
 
 namespace janus::semantics {

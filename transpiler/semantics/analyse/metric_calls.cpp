@@ -6,12 +6,8 @@
 
 #include "semantics/program/report.hpp"
 #include "semantics/program/value_parts.hpp"
-#include "semantics/program/walk.hpp"
 
 #include <fmt/ranges.h>
-#include <map>
-#include <optional>
-#include <set>
 
 namespace janus::semantics {
 

@@ -1,10 +1,7 @@
 //! The entry points of the passes in this folder, under the name of the file that explains each.
 #pragma once
 
-#include "diagnostics/diagnostics.hpp"
 #include "semantics/environment/environment.hpp"
-#include "semantics/program/program.hpp"
-#include "semantics/program/walk.hpp"
 
 #include <functional>
 #include <memory>

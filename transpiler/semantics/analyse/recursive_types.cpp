@@ -3,15 +3,7 @@
 #include "semantics/analyse/passes.hpp"
 
 #include "semantics/program/components.hpp"
-#include "semantics/program/program.hpp"
 #include "semantics/program/report.hpp"
-#include "semantics/program/walk.hpp"
-
-#include <algorithm>
-#include <map>
-#include <set>
-#include <utility>
-#include <vector>
 
 namespace janus::semantics {
 

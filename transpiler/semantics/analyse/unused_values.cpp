@@ -7,11 +7,6 @@
 #include "semantics/environment/type_properties.hpp"
 #include "semantics/program/places.hpp"
 #include "semantics/program/report.hpp"
-#include "semantics/program/walk.hpp"
-
-#include <unordered_map>
-#include <unordered_set>
-#include <vector>
 
 namespace janus::semantics {
 

@@ -14,12 +14,6 @@
 #include "semantics/program/sendable.hpp"
 #include "semantics/program/text/schema.hpp"
 
-#include "semantics/program/report.hpp"
-
-#include <algorithm>
-#include <utility>
-#include <vector>
-
 namespace janus::semantics {
 
 // -- the shared base

@@ -6,9 +6,6 @@
 #include "semantics/check/body/body_checker.hpp"
 #include "semantics/program/places.hpp"
 #include "semantics/program/report.hpp"
-#include "semantics/program/walk.hpp"
-
-#include <algorithm>
 
 namespace janus::semantics {
 

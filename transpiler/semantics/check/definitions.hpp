@@ -3,8 +3,6 @@
 #pragma once
 
 #include "semantics/declare/declarations.hpp"
-#include "semantics/environment/environment.hpp"
-#include "syntax/ast.hpp"
 
 namespace janus::semantics {
 

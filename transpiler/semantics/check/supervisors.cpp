@@ -1,20 +1,10 @@
 #include "semantics/check/body/body_checker.hpp"
 
-#include "semantics/check/body/part.hpp"
 #include "semantics/check/definitions.hpp"
-#include "semantics/check/messages/messages.hpp"
 #include "semantics/check/supervisors.hpp"
 #include "semantics/declare/actor_annotations.hpp"
 #include "semantics/declare/annotations.hpp"
 #include "semantics/declare/declarations.hpp"
-#include "semantics/environment/environment.hpp"
-#include "semantics/program/report.hpp"
-
-#include <algorithm>
-#include <optional>
-#include <unordered_map>
-#include <unordered_set>
-#include <vector>
 
 namespace janus::semantics {
 

@@ -2,7 +2,6 @@
 #pragma once
 
 #include "semantics/declare/declarations.hpp"
-#include "semantics/program/type.hpp"
 
 namespace janus::semantics {
 

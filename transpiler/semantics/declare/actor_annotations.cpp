@@ -4,10 +4,8 @@
 #include "semantics/declare/columns.hpp"
 #include "semantics/declare/declarations.hpp"
 #include "semantics/declare/name_annotations.hpp"
-#include "semantics/declare/type_reader.hpp"
 #include "semantics/program/report.hpp"
 
-#include <algorithm>
 #include <array>
 
 namespace janus::semantics {

@@ -6,12 +6,8 @@
 #include "semantics/declare/actor_annotations.hpp"
 #include "semantics/declare/actor_signature.hpp"
 #include "semantics/declare/columns.hpp"
-#include "semantics/environment/environment.hpp"
 #include "semantics/program/posts.hpp"
 #include "semantics/program/report.hpp"
-#include "semantics/program/type.hpp"
-
-#include <algorithm>
 
 namespace janus::semantics {
 

@@ -6,7 +6,6 @@
 #include "semantics/declare/annotations.hpp"
 #include "semantics/program/report.hpp"
 
-#include <algorithm>
 #include <array>
 #include <limits>
 

@@ -2,8 +2,6 @@
 #pragma once
 
 #include "semantics/declare/declarations.hpp"
-#include "semantics/environment/environment.hpp"
-#include "syntax/ast.hpp"
 
 #include <cstdint>
 #include <optional>

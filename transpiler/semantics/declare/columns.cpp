@@ -6,7 +6,6 @@
 #include "semantics/program/report.hpp"
 #include "semantics/program/view.hpp"
 
-#include <algorithm>
 #include <cctype>
 
 namespace janus::semantics {

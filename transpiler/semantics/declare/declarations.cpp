@@ -4,15 +4,8 @@
 
 #include "semantics/declare/actor_annotations.hpp"
 #include "semantics/declare/annotations.hpp"
-#include "semantics/environment/environment.hpp"
 #include "semantics/program/report.hpp"
 #include "syntax/repair/repair.hpp"
-
-#include <map>
-#include <optional>
-#include <string>
-#include <string_view>
-#include <vector>
 
 namespace janus::semantics {
 

@@ -5,7 +5,6 @@
 
 #include "semantics/declare/type_reader.hpp"
 #include "semantics/environment/environment.hpp"
-#include "syntax/ast.hpp"
 
 #include <vector>
 

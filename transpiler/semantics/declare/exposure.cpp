@@ -4,14 +4,9 @@
 
 #include "semantics/declare/annotations.hpp"
 #include "semantics/declare/declarations.hpp"
-#include "semantics/environment/environment.hpp"
 #include "semantics/program/report.hpp"
 #include "semantics/program/sendable.hpp"
-#include "semantics/program/type.hpp"
 #include "semantics/program/value_parts.hpp"
-
-#include <algorithm>
-#include <set>
 
 namespace janus::semantics {
 

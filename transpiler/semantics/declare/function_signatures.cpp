@@ -5,12 +5,7 @@
 #include "semantics/declare/actor_annotations.hpp"
 #include "semantics/declare/declarations.hpp"
 #include "semantics/declare/name_annotations.hpp"
-#include "semantics/environment/environment.hpp"
 #include "semantics/program/report.hpp"
-
-#include <algorithm>
-#include <array>
-#include <string>
 
 namespace janus::semantics {
 

@@ -1,12 +1,7 @@
 #include "semantics/declare/name_annotations.hpp"
 
-#include "semantics/declare/declarations.hpp"
 #include "semantics/program/report.hpp"
 #include "semantics/program/text/stored_names.hpp"
-
-#include <algorithm>
-#include <map>
-#include <string>
 
 namespace janus::semantics {
 

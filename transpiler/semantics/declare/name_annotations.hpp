@@ -3,7 +3,6 @@
 #pragma once
 
 #include "semantics/declare/declarations.hpp"
-#include "semantics/environment/environment.hpp"
 
 #include <string_view>
 #include <vector>

@@ -6,10 +6,6 @@
 #include "semantics/program/report.hpp"
 #include "semantics/program/value_parts.hpp"
 
-#include <algorithm>
-#include <map>
-#include <utility>
-
 namespace janus::semantics {
 
 // -- settings

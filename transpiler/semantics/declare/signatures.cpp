@@ -7,12 +7,8 @@
 #include "semantics/declare/settings.hpp"
 #include "semantics/environment/traits.hpp"
 #include "semantics/program/report.hpp"
-#include "semantics/program/type.hpp"
 
-#include <algorithm>
 #include <fmt/ranges.h>
-#include <string>
-#include <unordered_set>
 
 namespace janus::semantics {
 

@@ -3,16 +3,11 @@
 #include "semantics/advice/candidates.hpp"
 #include "semantics/advice/fixes.hpp"
 #include "semantics/declare/declarations.hpp"
-#include "semantics/environment/environment.hpp"
 #include "semantics/environment/library.hpp"
 #include "semantics/environment/profile.hpp"
 #include "semantics/program/report.hpp"
-#include "semantics/program/type.hpp"
 
-#include <algorithm>
 #include <array>
-#include <string>
-#include <utility>
 
 namespace janus::semantics {
 

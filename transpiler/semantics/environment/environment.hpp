@@ -6,8 +6,6 @@
 #include "semantics/environment/options.hpp"
 #include "semantics/environment/symbols.hpp"
 #include "semantics/index/file_index.hpp"
-#include "semantics/program/program.hpp"
-#include "semantics/program/type.hpp"
 #include "semantics/program/walk.hpp"
 
 #include <deque>

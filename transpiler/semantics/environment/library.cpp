@@ -2,10 +2,6 @@
 
 #include "semantics/environment/environment.hpp"
 
-#include <algorithm>
-#include <array>
-#include <utility>
-
 namespace janus::semantics {
 
 namespace {

@@ -2,10 +2,7 @@
 
 #include "semantics/program/report.hpp"
 
-#include <algorithm>
 #include <array>
-#include <optional>
-#include <utility>
 
 namespace janus::semantics {
 

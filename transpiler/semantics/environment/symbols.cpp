@@ -1,7 +1,5 @@
 #include "semantics/environment/symbols.hpp"
 
-#include <algorithm>
-
 namespace janus::semantics {
 
 std::size_t Symbol::type_parameters() const

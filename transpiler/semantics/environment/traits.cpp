@@ -2,16 +2,10 @@
 
 #include "semantics/environment/traits.hpp"
 
-#include "semantics/environment/environment.hpp"
 #include "semantics/program/report.hpp"
-#include "semantics/program/type.hpp"
 #include "semantics/program/value_parts.hpp"
 
-#include <algorithm>
 #include <array>
-#include <set>
-#include <string>
-#include <utility>
 
 namespace janus::semantics {
 

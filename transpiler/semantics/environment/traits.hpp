@@ -2,7 +2,6 @@
 #pragma once
 
 #include "semantics/environment/environment.hpp"
-#include "semantics/program/program.hpp"
 
 #include <vector>
 

@@ -1,12 +1,9 @@
 #include "semantics/environment/type_properties.hpp"
 
 #include "semantics/environment/traits.hpp"
-#include "semantics/program/program.hpp"
 #include "semantics/program/value_parts.hpp"
 
-#include <algorithm>
 #include <fmt/format.h>
-#include <unordered_set>
 
 namespace janus::semantics {
 

@@ -3,16 +3,10 @@
 #include "semantics/exhaustiveness/exhaustiveness.hpp"
 
 #include "semantics/exhaustiveness/pattern_literals.hpp"
-#include "semantics/program/program.hpp"
 
-#include <algorithm>
-#include <cstddef>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
-#include <set>
-#include <string>
 #include <utility>
-#include <vector>
 
 namespace janus::semantics {
 

@@ -2,8 +2,6 @@
 
 #include "semantics/program/places.hpp"
 #include "semantics/program/report.hpp"
-#include "semantics/program/type.hpp"
-#include "semantics/program/walk.hpp"
 
 namespace janus::semantics {
 

@@ -2,24 +2,14 @@
 
 #include "semantics/generics/instances.hpp"
 
-#include "semantics/environment/environment.hpp"
 #include "semantics/environment/traits.hpp"
 #include "semantics/environment/type_properties.hpp"
-#include "semantics/generics/changing_calls.hpp"
-#include "semantics/generics/requirements.hpp"
 #include "semantics/program/literal_rules.hpp"
-#include "semantics/program/program.hpp"
 #include "semantics/program/report.hpp"
 #include "semantics/program/sendable.hpp"
-#include "semantics/program/type.hpp"
 #include "semantics/program/value_parts.hpp"
 
-#include <deque>
 #include <fmt/ranges.h>
-#include <map>
-#include <optional>
-#include <set>
-#include <vector>
 
 namespace janus::semantics {
 

@@ -3,10 +3,6 @@
 #include "semantics/environment/type_properties.hpp"
 #include "semantics/program/text/operation_names.hpp"
 #include "semantics/program/text/schema.hpp"
-#include "semantics/program/type.hpp"
-#include "semantics/program/walk.hpp"
-
-#include <unordered_set>
 
 namespace janus::semantics {
 

@@ -4,7 +4,6 @@
 #pragma once
 
 #include "semantics/environment/environment.hpp"
-#include "semantics/program/program.hpp"
 
 #include <string_view>
 #include <variant>

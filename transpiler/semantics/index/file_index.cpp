@@ -1,7 +1,5 @@
 #include "semantics/index/file_index.hpp"
 
-#include <algorithm>
-
 namespace janus::semantics {
 
 static bool touches(Span span, std::uint32_t offset)

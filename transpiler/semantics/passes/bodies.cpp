@@ -7,7 +7,6 @@
 #include "semantics/check/definitions.hpp"
 #include "semantics/check/settings_uses.hpp"
 #include "semantics/check/supervisors.hpp"
-#include "semantics/environment/environment.hpp"
 
 namespace janus::semantics {
 

@@ -8,7 +8,6 @@
 #include "semantics/analyse/grains/passes.hpp"
 #include "semantics/analyse/passes.hpp"
 #include "semantics/check/actors.hpp"
-#include "semantics/generics/requirements.hpp"
 #include "semantics/program/report.hpp"
 #include "semantics/workflow/workflows.hpp"
 

@@ -3,7 +3,6 @@
 #pragma once
 
 #include "semantics/environment/environment.hpp"
-#include "source/source_file.hpp"
 
 namespace janus::semantics {
 

@@ -3,14 +3,9 @@
 #include "semantics/declare/annotations.hpp"
 #include "semantics/declare/columns.hpp"
 #include "semantics/declare/settings.hpp"
-#include "semantics/environment/environment.hpp"
 #include "semantics/environment/library.hpp"
 #include "semantics/environment/profile.hpp"
 #include "semantics/program/report.hpp"
-
-#include <algorithm>
-#include <map>
-#include <set>
 
 namespace janus::semantics {
 

@@ -4,7 +4,6 @@
 
 #include "semantics/analyze.hpp"
 #include "semantics/declare/declarations.hpp"
-#include "semantics/environment/environment.hpp"
 
 namespace janus::semantics {
 

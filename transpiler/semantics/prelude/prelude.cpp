@@ -1,18 +1,11 @@
 #include "semantics/prelude/prelude.hpp"
 
-#include "semantics/declare/declarations.hpp"
 #include "semantics/prelude/embedded_prelude.hpp"
 #include "semantics/program/report.hpp"
-#include "source/source_file.hpp"
 #include "syntax/parser.hpp"
 
-#include <algorithm>
 #include <limits>
-#include <span>
 #include <stdexcept>
-#include <string>
-#include <unordered_map>
-#include <utility>
 
 namespace janus::semantics {
 

@@ -2,8 +2,6 @@
 
 #include "semantics/program/program.hpp"
 
-#include "semantics/program/type.hpp"
-
 namespace janus::semantics {
 
 TypeRef Inference::fresh(VariableKind kind, source::Span origin)

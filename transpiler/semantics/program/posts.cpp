@@ -3,10 +3,6 @@
 #include "semantics/program/report.hpp"
 #include "semantics/program/walk.hpp"
 
-#include <algorithm>
-#include <unordered_map>
-#include <utility>
-
 namespace janus::semantics {
 
 namespace {

@@ -3,7 +3,6 @@
 
 #include "diagnostics/diagnostic.hpp"
 #include "semantics/program/program.hpp"
-#include "semantics/program/type.hpp"
 
 #include <vector>
 

@@ -2,7 +2,6 @@
 
 #include "semantics/program/value_parts.hpp"
 
-#include <unordered_set>
 #include <utility>
 
 namespace janus::semantics {

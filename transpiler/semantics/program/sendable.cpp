@@ -2,10 +2,8 @@
 
 #include "semantics/program/value_parts.hpp"
 
-#include <algorithm>
 #include <fmt/format.h>
 #include <utility>
-#include <vector>
 
 namespace janus::semantics {
 

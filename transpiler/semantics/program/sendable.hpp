@@ -3,7 +3,6 @@
 #pragma once
 
 #include "semantics/program/program.hpp"
-#include "semantics/program/type.hpp"
 
 #include <optional>
 #include <string>

@@ -2,7 +2,6 @@
 
 #include "semantics/program/program.hpp"
 
-#include <algorithm>
 #include <fmt/format.h>
 
 namespace janus::semantics {

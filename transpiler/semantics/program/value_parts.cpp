@@ -1,12 +1,6 @@
 #include "semantics/program/value_parts.hpp"
 
-#include "semantics/program/type.hpp"
-
-#include <algorithm>
 #include <fmt/format.h>
-#include <unordered_map>
-#include <unordered_set>
-#include <vector>
 
 namespace janus::semantics {
 

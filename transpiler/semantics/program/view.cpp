@@ -2,8 +2,6 @@
 
 #include "semantics/program/value_parts.hpp"
 
-#include <algorithm>
-
 namespace janus::semantics {
 
 constexpr std::string_view opaque_column = "opaque";

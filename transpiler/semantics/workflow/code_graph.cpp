@@ -6,9 +6,7 @@
 #include "semantics/program/places.hpp"
 #include "semantics/program/text/operation_names.hpp"
 #include "semantics/program/value_parts.hpp"
-#include "semantics/workflow/code_labels.hpp"
 #include "semantics/workflow/graph_writer.hpp"
-#include "semantics/workflow/nodes.hpp"
 #include "semantics/workflow/variables.hpp"
 
 namespace janus::semantics::workflow {

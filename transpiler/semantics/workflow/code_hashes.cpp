@@ -1,7 +1,6 @@
 #include "semantics/workflow/code_hashes.hpp"
 
 #include <cassert>
-#include <optional>
 
 #include "semantics/analyse/effects/accesses.hpp"
 #include "semantics/workflow/code_graph.hpp"

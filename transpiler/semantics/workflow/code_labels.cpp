@@ -1,12 +1,10 @@
 #include "semantics/workflow/code_labels.hpp"
 
-#include <algorithm>
 #include <array>
 #include <bit>
 
 #include "semantics/analyse/effects/node_effects.hpp"
 #include "semantics/program/text/operation_names.hpp"
-#include "semantics/program/text/stored_names.hpp"
 #include "semantics/program/value_parts.hpp"
 #include "semantics/workflow/nodes.hpp"
 

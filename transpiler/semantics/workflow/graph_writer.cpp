@@ -6,7 +6,6 @@
 #include "semantics/program/places.hpp"
 #include "semantics/program/sendable.hpp"
 #include "semantics/program/value_parts.hpp"
-#include "semantics/workflow/code_labels.hpp"
 
 namespace janus::semantics::workflow {
 

@@ -3,14 +3,11 @@
 #include "semantics/workflow/installation.hpp"
 
 #include "semantics/program/value_parts.hpp"
-#include "semantics/program/walk.hpp"
 #include "semantics/workflow/code_hashes.hpp"
-#include "semantics/workflow/machine.hpp"
 #include "semantics/workflow/variables.hpp"
 
 #include <cassert>
 #include <fmt/format.h>
-#include <unordered_map>
 
 namespace janus::semantics::workflow {
 

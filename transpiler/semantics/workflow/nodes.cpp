@@ -7,7 +7,6 @@
 
 #include <fmt/format.h>
 #include <limits>
-#include <unordered_set>
 
 namespace janus::semantics::workflow {
 

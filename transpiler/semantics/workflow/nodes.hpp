@@ -2,8 +2,6 @@
 #pragma once
 
 #include "semantics/environment/environment.hpp"
-#include "semantics/program/type.hpp"
-#include "semantics/program/walk.hpp"
 
 #include <deque>
 #include <functional>

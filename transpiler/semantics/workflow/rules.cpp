@@ -4,12 +4,10 @@
 #include "semantics/analyse/effects/node_effects.hpp"
 #include "semantics/analyse/effects/passes.hpp"
 #include "semantics/analyse/grains/passes.hpp"
-#include "semantics/environment/environment.hpp"
 #include "semantics/program/places.hpp"
 #include "semantics/program/report.hpp"
 #include "semantics/program/sendable.hpp"
 #include "semantics/program/value_parts.hpp"
-#include "semantics/workflow/nodes.hpp"
 #include "semantics/workflow/variables.hpp"
 
 namespace janus::semantics::workflow {

@@ -1,7 +1,6 @@
 //! Finds the code that has steps, and checks the rules of workflows.
 #pragma once
 
-#include "semantics/environment/environment.hpp"
 #include "semantics/workflow/machine.hpp"
 
 #include <unordered_set>

@@ -7,11 +7,7 @@
 #include "semantics/program/posts.hpp"
 #include "semantics/program/report.hpp"
 #include "semantics/program/sendable.hpp"
-#include "semantics/program/walk.hpp"
-#include "semantics/workflow/rules.hpp"
 #include "semantics/workflow/variables.hpp"
-
-#include <unordered_set>
 
 namespace janus::semantics::workflow {
 

@@ -3,7 +3,6 @@
 #pragma once
 
 #include "semantics/workflow/machine.hpp"
-#include "semantics/workflow/nodes.hpp"
 #include "semantics/workflow/rules.hpp"
 
 namespace janus::semantics::workflow {

@@ -7,10 +7,7 @@
 #include "semantics/program/report.hpp"
 #include "semantics/program/sendable.hpp"
 #include "semantics/program/value_parts.hpp"
-#include "semantics/workflow/nodes.hpp"
 #include "semantics/workflow/rules.hpp"
-
-#include <unordered_map>
 
 namespace janus::semantics::workflow {
 

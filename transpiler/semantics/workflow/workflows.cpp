@@ -10,9 +10,6 @@
 #include "semantics/workflow/splitter.hpp"
 #include "semantics/workflow/variables.hpp"
 
-#include <algorithm>
-#include <unordered_set>
-
 namespace janus::semantics {
 
 static workflow::Machine build_machine(workflow::Nodes& nodes, workflow::StepUsers const& users,

@@ -5,12 +5,7 @@
 #include "semantics/program/report.hpp"
 #include "semantics/program/text/operation_names.hpp"
 
-#include <algorithm>
 #include <iterator>
-#include <set>
-#include <string>
-#include <utility>
-#include <vector>
 
 namespace janus::semantics {
 

@@ -5,17 +5,8 @@
 #include "semantics/analyse/aliasing/overlap.hpp"
 #include "semantics/analyse/effects/accesses.hpp"
 #include "semantics/program/places.hpp"
-#include "semantics/program/program.hpp"
 #include "semantics/program/report.hpp"
 #include "semantics/program/value_parts.hpp"
-#include "semantics/program/walk.hpp"
-
-#include <algorithm>
-#include <optional>
-#include <unordered_map>
-#include <unordered_set>
-#include <utility>
-#include <vector>
 
 namespace janus::semantics {
 

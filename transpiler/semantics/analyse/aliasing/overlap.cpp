@@ -5,10 +5,6 @@
 #include "semantics/program/places.hpp"
 #include "semantics/program/value_parts.hpp"
 
-#include <algorithm>
-#include <functional>
-#include <vector>
-
 namespace janus::semantics {
 
 namespace {

@@ -17,13 +17,6 @@
 #include "semantics/program/places.hpp"
 #include "semantics/program/report.hpp"
 #include "semantics/program/value_parts.hpp"
-#include "semantics/program/walk.hpp"
-
-#include <algorithm>
-#include <set>
-#include <unordered_set>
-#include <utility>
-#include <vector>
 
 namespace janus::semantics {
 

@@ -3,14 +3,8 @@
 
 #include "semantics/analyse/aliasing/passes.hpp"
 
-#include "semantics/program/access.hpp"
 #include "semantics/program/places.hpp"
 #include "semantics/program/value_parts.hpp"
-#include "semantics/program/walk.hpp"
-
-#include <algorithm>
-#include <span>
-#include <unordered_map>
 
 namespace janus::semantics {
 

@@ -6,13 +6,6 @@
 #include "semantics/program/report.hpp"
 #include "semantics/program/sendable.hpp"
 #include "semantics/program/value_parts.hpp"
-#include "semantics/program/walk.hpp"
-
-#include <algorithm>
-#include <map>
-#include <set>
-#include <string>
-#include <unordered_set>
 
 namespace janus::semantics {
 

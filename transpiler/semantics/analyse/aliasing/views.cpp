@@ -7,13 +7,6 @@
 #include "semantics/program/report.hpp"
 #include "semantics/program/sendable.hpp"
 #include "semantics/program/value_parts.hpp"
-#include "semantics/program/walk.hpp"
-
-#include <algorithm>
-#include <deque>
-#include <map>
-#include <unordered_map>
-#include <utility>
 
 namespace janus::semantics {
 

@@ -2,7 +2,6 @@
 #pragma once
 
 #include "diagnostics/diagnostics.hpp"
-#include "semantics/program/program.hpp"
 #include "semantics/program/walk.hpp"
 
 #include <optional>

@@ -7,15 +7,8 @@
 #include "semantics/environment/type_properties.hpp"
 #include "semantics/program/places.hpp"
 #include "semantics/program/value_parts.hpp"
-#include "semantics/program/walk.hpp"
 
-#include <algorithm>
-#include <deque>
-#include <span>
-#include <unordered_map>
-#include <unordered_set>
 #include <utility>
-#include <vector>
 
 namespace janus::semantics {
 

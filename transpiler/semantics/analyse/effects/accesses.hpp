@@ -1,7 +1,6 @@
 //! Finds out which variables code may read or change, for single nodes and for whole functions.
 #pragma once
 
-#include "semantics/program/program.hpp"
 #include "semantics/program/walk.hpp"
 
 namespace janus::semantics {

@@ -6,16 +6,6 @@
 #include "semantics/program/places.hpp"
 #include "semantics/program/report.hpp"
 #include "semantics/program/value_parts.hpp"
-#include "semantics/program/walk.hpp"
-
-#include <algorithm>
-#include <map>
-#include <set>
-#include <unordered_map>
-#include <unordered_set>
-#include <utility>
-#include <variant>
-#include <vector>
 
 namespace janus::semantics {
 

@@ -12,9 +12,6 @@
 #include "semantics/program/value_parts.hpp"
 #include "semantics/program/workflow.hpp"
 
-#include <algorithm>
-#include <unordered_set>
-
 namespace janus::semantics {
 
 namespace {

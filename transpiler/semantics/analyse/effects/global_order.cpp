@@ -8,13 +8,9 @@
 #include "semantics/analyse/effects/passes.hpp"
 
 #include "semantics/analyse/effects/accesses.hpp"
-#include "semantics/analyse/effects/node_effects.hpp"
 #include "semantics/program/report.hpp"
 
-#include <algorithm>
 #include <tuple>
-#include <unordered_map>
-#include <unordered_set>
 
 namespace janus::semantics {
 

@@ -9,9 +9,6 @@
 #include "semantics/program/value_parts.hpp"
 #include "semantics/program/walk.hpp"
 
-#include <algorithm>
-#include <set>
-#include <unordered_set>
 #include <utility>
 
 namespace janus::semantics {

@@ -2,20 +2,12 @@
 
 #include "semantics/analyse/effects/passes.hpp"
 
-#include "semantics/analyse/effects/node_effects.hpp"
 #include "semantics/environment/traits.hpp"
-#include "semantics/program/components.hpp"
 #include "semantics/program/places.hpp"
 #include "semantics/program/report.hpp"
-#include "semantics/program/type.hpp"
 #include "semantics/program/value_parts.hpp"
-#include "semantics/program/walk.hpp"
 
-#include <map>
 #include <numeric>
-#include <unordered_map>
-#include <unordered_set>
-#include <utility>
 
 namespace janus::semantics {
 

@@ -9,8 +9,6 @@
 #include "semantics/analyse/effects/accesses.hpp"
 #include "semantics/program/value_parts.hpp"
 
-#include <algorithm>
-
 namespace janus::semantics {
 
 namespace {

@@ -5,20 +5,8 @@
 
 #include "semantics/check/waiting_variants.hpp"
 #include "semantics/program/places.hpp"
-#include "semantics/program/program.hpp"
 #include "semantics/program/report.hpp"
 #include "semantics/program/value_parts.hpp"
-#include "semantics/program/walk.hpp"
-
-#include <algorithm>
-#include <deque>
-#include <map>
-#include <optional>
-#include <set>
-#include <string>
-#include <string_view>
-#include <utility>
-#include <vector>
 
 namespace janus::semantics {
 

@@ -9,14 +9,6 @@
 #include "semantics/program/sendable.hpp"
 #include "semantics/program/text/schema.hpp"
 #include "semantics/program/value_parts.hpp"
-#include "semantics/program/walk.hpp"
-
-#include <algorithm>
-#include <map>
-#include <optional>
-#include <unordered_map>
-#include <utility>
-#include <vector>
 
 namespace janus::semantics {
 

@@ -3,10 +3,6 @@
 #include "semantics/analyse/grains/passes.hpp"
 
 #include "semantics/program/report.hpp"
-#include "semantics/program/walk.hpp"
-
-#include <optional>
-#include <set>
 
 namespace janus::semantics {
 

@@ -3,17 +3,13 @@
 
 #include "semantics/analyse/grains/passes.hpp"
 
-#include "semantics/analyse/effects/node_effects.hpp"
 #include "semantics/analyse/effects/passes.hpp"
 #include "semantics/program/report.hpp"
 #include "semantics/program/text/dump.hpp"
 #include "semantics/program/text/stored_names.hpp"
 #include "semantics/program/view.hpp"
-#include "semantics/program/walk.hpp"
 
-#include <algorithm>
 #include <boost/crc.hpp>
-#include <set>
 
 namespace janus::semantics {
 

@@ -4,18 +4,11 @@
 
 #include "semantics/analyse/aliasing/passes.hpp"
 #include "semantics/analyse/aliasing/views.hpp"
-#include "semantics/analyse/effects/node_effects.hpp"
 #include "semantics/analyse/effects/passes.hpp"
 #include "semantics/program/places.hpp"
-#include "semantics/program/program.hpp"
 #include "semantics/program/report.hpp"
 #include "semantics/program/text/schema.hpp"
 #include "semantics/program/value_parts.hpp"
-#include "semantics/program/walk.hpp"
-
-#include <algorithm>
-#include <set>
-#include <utility>
 
 namespace janus::semantics {
 

@@ -3,7 +3,6 @@
 
 #include "diagnostics/diagnostics.hpp"
 #include "semantics/analyse/effects/node_effects.hpp"
-#include "semantics/program/program.hpp"
 #include "semantics/program/walk.hpp"
 
 namespace janus::semantics {

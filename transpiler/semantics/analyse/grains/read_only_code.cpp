@@ -5,15 +5,10 @@
 
 #include "semantics/analyse/aliasing/passes.hpp"
 #include "semantics/analyse/effects/accesses.hpp"
-#include "semantics/analyse/effects/node_effects.hpp"
 #include "semantics/analyse/effects/passes.hpp"
 #include "semantics/program/places.hpp"
 #include "semantics/program/report.hpp"
 #include "semantics/program/value_parts.hpp"
-#include "semantics/program/walk.hpp"
-
-#include <algorithm>
-#include <set>
 
 namespace janus::semantics {
 

@@ -13,9 +13,6 @@
 #include "semantics/program/places.hpp"
 #include "semantics/program/report.hpp"
 #include "semantics/program/value_parts.hpp"
-#include "semantics/program/walk.hpp"
-
-#include <utility>
 
 namespace janus::semantics::taint {
 

@@ -6,9 +6,6 @@
 #include "semantics/program/report.hpp"
 #include "semantics/program/text/stored_names.hpp"
 
-#include <map>
-#include <set>
-
 namespace janus::semantics {
 
 namespace {

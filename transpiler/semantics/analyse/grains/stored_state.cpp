@@ -4,15 +4,11 @@
 #include "semantics/analyse/grains/passes.hpp"
 
 #include "semantics/analyse/effects/accesses.hpp"
-#include "semantics/analyse/effects/node_effects.hpp"
 #include "semantics/environment/type_properties.hpp"
 #include "semantics/program/places.hpp"
 #include "semantics/program/report.hpp"
 #include "semantics/program/text/schema.hpp"
 #include "semantics/program/value_parts.hpp"
-#include "semantics/program/walk.hpp"
-
-#include <algorithm>
 
 namespace janus::semantics {
 

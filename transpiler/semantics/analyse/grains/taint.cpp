@@ -5,7 +5,6 @@
 #include "semantics/program/places.hpp"
 #include "semantics/program/value_parts.hpp"
 
-#include <algorithm>
 #include <cassert>
 #include <utility>
 

@@ -2,7 +2,6 @@
 #pragma once
 
 #include "semantics/program/program.hpp"
-#include "semantics/program/type.hpp"
 
 #include <map>
 #include <optional>

@@ -3,10 +3,6 @@
 #include "semantics/advice/fixes.hpp"
 #include "semantics/check/body/parts.hpp"
 #include "semantics/environment/traits.hpp"
-#include "semantics/program/type.hpp"
-
-#include <algorithm>
-#include <utility>
 
 namespace janus::semantics {
 

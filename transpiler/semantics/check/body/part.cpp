@@ -3,9 +3,6 @@
 #include "semantics/check/body/parts.hpp"
 #include "semantics/environment/profile.hpp"
 
-#include <algorithm>
-#include <utility>
-
 namespace janus::semantics {
 
 Expr* BodyPart::check(ast::Expr const* expression, TypeRef expected)

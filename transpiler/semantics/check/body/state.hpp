@@ -7,7 +7,6 @@
 #include "semantics/declare/type_reader.hpp"
 #include "semantics/environment/environment.hpp"
 #include "semantics/program/inference.hpp"
-#include "semantics/program/program.hpp"
 
 #include <map>
 #include <set>

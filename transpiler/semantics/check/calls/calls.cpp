@@ -2,8 +2,6 @@
 
 #include "semantics/check/body/parts.hpp"
 
-#include <utility>
-
 namespace janus::semantics {
 
 /// Returns the span of the last name in a callee such as `a.b.name[T]`, if there is one.

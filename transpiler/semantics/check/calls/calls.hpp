@@ -1,9 +1,7 @@
 //! The checkers of calls, and of functions that are used as values.
 #pragma once
 
-#include "semantics/advice/candidates.hpp"
 #include "semantics/check/body/part.hpp"
-#include "semantics/program/type.hpp"
 
 #include <functional>
 #include <optional>

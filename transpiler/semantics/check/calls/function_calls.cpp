@@ -1,15 +1,8 @@
 #include "semantics/check/calls/calls.hpp"
 
-#include "semantics/check/body/part.hpp"
 #include "semantics/check/body/parts.hpp"
 #include "semantics/check/definitions.hpp"
 #include "semantics/program/places.hpp"
-#include "semantics/program/type.hpp"
-#include "semantics/program/walk.hpp"
-
-#include <algorithm>
-#include <optional>
-#include <utility>
 
 namespace janus::semantics {
 

@@ -3,12 +3,7 @@
 
 #include "semantics/check/calls/calls.hpp"
 
-#include "semantics/check/body/part.hpp"
 #include "semantics/check/body/parts.hpp"
-#include "semantics/program/type.hpp"
-
-#include <algorithm>
-#include <utility>
 
 namespace janus::semantics {
 

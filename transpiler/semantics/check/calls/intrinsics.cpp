@@ -2,8 +2,6 @@
 
 #include "semantics/check/body/parts.hpp"
 
-#include <utility>
-
 namespace janus::semantics {
 
 TypeRef Intrinsics::type_of_null(ast::Expr const* value)

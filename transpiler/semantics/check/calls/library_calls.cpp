@@ -2,11 +2,8 @@
 
 #include "semantics/check/body/parts.hpp"
 #include "semantics/environment/library.hpp"
-#include "semantics/program/type.hpp"
 
-#include <algorithm>
 #include <array>
-#include <utility>
 
 namespace janus::semantics {
 

@@ -1,12 +1,7 @@
 #include "semantics/check/calls/calls.hpp"
 
-#include "semantics/advice/candidates.hpp"
 #include "semantics/check/body/parts.hpp"
 #include "semantics/environment/traits.hpp"
-#include "semantics/program/type.hpp"
-
-#include <algorithm>
-#include <utility>
 
 namespace janus::semantics {
 

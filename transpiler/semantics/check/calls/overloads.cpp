@@ -2,11 +2,6 @@
 
 #include "semantics/check/body/parts.hpp"
 
-#include <algorithm>
-#include <fmt/format.h>
-#include <map>
-#include <utility>
-
 namespace janus::semantics {
 
 /// Returns whether the type satisfies the bounds, or is not yet known well enough to decide.

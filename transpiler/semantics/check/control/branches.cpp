@@ -5,9 +5,6 @@
 #include "semantics/check/body/parts.hpp"
 #include "semantics/exhaustiveness/exhaustiveness.hpp"
 
-#include <algorithm>
-#include <utility>
-
 namespace janus::semantics {
 
 // -- `if` and `match`

@@ -2,8 +2,6 @@
 
 #include "semantics/check/body/parts.hpp"
 
-#include <utility>
-
 namespace janus::semantics {
 
 /// Makes the assertion for one condition. `word` is the contract's keyword, for the panic message.

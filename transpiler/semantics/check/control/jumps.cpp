@@ -5,10 +5,6 @@
 #include "semantics/advice/fixes.hpp"
 #include "semantics/check/body/parts.hpp"
 
-#include <algorithm>
-#include <functional>
-#include <utility>
-
 namespace janus::semantics {
 
 // -- jumps

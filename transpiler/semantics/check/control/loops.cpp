@@ -5,8 +5,6 @@
 #include "semantics/program/places.hpp"
 #include "semantics/program/value_parts.hpp"
 
-#include <utility>
-
 namespace janus::semantics {
 
 Stmt* Statements::while_(ast::While const& syntax)

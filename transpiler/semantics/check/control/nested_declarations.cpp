@@ -1,14 +1,11 @@
 #include "semantics/check/control/control.hpp"
 
 #include "semantics/check/body/parts.hpp"
-#include "semantics/check/calls/calls.hpp"
 #include "semantics/check/definitions.hpp"
 #include "semantics/declare/annotations.hpp"
 #include "semantics/declare/declarations.hpp"
 
-#include <algorithm>
 #include <iterator>
-#include <utility>
 
 namespace janus::semantics {
 

@@ -4,15 +4,9 @@
 
 #include "semantics/check/body/parts.hpp"
 #include "semantics/check/definitions.hpp"
-#include "semantics/check/messages/messages.hpp"
-#include "semantics/declare/type_reader.hpp"
 #include "semantics/environment/library.hpp"
 #include "semantics/program/places.hpp"
 #include "semantics/program/posts.hpp"
-#include "semantics/program/walk.hpp"
-
-#include <algorithm>
-#include <utility>
 
 namespace janus::semantics {
 

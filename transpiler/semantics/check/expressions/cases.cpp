@@ -1,11 +1,6 @@
 #include "semantics/check/expressions/expressions.hpp"
 
-#include "semantics/advice/candidates.hpp"
-#include "semantics/check/body/part.hpp"
 #include "semantics/check/body/parts.hpp"
-
-#include <algorithm>
-#include <utility>
 
 namespace janus::semantics {
 

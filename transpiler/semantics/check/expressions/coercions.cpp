@@ -3,14 +3,10 @@
 #include "semantics/check/expressions/expressions.hpp"
 
 #include "semantics/advice/fixes.hpp"
-#include "semantics/check/body/part.hpp"
 #include "semantics/check/body/parts.hpp"
 #include "semantics/program/literal_rules.hpp"
 #include "semantics/program/posts.hpp"
 #include "semantics/program/value_parts.hpp"
-
-#include <algorithm>
-#include <utility>
 
 namespace janus::semantics {
 

@@ -3,10 +3,6 @@
 #include "semantics/check/expressions/expressions.hpp"
 
 #include "semantics/check/body/parts.hpp"
-#include "semantics/environment/environment.hpp"
-#include "semantics/program/walk.hpp"
-
-#include <set>
 
 namespace janus::semantics {
 

@@ -2,13 +2,8 @@
 
 #include "semantics/check/expressions/expressions.hpp"
 
-#include "semantics/check/body/part.hpp"
 #include "semantics/check/body/parts.hpp"
-#include "semantics/declare/type_reader.hpp"
 #include "semantics/program/literal_rules.hpp"
-
-#include <algorithm>
-#include <utility>
 
 namespace janus::semantics {
 

@@ -8,8 +8,6 @@
 #include "semantics/program/text/operation_names.hpp"
 #include "semantics/program/value_parts.hpp"
 
-#include <utility>
-
 namespace janus::semantics {
 
 // -- unary operators

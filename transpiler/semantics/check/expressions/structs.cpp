@@ -2,14 +2,8 @@
 
 #include "semantics/check/expressions/expressions.hpp"
 
-#include "semantics/check/body/part.hpp"
 #include "semantics/check/body/parts.hpp"
 #include "semantics/check/definitions.hpp"
-#include "semantics/declare/type_reader.hpp"
-#include "semantics/program/type.hpp"
-
-#include <algorithm>
-#include <utility>
 
 namespace janus::semantics {
 

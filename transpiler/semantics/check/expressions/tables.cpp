@@ -3,10 +3,6 @@
 #include "semantics/check/expressions/expressions.hpp"
 
 #include "semantics/check/body/parts.hpp"
-#include "semantics/declare/type_reader.hpp"
-
-#include <algorithm>
-#include <optional>
 
 namespace janus::semantics {
 

@@ -3,14 +3,10 @@
 #include "semantics/check/messages/messages.hpp"
 
 #include "semantics/check/body/parts.hpp"
-#include "semantics/check/calls/calls.hpp"
 #include "semantics/program/posts.hpp"
 #include "semantics/program/view.hpp"
 
-#include <algorithm>
 #include <fmt/ranges.h>
-#include <optional>
-#include <utility>
 
 namespace janus::semantics {
 

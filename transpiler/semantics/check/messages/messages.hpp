@@ -2,7 +2,6 @@
 #pragma once
 
 #include "semantics/check/body/part.hpp"
-#include "semantics/program/type.hpp"
 
 #include <span>
 #include <string_view>

@@ -5,16 +5,9 @@
 #include "semantics/check/body/parts.hpp"
 #include "semantics/declare/annotations.hpp"
 
-#include <algorithm>
 #include <array>
 #include <charconv>
-#include <optional>
-#include <set>
 #include <sstream>
-#include <string>
-#include <string_view>
-#include <utility>
-#include <vector>
 
 namespace janus::semantics {
 

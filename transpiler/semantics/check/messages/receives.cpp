@@ -3,10 +3,6 @@
 #include "semantics/check/body/parts.hpp"
 #include "semantics/exhaustiveness/exhaustiveness.hpp"
 #include "semantics/program/value_parts.hpp"
-#include "semantics/program/walk.hpp"
-
-#include <algorithm>
-#include <utility>
 
 namespace janus::semantics {
 

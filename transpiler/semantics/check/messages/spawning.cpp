@@ -4,14 +4,9 @@
 
 #include "semantics/check/body/body_checker.hpp"
 #include "semantics/check/body/parts.hpp"
-#include "semantics/check/calls/calls.hpp"
 #include "semantics/check/supervisors.hpp"
 #include "semantics/declare/actor_annotations.hpp"
 #include "semantics/declare/annotations.hpp"
-#include "semantics/program/type.hpp"
-
-#include <algorithm>
-#include <utility>
 
 namespace janus::semantics {
 

@@ -2,15 +2,10 @@
 
 #include "semantics/check/messages/messages.hpp"
 
-#include "semantics/check/body/part.hpp"
 #include "semantics/check/body/parts.hpp"
 #include "semantics/declare/actor_annotations.hpp"
 #include "semantics/declare/name_annotations.hpp"
 #include "semantics/program/value_parts.hpp"
-#include "semantics/program/walk.hpp"
-
-#include <algorithm>
-#include <optional>
 
 namespace janus::semantics {
 

@@ -2,17 +2,12 @@
 
 #include "semantics/check/names/names.hpp"
 
-#include "semantics/advice/candidates.hpp"
 #include "semantics/advice/fixes.hpp"
 #include "semantics/check/body/parts.hpp"
 #include "semantics/check/definitions.hpp"
-#include "semantics/declare/type_reader.hpp"
 #include "semantics/environment/library.hpp"
 
-#include <algorithm>
 #include <array>
-#include <string_view>
-#include <utility>
 
 namespace janus::semantics {
 

@@ -2,14 +2,9 @@
 
 #include "semantics/check/names/names.hpp"
 
-#include "semantics/advice/candidates.hpp"
 #include "semantics/advice/fixes.hpp"
 #include "semantics/check/body/parts.hpp"
 #include "semantics/environment/library.hpp"
-#include "semantics/program/type.hpp"
-
-#include <algorithm>
-#include <utility>
 
 namespace janus::semantics {
 

@@ -3,14 +3,7 @@
 #include "semantics/check/names/names.hpp"
 
 #include "semantics/check/body/parts.hpp"
-#include "semantics/check/body/state.hpp"
-#include "syntax/ast.hpp"
 #include "syntax/ast_module.hpp"
-
-#include <algorithm>
-#include <fmt/format.h>
-#include <string_view>
-#include <utility>
 
 namespace janus::semantics {
 

@@ -6,9 +6,6 @@
 #include "semantics/check/definitions.hpp"
 #include "semantics/program/places.hpp"
 
-#include <algorithm>
-#include <utility>
-
 namespace janus::semantics {
 
 // -- places

@@ -2,9 +2,6 @@
 
 #include "semantics/check/body/parts.hpp"
 #include "semantics/program/places.hpp"
-#include "semantics/program/walk.hpp"
-
-#include <algorithm>
 
 namespace janus::semantics {
 

@@ -1,12 +1,7 @@
 #include "semantics/check/patterns/patterns.hpp"
 
-#include "semantics/advice/candidates.hpp"
-#include "semantics/check/body/part.hpp"
 #include "semantics/check/body/parts.hpp"
 #include "semantics/program/sendable.hpp"
-
-#include <algorithm>
-#include <utility>
 
 namespace janus::semantics {
 

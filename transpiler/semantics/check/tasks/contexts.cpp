@@ -5,8 +5,6 @@
 #include "semantics/check/body/parts.hpp"
 #include "semantics/declare/actor_annotations.hpp"
 
-#include <algorithm>
-
 namespace janus::semantics {
 
 // -- capability facts

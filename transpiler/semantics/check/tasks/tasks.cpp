@@ -4,9 +4,6 @@
 
 #include "semantics/check/body/parts.hpp"
 
-#include <algorithm>
-#include <utility>
-
 namespace janus::semantics {
 
 // -- tasks

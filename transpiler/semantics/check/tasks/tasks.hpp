@@ -2,7 +2,6 @@
 #pragma once
 
 #include "semantics/check/body/part.hpp"
-#include "semantics/program/program.hpp"
 
 #include <functional>
 #include <map>

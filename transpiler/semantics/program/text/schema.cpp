@@ -4,22 +4,15 @@
 
 #include "diagnostics/render.hpp"
 #include "semantics/program/posts.hpp"
-#include "semantics/program/program.hpp"
 #include "semantics/program/sendable.hpp"
 #include "semantics/program/text/stored_names.hpp"
 #include "semantics/program/value_parts.hpp"
 #include "semantics/program/view.hpp"
 #include "semantics/program/walk.hpp"
 #include "semantics/program/workflow.hpp"
-#include "source/source_file.hpp"
 
-#include <algorithm>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
-#include <functional>
-#include <map>
-#include <set>
-#include <string>
 
 namespace janus::semantics {
 

@@ -1,7 +1,5 @@
 #include "semantics/program/text/stored_names.hpp"
 
-#include <algorithm>
-
 #include <fmt/format.h>
 
 namespace janus::semantics {
