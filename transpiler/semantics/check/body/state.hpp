@@ -78,12 +78,6 @@ struct PendingBounds {
     Span span;
 };
 
-/// A `..map` entry in a table literal.
-struct Spread {
-    std::size_t at; // the index, among the other keys and values, at which the map is inserted
-    Expr* map;
-};
-
 /// What the context of an expression does with its value.
 enum class Want : std::uint8_t {
     nothing, // The value is dropped.

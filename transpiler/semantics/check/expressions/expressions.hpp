@@ -49,14 +49,6 @@ public:
     /// Reports the character literals whose type nothing in the body has decided.
     /// With `part`, reports only those inside that span.
     void warn_of_numeric_characters(Span part = {});
-
-private:
-    Expr* table_key(ast::TableEntry const& entry, TypeRef type, bool may_be_variable);
-    Expr* json_member(ast::Expr const* written);
-    std::vector<Expr*> untyped_values(ast::Table const& literal);
-    Expr* anonymous_struct(ast::Table const& literal, std::vector<Expr*> const& values);
-    Expr* table_part(ast::Expr const* written, Struct* kind, TypeRef& key, TypeRef& value);
-    Expr* spread_table(MapLiteral* table, std::vector<Spread> const& spreads);
 };
 
 /// Checks the struct literals `Name { … }` and `.{ … }`, including literals of undeclared structs.
