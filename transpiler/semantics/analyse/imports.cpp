@@ -18,44 +18,25 @@ namespace janus::semantics {
 // A method belongs to its type, so the checker finds it in any module. Code can only call it
 // directly if its module imports the module of the `impl`.
 
-namespace {
-
-class ImportedMethods final : public Visitor {
-public:
-    ImportedMethods(Module const& module, Diagnostics& diagnostics)
-        : module_(module), diagnostics_(diagnostics)
-    {}
-
-    using Visitor::visit;
-    void visit(Expr*& slot) override
-    {
-        Function const* method = slot->kind == ExprKind::call ? as<Call>(*slot).function : nullptr;
+void check_imported_methods(Owner owner, Diagnostics& diagnostics)
+{
+    if (!owner_as<Function>(owner) && !owner_as<Actor>(owner) && !owner_as<Global>(owner)) {
+        return;
+    }
+    Module const& module = *entity_of(owner).module;
+    for_each_expression(owner, [&](Expr const& node) {
+        Function const* method = node.kind == ExprKind::call ? as<Call>(node).function : nullptr;
         method = method && method->variant_of ? method->variant_of : method;
         if (method && method->kind == FunctionKind::method && method->module &&
-            !sees(module_, *method->module)) {
-            diagnostics_.add(
-                diagnostic(Code::S4004, slot->span,
+            !sees(module, *method->module)) {
+            diagnostics.add(
+                diagnostic(Code::S4004, node.span,
                            "`{}` is declared in `{}`, which `{}` does not import", method->name,
-                           method->module->path, module_.path)
+                           method->module->path, module.path)
                     .suggest("import that module, or move the `impl` to one that is imported")
                     .at(method->span, "declared here"));
         }
-        for_each_child(*slot, *this);
-    }
-
-private:
-    Module const& module_;
-    Diagnostics& diagnostics_;
-};
-
-} // namespace
-
-void check_imported_methods(Owner owner, Diagnostics& diagnostics)
-{
-    if (owner_as<Function>(owner) || owner_as<Actor>(owner) || owner_as<Global>(owner)) {
-        ImportedMethods check{*entity_of(owner).module, diagnostics};
-        for_each_root(owner, check);
-    }
+    });
 }
 
 // -- import assumptions
@@ -150,19 +131,13 @@ bool is_used_once(Function const& function, Local const* parameter)
 
 std::set<Function const*> functions_used_as_values(Program& program)
 {
-    struct ReferenceFinder final : Visitor {
-        using Visitor::visit;
-        void visit(Expr*& slot) override
-        {
-            if (slot->kind == ExprKind::function_reference) {
-                found.insert(as<FunctionRef>(*slot).function);
-            }
-            for_each_child(*slot, *this);
+    std::set<Function const*> found;
+    for_each_expression(program, [&](Expr const& node) {
+        if (node.kind == ExprKind::function_reference) {
+            found.insert(as<FunctionRef>(node).function);
         }
-        std::set<Function const*> found;
-    } finder;
-    for_each_root(program, finder);
-    return std::move(finder.found);
+    });
+    return found;
 }
 
 /// Returns whether this run of `janusc` translates the module or one of its siblings.

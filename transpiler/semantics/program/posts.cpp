@@ -7,21 +7,6 @@ namespace janus::semantics {
 
 namespace {
 
-class PostFinder final : public Visitor {
-public:
-    using Visitor::visit;
-    void visit(Expr*& slot) override
-    {
-        if (slot->kind == ExprKind::intrinsic &&
-            as<IntrinsicCall>(*slot).intrinsic == Intrinsic::post) {
-            found.push_back(&as<IntrinsicCall>(*slot));
-        }
-        for_each_child(*slot, *this);
-    }
-
-    std::vector<IntrinsicCall const*> found;
-};
-
 class HelperPostFinder final : public Visitor {
 public:
     explicit HelperPostFinder(TypeTable& types) : types_(types) {}
@@ -89,21 +74,30 @@ private:
 
 } // namespace
 
+static void add_posts(Owner owner, std::vector<IntrinsicCall const*>& posts)
+{
+    for_each_expression(owner, [&](Expr const& node) {
+        if (IntrinsicCall const* const post = as_intrinsic(node, Intrinsic::post)) {
+            posts.push_back(post);
+        }
+    });
+}
+
 std::vector<IntrinsicCall const*> posts_of(Actor& actor)
 {
-    PostFinder finder;
-    for_each_root(actor, finder);
+    std::vector<IntrinsicCall const*> posts;
+    add_posts(&actor, posts);
     for (Function* const function : actor.functions) {
-        finder.visit_function(*function);
+        add_posts(function, posts);
     }
-    return std::move(finder.found);
+    return posts;
 }
 
 std::vector<IntrinsicCall const*> posts_of(Function& function)
 {
-    PostFinder finder;
-    finder.visit_function(function);
-    return std::move(finder.found);
+    std::vector<IntrinsicCall const*> posts;
+    add_posts(&function, posts);
+    return posts;
 }
 
 std::vector<HelperPost> posts_of_helpers(TypeTable& types, Actor& actor)

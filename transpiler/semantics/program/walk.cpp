@@ -436,17 +436,10 @@ bool leaves(Expr& expression)
 
 // -- selections
 
-template <class Node> static void visit_root(Node*& slot, Visitor& visitor)
-{
-    if (slot) {
-        visitor.visit(slot);
-    }
-}
-
 template <class Fields> static void visit_defaults(Fields& fields, Visitor& visitor)
 {
     for (Field& field : fields) {
-        visit_root(field.initial, visitor);
+        child(field.initial, visitor);
     }
 }
 
@@ -469,18 +462,18 @@ void for_each_root(Handler handler, Visitor& visitor)
     Actor& actor = *handler.actor;
     switch (handler.kind) {
     case Handler::Kind::hook:
-        return visit_root(actor.hooks[handler.position].body, visitor);
+        return child(actor.hooks[handler.position].body, visitor);
     case Handler::Kind::migration:
-        return visit_root(actor.migrations[handler.position].body, visitor);
+        return child(actor.migrations[handler.position].body, visitor);
     case Handler::Kind::arm:
-        visit_root(actor.arms[handler.position].pattern, visitor);
-        visit_root(actor.arms[handler.position].guard, visitor);
-        return visit_root(actor.arms[handler.position].body, visitor);
+        child(actor.arms[handler.position].pattern, visitor);
+        child(actor.arms[handler.position].guard, visitor);
+        return child(actor.arms[handler.position].body, visitor);
     case Handler::Kind::message_body:
     case Handler::Kind::after:
-        visit_root(actor.message_body, visitor);
-        visit_root(actor.after_timeout, visitor);
-        return visit_root(actor.after_body, visitor);
+        child(actor.message_body, visitor);
+        child(actor.after_timeout, visitor);
+        return child(actor.after_body, visitor);
     }
 }
 
@@ -503,7 +496,7 @@ void for_each_root(Owner owner, Visitor& visitor)
     } else if (auto* const supervisor = owner_as<Supervisor>(owner)) {
         for_each_root(*supervisor, visitor);
     } else if (auto* const global = owner_as<Global>(owner)) {
-        visit_root(global->initial, visitor);
+        child(global->initial, visitor);
     } else if (auto* const structure = owner_as<Struct>(owner)) {
         visit_defaults(structure->fields, visitor);
     } else {
@@ -511,6 +504,43 @@ void for_each_root(Owner owner, Visitor& visitor)
             visit_defaults(one.fields, visitor);
         }
     }
+}
+
+// -- walks without a visitor
+
+namespace {
+
+struct ActionVisitor final : Visitor {
+    explicit ActionVisitor(ExprAction const& action_) : action(action_) {}
+
+    using Visitor::visit;
+    void visit(Expr*& slot) override
+    {
+        action(*slot);
+        for_each_child(*slot, *this);
+    }
+
+    ExprAction const& action;
+};
+
+} // namespace
+
+void for_each_expression(Expr& root, ExprAction const& action)
+{
+    Expr* slot = &root;
+    ActionVisitor{action}.visit(slot);
+}
+
+void for_each_expression(Owner owner, ExprAction const& action)
+{
+    ActionVisitor visitor{action};
+    for_each_root(owner, visitor);
+}
+
+void for_each_expression(Program& program, ExprAction const& action)
+{
+    ActionVisitor visitor{action};
+    for_each_root(program, visitor);
 }
 
 } // namespace janus::semantics

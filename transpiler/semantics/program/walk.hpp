@@ -6,6 +6,7 @@
 
 #include "semantics/program/program.hpp"
 
+#include <functional>
 #include <optional>
 #include <variant>
 #include <vector>
@@ -97,5 +98,23 @@ template <class T> T* owner_as(Owner owner)
 void for_each_root(Handler handler, Visitor& visitor);
 void for_each_root(Selection const& selection, Visitor& visitor);
 void for_each_root(Owner owner, Visitor& visitor);
+
+// -- walks without a visitor
+
+using ExprAction = std::function<void(Expr&)>;
+
+/// Calls `action` for each expression in the code, including those in closures. An expression comes
+/// before its operands.
+void for_each_expression(Expr& root, ExprAction const& action);
+void for_each_expression(Owner owner, ExprAction const& action);
+void for_each_expression(Program& program, ExprAction const& action);
+
+/// Returns the node if it is a call of this intrinsic, and null otherwise.
+inline IntrinsicCall const* as_intrinsic(Expr const& node, Intrinsic which)
+{
+    bool const matches =
+        node.kind == ExprKind::intrinsic && as<IntrinsicCall>(node).intrinsic == which;
+    return matches ? &as<IntrinsicCall>(node) : nullptr;
+}
 
 } // namespace janus::semantics

@@ -421,25 +421,18 @@ std::size_t GraphContext::size_of(Function const& function, std::size_t depth)
     if (!is_new || depth > max_inlined_nodes) {
         return known->second;
     }
-    struct Counter final : Visitor {
-        using Visitor::visit;
-        void visit(Expr*& slot) override
-        {
-            ++size;
-            if (slot->kind == ExprKind::call) {
-                callees.push_back(as<Call>(*slot).function);
-            }
-            for_each_child(*slot, *this);
+    std::size_t size = 0;
+    std::vector<Function const*> callees;
+    for_each_expression(*function.body, [&](Expr const& node) {
+        ++size;
+        if (node.kind == ExprKind::call) {
+            callees.push_back(as<Call>(node).function);
         }
-        std::size_t size = 0;
-        std::vector<Function const*> callees;
-    } counter;
-    Expr* body = function.body;
-    counter.visit(body);
-    for (Function const* const callee : counter.callees) {
-        counter.size += counter.size > max_inlined_nodes ? 0 : size_of(*callee, depth + 1);
+    });
+    for (Function const* const callee : callees) {
+        size += size > max_inlined_nodes ? 0 : size_of(*callee, depth + 1);
     }
-    return sizes_[&function] = counter.size;
+    return sizes_[&function] = size;
 }
 
 } // namespace janus::semantics::workflow

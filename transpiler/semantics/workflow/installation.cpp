@@ -179,25 +179,19 @@ private:
     /// A closure that outlives its statement has copies of constants, as it has in any other code.
     void copy_captures(Expr*& closure)
     {
-        struct Replacer final : Visitor {
-            using Visitor::visit;
-            void visit(Expr*& slot) override
-            {
-                if (slot->kind == ExprKind::local && copies.contains(as<LocalRef>(*slot).local)) {
-                    as<LocalRef>(*slot).local = copies.at(as<LocalRef>(*slot).local);
-                }
-                for_each_child(*slot, *this);
-            }
-            std::unordered_map<Local const*, Local*> copies;
-        } replacer;
+        std::unordered_map<Local const*, Local*> copies;
         for (LocalRef const* const use : free_locals(closure)) {
             if (Expr* const place = use->local->shared_cell ? nullptr : read(use->local, {})) {
                 Local* const copy = nodes_.constant(use->local->name, use->local->type);
                 before_->push_back(nodes_.let(copy, place));
-                replacer.copies[use->local] = copy;
+                copies[use->local] = copy;
             }
         }
-        replacer.visit(closure);
+        for_each_expression(*closure, [&](Expr& node) {
+            if (node.kind == ExprKind::local && copies.contains(as<LocalRef>(node).local)) {
+                as<LocalRef>(node).local = copies.at(as<LocalRef>(node).local);
+            }
+        });
     }
 
     using Visitor::visit;

@@ -165,23 +165,16 @@ private:
 
 void note_captures(Machine& machine, Expr* code)
 {
-    struct Finder final : Visitor {
-        using Visitor::visit;
-        void visit(Expr*& slot) override
-        {
-            if (!step_kind(*slot).empty() && as<Call>(*slot).arguments.size() > 1) {
-                of_steps.insert(as<Call>(*slot).arguments[1]);
-            } else if (slot->kind == ExprKind::closure && !of_steps.contains(slot)) {
-                std::ranges::transform(free_locals(slot), std::inserter(*found, found->end()),
-                                       &LocalRef::local);
+    std::set<Expr const*> of_steps;
+    for_each_expression(*code, [&](Expr& node) {
+        if (!step_kind(node).empty() && as<Call>(node).arguments.size() > 1) {
+            of_steps.insert(as<Call>(node).arguments[1]);
+        } else if (node.kind == ExprKind::closure && !of_steps.contains(&node)) {
+            for (LocalRef const* const use : free_locals(&node)) {
+                machine.captured.insert(use->local);
             }
-            for_each_child(*slot, *this);
         }
-        std::set<Expr const*> of_steps;
-        std::set<Local const*>* found = nullptr;
-    } finder;
-    finder.found = &machine.captured;
-    finder.visit(code);
+    });
 }
 
 bool is_constant(Machine const& machine, Expr& value)

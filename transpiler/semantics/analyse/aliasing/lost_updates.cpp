@@ -52,30 +52,22 @@ private:
     bool is_read_;
 };
 
-/// Finds out whether an expression may run code of the program, as opposed to library code only.
-class RunsCode final : public Visitor {
-public:
-    using Visitor::visit;
-    void visit(Expr*& slot) override
-    {
-        bool const library = slot->kind == ExprKind::call && !as<Call>(*slot).function->body;
-        found = found || (slot->kind == ExprKind::call && !library) ||
-                slot->kind == ExprKind::call_value || slot->kind == ExprKind::intrinsic;
-        for_each_child(*slot, *this);
-    }
-
+/// Returns whether an expression may run code of the program, as opposed to library code only.
+bool may_run_program_code(Expr& expression)
+{
     bool found = false;
-};
+    for_each_expression(expression, [&](Expr const& node) {
+        found = found || (node.kind == ExprKind::call && as<Call>(node).function->body) ||
+                node.kind == ExprKind::call_value || node.kind == ExprKind::intrinsic;
+    });
+    return found;
+}
 
 bool waits_between(Assign& assign, ChangedPlace const& place)
 {
     // `total += channel.recv()?` reads `total` after the wait, because no code in the operand could
     // change it.
-    RunsCode code;
-    if (assign.compound) {
-        code.visit(assign.value);
-    }
-    ReadThenWait order{place, code.found};
+    ReadThenWait order{place, assign.compound && may_run_program_code(*assign.value)};
     order.visit(assign.value);
     return order.found;
 }

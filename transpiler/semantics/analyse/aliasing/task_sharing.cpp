@@ -16,44 +16,17 @@ namespace janus::semantics {
 
 namespace {
 
-/// Finds the first use of a local in a body.
-class Mention : public Visitor {
-public:
-    explicit Mention(Local const* local) : local_(local) {}
-
-    void visit(Expr*& slot) override
-    {
-        if (span.empty() && slot->kind == ExprKind::local && as<LocalRef>(*slot).local == local_) {
-            span = slot->span;
+/// Returns the first use of a captured local in a closure, or else the whole closure.
+Span first_mention(Closure const& closure, Local const* local)
+{
+    Span first;
+    for_each_expression(*closure.function->body, [&](Expr const& node) {
+        if (first.empty() && node.kind == ExprKind::local && as<LocalRef>(node).local == local) {
+            first = node.span;
         }
-        for_each_child(*slot, *this);
-    }
-    using Visitor::visit;
-
-    Span span;
-
-private:
-    Local const* local_;
-};
-
-/// Finds out whether code uses the state, the parameters or the functions of its actor.
-class ActorUse final : public Visitor {
-public:
-    using Visitor::visit;
-    void visit(Expr*& slot) override
-    {
-        Local const* local = slot->kind == ExprKind::local ? as<LocalRef>(*slot).local : nullptr;
-        Function const* called = slot->kind == ExprKind::call ? as<Call>(*slot).function : nullptr;
-        if ((local &&
-             (local->kind == LocalKind::state || local->kind == LocalKind::actor_parameter)) ||
-            (called && called->kind == FunctionKind::actor_method)) {
-            found = true;
-        }
-        for_each_child(*slot, *this);
-    }
-
-    bool found = false;
-};
+    });
+    return first.empty() ? closure.span : first;
+}
 
 /// Collects the module-level variables that code changes, directly or through calls.
 class GlobalWrites final : public Visitor {
@@ -323,11 +296,7 @@ private:
             if (!local->shared_cell || local->name.empty() || !warned_.insert(local).second) {
                 continue;
             }
-            Mention mention{local};
-            Expr* body = closure.function->body;
-            mention.visit(body);
-            diagnostics_.add(diagnostic(Code::W0009,
-                                        mention.span.empty() ? closure.span : mention.span,
+            diagnostics_.add(diagnostic(Code::W0009, first_mention(closure, local),
                                         "`var` `{}` is shared with a task", local->name)
                                  .at(local->span, fmt::format("`{}` declared here", local->name))
                                  .suggest("send the values through a channel, or return them "
@@ -380,10 +349,16 @@ bool shares_storage(Program& program, TypeRef type)
 
 bool uses_actor(Closure const& closure)
 {
-    ActorUse use;
-    Expr* body = closure.function->body;
-    use.visit(body);
-    return use.found;
+    bool found = false;
+    for_each_expression(*closure.function->body, [&](Expr const& node) {
+        if (node.kind == ExprKind::local) {
+            LocalKind const kind = as<LocalRef>(node).local->kind;
+            found = found || kind == LocalKind::state || kind == LocalKind::actor_parameter;
+        } else if (node.kind == ExprKind::call) {
+            found = found || as<Call>(node).function->kind == FunctionKind::actor_method;
+        }
+    });
+    return found;
 }
 
 std::vector<Expr*> warn_of_shared_variables(Program& program, Owner owner, Diagnostics& diagnostics)

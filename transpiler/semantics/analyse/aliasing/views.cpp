@@ -34,20 +34,6 @@ struct ViewReceiver {
     friend auto operator<=>(ViewReceiver const&, ViewReceiver const&) = default;
 };
 
-class FunctionsAsValues final : public Visitor {
-public:
-    using Visitor::visit;
-    void visit(Expr*& slot) override
-    {
-        if (slot->kind == ExprKind::closure || slot->kind == ExprKind::function_reference) {
-            found.push_back(slot);
-        }
-        for_each_child(*slot, *this);
-    }
-
-    std::vector<Expr const*> found;
-};
-
 /// What is known so far about the functions that receive the view.
 class ViewSummaries {
 public:
@@ -72,10 +58,15 @@ public:
             return {known};
         }
         if (!values_) {
-            for_each_root(program, values_.emplace());
+            values_.emplace();
+            for_each_expression(program, [&](Expr const& node) {
+                if (node.kind == ExprKind::closure || node.kind == ExprKind::function_reference) {
+                    values_->push_back(&node);
+                }
+            });
         }
         std::vector<Function const*> candidates;
-        for (Expr const* const other : values_->found) {
+        for (Expr const* const other : *values_) {
             if (std::ranges::equal(other->type->arguments, value.type->arguments, may_be_same)) {
                 candidates.push_back(named_function(*other));
             }
@@ -88,7 +79,7 @@ public:
 private:
     std::deque<std::pair<ViewReceiver, ViewFlow>> flows_; // in the order of discovery
     std::map<ViewReceiver, std::size_t> positions_;
-    std::optional<FunctionsAsValues> values_;
+    std::optional<std::vector<Expr const*>> values_; // all functions that are used as values
 };
 
 bool only_reads_operands(Intrinsic intrinsic)

@@ -815,23 +815,15 @@ void mark_impure_impl_calls(Program& program)
         return access.path.global ? access.path.global->mutable_
                                   : access.kind == Access::Kind::write;
     };
-    struct Marker final : Visitor {
-        using Visitor::visit;
-        void visit(Expr*& slot) override
-        {
-            Accesses const own = effects_of_node(*slot);
-            slot->runs_impure_impl =
-                own.calls_impls && (!are_all_pure || may_run_unseen_code(*checked, own));
-            for_each_child(*slot, *this);
-        }
-        Program const* checked = nullptr;
-        bool are_all_pure = false;
-    } marker;
-    marker.checked = &program;
-    marker.are_all_pure = impls.effects.is_within({EffectKind::panics, EffectKind::dispatches}) &&
-                          std::ranges::none_of(impls.places, is_variable) &&
-                          (program.is_whole || !impls.calls_values);
-    for_each_root(program, marker);
+    bool const are_all_pure =
+        impls.effects.is_within({EffectKind::panics, EffectKind::dispatches}) &&
+        std::ranges::none_of(impls.places, is_variable) &&
+        (program.is_whole || !impls.calls_values);
+    for_each_expression(program, [&](Expr& node) {
+        Accesses const own = effects_of_node(node);
+        node.runs_impure_impl =
+            own.calls_impls && (!are_all_pure || may_run_unseen_code(program, own));
+    });
 }
 
 } // namespace janus::semantics

@@ -378,27 +378,6 @@ bool may_hide_operands(Expr const& node)
     }
 }
 
-/// Collects the closures, and the shared variables of theirs in which a closure could be stored.
-class SharedHolders final : public Visitor {
-public:
-    using Visitor::visit;
-    void visit(Expr*& slot) override
-    {
-        if (slot->kind == ExprKind::closure) {
-            Closure const* const closure = closures.emplace_back(&as<Closure>(*slot));
-            for (Local* const local : closure->captures) {
-                if (closure->kept && local->shared_cell && can_hold_closure(local->type)) {
-                    captured.emplace_back(closure, local);
-                }
-            }
-        }
-        for_each_child(*slot, *this);
-    }
-
-    std::vector<Closure const*> closures;
-    std::vector<std::pair<Closure const*, Local*>> captured;
-};
-
 /// Finds which closures each variable may keep alive, regardless of the order of the statements. A
 /// value may hold whatever its operands hold, and a call may store them in what it changes.
 class ClosureFlow final : public Visitor {
@@ -557,15 +536,27 @@ private:
 
 void check_closure_cycles(Owner owner, Diagnostics& diagnostics)
 {
-    SharedHolders holders;
-    for_each_root(owner, holders);
-    if (holders.captured.empty()) {
+    std::vector<Closure const*> closures;
+    // The shared variables in which a closure could be stored, each with a closure that captures
+    // it.
+    std::vector<std::pair<Closure const*, Local*>> captured;
+    for_each_expression(owner, [&](Expr const& node) {
+        if (node.kind == ExprKind::closure) {
+            Closure const* const closure = closures.emplace_back(&as<Closure>(node));
+            for (Local* const local : closure->captures) {
+                if (closure->kept && local->shared_cell && can_hold_closure(local->type)) {
+                    captured.emplace_back(closure, local);
+                }
+            }
+        }
+    });
+    if (captured.empty()) {
         return;
     }
-    ClosureFlow flow{holders.closures};
+    ClosureFlow flow{closures};
     for_each_root(owner, flow);
     std::set<Local const*> reported;
-    for (auto const& [closure, local] : holders.captured) {
+    for (auto const& [closure, local] : captured) {
         if (!flow.keep_alive({local}, closure)) {
             continue;
         }

@@ -84,34 +84,20 @@ std::optional<Diagnostic> find_unfit_step(IntrinsicCall const& call)
                    : find_unfit_field(as<ConstructCase>(*call.arguments[1]), "sent by a step");
 }
 
-class KeyedCallChecker final : public Visitor {
-public:
-    explicit KeyedCallChecker(Diagnostics& diagnostics) : diagnostics_(diagnostics) {}
-
-    using Visitor::visit;
-    void visit(Expr*& slot) override
-    {
-        if (slot->kind == ExprKind::intrinsic) {
-            auto const& call = as<IntrinsicCall>(*slot);
-            if (auto problem = is_keyed_ask(call)      ? find_unfit_call(call)
-                               : is_durable_call(call) ? find_unfit_step(call)
-                                                       : std::nullopt) {
-                diagnostics_.add(*std::move(problem));
-            }
-        }
-        for_each_child(*slot, *this);
-    }
-
-private:
-    Diagnostics& diagnostics_;
-};
-
 } // namespace
 
 void check_posted_messages(Owner owner, Diagnostics& diagnostics)
 {
-    KeyedCallChecker calls(diagnostics);
-    for_each_root(owner, calls);
+    for_each_expression(owner, [&](Expr const& node) {
+        if (node.kind == ExprKind::intrinsic) {
+            auto const& call = as<IntrinsicCall>(node);
+            if (auto problem = is_keyed_ask(call)      ? find_unfit_call(call)
+                               : is_durable_call(call) ? find_unfit_step(call)
+                                                       : std::nullopt) {
+                diagnostics.add(*std::move(problem));
+            }
+        }
+    });
     Actor* const actor = owner_as<Actor>(owner);
     Function* const function = owner_as<Function>(owner);
     std::vector<IntrinsicCall const*> posts;
@@ -169,53 +155,38 @@ bool starts_actor(Intrinsic intrinsic)
            intrinsic == Intrinsic::start_supervisor;
 }
 
-class EarlyReplies final : public Visitor {
-public:
-    explicit EarlyReplies(Diagnostics& diagnostics) : diagnostics_(diagnostics) {}
-
-    using Visitor::visit;
-    void visit(Expr*& slot) override
-    {
-        if (slot->kind == ExprKind::intrinsic && starts_actor(as<IntrinsicCall>(*slot).intrinsic)) {
-            for (Expr const* const argument : as<IntrinsicCall>(*slot).arguments) {
-                check(argument, "a new actor");
-            }
-        } else if (slot->kind == ExprKind::call) {
-            Call const& call = as<Call>(*slot);
-            if (is_runtime_method(*call.function, "Channel", "send") ||
-                is_runtime_method(*call.function, "Channel", "trySend")) {
-                check(call.arguments.back(), "the reader of a channel");
-            }
-        }
-        for_each_child(*slot, *this);
-    }
-
-private:
-    void check(Expr const* value, std::string const& receiver)
-    {
-        if (value != nullptr && holds_reply(value->type)) {
-            diagnostics_.add(
-                diagnostic(Code::W0037, value->span,
-                           "this reply could be sent before the grain has committed")
-                    .note(receiver +
-                          " gets it at once, and may acknowledge a change that is then lost")
-                    .suggest("pass the reply in a message, or reply from a task of the grain"));
-        }
-    }
-
-    Diagnostics& diagnostics_;
-};
-
 } // namespace
 
 void check_early_replies(Owner owner, Diagnostics& diagnostics)
 {
     Function const* const function = owner_as<Function>(owner);
     Actor const* const actor = function ? function->actor : owner_as<Actor>(owner);
-    if (actor != nullptr && actor->grain && actor->options.persist == Persist::turn) {
-        EarlyReplies visitor(diagnostics);
-        for_each_root(owner, visitor);
+    if (actor == nullptr || !actor->grain || actor->options.persist != Persist::turn) {
+        return;
     }
+    auto const check = [&](Expr const* value, std::string const& receiver) {
+        if (value != nullptr && holds_reply(value->type)) {
+            diagnostics.add(
+                diagnostic(Code::W0037, value->span,
+                           "this reply could be sent before the grain has committed")
+                    .note(receiver +
+                          " gets it at once, and may acknowledge a change that is then lost")
+                    .suggest("pass the reply in a message, or reply from a task of the grain"));
+        }
+    };
+    for_each_expression(owner, [&](Expr const& node) {
+        if (node.kind == ExprKind::intrinsic && starts_actor(as<IntrinsicCall>(node).intrinsic)) {
+            for (Expr const* const argument : as<IntrinsicCall>(node).arguments) {
+                check(argument, "a new actor");
+            }
+        } else if (node.kind == ExprKind::call) {
+            Call const& call = as<Call>(node);
+            if (is_runtime_method(*call.function, "Channel", "send") ||
+                is_runtime_method(*call.function, "Channel", "trySend")) {
+                check(call.arguments.back(), "the reader of a channel");
+            }
+        }
+    });
 }
 
 // -- atomic turns
@@ -470,24 +441,6 @@ private:
     TurnState at_return_{.is_reachable = false};
 };
 
-class AtomicCallFinder final : public Visitor {
-public:
-    using Visitor::visit;
-    void visit(Expr*& slot) override
-    {
-        if (slot->kind == ExprKind::intrinsic) {
-            auto const& call = as<IntrinsicCall>(*slot);
-            if ((call.intrinsic == Intrinsic::post || is_keyed_ask(call)) &&
-                call.arguments[1]->kind == ExprKind::construct_case) {
-                found.push_back(&call);
-            }
-        }
-        for_each_child(*slot, *this);
-    }
-
-    AtomicCalls found;
-};
-
 bool handles(Actor const& grain, Case const* message)
 {
     return grain.grain && std::ranges::any_of(grain.arms, [&](Arm const& arm) {
@@ -585,9 +538,17 @@ private:
 
 AtomicCalls find_atomic_calls(Owner owner)
 {
-    AtomicCallFinder finder;
-    for_each_root(owner, finder);
-    return std::move(finder.found);
+    AtomicCalls found;
+    for_each_expression(owner, [&](Expr const& node) {
+        if (node.kind == ExprKind::intrinsic) {
+            auto const& call = as<IntrinsicCall>(node);
+            if ((call.intrinsic == Intrinsic::post || is_keyed_ask(call)) &&
+                call.arguments[1]->kind == ExprKind::construct_case) {
+                found.push_back(&call);
+            }
+        }
+    });
+    return found;
 }
 
 void check_atomic_turns(Program& program, AtomicCalls const& calls, Diagnostics& diagnostics)

@@ -12,31 +12,6 @@ namespace janus::semantics {
 
 namespace {
 
-/// Finds the functions that an actor's own code uses, and its first call of `remind`.
-class HookEvidence final : public Visitor {
-public:
-    using Visitor::visit;
-    void visit(Expr*& slot) override
-    {
-        if (slot->kind == ExprKind::call) {
-            used.insert(as<Call>(*slot).function->name);
-        }
-        if (slot->kind == ExprKind::function_reference) {
-            used.insert(as<FunctionRef>(*slot).function->name);
-        }
-        if (slot->kind == ExprKind::intrinsic && !reminder) {
-            Intrinsic const which = as<IntrinsicCall>(*slot).intrinsic;
-            if (which == Intrinsic::remind || which == Intrinsic::remind_cron) {
-                reminder = slot->span;
-            }
-        }
-        for_each_child(*slot, *this);
-    }
-
-    std::set<std::string_view> used;
-    std::optional<Span> reminder;
-};
-
 bool is_hook_name(std::string_view name)
 {
     for (auto kind = 0; kind <= static_cast<int>(ast::HookKind::on_run); ++kind) {
@@ -51,13 +26,24 @@ bool is_hook_name(std::string_view name)
 
 void warn_of_missing_hooks(Actor& actor, Diagnostics& diagnostics)
 {
-    HookEvidence evidence;
-    for_each_root(actor, evidence);
+    std::set<std::string_view> used; // the functions that the actor's own code names
+    std::optional<Span> reminder;    // its first call of `remind`
+    auto const note = [&](Expr const& node) {
+        if (node.kind == ExprKind::call) {
+            used.insert(as<Call>(node).function->name);
+        } else if (node.kind == ExprKind::function_reference) {
+            used.insert(as<FunctionRef>(node).function->name);
+        } else if (as_intrinsic(node, Intrinsic::remind) ||
+                   as_intrinsic(node, Intrinsic::remind_cron)) {
+            reminder = reminder.value_or(node.span);
+        }
+    };
+    for_each_expression(&actor, note);
     for (Function* function : actor.functions) {
-        evidence.visit_function(*function);
+        for_each_expression(function, note);
     }
     for (Function const* function : actor.functions) {
-        if (is_hook_name(function->name) && !evidence.used.contains(function->name)) {
+        if (is_hook_name(function->name) && !used.contains(function->name)) {
             diagnostics.add(
                 diagnostic(Code::W0017, function->span,
                            "`func {}` is an ordinary function, so the runtime "
@@ -67,9 +53,9 @@ void warn_of_missing_hooks(Actor& actor, Diagnostics& diagnostics)
                                          function->name)));
         }
     }
-    if (evidence.reminder && !actor.has_hook(ast::HookKind::on_reminder)) {
+    if (reminder && !actor.has_hook(ast::HookKind::on_reminder)) {
         diagnostics.add(
-            diagnostic(Code::W0016, *evidence.reminder,
+            diagnostic(Code::W0016, *reminder,
                        "this reminder never fires, because `{}` has no "
                        "`on_reminder` hook",
                        actor.name)
@@ -81,39 +67,21 @@ void warn_of_missing_hooks(Actor& actor, Diagnostics& diagnostics)
 // `monitor`, `link` and `trap_exits` deliver notifications to the caller's mailbox, so they would
 // have no effect outside an actor.
 
-namespace {
-
-class ActorsOnly final : public Visitor {
-public:
-    explicit ActorsOnly(Diagnostics& diagnostics) : diagnostics_(diagnostics) {}
-
-    using Visitor::visit;
-    void visit(Expr*& slot) override
-    {
-        if (slot->kind == ExprKind::call) {
-            Function const& called = *as<Call>(*slot).function;
-            if (called.declared_effects.has({EffectKind::watches})) {
-                diagnostics_.add(diagnostic(Code::S2001, slot->span,
-                                            "`{}` can only be used inside an actor", called.name)
-                                     .suggest("call it in an actor that has an `on_down` hook"));
-            }
-        }
-        for_each_child(*slot, *this);
-    }
-
-private:
-    Diagnostics& diagnostics_;
-};
-
-} // namespace
-
 void check_outside_actors(Owner owner, Diagnostics& diagnostics)
 {
     Function* const function = owner_as<Function>(owner);
     if (function && function->body &&
         (function == function->module->main ||
          std::ranges::count(function->module->tests, function, &Test::function) != 0)) {
-        ActorsOnly{diagnostics}.visit(function->body);
+        for_each_expression(*function->body, [&](Expr const& node) {
+            Function const* called =
+                node.kind == ExprKind::call ? as<Call>(node).function : nullptr;
+            if (called && called->declared_effects.has({EffectKind::watches})) {
+                diagnostics.add(diagnostic(Code::S2001, node.span,
+                                           "`{}` can only be used inside an actor", called->name)
+                                    .suggest("call it in an actor that has an `on_down` hook"));
+            }
+        });
     }
 }
 

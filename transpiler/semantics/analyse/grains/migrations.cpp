@@ -35,21 +35,13 @@ static void check_effects_of_step(Program const& program, Actor const& grain, Mi
 /// Returns each `old.field` in the step.
 static std::vector<IntrinsicCall const*> old_fields_in(Migration const& step)
 {
-    struct Finder final : Visitor {
-        using Visitor::visit;
-        void visit(Expr*& slot) override
-        {
-            if (slot->kind == ExprKind::intrinsic &&
-                as<IntrinsicCall>(*slot).intrinsic == Intrinsic::old_field) {
-                found.push_back(&as<IntrinsicCall>(*slot));
-            }
-            Visitor::visit(slot);
+    std::vector<IntrinsicCall const*> found;
+    for_each_expression(*step.body, [&](Expr const& node) {
+        if (IntrinsicCall const* const read = as_intrinsic(node, Intrinsic::old_field)) {
+            found.push_back(read);
         }
-        std::vector<IntrinsicCall const*> found;
-    } finder;
-    Expr* body = step.body;
-    finder.visit(body);
-    return std::move(finder.found);
+    });
+    return found;
 }
 
 /// Returns the variable of the stored field that `read` names, if that has another type by now.

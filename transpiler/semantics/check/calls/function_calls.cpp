@@ -554,21 +554,12 @@ struct EarlyOperands {
 
     bool uses_content(Expr* whole) const
     {
-        struct Search final : Visitor {
-            explicit Search(EarlyOperands const& its_owner) : owner(its_owner) {}
-            void visit(Expr*& slot) override
-            {
-                is_found = is_found || owner.is_content(*slot);
-                for_each_child(*slot, *this);
-            }
-
-            EarlyOperands const& owner;
-            bool is_found = false;
-        } search(*this);
+        bool is_found = false;
         if (!contents.empty()) {
-            search.visit(whole);
+            for_each_expression(*whole,
+                                [&](Expr const& node) { is_found = is_found || is_content(node); });
         }
-        return search.is_found;
+        return is_found;
     }
 
     std::function<TypeRef(TypeRef)> resolve;

@@ -553,41 +553,19 @@ private:
     std::map<std::string, Entity const*> owners_;
 };
 
-/// Collects the uses of `old` in a schema migration.
-class OldStateUses final : public Visitor {
-public:
-    OldStateUses(Actor const& grain, SchemaWriter& writer) : grain_(grain), writer_(writer) {}
-
-    using Visitor::visit;
-    void visit(Expr*& slot) override
-    {
-        if (slot->kind == ExprKind::intrinsic) {
-            auto const& call = as<IntrinsicCall>(*slot);
-            if (call.intrinsic == Intrinsic::old_field) {
-                reads.push_back(stored_member(call.text, writer_.type(call.type, {}),
-                                              stored_name_of_old_field(grain_, call.text)));
-            } else if (call.intrinsic == Intrinsic::old_has &&
-                       call.arguments[0]->kind == ExprKind::string) {
-                tests.push_back(json_string(
-                    stored_name_of_old_field(grain_, as<Text>(*call.arguments[0]).value)));
-            }
-        }
-        Visitor::visit(slot);
-    }
-
-    Texts reads;
-    Texts tests;
-
-private:
-    Actor const& grain_;
-    SchemaWriter& writer_;
-};
-
 std::string step_schema(Actor const& grain, Migration const& step, SchemaWriter& writer)
 {
-    OldStateUses uses(grain, writer);
-    Expr* body = step.body;
-    uses.visit(body);
+    Texts reads, tests; // the uses of `old`
+    for_each_expression(*step.body, [&](Expr const& node) {
+        if (auto const* const read = as_intrinsic(node, Intrinsic::old_field)) {
+            reads.push_back(stored_member(read->text, writer.type(read->type, {}),
+                                          stored_name_of_old_field(grain, read->text)));
+        } else if (auto const* const test = as_intrinsic(node, Intrinsic::old_has);
+                   test && test->arguments[0]->kind == ExprKind::string) {
+            tests.push_back(
+                json_string(stored_name_of_old_field(grain, as<Text>(*test->arguments[0]).value)));
+        }
+    });
     Texts writes;
     for (Field const* const field : step.writes) {
         writes.push_back(json_string(field->stored_as.empty() ? field->name : field->stored_as));
@@ -595,8 +573,8 @@ std::string step_schema(Actor const& grain, Migration const& step, SchemaWriter&
     return fmt::format(R"(
     {{"from": {}, "to": {}, "tests": {}, "writes": {},
      "reads": {}}})",
-                       step.from, step.to, json_array(uses.tests), json_array(writes),
-                       formed("struct", uses.reads));
+                       step.from, step.to, json_array(tests), json_array(writes),
+                       formed("struct", reads));
 }
 
 /// Returns the member `arguments`, followed by a comma, or nothing if the grain is not generic.
