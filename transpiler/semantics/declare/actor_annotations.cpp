@@ -341,7 +341,9 @@ private:
 
 } // namespace
 
-bool is_software_capability(std::string_view name)
+/// Returns whether the capability is granted by a context. Any other capability describes a node,
+/// and restricts where a grain may be placed.
+static bool is_software_capability(std::string_view name)
 {
     return std::ranges::count(software_capabilities, name) != 0;
 }

@@ -28,9 +28,6 @@ FieldAnnotations read_field_annotations(Environment& environment,
 /// Returns the names of the capabilities in `@requires(cap: [.a, .b])`.
 std::vector<std::string_view> read_capabilities(Environment& environment,
                                                 ast::Annotation const& annotation);
-/// Returns whether the capability is granted by a context. Any other capability describes a node,
-/// and restricts where a grain may be placed.
-bool is_software_capability(std::string_view name);
 /// Returns the capabilities of the actor's `@requires` that its node must offer.
 std::vector<std::string_view> node_capabilities(Actor const& actor);
 /// Reports W0011 if the name is one edit away from a software capability.

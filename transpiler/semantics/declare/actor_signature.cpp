@@ -221,7 +221,9 @@ ast::Hook const* find_run_hook(ast::Actor const& syntax)
     return nullptr;
 }
 
-void resolve_workflow(Environment& environment, Actor& actor, ast::Actor const& syntax)
+/// Sets `Actor::workflow` and adds its columns, or reports why the actor cannot be a workflow. The
+/// actor's protocols and annotations must be known.
+static void resolve_workflow(Environment& environment, Actor& actor, ast::Actor const& syntax)
 {
     auto const protocol =
         std::ranges::find(actor.protocols, environment.builtins.workflow, &Type::variants);

@@ -21,8 +21,4 @@ void add_state_parts(Environment& environment, Actor& actor, Pattern& pattern, E
 /// Returns the hook `on_run` of the actor, or null.
 ast::Hook const* find_run_hook(ast::Actor const& syntax);
 
-/// Sets `Actor::workflow` and adds its columns, or reports why the actor cannot be a workflow. The
-/// actor's protocols and annotations must be known.
-void resolve_workflow(Environment& environment, Actor& actor, ast::Actor const& syntax);
-
 } // namespace janus::semantics

@@ -242,8 +242,10 @@ bool is_script(ast::Module const& syntax)
     return statements;
 }
 
-void offer_script_names(Environment& environment, ModuleScope& scope,
-                        std::vector<ast::Stmt const*> const& script)
+/// Declares a global for each name that the script binds. A name stays local if it is bound twice,
+/// or if the module or a function of the prelude already uses it.
+static void offer_script_names(Environment& environment, ModuleScope& scope,
+                               std::vector<ast::Stmt const*> const& script)
 {
     std::map<std::string_view, int> times;
     for (ast::Stmt const* statement : script) {

@@ -81,17 +81,9 @@ std::vector<TypeParameter> make_generics(Environment& environment,
 /// Extends `context` for code inside the trait, binding its type parameters to those of `trait`.
 TypeContext inside_trait(TypeContext context, TypeRef trait);
 
-/// Formats the trait's method as the impl must write it: `func compare(self, other: Version) ->
-/// i64`.
-std::string method_of_impl(Environment& environment, Impl const& impl, Function const& wanted);
-/// Reports the type parameters of an impl that do not occur in its type.
-void check_impl_parameters(Environment& environment, Impl const& impl, ast::Impl const& syntax);
 /// Reports that an `impl` lacks a method.
 void report_missing_method(Environment& environment, Impl const& impl, Function const& wanted,
                            Span span);
-/// Reports each difference between a method of an `impl` and its declaration in the trait.
-void compare_with_trait(Environment& environment, Function const& method, Function const& wanted,
-                        Impl const& impl);
 
 /// Returns whether the block contains `return value`, not counting closures and nested functions.
 bool returns_value(ast::Block const& block);
@@ -102,10 +94,5 @@ bool returns_value(ast::Block const& block);
 
 /// Returns whether the file has statements other than declarations, and no `main`.
 bool is_script(ast::Module const& syntax);
-
-/// Declares a global for each name that the script binds. A name stays local if it is bound twice,
-/// or if the module or a function of the prelude already uses it.
-void offer_script_names(Environment& environment, ModuleScope& scope,
-                        std::vector<ast::Stmt const*> const& script);
 
 } // namespace janus::semantics

@@ -161,7 +161,8 @@ bool is_own_encodable_error(Variants const* type)
 
 } // namespace
 
-void check_exposed_types(Environment& environment, ExposedCase const& exposed)
+/// Reports S8002 for each field of the case that a client cannot send, and for such a reply.
+static void check_exposed_types(Environment& environment, ExposedCase const& exposed)
 {
     Case const& message = *exposed.message;
     Substitution const arguments = arguments_of_variants(exposed.protocol);
@@ -195,7 +196,8 @@ void check_exposed_types(Environment& environment, ExposedCase const& exposed)
     }
 }
 
-void check_exposed_key(Environment& environment, Actor const& grain)
+/// Reports S8002 for each part of the grain's key that a client cannot send.
+static void check_exposed_key(Environment& environment, Actor const& grain)
 {
     for (Local const* const part : grain.parameters) {
         if (auto const refusal = refuse_argument(environment, part->type, Direction::from_client,

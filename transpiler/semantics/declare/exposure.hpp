@@ -5,12 +5,6 @@
 
 namespace janus::semantics {
 
-/// Reports S8002 for each field of the case that a client cannot send, and for such a reply.
-void check_exposed_types(Environment& environment, ExposedCase const& exposed);
-
-/// Reports S8002 for each part of the grain's key that a client cannot send.
-void check_exposed_key(Environment& environment, Actor const& grain);
-
 /// A field of a case of a declared error type.
 struct ShownErrorField {
     Variants const* error = nullptr;

@@ -178,7 +178,10 @@ static void read_private_members(Environment& environment, Declarations const& d
 
 // -- methods of impls
 
-std::string method_of_impl(Environment& environment, Impl const& impl, Function const& wanted)
+/// Formats the trait's method as the impl must write it: `func compare(self, other: Version) ->
+/// i64`.
+static std::string method_of_impl(Environment& environment, Impl const& impl,
+                                  Function const& wanted)
 {
     Substitution const self{{impl.trait->self->number, impl.type}};
     std::vector<std::string> parameters;
@@ -220,7 +223,9 @@ void report_missing_method(Environment& environment, Impl const& impl, Function 
            impl, wanted);
 }
 
-void check_impl_parameters(Environment& environment, Impl const& impl, ast::Impl const& syntax)
+/// Reports the type parameters of an impl that do not occur in its type.
+static void check_impl_parameters(Environment& environment, Impl const& impl,
+                                  ast::Impl const& syntax)
 {
     std::vector<TypeRef> used;
     collect_parameters(impl.type, used);
@@ -253,8 +258,9 @@ static std::optional<std::string> match_head(Function const& method, Function co
 }
 
 /// The signatures must agree, because callers see only the trait's declaration.
-void compare_with_trait(Environment& environment, Function const& method, Function const& wanted,
-                        Impl const& impl)
+/// Reports each difference between a method of an `impl` and its declaration in the trait.
+static void compare_with_trait(Environment& environment, Function const& method,
+                               Function const& wanted, Impl const& impl)
 {
     if (method.is_static != wanted.is_static) {
         bool const alike = method.is_static && !method.parameters.empty() &&

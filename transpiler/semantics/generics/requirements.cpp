@@ -366,7 +366,9 @@ private:
 
 } // namespace
 
-std::vector<TypeRef> parameters_of(Function const& function)
+/// Returns the type parameters that the function can mention: those of the type or the actor
+/// around it, then its own.
+static std::vector<TypeRef> parameters_of(Function const& function)
 {
     std::vector<TypeRef> parameters;
     if (function.actor) {

@@ -107,10 +107,6 @@ struct Definition {
 std::optional<Definition> collect_requirements(Environment& environment, Owner owner,
                                                std::span<DroppedValue const> dropped);
 
-/// Returns the type parameters that the function can mention: those of the type or the actor
-/// around it, then its own.
-std::vector<TypeRef> parameters_of(Function const& function);
-
 /// Returns the requirement that `function` is used with `own` as its own type arguments and, if it
 /// is a method, with `owner` as `Self`.
 Requirement instance_of(Function const& function, TypeRef owner, std::span<TypeRef const> own,

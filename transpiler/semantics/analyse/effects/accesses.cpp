@@ -356,7 +356,9 @@ Accesses accesses_during(Assign const& assignment)
     return std::move(recorder.found);
 }
 
-Accesses accesses_of_body(Function const& function)
+/// Returns the accesses of a function's body that its callers can notice. Those through its
+/// parameters have the parameter as their variable.
+static Accesses accesses_of_body(Function const& function)
 {
     AccessCollector collector;
     Expr* body = function.body;

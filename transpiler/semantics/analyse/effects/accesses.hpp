@@ -22,9 +22,6 @@ Accesses accesses_through(Expr const& call, Expr const& argument);
 /// Returns the write that an assignment makes once its operands have been evaluated.
 Accesses accesses_during(Assign const& assignment);
 
-/// Returns the accesses of a function's body that its callers can notice. Those through its
-/// parameters have the parameter as their variable.
-Accesses accesses_of_body(Function const& function);
 /// Returns `Function::accesses` without the accesses through the function's parameters.
 Accesses accesses_beyond_parameters(Function const& function);
 

@@ -105,9 +105,6 @@ inline bool has_repeatable_initial_value(Program const& program, Actor const& gr
     return !find_variation(program, grain, field);
 }
 
-/// Returns whether the default of a field of a struct or a case may vary in that way.
-bool default_may_vary(Program const& program, Field const& field);
-
 /// Sets `Actor::state_variation`, `Field::default_varies` and `Local::reports_use`.
 void find_varying_state(Program& program);
 

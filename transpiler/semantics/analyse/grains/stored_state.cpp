@@ -62,7 +62,8 @@ std::optional<Variation> find_variation(Program const& program, Actor const& gra
     return Variation{found->node->span, reason_for_variation(*found)};
 }
 
-bool default_may_vary(Program const& program, Field const& field)
+/// Returns whether the default of a field of a struct or a case may vary in that way.
+static bool default_may_vary(Program const& program, Field const& field)
 {
     auto const varies = [](ReachedNode reached) { return !reason_for_variation(reached).empty(); };
     return field.initial && find_in_initial_value({program, Reach::inputs}, field, varies);

@@ -34,7 +34,9 @@ CapabilityFacts CapabilityFacts::limited_to(std::set<std::string_view> const& ca
     return limited;
 }
 
-std::optional<std::set<std::string_view>> capability_names(ast::List<ast::Argument> arguments)
+/// Returns the names in `ctx.has(.a, .b)`, or nothing if an argument is not such a name.
+static std::optional<std::set<std::string_view>> capability_names(
+    ast::List<ast::Argument> arguments)
 {
     std::set<std::string_view> names;
     for (ast::Argument const& argument : arguments) {
@@ -81,8 +83,9 @@ Truth opposite(Truth value)
 
 } // namespace
 
-void for_each_proof(ast::Expr const* condition, bool holds,
-                    std::function<void(ast::Name, std::string_view)> const& has)
+/// Calls `has` for every capability that must be present if `condition` evaluates to `holds`.
+static void for_each_proof(ast::Expr const* condition, bool holds,
+                           std::function<void(ast::Name, std::string_view)> const& has)
 {
     condition = ast::without_parentheses(condition);
     if (ast::Unary const* inverted = negation(condition)) {

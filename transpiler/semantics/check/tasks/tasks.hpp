@@ -84,13 +84,6 @@ struct CapabilityFacts {
     CapabilityFacts limited_to(std::set<std::string_view> const& capabilities) const;
 };
 
-/// Returns the names in `ctx.has(.a, .b)`, or nothing if an argument is not such a name.
-std::optional<std::set<std::string_view>> capability_names(ast::List<ast::Argument> arguments);
-
-/// Calls `has` for every capability that must be present if `condition` evaluates to `holds`.
-void for_each_proof(ast::Expr const* condition, bool holds,
-                    std::function<void(ast::Name, std::string_view)> const& has);
-
 /// Evaluates a condition on the context called `name` in three-valued logic.
 Truth evaluate(ast::Expr const* condition, std::string_view name, CapabilityFacts const& facts);
 
