@@ -1,3 +1,5 @@
+// Finds the declared names that a programmer may have meant.
+
 #include "semantics/advice/candidates.hpp"
 
 #include "semantics/environment/library.hpp"
@@ -6,6 +8,8 @@
 #include <array>
 
 namespace janus::semantics {
+
+// -- unknown names
 
 // This is well above the number of errors shown, because errors on unfinished lines are dropped.
 constexpr std::size_t max_searches_per_file = 5 * Diagnostics::max_errors_per_file;

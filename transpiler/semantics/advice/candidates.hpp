@@ -1,5 +1,5 @@
-//! Collects the candidates for "did you mean" when a name is not declared. Only names that suit the
-//! position are offered, such as functions for a call and traits for a bound.
+//! Finds what a programmer may have meant. For a name that is not declared, "did you mean" offers
+//! only the names that suit the position, such as functions for a call and traits for a bound.
 #pragma once
 
 #include "semantics/environment/environment.hpp"

@@ -1,9 +1,13 @@
+// Builds the quick fixes and help texts that several diagnostics share.
+
 #include "semantics/advice/fixes.hpp"
 
 #include "semantics/environment/traits.hpp"
 #include "semantics/program/report.hpp"
 
 namespace janus::semantics {
+
+// -- quick fixes
 
 /// Returns null if the function has no declaration of its own, or if a trait fixes its signature.
 static ast::Function const* changeable_signature(Environment const& environment,

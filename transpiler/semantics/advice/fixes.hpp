@@ -10,8 +10,7 @@
 namespace janus::semantics {
 
 // -- quick fixes
-// The quick fixes that several diagnostics share. Each function sets the fix of `problem`, unless
-// the code has no place for it.
+// Each function sets the fix of `problem`, unless the code has no place for it.
 
 /// Converts the expression with `as`.
 void offer_cast(Diagnostic& problem, Span value, TypeRef type);

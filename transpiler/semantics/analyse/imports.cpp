@@ -42,7 +42,7 @@ void check_imported_methods(Owner owner, Diagnostics& diagnostics)
 // -- import assumptions
 // Verifies what the imports of a separately translated module have assumed about their importers.
 //
-// Most analyses expect the worst of code that they cannot see (effects/unseen_code.hpp). For a few
+// Most analyses expect the worst of code that they cannot see (effects/node_effects.hpp). For a few
 // decisions that is impossible, because it would change a C++ signature, run all actors on one
 // strand, or make loops quadratic. An importer therefore makes these decisions for its imports a
 // second time, with its own code in view, and is refused if one of them turns out differently.

@@ -1,4 +1,4 @@
-//! The entry points of the passes in this folder, under the name of the file that explains each.
+//! Declares the passes of this folder. Each heading names the file that explains them.
 #pragma once
 
 #include "semantics/environment/environment.hpp"

@@ -11,8 +11,7 @@
 namespace janus::semantics {
 
 // -- dropped values
-// Warns about values that the program computes and then drops. The checker collects them in
-// `BodyFindings::dropped`; see decision 106.
+// The checker collects these values in `BodyFindings::dropped`.
 
 using DropPlace = DroppedValue::Place;
 
@@ -166,7 +165,7 @@ void warn_of_unused_values(Environment& environment)
 }
 
 // -- unread results
-// Warns about results that are put into a variable and never looked at; see decision 106.
+// These results are put into a variable and never looked at.
 
 namespace {
 

@@ -10,7 +10,6 @@
 namespace janus::semantics {
 
 // -- functions
-// Checks the bodies of functions, each of them once.
 
 void check_callee(Environment& environment, Function& function)
 {
@@ -53,7 +52,6 @@ void check_test(Environment& environment, CheckedBody& body, ast::Block const& c
 }
 
 // -- default values
-// Checks the default values of fields and parameters, each of them once.
 
 /// `Fields` is the container in which a struct or a case holds its fields.
 template <class Fields>
@@ -162,7 +160,6 @@ void check_default_arguments(Environment& environment, Function& function)
 }
 
 // -- globals
-// Checks the initialisers of module-level values.
 
 void check_value(Environment& environment, GlobalSyntax const& syntax, Global& global)
 {

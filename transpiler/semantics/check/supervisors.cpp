@@ -1,3 +1,5 @@
+// Checks the children, options and code of supervisors, and finds those that contain themselves.
+
 #include "semantics/check/body/body_checker.hpp"
 
 #include "semantics/check/definitions.hpp"
@@ -7,6 +9,8 @@
 #include "semantics/declare/declarations.hpp"
 
 namespace janus::semantics {
+
+// -- declarations
 
 namespace {
 

@@ -1,4 +1,4 @@
-// Looks up the annotations of a declaration.
+// Looks up annotations, checks where they are written, and reads their arguments.
 
 #include "semantics/declare/declarations.hpp"
 
@@ -10,6 +10,8 @@
 #include <limits>
 
 namespace janus::semantics {
+
+// -- lookup
 
 ast::Annotation const* find_annotation(ast::List<ast::Annotation> annotations,
                                        std::string_view name)

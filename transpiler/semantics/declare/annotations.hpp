@@ -38,7 +38,7 @@ std::optional<std::int64_t> literal_milliseconds(ast::Expr const* value);
 // Reads the annotations that describe the pointers of a C library.
 
 /// Returns those of the annotations that concern C, and reports invalid arguments of them.
-/// analyse/c_functions.hpp checks later that they fit the types.
+/// analyse/c_functions.cpp checks later that they fit the types.
 CMarks read_c_marks(Environment& environment, ast::List<ast::Annotation> annotations);
 
 /// Does the same for an `extern func` and its parameters.

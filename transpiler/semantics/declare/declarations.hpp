@@ -89,7 +89,7 @@ void report_missing_method(Environment& environment, Impl const& impl, Function 
 bool returns_value(ast::Block const& block);
 
 // -- scripts
-// Makes the variables of a script visible to the functions in its file. check/script_globals.hpp
+// Makes the variables of a script visible to the functions in its file. check/definitions.hpp
 // later decides which of them really become globals.
 
 /// Returns whether the file has statements other than declarations, and no `main`.

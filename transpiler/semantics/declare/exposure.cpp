@@ -11,7 +11,6 @@
 namespace janus::semantics {
 
 // -- exposed types
-// Decides which types may travel between a client and an exposed grain.
 
 namespace {
 
@@ -245,7 +244,7 @@ std::vector<ShownErrorField> error_fields_for_clients(Program const& program, Ac
 }
 
 // -- exposed cases
-// Reads `@expose` on a grain, and checks that clients can send and receive what it names.
+// Checks that clients can send and receive what `@expose` names.
 
 namespace {
 

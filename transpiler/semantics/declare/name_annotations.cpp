@@ -1,9 +1,13 @@
+// Reads `@was`, `@tag`, `@name` and `@json`.
+
 #include "semantics/declare/name_annotations.hpp"
 
 #include "semantics/program/report.hpp"
 #include "semantics/program/text/stored_names.hpp"
 
 namespace janus::semantics {
+
+// -- stored names
 
 constexpr std::uint32_t max_stored_tag = 0x1FFF'FFFF;
 

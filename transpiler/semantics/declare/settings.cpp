@@ -1,4 +1,4 @@
-// Reads `@settings` and `@secret`.
+// Declares the structs that are marked `@settings`, and reads `@secret`.
 
 #include "semantics/declare/settings.hpp"
 
@@ -9,7 +9,6 @@
 namespace janus::semantics {
 
 // -- settings
-// Declares the structs that are marked `@settings`.
 
 // The options of every program, and the other uses of janus.toml and of `JANUS_` variables.
 // tests/tools/driver/settings.sh compares this list with the output of `--help`.
@@ -134,7 +133,6 @@ void declare_settings(Environment& environment, Declarations const& declarations
 }
 
 // -- secrets
-// Reads the annotation `@secret`.
 
 static bool read_secret_mark(Environment& environment, ast::List<ast::Annotation> annotations)
 {

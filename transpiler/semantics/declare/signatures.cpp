@@ -318,7 +318,6 @@ TypeContext inside_trait(TypeContext context, TypeRef trait)
 }
 
 // -- signatures
-// Resolves the signatures of types, traits and impls.
 
 namespace {
 

@@ -1,3 +1,5 @@
+// Resolves the types that a program writes.
+
 #include "semantics/declare/type_reader.hpp"
 
 #include "semantics/advice/candidates.hpp"
@@ -10,6 +12,8 @@
 #include <array>
 
 namespace janus::semantics {
+
+// -- named types
 
 constexpr std::array<std::pair<std::string_view, TypeKind>, 23> scalar_names{{
     {"i8", TypeKind::i8},          {"i16", TypeKind::i16},     {"i32", TypeKind::i32},

@@ -96,7 +96,7 @@ bool may_be_size(ast::Expr const* value);
 /// be a mistake for another one or is also used outside such literals.
 Struct* declare_record(Environment& environment, ModuleScope& scope, ast::Literal const& literal);
 
-/// Returns the anonymous struct type with these fields; see anonymous_struct.hpp. `span` becomes
+/// Returns the anonymous struct type with these fields; see `is_anonymous`. `span` becomes
 /// the location of the struct if no earlier type has these field names.
 TypeRef record_type(Environment& environment, std::vector<Field> const& fields, Span span);
 

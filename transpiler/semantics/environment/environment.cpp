@@ -1,3 +1,5 @@
+// Records what the checker finds in each body, including what an editor needs.
+
 #include "semantics/environment/environment.hpp"
 
 #include "syntax/outline.hpp"
@@ -5,6 +7,8 @@
 #include <stdexcept>
 
 namespace janus::semantics {
+
+// -- bodies
 
 static void show_lost_names(CheckedBody const& body, bool is_shown)
 {

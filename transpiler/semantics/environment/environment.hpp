@@ -29,7 +29,7 @@ struct CheckedBody;
 struct Environment;
 struct ModuleScope;
 
-/// A value that the program computes and does not use; see analyse/dropped_values.hpp.
+/// A value that the program computes and does not use; see analyse/unused_values.cpp.
 struct DroppedValue {
     enum class Place : std::uint8_t {
         statement,
@@ -181,7 +181,7 @@ struct GlobalSyntax {
     bool checked = false;
 };
 
-/// The globals that one `let` or `var` of a script binds; see check/script_globals.hpp.
+/// The globals that one `let` or `var` of a script binds; see check/definitions.hpp.
 struct ScriptValue {
     std::vector<Global*> globals;
     bool is_needed = false;
@@ -295,7 +295,7 @@ struct Environment {
     std::unordered_map<TypeRef, Span> type_parameter_names; // filled only for an index
     /// The missing bounds of type parameters that the current body has already reported.
     std::set<std::pair<TypeRef, TypeRef>> missed_bounds;
-    std::unordered_map<std::string, Struct*> records; // see undeclared_record.hpp
+    std::unordered_map<std::string, Struct*> records; // see `record_type`
     /// For each file, the lowest offsets of undefined names; see `deserves_suggestion`.
     std::map<std::uint32_t, std::set<std::uint32_t>> first_undefined_names;
     std::uint64_t next_identity = 1;

@@ -457,7 +457,6 @@ std::vector<Function*> methods_of(Environment& environment, TypeRef type, std::s
 }
 
 // -- element types
-// Finds the element types of collections.
 
 TypeRef element_type(Environment& environment, TypeRef type)
 {

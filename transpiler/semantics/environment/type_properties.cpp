@@ -1,3 +1,5 @@
+// Searches the parts of a type for zero values, errors and equality.
+
 #include "semantics/environment/type_properties.hpp"
 
 #include "semantics/environment/traits.hpp"
@@ -6,6 +8,8 @@
 #include <fmt/format.h>
 
 namespace janus::semantics {
+
+// -- zero values
 
 /// The structs that enclose the current type. They stop the recursion in a struct that contains
 /// itself, which `find_recursive_types` reports.

@@ -12,8 +12,7 @@ namespace janus::semantics {
 
 // -- constructors
 // Splits a type into the constructors that the patterns of one column distinguish: the cases of an
-// enum, the intervals between the integers mentioned, or the lengths of a list. Internal to the
-// exhaustiveness check.
+// enum, the intervals between the integers mentioned, or the lengths of a list.
 
 /// A set of values that all patterns of a column treat alike.
 struct Constructor {

@@ -14,8 +14,8 @@
 namespace janus::semantics {
 
 // -- rules
-// Decides whether types meet a requirement. This is the one place that does so, for plain code and
-// for instances of generic code alike. Used by one thread.
+// This is the one place that decides whether types meet a requirement, for plain code and for
+// instances of generic code alike. Used by one thread.
 
 struct RequirementOutcome {
     std::optional<Diagnostic> problem;     // at the span of the requirement; null if it is met

@@ -1,3 +1,5 @@
+// Declares the modules of a program, and connects them through their imports.
+
 #include "semantics/passes/linking.hpp"
 
 #include "semantics/declare/annotations.hpp"
@@ -8,6 +10,8 @@
 #include "semantics/program/report.hpp"
 
 namespace janus::semantics {
+
+// -- modules
 
 namespace {
 

@@ -1,3 +1,5 @@
+// Parses and declares the prelude.
+
 #include "semantics/prelude/prelude.hpp"
 
 #include "semantics/prelude/embedded_prelude.hpp"
@@ -8,6 +10,8 @@
 #include <stdexcept>
 
 namespace janus::semantics {
+
+// -- loading
 
 // The parts of the prelude count their file numbers down from this one, so that their spans are not
 // mistaken for the user's.

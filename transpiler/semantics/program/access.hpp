@@ -13,7 +13,7 @@
 namespace janus::semantics {
 
 // -- effects
-// Effects: what code may do besides accessing variables. Plain values.
+// What code may do besides accessing variables.
 
 enum class EffectKind : std::uint8_t {
     clock,         ///< Reads a clock.
@@ -64,8 +64,8 @@ private:
 };
 
 // -- accesses
-// Accesses: which parts of which variables a piece of code reads, copies or changes. They tell
-// whether a reference stays valid while that code runs (decision 102). Plain values.
+// Which parts of which variables a piece of code reads, copies or changes. They tell whether a
+// reference stays valid while that code runs (decision 102).
 
 /// One step from a value to a part of it. All elements of one collection count as the same part.
 struct PathStep {

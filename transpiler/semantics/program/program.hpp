@@ -61,7 +61,7 @@ enum class StateVariation : std::uint8_t {
     initial,  // also if there is no row
 };
 
-/// What can recurse, and so must check the stack; see analyse/effects/recursion.hpp.
+/// What can recurse, and so must check the stack; see analyse/effects/recursion.cpp.
 struct Recursion {
     /// The bodies of functions and the defaults of fields, with the place that a panic names.
     std::unordered_map<Expr const*, Span> bodies;
@@ -580,7 +580,7 @@ struct Program {
     Accesses of_foreign_code;    ///< What C or C++ code may do by calling back into Janus.
 
     /// All Janus code is known: the program has a `main`, and one run of `janusc` translates it.
-    /// Otherwise see analyse/effects/unseen_code.hpp.
+    /// Otherwise see analyse/effects/node_effects.hpp.
     bool is_whole = false;
 };
 

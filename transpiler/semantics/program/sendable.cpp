@@ -1,3 +1,5 @@
+// Finds the part of a type that keeps it from being sent, stored or encoded.
+
 #include "semantics/program/sendable.hpp"
 
 #include "semantics/program/value_parts.hpp"
@@ -6,6 +8,8 @@
 #include <utility>
 
 namespace janus::semantics {
+
+// -- messages and state
 
 namespace {
 

@@ -155,8 +155,7 @@ private:
     TypeRef scalars_[64] = {};
 };
 
-// -- substitution
-// Substitutes type arguments for type parameters.
+// -- substituting type arguments
 
 /// Maps the identity of a type parameter, its `Type::number`, to its argument.
 using Substitution = std::unordered_map<std::uint64_t, TypeRef>;

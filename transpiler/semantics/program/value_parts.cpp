@@ -1,8 +1,12 @@
+// Enumerates the parts of a type, and decides what its values may contain.
+
 #include "semantics/program/value_parts.hpp"
 
 #include <fmt/format.h>
 
 namespace janus::semantics {
+
+// -- parts
 
 namespace {
 

@@ -1,4 +1,4 @@
-//! Questions about the parts that the values of a type consist of. Pure; any thread.
+//! Describes the parts that the values of a type consist of. Pure; any thread.
 #pragma once
 
 #include "semantics/program/program.hpp"
@@ -42,7 +42,7 @@ bool is_handle(TypeRef type);
 
 // -- containment
 // Which types a value may be, or hold, when type parameters can stand for anything. Two references
-// can overlap only if their types allow it. Pure; any thread.
+// can overlap only if their types allow it.
 
 /// Returns whether some choice of type arguments makes the two types equal. A slice counts as equal
 /// to the lists that it can view.

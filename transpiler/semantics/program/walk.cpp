@@ -1,6 +1,10 @@
+// Visits the children of each kind of node, and the roots of each kind of declaration.
+
 #include "semantics/program/walk.hpp"
 
 namespace janus::semantics {
+
+// -- nodes
 
 template <class Node> static void child(Node*& slot, Visitor& visitor)
 {

@@ -1,3 +1,5 @@
+// Writes the nodes, variables and calls of a code graph.
+
 #include "semantics/workflow/graph_writer.hpp"
 
 #include "semantics/analyse/effects/accesses.hpp"
@@ -8,6 +10,8 @@
 #include "semantics/program/value_parts.hpp"
 
 namespace janus::semantics::workflow {
+
+// -- nodes and terms
 
 GraphNode* GraphWriter::add(GraphNode node)
 {

@@ -146,7 +146,7 @@ struct Machine {
     std::deque<Step> steps;
     std::deque<Deferred> deferred;
     std::deque<Variable> variables;
-    std::unordered_map<Local const*, Expr*> aliases; ///< See aliases.hpp.
+    std::unordered_map<Local const*, Expr*> aliases; ///< See variables.hpp.
     /// The declaration from which each expression that has replaced an alias comes.
     std::unordered_map<Expr const*, Span> alias_sources;
     std::set<Local const*> captured; ///< The locals of closures other than those of steps.

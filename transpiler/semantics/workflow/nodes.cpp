@@ -1,3 +1,5 @@
+// Creates, searches and copies the nodes from which the workflow pass builds its code.
+
 #include "semantics/workflow/nodes.hpp"
 
 #include "semantics/analyse/effects/node_effects.hpp"
@@ -9,6 +11,8 @@
 #include <limits>
 
 namespace janus::semantics::workflow {
+
+// -- creating and searching
 
 Expr* find_node(Stmt* code, std::function<bool(Expr const&)> const& test)
 {
@@ -273,7 +277,7 @@ Stmt* Nodes::assign(Expr* target, Expr* value, Span span)
     return add(Assign{{StmtKind::assign, span}, target, value});
 }
 
-// -- cloner
+// -- copying
 
 template <class Element> void Cloner::detach(NodeList<Element>& list)
 {

@@ -107,7 +107,7 @@ private:
     std::deque<Function>& functions_;
 };
 
-// -- cloner
+// -- copying
 // Copies checked code. The copy has its own locals, loops and closures, and shares everything that
 // is declared outside of it.
 

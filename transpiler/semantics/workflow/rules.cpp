@@ -1,3 +1,5 @@
+// Finds the code that has steps, and reports what a workflow may not do.
+
 #include "semantics/workflow/rules.hpp"
 
 #include "semantics/analyse/effects/accesses.hpp"
@@ -11,6 +13,8 @@
 #include "semantics/workflow/variables.hpp"
 
 namespace janus::semantics::workflow {
+
+// -- code with steps
 
 namespace {
 

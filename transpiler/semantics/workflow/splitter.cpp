@@ -1,3 +1,5 @@
+// Cuts the control flow of a workflow into states.
+
 #include "semantics/workflow/splitter.hpp"
 
 #include "semantics/analyse/effects/accesses.hpp"
@@ -10,6 +12,8 @@
 #include "semantics/workflow/variables.hpp"
 
 namespace janus::semantics::workflow {
+
+// -- code with steps
 
 /// Returns the operand that is evaluated before everything else in a node that branches, or null
 /// for any other node.

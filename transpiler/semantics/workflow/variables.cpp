@@ -1,3 +1,5 @@
+// Replaces aliases, and decides where the other variables of a workflow live.
+
 #include "semantics/workflow/variables.hpp"
 
 #include "semantics/analyse/effects/accesses.hpp"
@@ -10,6 +12,8 @@
 #include "semantics/workflow/rules.hpp"
 
 namespace janus::semantics::workflow {
+
+// -- aliases
 
 namespace {
 
@@ -224,7 +228,7 @@ void replace_aliases(Machine& machine, Nodes& nodes)
     }
 }
 
-// -- variables
+// -- stored variables
 
 namespace {
 

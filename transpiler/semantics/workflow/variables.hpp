@@ -31,7 +31,7 @@ Expr const& resolve_alias(Machine const& machine, Expr const& value);
 /// Replaces each use of an alias in the code of the machine with a copy of its value.
 void replace_aliases(Machine& machine, Nodes& nodes);
 
-// -- variables
+// -- stored variables
 // Decides where the variables of a machine live, and which of them each state needs.
 
 /// Sets `State::is_reached`, `State::live` and `Variable::home`, and reports the variables that

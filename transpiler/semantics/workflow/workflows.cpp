@@ -1,3 +1,5 @@
+// Runs the phases of the workflow pass, and checks the functions that have steps.
+
 #include "semantics/workflow/workflows.hpp"
 
 #include "semantics/analyse/effects/accesses.hpp"
@@ -11,6 +13,8 @@
 #include "semantics/workflow/variables.hpp"
 
 namespace janus::semantics {
+
+// -- the pass
 
 static workflow::Machine build_machine(workflow::Nodes& nodes, workflow::StepUsers const& users,
                                        Handler hook)

@@ -1,6 +1,6 @@
 #pragma once
 // Reads the member `workflow` of a schema, which must outlive these objects. The format is in
-// transpiler/semantics/program/text/workflow_schema.hpp.
+// transpiler/semantics/program/text/schema.cpp.
 
 #include <map>
 #include <set>

@@ -1,3 +1,5 @@
+// Collects the changes that code makes to variables, and warns of the updates that may be lost.
+
 #include "semantics/analyse/aliasing/lost_updates.hpp"
 
 #include "semantics/analyse/effects/passes.hpp"
@@ -8,6 +10,8 @@
 #include <iterator>
 
 namespace janus::semantics {
+
+// -- changes
 
 namespace {
 

@@ -75,9 +75,8 @@ private:
 };
 
 // -- warnings
-// Detects lost updates. `total += f()` reads `total` before `f` waits, so it overwrites what
-// another task, another actor or a `@reentrant` arm writes meanwhile. Not thread-safe for one
-// program.
+// `total += f()` reads `total` before `f` waits, so it overwrites what another task, another actor
+// or a `@reentrant` arm writes meanwhile.
 
 /// Reports W0015 for each such update that can be seen in `owner` alone. Call it once captures and
 /// suspension are known. Returns the module-level variables that the owner changes if it is an

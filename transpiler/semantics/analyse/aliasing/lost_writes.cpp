@@ -82,8 +82,8 @@ static void note_field_view(Stmt const& statement, FieldViews& known)
 }
 
 // -- lost writes
-// Enforces that a write is never silently lost: reports every write that would go into a copy of
-// the place that the programmer meant (decision 103). Not thread-safe for one program.
+// Reports every write that would go into a copy of the place that the programmer meant. Not thread-
+// safe for one program.
 
 namespace {
 

@@ -1,5 +1,5 @@
-//! The entry points of the passes that check references and shared variables, under the name of the
-//! file that explains each.
+//! Declares the passes that check references and shared variables. Each heading names the file that
+//! explains them.
 #pragma once
 
 #include "diagnostics/diagnostics.hpp"

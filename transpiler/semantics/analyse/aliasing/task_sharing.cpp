@@ -10,9 +10,8 @@
 namespace janus::semantics {
 
 // -- shared variables
-// Checks the variables that tasks and actors share. A task and its spawner that share a `var`
-// never run in parallel, but the order of their changes is unspecified. Not thread-safe for one
-// program.
+// A task and its spawner that share a `var` never run in parallel, but the order of their changes
+// is unspecified. Not thread-safe for one program.
 
 namespace {
 

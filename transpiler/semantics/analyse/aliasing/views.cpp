@@ -1,3 +1,5 @@
+// Follows views through the program, and checks those that are stored.
+
 #include "semantics/analyse/aliasing/views.hpp"
 
 #include "semantics/analyse/aliasing/overlap.hpp"
@@ -9,6 +11,8 @@
 #include "semantics/program/value_parts.hpp"
 
 namespace janus::semantics {
+
+// -- escape analysis
 
 namespace {
 

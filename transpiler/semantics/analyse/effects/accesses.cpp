@@ -1,3 +1,5 @@
+// Collects the accesses of expressions and statements, and summarises them for each function.
+
 #include "semantics/analyse/effects/accesses.hpp"
 
 #include "semantics/analyse/aliasing/views.hpp"
@@ -11,6 +13,8 @@
 #include <utility>
 
 namespace janus::semantics {
+
+// -- expressions and statements
 
 namespace {
 

@@ -1,4 +1,5 @@
-// The switches have no `default`, so that the compiler reports a new kind of node.
+// Defines the effects of each kind of node, and searches code for them. The switches over nodes
+// have no `default`, so that the compiler reports a new kind of node.
 
 #include "semantics/analyse/effects/node_effects.hpp"
 
@@ -12,6 +13,8 @@
 #include <utility>
 
 namespace janus::semantics {
+
+// -- single nodes
 
 /// Returns whether the program may define how values of this type are compared, hashed or printed.
 static bool may_have_impls(TypeRef type)

@@ -83,7 +83,7 @@ std::vector<Expr*> field_defaults_of(Variants const& type);
 // Says what a translation must expect of Janus code that it cannot see. Unless the program is
 // whole, its importers may add impls, function values and type arguments. Analyses ask here
 // instead of treating an empty list of those as a proof. The few things that unseen code is
-// assumed not to do are verified by each importer; see analyse/import_assumptions.hpp. Pure; any
+// assumed not to do are verified by each importer; see analyse/imports.cpp. Pure; any
 // thread.
 
 /// Returns whether the code may call a function value, an impl or a field's default that the

@@ -1,5 +1,4 @@
-//! The entry points of the passes that infer what code does, under the name of the file that
-//! explains each.
+//! Declares the passes that infer what code does. Each heading names the file that explains them.
 #pragma once
 
 #include "diagnostics/diagnostics.hpp"
@@ -79,8 +78,7 @@ class WaitingVariants;
 void infer_suspension(Program& program, diagnostics::Diagnostics& diagnostics,
                       WaitingVariants* variants = nullptr);
 
-// -- waits
-// Queries about where code waits. They are valid after `infer_suspension`, and thread-safe.
+// The following queries are valid after `infer_suspension`, and thread-safe.
 
 /// Returns whether the expression itself can suspend. Its operands are not considered.
 bool waits(Expr const& expression);

@@ -10,7 +10,7 @@
 
 namespace janus::semantics {
 
-// -- waits
+// -- queries
 
 static bool waits_as_intrinsic(IntrinsicCall const& call)
 {

@@ -1,4 +1,5 @@
-// Keeps the stored and session fields of a grain from the tasks that may outlive their handler.
+// Keeps the stored and session fields of a grain from the tasks that may outlive their handler, so
+// that these fields change only in a turn. Not thread-safe for one program.
 
 #include "semantics/analyse/grains/passes.hpp"
 
@@ -138,9 +139,6 @@ static std::vector<Expr const*> tasks_awaited_by(Expr& node)
 }
 
 // -- outliving tasks
-// Keeps the stored and session fields of a grain from the tasks that may outlive their handler, so
-// that these fields change only in a turn. Not thread-safe for one program.
-//
 // Only a grain's own code can name its fields. A task thus reaches one either by naming it,
 // perhaps in a function of the grain, or through a value that refers to it: a function, a view or
 // a `&dyn`. Such a value is harmless if it provably ends with the code that makes it, or if no

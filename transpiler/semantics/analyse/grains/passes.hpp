@@ -1,4 +1,4 @@
-//! The entry points of the passes that check grains, under the name of the file that explains each.
+//! Declares the passes that check grains. Each heading names the file that explains them.
 #pragma once
 
 #include "diagnostics/diagnostics.hpp"

@@ -1,3 +1,5 @@
+// The operations on the abstract values that follow secrets, and the effect of a call on them.
+
 #include "semantics/analyse/grains/taint.hpp"
 
 #include "semantics/analyse/effects/node_effects.hpp"
@@ -9,6 +11,8 @@
 #include <utility>
 
 namespace janus::semantics::taint {
+
+// -- values
 
 namespace {
 

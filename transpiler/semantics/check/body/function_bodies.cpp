@@ -1,3 +1,5 @@
+// Checks a whole body, and afterwards gives its nodes their final types.
+
 #include "semantics/check/body/function_bodies.hpp"
 
 #include "semantics/advice/fixes.hpp"
@@ -5,6 +7,8 @@
 #include "semantics/environment/traits.hpp"
 
 namespace janus::semantics {
+
+// -- bodies
 
 /// Returns the common type of the returned values, or null if no `return` has a value.
 TypeRef FunctionBodies::common_result(Frame const& frame)

@@ -1,8 +1,12 @@
+// Finds out what kind of thing a call or a pipeline calls, and passes it to the checker for that.
+
 #include "semantics/check/calls/calls.hpp"
 
 #include "semantics/check/body/parts.hpp"
 
 namespace janus::semantics {
+
+// -- calls
 
 /// Returns the span of the last name in a callee such as `a.b.name[T]`, if there is one.
 static std::optional<Span> name_of_callee(ast::Expr const* callee)

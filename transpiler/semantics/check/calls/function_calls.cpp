@@ -1,3 +1,5 @@
+// Checks a call of a known function: its type arguments, its arguments and its result.
+
 #include "semantics/check/calls/calls.hpp"
 
 #include "semantics/check/body/parts.hpp"
@@ -5,6 +7,8 @@
 #include "semantics/program/places.hpp"
 
 namespace janus::semantics {
+
+// -- the call
 
 Expr* FunctionCalls::call_overloads(std::vector<Function*> const& overloads,
                                     CallArguments const& arguments, TypeRef expected,

@@ -275,7 +275,7 @@ Expr* FunctionValues::instantiated(ast::Index const& expression)
                     .at(functions->front()->span, "declared here"));
 }
 
-// -- eta expansion
+// -- methods and operators
 // Turns `Type.function` or an operator that is used as a value into a closure that calls it, such
 // as `|x| Type.function(x)`.
 

@@ -1,8 +1,12 @@
+// Checks calls of the built-in functions that have no ordinary signature.
+
 #include "semantics/check/calls/calls.hpp"
 
 #include "semantics/check/body/parts.hpp"
 
 namespace janus::semantics {
+
+// -- built-in functions
 
 TypeRef Intrinsics::type_of_null(ast::Expr const* value)
 {

@@ -1,3 +1,5 @@
+// Checks uses of the standard library.
+
 #include "semantics/check/calls/calls.hpp"
 
 #include "semantics/check/body/parts.hpp"
@@ -6,6 +8,8 @@
 #include <array>
 
 namespace janus::semantics {
+
+// -- library modules
 
 std::string LibraryCalls::library_named(ast::Expr const* path)
 {

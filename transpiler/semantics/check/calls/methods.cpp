@@ -1,3 +1,5 @@
+// Checks the calls `value.f(…)`, `Type.f(…)` and `module.f(…)`.
+
 #include "semantics/check/calls/calls.hpp"
 
 #include "semantics/check/body/parts.hpp"
@@ -280,8 +282,6 @@ Expr* Methods::value_method(Expr* receiver, ast::Name name, CallArguments const&
     }
     return nullptr;
 }
-
-// -- member calls
 
 /// Checks `x?.f(…)`, which calls `f` on the content of `x` unless `x` is null.
 Expr* Methods::call_optional_member(ast::Member const& callee, CallArguments const& arguments)

@@ -1,3 +1,5 @@
+// Chooses which of several functions with the same name a call refers to.
+
 #include "semantics/check/calls/calls.hpp"
 
 #include "semantics/check/body/parts.hpp"

@@ -1,3 +1,5 @@
+// Turns `requires`, `ensures` and `invariant` into assertions.
+
 #include "semantics/check/control/control.hpp"
 
 #include "semantics/check/body/parts.hpp"

@@ -57,7 +57,7 @@ private:
     Stmt* defer(ast::Defer const& syntax);
     Stmt* using_(ast::Using const& syntax, Want want);
 
-    // See tuple_assignment.cpp.
+    // Assignments to tuples
     struct Target;
     Stmt* assign_tuple(ast::Assign const& syntax);
     Target tuple_target(ast::Expr const* syntax, std::vector<Stmt*>& statements);

@@ -1,3 +1,5 @@
+// Checks loops and what they iterate over.
+
 #include "semantics/check/control/control.hpp"
 
 #include "semantics/advice/fixes.hpp"

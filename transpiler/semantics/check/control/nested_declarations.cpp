@@ -1,3 +1,5 @@
+// Checks the types, traits and functions that are declared inside a block.
+
 #include "semantics/check/control/control.hpp"
 
 #include "semantics/check/body/parts.hpp"

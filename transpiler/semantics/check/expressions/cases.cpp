@@ -1,3 +1,5 @@
+// Checks the values of enums, messages and errors.
+
 #include "semantics/check/expressions/expressions.hpp"
 
 #include "semantics/check/body/parts.hpp"

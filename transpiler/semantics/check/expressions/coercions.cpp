@@ -79,7 +79,6 @@ private:
 };
 
 // -- possible conversions
-// Decides whether one type converts implicitly to another. coercions.cpp performs the conversion.
 
 bool Coercions::widens(TypeRef from, TypeRef to) const
 {
@@ -191,7 +190,7 @@ bool Coercions::is_coercible(TypeRef from, TypeRef to)
     return true;
 }
 
-// -- converting
+// -- performing a conversion
 
 static double value_of(Integer const& literal)
 {
@@ -553,7 +552,6 @@ Expr* Coercions::with_result(Expr* function, TypeRef result)
 }
 
 // -- trait objects
-// Converts values to trait objects (`&dyn Trait`).
 
 Expr* Coercions::dynamic(Expr* value, TypeRef type)
 {

@@ -283,9 +283,6 @@ Expr const* not_constant(Environment const& environment, Expr& expression)
     return check.changing;
 }
 
-// -- comptime
-// Checks `comptime e`, whose value must be constant.
-
 /// Returns a copy of the block in which a final `yield e` is replaced by `e`.
 static ast::Block with_yielded_value(Environment& environment, ast::Block const& block)
 {

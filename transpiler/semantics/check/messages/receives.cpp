@@ -1,3 +1,5 @@
+// Checks a `receive` inside a function, hook or arm of an actor.
+
 #include "semantics/check/messages/messages.hpp"
 
 #include "semantics/check/body/parts.hpp"

@@ -116,7 +116,7 @@ private:
 };
 
 /// Narrows an option to its content where a null test holds, as in `if o != null do … end`. See
-/// also null_tests.hpp.
+/// also `NullTests`.
 class Narrowing : public BodyPart {
 public:
     using BodyPart::BodyPart;

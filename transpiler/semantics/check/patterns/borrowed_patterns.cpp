@@ -1,3 +1,5 @@
+// Checks the patterns that are matched against `&mut place`.
+
 #include "semantics/check/patterns/patterns.hpp"
 
 #include "semantics/check/body/parts.hpp"

@@ -1,9 +1,13 @@
+// Checks the patterns that name a case or a struct, and the patterns of their fields.
+
 #include "semantics/check/patterns/patterns.hpp"
 
 #include "semantics/check/body/parts.hpp"
 #include "semantics/program/sendable.hpp"
 
 namespace janus::semantics {
+
+// -- cases
 
 bool is_result_pattern(ast::Pattern const* pattern)
 {

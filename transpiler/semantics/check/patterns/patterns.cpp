@@ -1,9 +1,13 @@
+// Checks all patterns except those that name a case or a struct.
+
 #include "semantics/check/patterns/patterns.hpp"
 
 #include "semantics/check/body/parts.hpp"
 #include "semantics/exhaustiveness/pattern_literals.hpp"
 
 namespace janus::semantics {
+
+// -- dispatch and literals
 
 Pattern* Patterns::wildcard(Span span, TypeRef type)
 {

@@ -12,7 +12,7 @@
 namespace janus::semantics {
 
 /// Checks the patterns of `match`, `let` and parameters. Patterns that name a case are in
-/// case_patterns.hpp.
+/// `CasePatterns`.
 class Patterns : public BodyPart {
 public:
     using BodyPart::BodyPart;

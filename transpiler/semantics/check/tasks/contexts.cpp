@@ -7,7 +7,7 @@
 
 namespace janus::semantics {
 
-// -- capability facts
+// -- what is known of a context
 
 Truth CapabilityFacts::knows(std::string_view capability) const
 {

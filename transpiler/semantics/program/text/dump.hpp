@@ -13,9 +13,9 @@ namespace janus::semantics {
 /// Returns the dump of all modules whose `to_emit` is set, in order.
 std::string dump(Program const& program);
 
-// -- expressions
-// Formats expressions, statements and patterns for dump.cpp. `depth` is the indentation level of
-// the line on which the text begins. Later lines of the text contain their full indentation.
+// -- parts of a program
+// `depth` is the indentation level of the line on which the text begins. Later lines of the text
+// contain their full indentation.
 
 /// Formats a type, or returns `?` if the checker has not assigned one.
 std::string dump_type(TypeRef type);

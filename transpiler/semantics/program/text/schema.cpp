@@ -94,8 +94,7 @@ static std::map<std::string, TypeRef> arguments_of(Program const& program,
     return sorted;
 }
 
-// -- workflows
-// Writes the steps of a workflow for its schema; see schema.hpp.
+// -- steps of workflows
 
 using DescribeType = std::function<std::string(TypeRef)>;
 

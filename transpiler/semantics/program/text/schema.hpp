@@ -9,7 +9,7 @@
 //!               steps: [step…], refuses_unknown: true, unpublished: true,
 //!               in_place: [[stored name…]…], edited: [[stored name…]…],
 //!               stored_types: [see `stored_types_of`…],
-//!               is_workflow: true, workflow: see workflow_schema.hpp,
+//!               is_workflow: true, workflow: see schema.cpp,
 //!               errors: ["union", [stored name, type]…],
 //!               instances: [stored name of an instance of a generic grain…],
 //!               arguments: {type parameter: {spelling of an argument: type…}…}}
