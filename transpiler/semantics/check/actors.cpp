@@ -16,9 +16,7 @@
 
 namespace janus::semantics {
 
-// -- the shared base
-// The base class of the checkers for the parts of an actor: ActorState, Hooks and Handlers.
-
+/// The base class of the checkers for the parts of an actor.
 class ActorPart {
 public:
     ActorPart(Environment& environment, Actor& actor, ModuleScope& scope)
@@ -385,9 +383,6 @@ private:
 // Checks the `receive` of an actor: its arms, their coverage of the protocol, and the `after`
 // clause that runs when no message arrives in time.
 
-// -- coverage
-// Finds the messages that no arm handles, and the arms that no message reaches.
-
 class Handlers : ActorPart {
 public:
     using ActorPart::ActorPart;
@@ -442,7 +437,6 @@ public:
         actor_.arms.push_back(std::move(made));
     }
 
-    /// Checks a `receive` without arms, and its `after` clause.
     /// Checks a `receive` that has one body for all messages instead of arms: `receive name do …
     /// end` or `receive do match __msg { … } end`.
     void message_body(ast::Receive const& syntax)
@@ -476,6 +470,7 @@ public:
         body.finish();
     }
 
+    /// Finds the messages that no arm handles, and the arms that no message reaches.
     void coverage()
     {
         bool const unknown = std::ranges::any_of(
@@ -569,7 +564,6 @@ private:
         }
     }
 
-    // These are defined in coverage.cpp, like `coverage`.
     /// Warns of the arms that no message of this protocol can reach.
     void unreachable(TypeRef protocol)
     {

@@ -39,10 +39,6 @@ struct Constructor {
     bool open = false;
 };
 
-/// Formats the constructor as a pattern, given the texts of its parts.
-std::string pattern_text(TypeRef type, Constructor const& constructor,
-                         std::vector<std::string> const& parts);
-
 using Kind = Constructor::Kind;
 using Column = std::vector<Pattern const*>;
 
@@ -318,8 +314,6 @@ static std::vector<Pattern const*> parts(Pattern const& pattern, Constructor con
 
 namespace {
 
-using Kind = Constructor::Kind;
-
 bool all_wildcards(std::vector<std::string> const& parts)
 {
     return std::ranges::all_of(parts, [](auto const& part) { return part == "_"; });
@@ -396,8 +390,9 @@ std::string interval_text(TypeRef type, Constructor const& interval)
 
 } // namespace
 
-std::string pattern_text(TypeRef type, Constructor const& constructor,
-                         std::vector<std::string> const& parts)
+/// Formats the constructor as a pattern, given the texts of its parts.
+static std::string pattern_text(TypeRef type, Constructor const& constructor,
+                                std::vector<std::string> const& parts)
 {
     type = matched_type(type);
     switch (constructor.kind) {

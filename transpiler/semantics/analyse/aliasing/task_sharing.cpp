@@ -171,8 +171,7 @@ private:
             if (find_rejected_part(program_.types, local->type, rule)) {
                 diagnostics_.add(
                     diagnostic(Code::S3002, closure.span,
-                               "this function runs on another node, where `{}` is "
-                               "not valid",
+                               "this function runs on another node, where `{}` is not valid",
                                local->name)
                         .note("references to actors, functions and handles belong to one node")
                         .suggest("name the grain inside the function, or return an actor from the "

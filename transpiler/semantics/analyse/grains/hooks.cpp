@@ -46,8 +46,7 @@ void warn_of_missing_hooks(Actor& actor, Diagnostics& diagnostics)
         if (is_hook_name(function->name) && !used.contains(function->name)) {
             diagnostics.add(
                 diagnostic(Code::W0017, function->span,
-                           "`func {}` is an ordinary function, so the runtime "
-                           "never calls it",
+                           "`func {}` is an ordinary function, so the runtime never calls it",
                            function->name)
                     .suggest(fmt::format("remove `func` to make it a hook: `{} do … end`",
                                          function->name)));
@@ -56,8 +55,7 @@ void warn_of_missing_hooks(Actor& actor, Diagnostics& diagnostics)
     if (reminder && !actor.has_hook(ast::HookKind::on_reminder)) {
         diagnostics.add(
             diagnostic(Code::W0016, *reminder,
-                       "this reminder never fires, because `{}` has no "
-                       "`on_reminder` hook",
+                       "this reminder never fires, because `{}` has no `on_reminder` hook",
                        actor.name)
                 .suggest("add `on_reminder(name, scheduled_at) do … end` to the grain"));
     }

@@ -125,8 +125,7 @@ void check_migration_steps(Program const& program, Diagnostics& diagnostics)
                 if (grain.workflow && read->text == "frame") {
                     diagnostics.add(
                         diagnostic(Code::P0010, read->span,
-                                   "a schema migration cannot read the variables of "
-                                   "a workflow")
+                                   "a schema migration cannot read the variables of a workflow")
                             .suggest("keep the variable, and add one with another name"));
                 } else if (converted_field(grain, *read) && seen.insert(read->text).second) {
                     check_earlier_uses(program, grain, step, *read, diagnostics);

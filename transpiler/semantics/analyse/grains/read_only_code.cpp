@@ -527,8 +527,7 @@ private:
         }
         diagnostics_.add(
             diagnostic(Code::W0091, call->span,
-                       "a panic in the call `{}` would discard what other callers "
-                       "have changed",
+                       "a panic in the call `{}` would discard what other callers have changed",
                        call->message->name)
                 .at(field->span, fmt::format("`{}` is not stored after every turn", field->name))
                 .note("a caller who finds arguments that cause a panic, such as an overflow, can "

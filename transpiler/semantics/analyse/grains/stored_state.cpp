@@ -149,8 +149,7 @@ void warn_of_varying_constant(Program const& program, Actor const& grain, Field 
     }
     diagnostics.add(
         diagnostic(Code::W0032, field.span,
-                   "this `let` is not stored, so it gets a new value "
-                   "whenever `{}` is activated",
+                   "this `let` is not stored, so it gets a new value whenever `{}` is activated",
                    grain.name)
             .at(source->node->span, source->effects.has({EffectKind::random})
                                         ? "this is random"

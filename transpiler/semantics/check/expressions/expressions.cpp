@@ -169,7 +169,7 @@ Expr* Expressions::check_time(ast::Expr const* expression, bool as_number)
 
 /// Returns the first subexpression that is not constant, or null if the whole expression is
 /// constant.
-Expr const* not_constant(Environment const& environment, Expr& expression);
+static Expr const* not_constant(Environment const& environment, Expr& expression);
 
 namespace {
 
@@ -275,7 +275,7 @@ private:
 
 } // namespace
 
-Expr const* not_constant(Environment const& environment, Expr& expression)
+static Expr const* not_constant(Environment const& environment, Expr& expression)
 {
     ConstantCheck check{environment};
     Expr* root = &expression;

@@ -493,8 +493,7 @@ Expr* GroupCalls::join(Expr* receiver, CallArguments const& arguments)
     }
     return fail(
         diagnostic(Code::S0005, member->span,
-                   "a member of this group must accept {} and `cluster.GroupEvent`, "
-                   "found {}",
+                   "a member of this group must accept {} and `cluster.GroupEvent`, found {}",
                    show(published), show(member->type))
             .note("a member that misses messages receives `Gap`, a case of `cluster.GroupEvent`")
             .suggest(fmt::format("declare the actor with `implements {}, cluster.GroupEvent`",

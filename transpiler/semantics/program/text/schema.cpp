@@ -16,6 +16,8 @@
 
 namespace janus::semantics {
 
+using diagnostics::json_string;
+
 // -- type arguments
 // Spells a type argument as the runtime does in the stored name of a generic grain. It must agree
 // with `janus/values/type_spelling.hpp`.
@@ -99,8 +101,6 @@ static std::map<std::string, TypeRef> arguments_of(Program const& program,
 using DescribeType = std::function<std::string(TypeRef)>;
 
 namespace {
-
-using diagnostics::json_string;
 
 template <class Names> std::string name_array(Names const& names)
 {
