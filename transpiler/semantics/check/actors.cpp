@@ -1,6 +1,5 @@
 // Checks the contents of an actor or a grain: its state, its hooks and its handlers.
 
-#include "semantics/check/actors.hpp"
 #include "semantics/check/body/body_checker.hpp"
 #include "semantics/check/body/part.hpp"
 #include "semantics/check/definitions.hpp"

@@ -1,8 +1,9 @@
-//! Checks the code that belongs to a declaration, each piece once and on demand: the bodies of
-//! functions, default values, and the initialisers of module-level values.
+//! Checks the code that belongs to a declaration: the bodies of functions, default values, the
+//! initialisers of module-level values, and the contents of actors and supervisors.
 #pragma once
 
 #include "semantics/declare/declarations.hpp"
+#include "semantics/environment/environment.hpp"
 
 namespace janus::semantics {
 
@@ -66,5 +67,42 @@ bool report_immutable(Environment& environment, Local& local, Diagnostic problem
 /// Revisits `receiver_uses` until a fixed point is reached, and records the calls whose method
 /// turned out to change its receiver.
 void propagate_receiver_mutations(Environment& environment);
+
+// -- actors
+// Checks the contents of an actor or a grain.
+
+/// Checks the state, hooks, functions and `receive` arms. All signatures must have been resolved.
+void check_actor(Environment& environment, Actor& actor, ast::Actor const& syntax,
+                 ModuleScope& scope);
+
+/// Warns of the messages that no arm handles, and of the arms that no message reaches.
+void check_coverage_of_arms(Environment& environment, Actor& actor, ast::Actor const& syntax,
+                            ModuleScope& scope);
+
+// -- supervisors
+// Checks supervisors in two passes: first their children, and then their options and code.
+
+/// Resolves the supervisor's children and function signatures. All actors must have been declared.
+void resolve_supervisor(Environment& environment, Supervisor& supervisor,
+                        ast::Supervisor const& syntax, ModuleScope& scope);
+/// Maps the type parameters of the child's actor to the child's type arguments.
+Substitution substitution_of(ChildSpec const& child);
+/// Names the child for a diagnostic, for example "actor `Worker`".
+std::string describe_child(ChildSpec const& child);
+/// Reports supervisors that would start themselves recursively.
+void check_supervisor_cycles(Environment& environment);
+/// Checks the supervisor's functions, its options and the arguments of its children.
+void check_supervisor(Environment& environment, Supervisor& supervisor,
+                      ast::Supervisor const& syntax, ModuleScope& scope);
+
+// -- settings
+// Checks the places where settings are given or read before a node has started.
+
+/// Checks the arguments of `@settings(…)` before each test, and makes a function of each.
+void check_test_settings(Environment& environment, Declarations const& declarations);
+
+/// Reports a call of `current()` that is written in the value of a module-level variable or in the
+/// default of a setting. The runtime detects indirect calls.
+void refuse_early_settings(Environment& environment);
 
 } // namespace janus::semantics

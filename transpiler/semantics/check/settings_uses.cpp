@@ -1,4 +1,4 @@
-#include "semantics/check/settings_uses.hpp"
+#include "semantics/check/definitions.hpp"
 
 #include "semantics/check/body/body_checker.hpp"
 #include "semantics/program/report.hpp"

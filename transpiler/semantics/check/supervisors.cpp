@@ -3,7 +3,6 @@
 #include "semantics/check/body/body_checker.hpp"
 
 #include "semantics/check/definitions.hpp"
-#include "semantics/check/supervisors.hpp"
 #include "semantics/declare/actor_annotations.hpp"
 #include "semantics/declare/annotations.hpp"
 #include "semantics/declare/declarations.hpp"

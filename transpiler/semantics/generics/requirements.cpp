@@ -1,7 +1,7 @@
 #include "semantics/generics/requirements.hpp"
 
 #include "semantics/environment/type_properties.hpp"
-#include "semantics/program/text/operation_names.hpp"
+#include "semantics/program/text/dump.hpp"
 #include "semantics/program/text/schema.hpp"
 
 namespace janus::semantics {

@@ -2,11 +2,8 @@
 
 #include "semantics/passes/bodies.hpp"
 
-#include "semantics/check/actors.hpp"
 #include "semantics/check/body/body_checker.hpp"
 #include "semantics/check/definitions.hpp"
-#include "semantics/check/settings_uses.hpp"
-#include "semantics/check/supervisors.hpp"
 
 namespace janus::semantics {
 

@@ -4,7 +4,7 @@
 #include "semantics/analyse/effects/node_effects.hpp"
 #include "semantics/environment/type_properties.hpp"
 #include "semantics/program/places.hpp"
-#include "semantics/program/text/operation_names.hpp"
+#include "semantics/program/text/dump.hpp"
 #include "semantics/program/value_parts.hpp"
 #include "semantics/workflow/graph_writer.hpp"
 #include "semantics/workflow/variables.hpp"

@@ -4,7 +4,7 @@
 #include <bit>
 
 #include "semantics/analyse/effects/node_effects.hpp"
-#include "semantics/program/text/operation_names.hpp"
+#include "semantics/program/text/dump.hpp"
 #include "semantics/program/value_parts.hpp"
 #include "semantics/workflow/nodes.hpp"
 

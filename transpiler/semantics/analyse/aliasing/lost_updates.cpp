@@ -5,7 +5,7 @@
 #include "semantics/analyse/effects/passes.hpp"
 #include "semantics/program/places.hpp"
 #include "semantics/program/report.hpp"
-#include "semantics/program/text/operation_names.hpp"
+#include "semantics/program/text/dump.hpp"
 
 #include <iterator>
 

@@ -5,7 +5,7 @@
 #include "semantics/advice/fixes.hpp"
 #include "semantics/check/body/parts.hpp"
 #include "semantics/program/literal_rules.hpp"
-#include "semantics/program/text/operation_names.hpp"
+#include "semantics/program/text/dump.hpp"
 #include "semantics/program/value_parts.hpp"
 
 namespace janus::semantics {

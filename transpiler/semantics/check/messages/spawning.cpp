@@ -4,7 +4,7 @@
 
 #include "semantics/check/body/body_checker.hpp"
 #include "semantics/check/body/parts.hpp"
-#include "semantics/check/supervisors.hpp"
+#include "semantics/check/definitions.hpp"
 #include "semantics/declare/actor_annotations.hpp"
 #include "semantics/declare/annotations.hpp"
 

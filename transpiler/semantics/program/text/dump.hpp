@@ -3,6 +3,7 @@
 //! deterministic.
 #pragma once
 
+#include "semantics/program/expression.hpp"
 #include "semantics/program/program.hpp"
 
 #include <string>
@@ -29,5 +30,12 @@ std::string dump_function_name(Function const& function);
 /// Formats the parameters as `(a: i64, b: String = "x")`.
 std::string dump_parameters(Function const& function, int depth);
 std::string dump_indentation(int depth);
+
+// -- names of operations
+// The names of operators, conversions and intrinsics in dumps. Constant; any thread.
+
+std::string_view name_of(BinaryOp op); // as written: "+"
+std::string_view name_of(Conversion conversion);
+std::string_view name_of(Intrinsic intrinsic);
 
 } // namespace janus::semantics
