@@ -1,3 +1,4 @@
+
 #include "semantics/analyze.hpp"
 
 #include "semantics/analyse/aliasing/passes.hpp"

@@ -1,3 +1,4 @@
+
 #include "semantics/analyse/logged_secrets.hpp"
 
 #include "semantics/program/value_parts.hpp"

@@ -1,8 +1,9 @@
 // Checks the contents of an actor or a grain: its state, its hooks and its handlers.
 
+#include "semantics/check/definitions.hpp"
+
 #include "semantics/check/body/body_checker.hpp"
 #include "semantics/check/body/part.hpp"
-#include "semantics/check/definitions.hpp"
 #include "semantics/declare/actor_annotations.hpp"
 #include "semantics/declare/actor_signature.hpp"
 #include "semantics/declare/declarations.hpp"

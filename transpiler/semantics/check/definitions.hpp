@@ -3,13 +3,10 @@
 #pragma once
 
 #include "semantics/declare/declarations.hpp"
-#include "semantics/environment/environment.hpp"
 
 namespace janus::semantics {
 
-struct CheckedBody;
-struct Environment;
-struct Function;
+// -- functions
 
 /// Checks the body of a function now, because the current code needs its inferred result type, or
 /// must know whether it changes `self`.
@@ -17,6 +14,8 @@ void check_callee(Environment& environment, Function& function);
 /// Checks the body of a function, unless it has been checked or is being checked.
 void check_function(Environment& environment, Function& function);
 void check_test(Environment& environment, CheckedBody& body, ast::Block const& code);
+
+// -- default values
 
 /// Records the default values of all fields. Call it before `check_default_fields`, because one
 /// default may use another.
@@ -30,6 +29,8 @@ bool report_cyclic_default(Environment& environment, FunctionSyntax const& synta
 Expr* default_argument(Environment& environment, Function& function, std::size_t at);
 /// Checks all default values of the function, including those that no call uses.
 void check_default_arguments(Environment& environment, Function& function);
+
+// -- globals
 
 /// Reads the type and checks the initialiser of a `let` or `var`, and stores both in `global`.
 void check_value(Environment& environment, GlobalSyntax const& syntax, Global& global);
@@ -55,6 +56,8 @@ void finalize_script_globals(Environment& environment, ModuleScope& scope,
 /// initialised before the script starts.
 Stmt* make_script_values(Environment& environment, ScriptValue& value);
 
+// -- receivers
+
 /// Records that `method` changes the local or a part of it, and reports an immutable local. If the
 /// local is the `self` of a method, `caller` is that method, which then changes its receiver too.
 void record_mutation(Environment& environment, Local& local, Function* caller,
@@ -69,7 +72,6 @@ bool report_immutable(Environment& environment, Local& local, Diagnostic problem
 void propagate_receiver_mutations(Environment& environment);
 
 // -- actors
-// Checks the contents of an actor or a grain.
 
 /// Checks the state, hooks, functions and `receive` arms. All signatures must have been resolved.
 void check_actor(Environment& environment, Actor& actor, ast::Actor const& syntax,
@@ -96,7 +98,6 @@ void check_supervisor(Environment& environment, Supervisor& supervisor,
                       ast::Supervisor const& syntax, ModuleScope& scope);
 
 // -- settings
-// Checks the places where settings are given or read before a node has started.
 
 /// Checks the arguments of `@settings(…)` before each test, and makes a function of each.
 void check_test_settings(Environment& environment, Declarations const& declarations);

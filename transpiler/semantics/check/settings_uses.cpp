@@ -1,3 +1,5 @@
+// Checks the places where settings are given or read before a node has started.
+
 #include "semantics/check/definitions.hpp"
 
 #include "semantics/check/body/body_checker.hpp"

@@ -1,8 +1,9 @@
 // Checks the children, options and code of supervisors, and finds those that contain themselves.
 
+#include "semantics/check/definitions.hpp"
+
 #include "semantics/check/body/body_checker.hpp"
 
-#include "semantics/check/definitions.hpp"
 #include "semantics/declare/actor_annotations.hpp"
 #include "semantics/declare/annotations.hpp"
 #include "semantics/declare/declarations.hpp"

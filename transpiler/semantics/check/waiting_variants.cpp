@@ -1,3 +1,4 @@
+
 #include "semantics/check/waiting_variants.hpp"
 
 #include "semantics/check/definitions.hpp"

@@ -1,3 +1,4 @@
+
 #include "semantics/declare/actor_annotations.hpp"
 
 #include "semantics/declare/annotations.hpp"

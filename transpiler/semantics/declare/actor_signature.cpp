@@ -1,10 +1,11 @@
 // Resolves the signatures of actors, grains and workflows: their messages, parameters and fields.
 
+#include "semantics/declare/actor_signature.hpp"
+
 #include "semantics/declare/declarations.hpp"
 
 #include "semantics/advice/candidates.hpp"
 #include "semantics/declare/actor_annotations.hpp"
-#include "semantics/declare/actor_signature.hpp"
 #include "semantics/declare/columns.hpp"
 #include "semantics/program/posts.hpp"
 #include "semantics/program/report.hpp"

@@ -1,9 +1,10 @@
 // Looks up annotations, checks where they are written, and reads their arguments.
 
+#include "semantics/declare/annotations.hpp"
+
 #include "semantics/declare/declarations.hpp"
 
 #include "semantics/declare/actor_annotations.hpp"
-#include "semantics/declare/annotations.hpp"
 #include "semantics/program/report.hpp"
 
 #include <array>

@@ -1,3 +1,4 @@
+
 #include "semantics/declare/columns.hpp"
 
 #include "semantics/declare/actor_annotations.hpp"

@@ -1,3 +1,4 @@
+
 #include "semantics/environment/library.hpp"
 
 #include "semantics/environment/environment.hpp"

@@ -1,3 +1,4 @@
+
 #include "semantics/environment/profile.hpp"
 
 #include "semantics/program/report.hpp"

@@ -1,3 +1,4 @@
+
 #include "semantics/environment/symbols.hpp"
 
 namespace janus::semantics {

@@ -1,3 +1,4 @@
+
 #include "semantics/exhaustiveness/pattern_literals.hpp"
 
 #include <bit>

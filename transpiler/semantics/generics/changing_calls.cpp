@@ -1,3 +1,4 @@
+
 #include "semantics/generics/changing_calls.hpp"
 
 #include "semantics/program/places.hpp"

@@ -1,3 +1,4 @@
+
 #include "semantics/generics/requirements.hpp"
 
 #include "semantics/environment/type_properties.hpp"

@@ -1,3 +1,4 @@
+
 #include "semantics/index/file_index.hpp"
 
 namespace janus::semantics {

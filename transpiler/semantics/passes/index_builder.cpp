@@ -1,3 +1,4 @@
+
 #include "semantics/passes/index_builder.hpp"
 
 #include "semantics/analyse/effects/passes.hpp"

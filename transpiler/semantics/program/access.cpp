@@ -1,3 +1,4 @@
+
 #include "semantics/program/access.hpp"
 
 #include "semantics/program/places.hpp"

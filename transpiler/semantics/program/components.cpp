@@ -1,3 +1,4 @@
+
 #include "semantics/program/components.hpp"
 
 #include <algorithm>

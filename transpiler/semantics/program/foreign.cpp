@@ -1,3 +1,4 @@
+
 #include "semantics/program/foreign.hpp"
 
 #include "semantics/program/program.hpp"

@@ -1,3 +1,4 @@
+
 #include "semantics/program/inference.hpp"
 
 #include "semantics/program/program.hpp"

@@ -1,3 +1,4 @@
+
 #include "semantics/program/literal_rules.hpp"
 
 #include "semantics/program/program.hpp"

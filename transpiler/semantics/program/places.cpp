@@ -1,3 +1,4 @@
+
 #include "semantics/program/places.hpp"
 
 namespace janus::semantics {

@@ -1,3 +1,4 @@
+
 #include "semantics/program/posts.hpp"
 
 #include "semantics/program/report.hpp"

@@ -1,3 +1,4 @@
+
 #include "semantics/program/program.hpp"
 
 #include "semantics/program/value_parts.hpp"

@@ -1,3 +1,4 @@
+
 #include "semantics/program/type.hpp"
 
 #include "semantics/program/program.hpp"

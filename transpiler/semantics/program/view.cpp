@@ -1,3 +1,4 @@
+
 #include "semantics/program/view.hpp"
 
 #include "semantics/program/value_parts.hpp"

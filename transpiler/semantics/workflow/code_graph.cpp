@@ -1,3 +1,4 @@
+
 #include "semantics/workflow/code_graph.hpp"
 
 #include "semantics/analyse/effects/accesses.hpp"

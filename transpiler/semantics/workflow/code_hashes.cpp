@@ -1,3 +1,4 @@
+
 #include "semantics/workflow/code_hashes.hpp"
 
 #include <cassert>

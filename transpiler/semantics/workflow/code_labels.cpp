@@ -1,3 +1,4 @@
+
 #include "semantics/workflow/code_labels.hpp"
 
 #include <array>

@@ -1,3 +1,4 @@
+
 #include "semantics/workflow/machine.hpp"
 
 #include <cassert>

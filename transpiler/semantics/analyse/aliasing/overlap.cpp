@@ -1,3 +1,4 @@
+
 #include "semantics/analyse/aliasing/overlap.hpp"
 
 #include "semantics/analyse/effects/accesses.hpp"

@@ -1,3 +1,4 @@
+
 #include "semantics/check/body/body_checker.hpp"
 
 namespace janus::semantics {

@@ -1,3 +1,4 @@
+
 #include "semantics/check/body/part.hpp"
 
 #include "semantics/check/body/parts.hpp"

@@ -1,3 +1,4 @@
+
 #include "semantics/program/text/stored_names.hpp"
 
 #include <fmt/format.h>
