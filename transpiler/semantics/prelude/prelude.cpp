@@ -3,9 +3,9 @@
 #include "semantics/prelude/prelude.hpp"
 
 #include "semantics/prelude/embedded_prelude.hpp"
-#include "semantics/program/report.hpp"
 #include "syntax/parser.hpp"
 
+#include <fmt/format.h>
 #include <limits>
 #include <stdexcept>
 
@@ -21,7 +21,7 @@ static ast::Module const& parse_part(Environment& environment, std::string_view 
 {
     std::string const name = fmt::format("{}.jan", part);
     std::string_view const text = embedded_template(name);
-    Diagnostics problems;
+    diagnostics::Diagnostics problems;
     auto& sources = environment.program.prelude_sources;
     source::SourceFile const& file =
         sources.emplace_back(first_prelude_file - static_cast<std::uint32_t>(sources.size()), name,

@@ -16,9 +16,8 @@ namespace janus::semantics {
 // Checks that each posted message can be stored, and that its sender and, where it is known, its
 // receiver store their state after every turn. Checks the same for an `ask` with a key.
 
-namespace {
-
-std::optional<Diagnostic> find_unfit_grain(Actor const& grain, Span span, std::string_view action)
+static std::optional<Diagnostic> find_unfit_grain(Actor const& grain, Span span,
+                                                  std::string_view action)
 {
     if (grain.options.persist == Persist::turn && stores_something(grain)) {
         return std::nullopt;
@@ -30,13 +29,15 @@ std::optional<Diagnostic> find_unfit_grain(Actor const& grain, Span span, std::s
         .suggest(fmt::format("write `@persist(.turn)` before `grain {}`", grain.name));
 }
 
-std::optional<Diagnostic> find_unfit_receiver(IntrinsicCall const& call, std::string_view action)
+static std::optional<Diagnostic> find_unfit_receiver(IntrinsicCall const& call,
+                                                     std::string_view action)
 {
     Actor const* const receiver = named_receiver(call);
     return receiver ? find_unfit_grain(*receiver, call.arguments[0]->span, action) : std::nullopt;
 }
 
-std::optional<Diagnostic> find_unfit_field(ConstructCase const& message, std::string_view action)
+static std::optional<Diagnostic> find_unfit_field(ConstructCase const& message,
+                                                  std::string_view action)
 {
     for (Expr const* const field : message.fields) {
         if (auto const reason = field ? why_not_storable(field->type) : std::nullopt) {
@@ -49,7 +50,7 @@ std::optional<Diagnostic> find_unfit_field(ConstructCase const& message, std::st
 }
 
 // The runtime checks a message whose case is not written in the call.
-std::optional<Diagnostic> find_unfit_message(Expr const& message)
+static std::optional<Diagnostic> find_unfit_message(Expr const& message)
 {
     if (message.kind != ExprKind::construct_case) {
         return std::nullopt;
@@ -64,7 +65,7 @@ std::optional<Diagnostic> find_unfit_message(Expr const& message)
     return find_unfit_field(made, "posted");
 }
 
-std::optional<Diagnostic> find_unfit_call(IntrinsicCall const& ask)
+static std::optional<Diagnostic> find_unfit_call(IntrinsicCall const& ask)
 {
     if (auto problem = find_unfit_receiver(ask, "be asked with a key")) {
         return problem;
@@ -77,14 +78,12 @@ std::optional<Diagnostic> find_unfit_call(IntrinsicCall const& ask)
     return find_unfit_field(as<ConstructCase>(*ask.arguments[1]), "sent with a key");
 }
 
-std::optional<Diagnostic> find_unfit_step(IntrinsicCall const& call)
+static std::optional<Diagnostic> find_unfit_step(IntrinsicCall const& call)
 {
     auto problem = find_unfit_receiver(call, "receive a `step.ask`");
     return problem ? problem
                    : find_unfit_field(as<ConstructCase>(*call.arguments[1]), "sent by a step");
 }
-
-} // namespace
 
 void check_posted_messages(Owner owner, Diagnostics& diagnostics)
 {
@@ -146,16 +145,12 @@ void check_generic_posts(TypeTable& types, Actor& workflow, Diagnostics& diagnos
 // -- early replies
 // Finds the replies that could leave a grain before its commit.
 
-namespace {
-
-bool starts_actor(Intrinsic intrinsic)
+static bool starts_actor(Intrinsic intrinsic)
 {
     return intrinsic == Intrinsic::spawn_actor || intrinsic == Intrinsic::spawn_remote ||
            intrinsic == Intrinsic::start_child || intrinsic == Intrinsic::start_remote_child ||
            intrinsic == Intrinsic::start_supervisor;
 }
-
-} // namespace
 
 void check_early_replies(Owner owner, Diagnostics& diagnostics)
 {

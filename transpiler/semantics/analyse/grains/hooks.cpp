@@ -10,9 +10,7 @@ namespace janus::semantics {
 // Warns about hooks that an actor seems to rely on but does not have: a grain that sets a reminder
 // without `on_reminder` (W0016), and a hook that was written as a function (W0017).
 
-namespace {
-
-bool is_hook_name(std::string_view name)
+static bool is_hook_name(std::string_view name)
 {
     for (auto kind = 0; kind <= static_cast<int>(ast::HookKind::on_run); ++kind) {
         if (name == ast::to_string(static_cast<ast::HookKind>(kind))) {
@@ -21,8 +19,6 @@ bool is_hook_name(std::string_view name)
     }
     return false;
 }
-
-} // namespace
 
 void warn_of_missing_hooks(Actor& actor, Diagnostics& diagnostics)
 {
