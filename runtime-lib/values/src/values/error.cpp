@@ -22,6 +22,15 @@ template <class E> auto* maybe_executed_field(E& error)
     return field;
 }
 
+// Returns whether a file belongs to any part of the runtime library, however its folders nest.
+constexpr bool is_runtime_file(std::string_view file)
+{
+    std::size_t const root = file.find("runtime-lib/");
+    return root != file.npos &&
+           (file.find("/src/", root) != file.npos || file.find("/include/", root) != file.npos);
+}
+static_assert(is_runtime_file(__FILE__), "errors would be reported at places in the runtime");
+
 } // namespace
 
 bool AskError::is_refusal() const
@@ -118,9 +127,8 @@ std::source_location place_in_program(std::source_location where, std::source_lo
                                       std::string_view header)
 {
     std::string_view const file = where.file_name();
-    // The headers may have been in another directory when the library was compiled.
-    bool const ours = file.find("runtime-lib/src/") != file.npos ||
-                      file.find("runtime-lib/include/janus/") != file.npos ||
+    // A program includes the installed headers, which are all in the folder of `header`.
+    bool const ours = is_runtime_file(file) ||
                       file.starts_with(header.substr(0, header.rfind('/') + 1)) ||
                       file.find("/include/c++/") != std::string_view::npos;
     return ours ? here : where;
