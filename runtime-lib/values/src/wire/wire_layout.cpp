@@ -130,8 +130,8 @@ private:
         if (type.form == WireForm::record) {
             type.show(value, *this);
             // In a stored value, an empty record may be a struct that will gain fields.
-            if (Layout::Node& node = layout_.node_of(id);
-                node.members.empty() ? makes_parts_ : node.members[0].name == "#1") {
+            Layout::Node& node = layout_.node_of(id);
+            if (node.members.empty() ? makes_parts_ : type.variety == WireVariety::tuple) {
                 node.form = LayoutForm::tuple;
             }
         } else if (type.form == WireForm::sum && !makes_parts_) {
