@@ -6,15 +6,21 @@
 
 namespace janus::schema {
 
+Layout layout_of_key(Schema const& schema, json::array guessed)
+{
+    guessed.insert(guessed.begin(), json::value("tuple"));
+    return schema.facts.is_null() ? layout_of(guessed) : schema.key();
+}
+
 StoreKey key_of(Schema const& schema, std::span<std::string const> words)
 {
-    json::object const no_types;
-    json::value guessed = json::array{"tuple"};
+    json::array guessed;
     for (std::string const& word : words.subspan(1)) {
         bool const is_number = !word.empty() && word.find_first_not_of("-0123456789") == word.npos;
-        guessed.as_array().push_back(is_number ? "i64" : "String");
+        guessed.push_back(is_number ? "i64" : "String");
     }
-    Type const key = schema.facts.is_null() ? Type(guessed, no_types) : schema.key();
+    Layout const layout = layout_of_key(schema, guessed);
+    Type const key = layout;
     if (key.members().size() != words.size() - 1) {
         throw Problem(fmt::format("the key of {} is {}; pass one argument for each part", words[0],
                                   key.name()));
@@ -22,21 +28,22 @@ StoreKey key_of(Schema const& schema, std::span<std::string const> words)
     json::array parts;
     for (Member const& part : key.members()) {
         std::string const& word = words[parts.size() + 1];
-        std::string const form = part.type.form();
-        bool const is_bare = form == "String" || form == "Bytes" || form == "enum";
+        Form const form = key.type_of(part).form();
+        bool const is_bare =
+            form == Form::string || form == Form::bytes || form == Form::enumeration;
         parts.push_back(is_bare ? json::value(word) : parse(word));
     }
-    return {words[0], field_of_json(1, key, parts)};
+    return {words[0], field_of_json(1, key, parts, {.lookup = schema.lookup, .is_key = true})};
 }
 
 std::string key_of_parts(Schema const& schema, json::array const& parts)
 {
-    json::object const no_types;
-    json::value guessed = json::array(1, "tuple");
+    json::array guessed;
     for (json::value const& part : parts) {
-        guessed.as_array().push_back(part.is_string() ? "String" : "i64");
+        guessed.push_back(part.is_string() ? "String" : "i64");
     }
-    return field_of_json(1, schema.facts.is_null() ? Type(guessed, no_types) : schema.key(), parts);
+    return field_of_json(1, layout_of_key(schema, guessed), parts,
+                         {.lookup = schema.lookup, .is_key = true});
 }
 
 } // namespace janus::schema

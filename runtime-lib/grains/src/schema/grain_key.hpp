@@ -9,6 +9,8 @@
 
 namespace janus::schema {
 
+// Returns the layout of a grain's key. Without a schema, it is a tuple of the types in `guessed`.
+Layout layout_of_key(Schema const& schema, json::array guessed);
 // Encodes the arguments TYPE KEY..., which have one word for each part of the key. Without a
 // schema, a part is a number if it looks like one. Throws Problem.
 StoreKey key_of(Schema const& schema, std::span<std::string const> words);

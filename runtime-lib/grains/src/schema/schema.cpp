@@ -1,9 +1,11 @@
 #include "schema/schema.hpp"
 
 #include <algorithm>
+#include <map>
 #include <span>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <janus/json.hpp>
 
@@ -70,6 +72,155 @@ struct ToBoostJson {
     }
 };
 
+// Turns a type of a schema into a layout. The order of the nodes is stored, and must not change.
+struct LayoutParser {
+    json::object const& types;    // the definitions of named types
+    json::object parameters = {}; // the type parameters that stand for unknown types
+    bool keeps_empty_structs = true;
+    Layout layout = {};
+    std::map<std::string, Layout::Id> named = {};
+
+    Layout run(json::value const& written)
+    {
+        layout.root = add(written);
+        return std::move(layout);
+    }
+
+    json::value const& definition_of(json::value const& written) const
+    {
+        json::value const* const found =
+            written.is_string() ? types.if_contains(written.get_string()) : nullptr;
+        return found != nullptr ? *found : written;
+    }
+
+    static std::string word_of(json::value const& definition)
+    {
+        return string_of(definition.is_array() ? definition.at(0) : definition);
+    }
+
+    static std::span<json::value const> parts_of(json::value const& definition)
+    {
+        return definition.is_array() ? std::span(definition.get_array()).subspan(1)
+                                     : std::span<json::value const>();
+    }
+
+    Layout::Id add(json::value const& written)
+    {
+        json::value const& definition = definition_of(written);
+        std::string const word = word_of(definition);
+        Form const form = detail::form_in_schema(word);
+        if (form == Form::record && parts_of(definition).empty() && !keeps_empty_structs) {
+            return layout.add(Form::empty_record);
+        }
+        if (form < Form::option) {
+            return layout.add(form);
+        }
+        if (form == Form::opaque) {
+            return parameters.contains(word) ? layout.add(Form::unknown) : layout.add_opaque(word);
+        }
+        if (written.is_string() && named.contains(string_of(written))) {
+            return named.at(string_of(written));
+        }
+        Layout::Id const id = layout.add(form);
+        if (written.is_string()) {
+            named[string_of(written)] = id;
+        }
+        Layout::Node node{form, members_of(definition, form), spell(written, false)};
+        if (std::string outline = spell(written, true); outline != node.name) {
+            node.outline = std::move(outline);
+        }
+        if (form == Form::array) {
+            node.length = definition.at(2).to_number<std::size_t>();
+        }
+        layout.node_of(id) = std::move(node);
+        return id;
+    }
+
+    std::vector<Member> members_of(json::value const& definition, Form form)
+    {
+        if (form == Form::option || form == Form::reply || family_of(form) == Form::list) {
+            return {Member{0, add(definition.at(1))}};
+        }
+        std::vector<Member> members;
+        for (json::value const& part : parts_of(definition)) {
+            auto const position = static_cast<std::uint32_t>(members.size());
+            members.push_back(form == Form::tuple
+                                  ? Member{position + 1, add(part), std::to_string(position)}
+                              : form == Form::actor ? protocol_of(part)
+                                                    : member_of(part));
+        }
+        return members;
+    }
+
+    Member protocol_of(json::value const& written)
+    {
+        Member protocol{.type = add(written.at(0)), .name = string_of(written.at(1))};
+        for (json::value const& name : parts_of(written)) {
+            protocol.wire_names.push_back(string_of(name));
+        }
+        return protocol;
+    }
+
+    // The type of a case of an enum or flags is a struct without fields.
+    Member member_of(json::value const& written)
+    {
+        static json::value const no_fields = json::array(1, "struct");
+        bool const is_value = written.at(1).is_number();
+        std::string const stored_name = string_of(stored_name_of(written));
+        return {detail::field_tag(stored_name),
+                add(is_value ? no_fields : written.at(1)),
+                string_of(written.at(0)),
+                stored_name,
+                is_value ? written.at(1).as_int64() : 0,
+                has_flag(written, "default"),
+                has_flag(written, "secret")};
+    }
+
+    // Returns a type's name for messages, which is close to Janus syntax.
+    std::string spell(json::value const& written, bool lists_members) const
+    {
+        // A name that begins with '#' merely identifies a type that may be recursive.
+        if (written.is_string() && !written.get_string().starts_with('#')) {
+            return string_of(written);
+        }
+        json::value const& definition = definition_of(written);
+        std::string const word = word_of(definition);
+        Form const form = detail::form_in_schema(word);
+        std::span<json::value const> const parts = parts_of(definition);
+        auto const element = [&] { return spell(definition.at(1), lists_members); };
+        std::vector<std::string> names;
+        switch (form) {
+        case Form::actor:
+            return "ActorRef";
+        case Form::option:
+            return '?' + element();
+        case Form::reply:
+            return element() == "()" ? "Reply[void]" : fmt::format("Reply[{}]", element());
+        case Form::array:
+            return fmt::format("array of {} {}", definition.at(2).to_number<std::size_t>(),
+                               element());
+        case Form::list:
+        case Form::set:
+        case Form::map:
+            return fmt::format("{} of {}", word, element());
+        case Form::tuple:
+            for (json::value const& part : parts) {
+                names.push_back(spell(part, lists_members));
+            }
+            return fmt::format("({})", fmt::join(names, ", "));
+        default:
+            if (!lists_members || parts.empty()) {
+                return word;
+            }
+            for (json::value const& member : parts) {
+                names.push_back(string_of(member.at(0)));
+            }
+            return fmt::format("{} {{ {} }}", form == Form::sum ? "enum" : word,
+                               fmt::join(names, ", "));
+        }
+    }
+};
+
 } // namespace
 
 json::value parse(std::string_view text)
@@ -92,150 +243,21 @@ std::string text_of(json::value const& value)
     return again.is_ok() ? again->to_text().to_std() : text;
 }
 
-Type::Type(json::value const& written, json::object const& types, bool is_in_key,
-           SchemaLookup const* lookup)
-    : written_(&written), definition_(&written), types_(&types), is_in_key_(is_in_key),
-      lookup_(lookup)
+Layout layout_of(json::value const& written)
 {
-    if (written.is_string() && types.contains(written.as_string())) {
-        definition_ = &types.at(written.as_string());
-    }
+    json::object const no_types;
+    return LayoutParser{no_types}.run(written);
 }
 
-std::string Type::form() const
+Layout Schema::layout_of(json::value const& written, LayoutFor use) const
 {
-    return !definition_ ? "unknown"
-                        : string_of(definition_->is_array() ? definition_->at(0) : *definition_);
-}
-
-bool Type::is_sequence() const
-{
-    std::string const is = form();
-    return is == "list" || is == "set" || is == "map" || is == "array";
-}
-
-bool Type::has_named_cases() const
-{
-    return form() == "union" || (form() == "enum" && !is_numbered());
-}
-
-bool Type::is_numbered() const
-{
-    bool const is_enum = form() == "enum" || form() == "flags";
-    return is_enum && is_in_key_;
-}
-
-int Type::bits() const
-{
-    std::string const is = form();
-    return is[0] == 'i' || is[0] == 'u' ? std::atoi(is.c_str() + 1) : 0;
-}
-
-bool Type::has_name() const
-{
-    return written_ && written_->is_string() && !written_->as_string().starts_with('#');
-}
-
-std::string Type::text(bool lists_members) const
-{
-    if (has_name()) {
-        return string_of(*written_);
+    LayoutParser parser{facts.at("types").as_object()};
+    if (use == LayoutFor::storage) {
+        // The arguments of an instance that C++ code has made are unknown.
+        parser.parameters = type_arguments();
+        parser.keeps_empty_structs = false;
     }
-    if (form() == "tuple") {
-        std::string parts;
-        for (Member const& part : members()) {
-            parts += (parts.empty() ? "" : ", ") + part.type.text(lists_members);
-        }
-        return '(' + parts + ')';
-    }
-    if (form() == "reply") {
-        std::string const content = element().text(lists_members);
-        return fmt::format("Reply[{}]", content == "()" ? "void" : content);
-    }
-    if (form() == "actor") {
-        return "ActorRef";
-    }
-    if (form() == "option") {
-        return '?' + element().text(lists_members);
-    }
-    if (is_sequence()) {
-        std::string const count = form() == "array" ? std::to_string(length()) + ' ' : "";
-        return fmt::format("{} of {}{}", form(), count, element().text(lists_members));
-    }
-    if (!lists_members || members().empty()) {
-        return form();
-    }
-    std::string names;
-    for (Member const& member : members()) {
-        names += (names.empty() ? "" : ", ") + member.name;
-    }
-    return fmt::format("{} {{ {} }}", form() == "union" ? "enum" : form(), names);
-}
-
-detail::WireKind Type::kind() const
-{
-    using Kind = detail::WireKind;
-    std::string const is = form();
-    if (is == "bool" || is == "char" || (bits() != 0 && is[0] == 'u')) {
-        return Kind::unsigned_number;
-    }
-    if (bits() != 0 || is_numbered() || is == "Duration" || is == "Timestamp") {
-        return Kind::signed_number;
-    }
-    return is == "f32"      ? Kind::float32
-           : is == "f64"    ? Kind::float64
-           : is == "option" ? Kind::mixed
-                            : Kind::bytes;
-}
-
-std::vector<Member> const& Type::members() const
-{
-    std::size_t const size =
-        definition_ && definition_->is_array() ? definition_->as_array().size() : 0;
-    for (std::size_t i = members_.size() + 1; i < size; ++i) {
-        json::value const& one = definition_->at(i);
-        if (form() == "tuple") {
-            members_.push_back({std::to_string(i - 1),
-                                static_cast<std::int64_t>(i),
-                                {one, *types_, is_in_key_, lookup_}});
-            continue;
-        }
-        static json::value const no_fields = json::array(1, "struct");
-        bool const is_value = one.at(1).is_number();
-        std::string const stored_name = string_of(stored_name_of(one));
-        members_.push_back({string_of(one.at(0)),
-                            detail::field_tag(stored_name),
-                            {is_value ? no_fields : one.at(1), *types_, is_in_key_, lookup_},
-                            is_value ? one.at(1).as_int64() : 0,
-                            has_flag(one, "default"),
-                            stored_name,
-                            has_flag(one, "secret")});
-    }
-    return members_;
-}
-
-std::vector<Protocol> Type::protocols() const
-{
-    std::vector<Protocol> all;
-    for (std::size_t i = 1; i < definition_->as_array().size(); ++i) {
-        json::array const& one = definition_->at(i).as_array();
-        all.push_back({{}, {one.at(0), *types_, false, lookup_}});
-        std::transform(one.begin() + 1, one.end(), std::back_inserter(all.back().names), string_of);
-    }
-    return all;
-}
-
-bool Type::is_grain_ref() const
-{
-    return lookup_ != nullptr && *lookup_ && !has_name() && form() == "struct" &&
-           members().size() == 2 && members()[0].name == "type" &&
-           members()[0].type.form() == "String" && members()[1].name == "key" &&
-           members()[1].type.form() == "Bytes";
-}
-
-Schema Type::schema_of_target(std::string const& type) const
-{
-    return {(*lookup_)(type).facts, *lookup_};
+    return parser.run(written);
 }
 
 Schema Schema::with_secret_key()
@@ -276,9 +298,9 @@ void Schema::add_secrets_of(Schema const& other)
 
 void Schema::mask_fields_missing_in(Schema const& later)
 {
-    Type const kept = later.state();
+    Layout const kept = later.state();
     for (json::value& member : std::span(facts.at("state").as_array()).subspan(1)) {
-        if (member_with(kept, detail::field_tag(string_of(stored_name_of(member)))) == nullptr) {
+        if (!Type(kept).has_member(detail::field_tag(string_of(stored_name_of(member))))) {
             member = json::array{member.at(0), member.at(1), stored_name_of(member), "secret"};
         }
     }
@@ -298,7 +320,7 @@ std::vector<std::vector<std::uint32_t>> Schema::places(std::string_view member) 
     return all;
 }
 
-std::vector<MigrationStep> Schema::steps() const
+std::vector<detail::StateTypes::Step> Schema::steps(LayoutFor use) const
 {
     auto const tags_of = [](json::value const& names) {
         std::vector<std::uint32_t> tags;
@@ -307,13 +329,13 @@ std::vector<MigrationStep> Schema::steps() const
         }
         return tags;
     };
-    std::vector<MigrationStep> all;
+    std::vector<detail::StateTypes::Step> all;
     if (json::value const* const listed = facts.as_object().if_contains("steps")) {
         for (json::value const& step : listed->as_array()) {
             all.push_back({step.at("from").to_number<std::uint32_t>(),
                            step.at("to").to_number<std::uint32_t>(),
-                           Type(step.at("reads"), facts.at("types").as_object()),
-                           tags_of(step.at("tests")), tags_of(step.at("writes"))});
+                           layout_of(step.at("reads"), use), tags_of(step.at("tests")),
+                           tags_of(step.at("writes"))});
         }
     }
     return all;
@@ -332,24 +354,6 @@ void Schema::bind(std::string_view parameter, std::string_view argument)
     bool const is_named = written.is_string() && types.contains(written.as_string());
     json::value definition = is_named ? types.at(written.as_string()) : written;
     types[parameter] = std::move(definition);
-}
-
-Member const* member_numbered(Type const& type, std::int64_t number)
-{
-    auto const found = std::ranges::find(type.members(), number, &Member::number);
-    return found == type.members().end() ? nullptr : &*found;
-}
-
-Member const* member_with(Type const& type, std::int64_t tag)
-{
-    auto const found = std::ranges::find(type.members(), tag, &Member::tag);
-    return found == type.members().end() ? nullptr : &*found;
-}
-
-Member const* member_named(Type const& type, std::string_view name)
-{
-    auto const found = std::ranges::find(type.members(), name, &Member::name);
-    return found == type.members().end() ? nullptr : &*found;
 }
 
 } // namespace janus::schema

@@ -22,7 +22,7 @@ namespace {
 using detail::append_varint;
 using detail::WireKind;
 
-void expect(bool holds, Type const& type, json::value const& value, std::string const& more = {})
+void expect(bool holds, Type type, json::value const& value, std::string const& more = {})
 {
     if (!holds) {
         throw Problem(fmt::format("{} is not a valid {}{}", text_of(value).substr(0, 60),
@@ -30,9 +30,9 @@ void expect(bool holds, Type const& type, json::value const& value, std::string 
     }
 }
 
-std::string names_in(Type const& type)
+std::string names_in(Type type)
 {
-    if (!type.has_name()) {
+    if (type.outline() != type.name()) {
         return {}; // the outline already lists them
     }
     std::string names;
@@ -42,30 +42,55 @@ std::string names_in(Type const& type)
     return names;
 }
 
-i128 number_of(Type const& type, json::value const& value)
+// Returns the kind that a type is always encoded with, or `mixed` if that depends on the value.
+WireKind kind_of(Type type, Encoding const& encoding)
 {
-    std::string const form = type.form();
-    if (form == "bool") {
+    Form const form = type.form();
+    if (form == Form::boolean || form == Form::character ||
+        (type.is_integer() && form >= Form::uint8)) {
+        return WireKind::unsigned_number;
+    }
+    if (type.is_integer() || form == Form::duration || form == Form::timestamp ||
+        (encoding.is_key && is_enum_or_flags(form))) {
+        return WireKind::signed_number;
+    }
+    return form == Form::float32   ? WireKind::float32
+           : form == Form::float64 ? WireKind::float64
+           : form == Form::option  ? WireKind::mixed
+                                   : WireKind::bytes;
+}
+
+int bits_of_integer(Form form)
+{
+    return 8 << (static_cast<int>(form) -
+                 static_cast<int>(form < Form::uint8 ? Form::int8 : Form::uint8));
+}
+
+i128 number_of(Type type, json::value const& value)
+{
+    Form const form = type.form();
+    if (form == Form::boolean) {
         expect(value.is_bool(), type, value);
         return value.as_bool() ? 1 : 0;
     }
-    if (form == "enum") {
-        Member const* const named =
-            value.is_string() ? member_named(type, string_of(value)) : nullptr;
+    if (form == Form::enumeration) {
+        Member const* const named = value.is_string() ? type.find_named(string_of(value)) : nullptr;
         expect(named != nullptr, type, value, names_in(type));
         return named->number;
     }
-    if (form == "Timestamp") {
+    if (form == Form::timestamp) {
         std::optional<Timestamp> const time = timestamp_of_json(value);
         expect(time.has_value(), type, value, "; write the milliseconds since 1970");
         return time->micros();
     }
     expect(value.is_int64() || value.is_uint64(), type, value);
     i128 const number = value.is_int64() ? i128{value.as_int64()} : i128{value.as_uint64()};
-    bool const has_sign = type.kind() != WireKind::unsigned_number;
-    int const bits = form == "char" ? 20 : type.bits() != 0 ? std::min(type.bits(), 100) : 64;
+    bool const has_sign = kind_of(type, {}) != WireKind::unsigned_number;
+    int const bits = form == Form::character ? 20
+                     : type.is_integer()     ? std::min(bits_of_integer(form), 100)
+                                             : 64;
     i128 const end = i128{1} << (has_sign ? bits - 1 : bits);
-    i128 unknown_flags = form == "flags" ? number : 0;
+    i128 unknown_flags = form == Form::flags ? number : 0;
     for (Member const& flag : type.members()) {
         unknown_flags &= ~flag.number;
     }
@@ -73,18 +98,18 @@ i128 number_of(Type const& type, json::value const& value)
     return number;
 }
 
-WireKind append_value(std::string& out, Type const& type, json::value const& value,
-                      Required required);
+WireKind append_value(std::string& out, Type type, json::value const& value,
+                      Encoding const& encoding);
 
-std::string element_of(Type const& type, json::value const& value, Required required)
+std::string element_of(Type type, json::value const& value, Encoding const& encoding)
 {
     std::string bytes;
-    WireKind const kind = append_value(bytes, type, value, required);
-    return type.kind() == WireKind::mixed ? static_cast<char>(kind) + bytes : bytes;
+    WireKind const kind = append_value(bytes, type, value, encoding);
+    return kind_of(type, encoding) == WireKind::mixed ? static_cast<char>(kind) + bytes : bytes;
 }
 
 // Returns the field with the value of an error, or an empty string if the record has no such field.
-std::string error_value_of(Type const& type, json::value const& record)
+std::string error_value_of(Type type, json::value const& record)
 {
     json::value const* const given =
         record.is_object() ? record.as_object().if_contains(detail::error_value_field) : nullptr;
@@ -98,12 +123,12 @@ std::string error_value_of(Type const& type, json::value const& record)
     return field;
 }
 
-std::string record_of(Type const& type, json::value const& value, Required required)
+std::string record_of(Type type, json::value const& value, Encoding const& encoding)
 {
-    bool const is_tuple = type.form() == "tuple";
+    bool const is_tuple = type.form() == Form::tuple;
     auto const is_field = [&](auto const& entry) {
         std::string const name(entry.key());
-        return member_named(type, name) != nullptr || name == error_type_member ||
+        return type.find_named(name) != nullptr || name == error_type_member ||
                name == detail::error_value_field;
     };
     expect(is_tuple ? value.is_array() && value.as_array().size() == type.members().size()
@@ -111,16 +136,16 @@ std::string record_of(Type const& type, json::value const& value, Required requi
            type, value, is_tuple ? "" : names_in(type));
     std::string bytes = error_value_of(type, value);
     for (Member const& field : type.members()) {
-        json::value const* const given = is_tuple
-                                             ? &value.at(static_cast<std::size_t>(field.tag - 1))
-                                             : value.as_object().if_contains(field.name);
-        if (given == nullptr && required == Required::all_fields && is_patch_field(field)) {
-            bytes += field_of_json(field.tag, field.type, nullptr);
+        json::value const* const given =
+            is_tuple ? &value.at(field.tag - 1) : value.as_object().if_contains(field.name);
+        if (given == nullptr && encoding.required == Required::all_fields &&
+            is_patch_field(type, field)) {
+            bytes += field_of_json(field.tag, type.type_of(field), nullptr);
             continue;
         }
         if (given == nullptr) {
-            std::optional<std::string> const omitted = omitted_field(field);
-            expect(omitted && required == Required::fields_without_default, type, value,
+            std::optional<std::string> const omitted = omitted_field(type, field);
+            expect(omitted && encoding.required == Required::fields_without_default, type, value,
                    fmt::format("{}: '{}' is missing", names_in(type), field.name));
             bytes += *omitted;
             continue;
@@ -128,55 +153,53 @@ std::string record_of(Type const& type, json::value const& value, Required requi
         if (field.is_secret) {
             refuse_mask(field.name, *given);
         }
-        bytes += member_of_json(field, *given, required);
+        bytes += member_of_json(type, field, *given, encoding);
     }
     return bytes;
 }
 
-std::string sequence_of(Type const& type, json::value const& value, Required required)
+std::string sequence_of(Type type, json::value const& value, Encoding const& encoding)
 {
-    std::string const form = type.form();
+    Form const form = type.form();
     json::array all = value.is_array() ? value.as_array() : json::array();
-    expect(value.is_array() || (value.is_object() && form == "map"), type, value);
+    expect(value.is_array() || (value.is_object() && form == Form::map), type, value);
     for (auto const& entry : value.is_object() ? value.as_object() : json::object()) {
         all.push_back(json::array{entry.key(), entry.value()});
     }
-    expect(form != "array" || all.size() == type.length(), type, value);
+    expect(form != Form::array || all.size() == type.length(), type, value);
     Type const element = type.element();
     std::string bytes;
-    append_varint(bytes, u128{all.size()} << 3 | static_cast<unsigned>(element.kind()));
+    append_varint(bytes, u128{all.size()} << 3 | static_cast<unsigned>(kind_of(element, encoding)));
     std::set<std::string> keys;
     for (json::value const& one : all) {
-        bytes += element_of(element, one, required);
-        if (form == "map" || form == "set") {
-            std::string key = form == "map"
-                                  ? element_of(element.members()[0].type, one.at(0), required)
-                                  : element_of(element, one, required);
+        bytes += element_of(element, one, encoding);
+        if (form == Form::map || form == Form::set) {
+            std::string key = form == Form::map ? element_of(element.member(1), one.at(0), encoding)
+                                                : element_of(element, one, encoding);
             expect(keys.insert(std::move(key)).second, type, value, ": a key appears twice");
         }
     }
     return bytes;
 }
 
-std::string case_of(Type const& type, json::value const& value, Required required)
+std::string case_of(Type type, json::value const& value, Encoding const& encoding)
 {
     json::value const whole =
         value.is_string() ? json::object{{value.as_string(), json::object()}} : value;
     bool const is_one = whole.is_object() && whole.as_object().size() == 1;
     Member const* const held =
-        is_one ? member_named(type, whole.as_object().begin()->key_c_str()) : nullptr;
+        is_one ? type.find_named(whole.as_object().begin()->key_c_str()) : nullptr;
     expect(held != nullptr, type, value, names_in(type));
     std::string bytes;
     append_varint(bytes, static_cast<u128>(held->tag));
-    return bytes + record_of(held->type, whole.at(held->name), required);
+    return bytes + record_of(type.type_of(*held), whole.at(held->name), encoding);
 }
 
-std::string flags_of(Type const& type, json::value const& value)
+std::string flags_of(Type type, json::value const& value)
 {
     std::vector<detail::EnumNames::Case> cases;
     for (Member const& flag : type.members()) {
-        cases.push_back(
-            {static_cast<std::uint64_t>(flag.number), static_cast<std::uint32_t>(flag.tag)});
+        cases.push_back({static_cast<std::uint64_t>(flag.number), flag.tag});
     }
     std::string counted;
     detail::EnumNames{cases, true}.append(counted,
@@ -185,53 +208,54 @@ std::string flags_of(Type const& type, json::value const& value)
 }
 
 // Replaces the parts of the key in a `GrainRef` with their bytes.
-json::value with_encoded_key(Type const& type, json::value reference)
+json::value with_encoded_key(json::value reference, SchemaLookup const& lookup)
 {
     json::object* const fields = reference.if_object();
     if (fields != nullptr && fields->contains("key") && fields->contains("type")) {
         json::value& key = fields->at("key");
         refuse_mask("key", key);
         if (key.is_array() && fields->at("type").is_string()) {
-            Schema const target = type.schema_of_target(string_of(fields->at("type")));
+            Schema const target = {lookup(string_of(fields->at("type"))).facts, lookup};
             key = hexadecimal(key_of_parts(target, key.get_array()));
         }
     }
     return reference;
 }
 
-std::string body_of(Type const& type, json::value const& value, Required required)
+std::string body_of(Type type, json::value const& value, Encoding const& encoding)
 {
-    std::string const form = type.form();
-    if (form == "String" || form == "Bytes") {
+    Form const form = type.form();
+    if (form == Form::string || form == Form::bytes) {
         expect(value.is_string(), type, value);
-        return form == "Bytes" ? from_hexadecimal(string_of(value)) : string_of(value);
+        return form == Form::bytes ? from_hexadecimal(string_of(value)) : string_of(value);
     }
-    if (type.is_grain_ref()) {
-        return record_of(type, with_encoded_key(type, value), required);
+    if (encoding.lookup && is_grain_ref(type)) {
+        return record_of(type, with_encoded_key(value, encoding.lookup), encoding);
     }
-    if (form == "struct" || form == "tuple") {
-        return record_of(type, value, required);
+    if (form == Form::record || form == Form::tuple) {
+        return record_of(type, value, encoding);
     }
-    if (form == "flags") {
+    if (form == Form::flags) {
         return flags_of(type, value);
     }
-    if (!type.has_named_cases() && !type.is_sequence()) {
+    if (!type.has_cases() && !type.is_sequence()) {
         throw Problem(fmt::format("only a program can write a value of the type {}", type.name()));
     }
-    return type.has_named_cases() ? case_of(type, value, required)
-                                  : sequence_of(type, value, required);
+    return type.has_cases() ? case_of(type, value, encoding) : sequence_of(type, value, encoding);
 }
 
-WireKind append_value(std::string& out, Type const& type, json::value const& value,
-                      Required required)
+WireKind append_value(std::string& out, Type type, json::value const& value,
+                      Encoding const& encoding)
 {
-    switch (type.kind()) {
+    switch (kind_of(type, encoding)) {
     case WireKind::mixed:
         if (value.is_null()) {
             return WireKind::null;
         }
-        out += element_of(type.element(), value, required);
-        return type.element().kind() == WireKind::mixed ? WireKind::some : type.element().kind();
+        out += element_of(type.element(), value, encoding);
+        return kind_of(type.element(), encoding) == WireKind::mixed
+                   ? WireKind::some
+                   : kind_of(type.element(), encoding);
     case WireKind::unsigned_number:
         append_varint(out, static_cast<u128>(number_of(type, value)));
         break;
@@ -247,9 +271,9 @@ WireKind append_value(std::string& out, Type const& type, json::value const& val
         detail::append_fixed(out, std::bit_cast<std::uint64_t>(value.to_number<double>()), 8);
         break;
     default:
-        detail::append_counted(out, body_of(type, value, required));
+        detail::append_counted(out, body_of(type, value, encoding));
     }
-    return type.kind();
+    return kind_of(type, encoding);
 }
 
 } // namespace
@@ -263,26 +287,28 @@ void refuse_mask(std::string_view field, json::value const& value)
     }
 }
 
-std::string field_of_json(std::int64_t tag, Type const& type, json::value const& value,
-                          Required required)
+std::string field_of_json(std::uint32_t tag, Type type, json::value const& value,
+                          Encoding const& encoding)
 {
     std::string bytes;
-    auto const kind = static_cast<unsigned>(append_value(bytes, type, value, required));
+    auto const kind = static_cast<unsigned>(append_value(bytes, type, value, encoding));
     std::string key;
     append_varint(key, static_cast<u128>(tag) << 3 | kind);
     return key + bytes;
 }
 
-bool is_patch_field(Member const& field)
+bool is_patch_field(Type owner, Member const& field)
 {
-    return field.type.form() == "option" && field.type.element().form() == "option" &&
+    Type const type = owner.type_of(field);
+    return type.form() == Form::option && type.element().form() == Form::option &&
            field.name.find_first_not_of("0123456789") != field.name.npos;
 }
 
-std::string member_of_json(Member const& field, json::value const& value, Required required)
+std::string member_of_json(Type owner, Member const& field, json::value const& value,
+                           Encoding const& encoding)
 {
-    if (!value.is_null() || !is_patch_field(field)) {
-        return field_of_json(field.tag, field.type, value, required);
+    if (!value.is_null() || !is_patch_field(owner, field)) {
+        return field_of_json(field.tag, owner.type_of(field), value, encoding);
     }
     std::string bytes;
     append_varint(bytes, static_cast<u128>(field.tag) << 3 | static_cast<unsigned>(WireKind::some));
@@ -290,13 +316,13 @@ std::string member_of_json(Member const& field, json::value const& value, Requir
 }
 
 // A node refuses a message that lacks a field without a default, even an optional one.
-std::optional<std::string> omitted_field(Member const& field)
+std::optional<std::string> omitted_field(Type owner, Member const& field)
 {
     if (field.has_default) {
         return "";
     }
-    if (field.type.form() == "option") {
-        return field_of_json(field.tag, field.type, nullptr);
+    if (owner.type_of(field).form() == Form::option) {
+        return field_of_json(field.tag, owner.type_of(field), nullptr);
     }
     return std::nullopt;
 }

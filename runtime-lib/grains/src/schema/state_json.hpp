@@ -19,28 +19,39 @@ enum class Secrets { masked, revealed };
 
 // With `Secrets::masked`, `secret_mask` replaces the value of a secret field. It also replaces a
 // field or a case that the schema lacks, because another version may have marked that as secret.
-json::value json_of_record(Type const& type, std::string_view fields,
+// Without `lookup`, the key in a `GrainRef` is only bytes.
+json::value json_of_record(Type type, std::string_view fields, SchemaLookup const& lookup,
                            Secrets secrets = Secrets::masked);
 
 // Says which fields the JSON of a struct or a case must have. Stored state needs all, so that a
 // forgotten field is not reset. A message may leave out optional fields and those with a default.
 enum class Required { all_fields, fields_without_default };
 
-// Returns the encoded field, including its key.
-std::string field_of_json(std::int64_t tag, Type const& type, json::value const& value,
-                          Required required = Required::all_fields);
+// Says how JSON is encoded.
+struct Encoding {
+    SchemaLookup lookup = {}; // without it, the key in a `GrainRef` must be given as bytes
+    Required required = Required::all_fields;
+    bool is_key = false; // in the key of a grain, enums and flags are encoded as numbers
+};
 
-// Returns whether the field has a name and a type `??T`. The JSON lacks such a field if its outer
-// option is null, so `null` in the JSON means `Some(null)`.
-bool is_patch_field(Member const& field);
+// Returns the encoded field, including its key.
+std::string field_of_json(std::uint32_t tag, Type type, json::value const& value,
+                          Encoding const& encoding = {});
+
+// Returns whether a field of `owner` has a name and a type `??T`. The JSON lacks such a field if
+// its outer option is null, so `null` in the JSON means `Some(null)`.
+bool is_patch_field(Type owner, Member const& field);
 
 // Works like `field_of_json` for a field of a struct or a case.
-std::string member_of_json(Member const& field, json::value const& value,
-                           Required required = Required::all_fields);
+std::string member_of_json(Type owner, Member const& field, json::value const& value,
+                           Encoding const& encoding);
 
 // Returns what a message contains in place of a field that its JSON leaves out, or nothing if the
 // field is required.
-std::optional<std::string> omitted_field(Member const& field);
+std::optional<std::string> omitted_field(Type owner, Member const& field);
+
+// Returns whether this is a struct without a name that has the fields of a `GrainRef`.
+bool is_grain_ref(Type type);
 
 // Throws if the new value of a secret field is `secret_mask`, which would overwrite the secret.
 void refuse_mask(std::string_view field, json::value const& value);

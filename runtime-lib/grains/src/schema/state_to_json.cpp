@@ -21,21 +21,21 @@ namespace {
 using detail::ByteCursor;
 using Kind = detail::WireKind;
 
-template <class T> json::value json_of_number(Type const& type, T number)
+template <class T> json::value json_of_number(Type type, T number)
 {
     if (!detail::fits<std::int64_t>(number)) {
         return detail::fits<std::uint64_t>(number) ? json::value(static_cast<std::uint64_t>(number))
                                                    : json::value(to_text(number).to_std());
     }
     auto const small = static_cast<std::int64_t>(number);
-    if (type.form() == "Timestamp") {
+    if (type.form() == Form::timestamp) {
         return json_of_timestamp(Timestamp::from_microseconds(small));
     }
-    if (Member const* const named =
-            type.form() == "enum" ? member_numbered(type, small) : nullptr) {
+    auto const named = std::ranges::find(type.members(), small, &Member::number);
+    if (type.form() == Form::enumeration && named != type.members().end()) {
         return json::value(named->name);
     }
-    return type.form() == "bool" ? json::value(small != 0) : json::value(small);
+    return type.form() == Form::boolean ? json::value(small != 0) : json::value(small);
 }
 
 json::value json_of_float(double number)
@@ -45,28 +45,32 @@ json::value json_of_float(double number)
 
 class Decoder {
 public:
-    explicit Decoder(Secrets secrets) : masks_(secrets == Secrets::masked) {}
+    Decoder(SchemaLookup const& lookup, Secrets secrets)
+        : lookup_(lookup), masks_(secrets == Secrets::masked)
+    {}
 
-    json::value record(Type const& type, std::string_view bytes)
+    json::value record(Type type, std::string_view bytes)
     {
         json::object fields;
         for (ByteCursor from(bytes); !from.at_end();) {
             u128 const key = from.varint();
             auto const tag = static_cast<std::int64_t>(key >> 3);
-            Member const* const known = member_with(type, tag);
+            Member const* const known = type.find(tag);
             if (known == nullptr && tag == detail::field_tag(detail::error_value_field)) {
                 add_error_value(fields, from);
                 continue;
             }
             auto const kind = static_cast<Kind>(key & 7);
-            json::value held = value(known ? known->type : Type(), kind, from);
-            bool const is_masked = masks_ && (known ? known->is_secret : type.form() == "struct");
-            if (is_masked || kind != Kind::null || known == nullptr || !is_patch_field(*known)) {
+            json::value held = value(known ? type.type_of(*known) : Type(), kind, from);
+            bool const is_masked =
+                masks_ && (known ? known->is_secret : type.form() == Form::record);
+            if (is_masked || kind != Kind::null || known == nullptr ||
+                !is_patch_field(type, *known)) {
                 fields[known ? known->name : '#' + std::to_string(tag)] =
                     is_masked ? json::value(secret_mask) : std::move(held);
             }
         }
-        if (type.form() != "tuple") {
+        if (type.form() != Form::tuple) {
             return fields;
         }
         json::array parts;
@@ -90,17 +94,17 @@ private:
         }
     }
 
-    json::value value(Type const& type, Kind kind, ByteCursor& from)
+    json::value value(Type type, Kind kind, ByteCursor& from)
     {
         check(++depth_ <= 3 * detail::max_nesting);
-        json::value made =
-            type.form() == "option" ? value(type.element(), kind, from) : plain(type, kind, from);
+        json::value made = type.form() == Form::option ? value(type.element(), kind, from)
+                                                       : plain(type, kind, from);
         check(!from.failed());
         --depth_;
         return made;
     }
 
-    json::value plain(Type const& type, Kind kind, ByteCursor& from)
+    json::value plain(Type type, Kind kind, ByteCursor& from)
     {
         switch (kind) {
         case Kind::unsigned_number:
@@ -122,12 +126,12 @@ private:
         return nullptr;
     }
 
-    json::value grain_ref(Type const& type, std::string_view bytes)
+    json::value grain_ref(Type type, std::string_view bytes)
     {
-        static json::value const stored =
-            parse(R"(["struct", ["type", "String"], ["key", "Bytes"]])");
-        json::object const no_types;
-        json::value reference = record(Type(stored, no_types), bytes);
+        // Unlike `type`, this layout never masks the key.
+        static Layout const stored =
+            layout_of(parse(R"(["struct", ["type", "String"], ["key", "Bytes"]])"));
+        json::value reference = record(stored, bytes);
         json::value const* const name = reference.as_object().if_contains("type");
         json::value* const key = reference.as_object().if_contains("key");
         if (name == nullptr || key == nullptr || !name->is_string() || !key->is_string()) {
@@ -135,7 +139,7 @@ private:
         }
         auto const [known, is_new] = targets_.try_emplace(string_of(*name));
         if (is_new) {
-            known->second = type.schema_of_target(known->first);
+            known->second = lookup_(known->first);
         }
         // The mark on the field says that some grain which accepts these messages has a secret key.
         bool const is_marked = type.members()[1].is_secret;
@@ -157,14 +161,11 @@ private:
     std::optional<json::value> parts_of_key(Schema const& target, std::string const& key)
     {
         int const depth = depth_;
-        json::object const no_types;
-        json::value const any = json::array(1, "tuple");
         ByteCursor field(key);
         field.varint();
         try {
-            json::value parts = record(target.facts.is_null() ? Type(any, no_types) : target.key(),
-                                       field.counted());
-            if (key_of_parts(target, parts.as_array()) == key) {
+            json::value parts = record(layout_of_key(target, {}), field.counted());
+            if (key_of_parts({target.facts, lookup_}, parts.as_array()) == key) {
                 return parts;
             }
         } catch (Problem const&) {
@@ -173,56 +174,56 @@ private:
         return std::nullopt;
     }
 
-    json::value body(Type const& type, std::string_view bytes)
+    json::value body(Type type, std::string_view bytes)
     {
-        std::string const form = type.form();
-        if (type.is_grain_ref()) {
+        Form const form = type.form();
+        if (lookup_ && is_grain_ref(type)) {
             return grain_ref(type, bytes);
         }
-        if (form == "struct" || form == "tuple") {
+        if (form == Form::record || form == Form::tuple) {
             return record(type, bytes);
         }
         if (type.is_sequence()) {
             return sequence(type, ByteCursor(bytes));
         }
-        if (form == "flags") {
+        if (form == Form::flags) {
             return flags(type, ByteCursor(bytes));
         }
-        if (form == "union" || form == "enum") {
+        if (type.has_cases()) {
             ByteCursor from(bytes);
-            if (Member const* const held =
-                    member_with(type, static_cast<std::int64_t>(from.varint()))) {
-                return from.at_end() ? json::value(held->name)
-                                     : json::object{{held->name, record(held->type, from.rest())}};
+            if (Member const* const held = type.find(static_cast<std::int64_t>(from.varint()))) {
+                return from.at_end()
+                           ? json::value(held->name)
+                           : json::object{{held->name, record(type.type_of(*held), from.rest())}};
             }
             if (masks_ && !from.at_end()) {
                 return json::value(secret_mask);
             }
         }
-        if (masks_ && form != "String" && form != "Bytes" && may_hold_grain_ref(bytes)) {
+        if (masks_ && form != Form::string && form != Form::bytes && may_hold_grain_ref(bytes)) {
             return json::value(secret_mask);
         }
         bool const is_text =
-            form == "String" || (form != "Bytes" && std::ranges::all_of(bytes, [](char c) {
-                                     return c >= ' ' && c <= '~';
-                                 }));
+            form == Form::string || (form != Form::bytes && std::ranges::all_of(bytes, [](char c) {
+                                         return c >= ' ' && c <= '~';
+                                     }));
         return json::value(is_text ? std::string(bytes) : hexadecimal(bytes));
     }
 
     // See janus/detail/codec/enum_names.hpp.
-    static json::value flags(Type const& type, ByteCursor from)
+    static json::value flags(Type type, ByteCursor from)
     {
         std::int64_t bits = 0;
         while (!from.at_end()) {
             auto const tag = static_cast<std::int64_t>(from.varint());
-            Member const* const flag = member_with(type, tag);
+            Member const* const flag = type.find(tag);
             check(flag != nullptr || tag == 0);
             bits |= flag != nullptr ? flag->number : static_cast<std::int64_t>(from.varint());
         }
         return bits;
     }
 
-    json::value sequence(Type const& type, ByteCursor from)
+    json::value sequence(Type type, ByteCursor from)
     {
         u128 const header = from.varint();
         check(header >> 3 <= from.rest().size());
@@ -231,7 +232,7 @@ private:
         while (all.size() < header >> 3) {
             all.push_back(value(element, static_cast<Kind>(header & 7), from));
         }
-        if (type.form() != "map" || element.members().at(0).type.form() != "String") {
+        if (type.form() != Form::map || element.member(1).form() != Form::string) {
             return all;
         }
         json::object entries;
@@ -248,6 +249,7 @@ private:
         }
     }
 
+    SchemaLookup const& lookup_;
     bool masks_;
     int depth_ = 0;
     std::map<std::string, Schema> targets_; // of the references so far, by type
@@ -255,15 +257,23 @@ private:
 
 } // namespace
 
+bool is_grain_ref(Type type)
+{
+    return type.outline() == "struct { type, key }" &&
+           type.type_of(type.members()[0]).form() == Form::string &&
+           type.type_of(type.members()[1]).form() == Form::bytes;
+}
+
 bool may_hold_grain_ref(std::string_view bytes)
 {
     return detail::may_hold_counted_field(bytes, "type") &&
            detail::may_hold_counted_field(bytes, "key");
 }
 
-json::value json_of_record(Type const& type, std::string_view fields, Secrets secrets)
+json::value json_of_record(Type type, std::string_view fields, SchemaLookup const& lookup,
+                           Secrets secrets)
 {
-    return Decoder(secrets).record(type, fields);
+    return Decoder(lookup, secrets).record(type, fields);
 }
 
 json::value json_of_timestamp(Timestamp time)

@@ -12,13 +12,9 @@
 
 namespace janus::schema {
 struct Schema;
-class Type;
 } // namespace janus::schema
 
 namespace janus::detail {
-
-/// Returns the layout of a type, with its names. A type parameter without an argument is opaque.
-Layout layout_in_schema(schema::Type const& type);
 
 struct StateTypes {
     /// One `migrate` block.

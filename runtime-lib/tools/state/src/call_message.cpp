@@ -28,9 +28,9 @@ using Names = std::vector<std::string>;
 struct MessageCase {
     std::string protocol;
     std::uint32_t revision;
-    Member member;
-
-    std::string full_name() const { return protocol + '.' + member.name; }
+    std::string name;
+    std::uint32_t tag;
+    Type fields;
 };
 
 // Returns the index of the one full name that is `name` or ends with `.name`.
@@ -50,42 +50,46 @@ std::size_t find_name(Names const& full_names, std::string const& name, std::str
             : ambiguity_text(name, matches));
 }
 
-std::vector<Member> fields_to_give(Member const& message)
+std::vector<Member> fields_to_give(MessageCase const& message)
 {
-    std::vector<Member> fields = message.type.members();
-    std::erase_if(fields, [](Member const& field) { return field.type.form() == "reply"; });
+    std::vector<Member> fields;
+    std::ranges::copy_if(
+        message.fields.members(), std::back_inserter(fields),
+        [&](Member const& field) { return message.fields.type_of(field).form() != Form::reply; });
     return fields;
 }
 
 // Fields without names are called 0, 1 and so on.
-bool has_positional_fields(Member const& message)
+bool has_positional_fields(MessageCase const& message)
 {
     std::vector<Member> const fields = fields_to_give(message);
     return !fields.empty() && std::isdigit(fields[0].name[0]) != 0;
 }
 
 // Returns, for example, `Deposit { amount: i64 }` or `Promote(enum { Basic, Gold })`.
-std::string signature_of(Member const& message)
+std::string signature_of(MessageCase const& message)
 {
     bool const is_positional = has_positional_fields(message);
     Names fields;
     for (Member const& field : fields_to_give(message)) {
-        fields.push_back((is_positional ? "" : field.name + ": ") + field.type.outline());
+        fields.push_back((is_positional ? "" : field.name + ": ") +
+                         std::string(message.fields.type_of(field).outline()));
     }
     return fields.empty()  ? message.name
            : is_positional ? fmt::format("{}({})", message.name, fmt::join(fields, ", "))
                            : fmt::format("{} {{ {} }}", message.name, fmt::join(fields, ", "));
 }
 
-std::vector<MessageCase> cases_of(Schema const& grain)
+// `messages` is the layout of the grain's messages, and must outlive the result.
+std::vector<MessageCase> cases_of(Schema const& grain, Type messages)
 {
     std::vector<MessageCase> cases;
     std::size_t index = 0;
-    for (Protocol const& protocol : grain.messages().protocols()) {
+    for (Member const& protocol : messages.members()) {
         auto const revision = grain.facts.at("revisions").at(index++).to_number<std::uint32_t>();
-        if (protocol.type.has_named_cases()) {
-            for (Member const& member : protocol.type.members()) {
-                cases.push_back({protocol.names.at(0), revision, member});
+        if (Type const type = messages.type_of(protocol); type.has_cases()) {
+            for (Member const& one : type.members()) {
+                cases.push_back({protocol.name, revision, one.name, one.tag, type.type_of(one)});
             }
         }
     }
@@ -96,23 +100,23 @@ Names signatures_of(std::vector<MessageCase> const& cases)
 {
     Names signatures;
     for (MessageCase const& one : cases) {
-        signatures.push_back(signature_of(one.member));
+        signatures.push_back(signature_of(one));
     }
     return signatures;
 }
 
-MessageCase find_case(Schema const& grain, std::string const& name)
+MessageCase find_case(Schema const& grain, std::vector<MessageCase> const& cases,
+                      std::string const& name)
 {
-    std::vector<MessageCase> const cases = cases_of(grain);
     Names names;
     for (MessageCase const& one : cases) {
-        names.push_back(one.full_name());
+        names.push_back(one.protocol + '.' + one.name);
     }
     return cases[find_name(names, name, grain.name() + " has no message", signatures_of(cases))];
 }
 
 // One field without a name is given as its value, and several as an array.
-json::object arguments_by_name(Member const& message, json::value const& given)
+json::object arguments_by_name(MessageCase const& message, json::value const& given)
 {
     std::vector<Member> const fields = fields_to_give(message);
     bool const is_positional = has_positional_fields(message);
@@ -135,9 +139,9 @@ json::object arguments_by_name(Member const& message, json::value const& given)
 }
 
 // Encodes a field whose type is written as in a schema.
-std::string plain_field(std::int64_t tag, char const* type, json::value const& value)
+std::string plain_field(std::uint32_t tag, char const* type, json::value const& value)
 {
-    return field_of_json(tag, Type(parse(type), json::object()), value);
+    return field_of_json(tag, layout_of(parse(type)), value);
 }
 
 std::string counted_field(std::string_view name, std::string_view bytes)
@@ -147,17 +151,19 @@ std::string counted_field(std::string_view name, std::string_view bytes)
     return field;
 }
 
-std::string encode_argument(Member const& message, Member const& field, json::value const* given)
+std::string encode_argument(MessageCase const& message, Member const& field,
+                            json::value const* given, SchemaLookup const& lookup)
 {
     if (given == nullptr) {
-        if (std::optional<std::string> const omitted = omitted_field(field)) {
+        if (std::optional<std::string> const omitted = omitted_field(message.fields, field)) {
             return *omitted;
         }
         throw Problem(fmt::format("the field '{}' is missing; the message is {}", field.name,
                                   signature_of(message)));
     }
     try {
-        return member_of_json(field, *given, Required::fields_without_default);
+        return member_of_json(message.fields, field, *given,
+                              {lookup, Required::fields_without_default});
     } catch (Problem const& problem) {
         throw Problem(
             fmt::format("the field '{}' of {}: {}", field.name, message.name, problem.what()));
@@ -165,8 +171,8 @@ std::string encode_argument(Member const& message, Member const& field, json::va
 }
 
 // The first `Reply` field becomes the message's only call, and any further ones have no caller.
-std::string encode_case(Member const& message, json::object const& arguments,
-                        std::optional<Type>& reply)
+std::string encode_case(MessageCase const& message, json::object const& arguments,
+                        CallMessage& call)
 {
     std::vector<Member> const expected = fields_to_give(message);
     for (auto const& argument : arguments) {
@@ -178,23 +184,25 @@ std::string encode_case(Member const& message, json::object const& arguments,
     }
     std::string bytes;
     detail::append_varint(bytes, static_cast<u128>(message.tag));
-    for (Member const& field : message.type.members()) {
-        if (field.type.form() != "reply") {
-            bytes += encode_argument(message, field, arguments.if_contains(field.name));
+    for (Member const& field : message.fields.members()) {
+        if (message.fields.type_of(field).form() != Form::reply) {
+            bytes +=
+                encode_argument(message, field, arguments.if_contains(field.name), call.lookup);
             continue;
         }
-        bytes += plain_field(field.tag, R"("u64")", reply ? 0 : 1);
-        if (!reply) {
-            reply = field.type;
+        bytes += plain_field(field.tag, R"("u64")", call.reply ? 0 : 1);
+        if (!call.reply) {
+            call.reply = *message.fields.layout;
+            call.reply->root = field.type;
         }
     }
     return bytes;
 }
 
 // The value of a `Reply[void]` is an empty tuple.
-json::value shown_value(Type const& type, json::value value)
+json::value shown_value(Type type, json::value value)
 {
-    return type.form() == "tuple" && type.members().empty() ? json::value() : std::move(value);
+    return type.form() == Form::tuple && type.members().empty() ? json::value() : std::move(value);
 }
 
 } // namespace
@@ -212,20 +220,23 @@ std::string find_grain_type(List<String> const& types, std::string const& name)
 CallMessage encode_call(Schema const& grain, std::span<std::string const> words, Duration timeout)
 {
     namespace field = detail::wire_field;
-    std::size_t const case_at = 1 + grain.key().members().size();
+    Layout const key = grain.key();
+    Layout const messages = grain.messages();
+    std::vector<MessageCase> const cases = cases_of(grain, messages);
+    std::size_t const case_at = 1 + Type(key).members().size();
     if (words.size() <= case_at || words.size() > case_at + 2) {
         throw Problem(fmt::format(
             "the key of {} is {}; pass one argument for each part, then the message, and then its "
             "fields as one argument of JSON. The messages are {}",
-            grain.name(), grain.key().outline(), fmt::join(signatures_of(cases_of(grain)), ", ")));
+            grain.name(), Type(key).outline(), fmt::join(signatures_of(cases), ", ")));
     }
-    MessageCase const message = find_case(grain, words[case_at]);
+    MessageCase const message = find_case(grain, cases, words[case_at]);
     json::object const arguments = words.size() > case_at + 1
-                                       ? arguments_by_name(message.member, parse(words.back()))
+                                       ? arguments_by_name(message, parse(words.back()))
                                        : json::object();
     CallMessage call;
-    std::string content =
-        counted_field(field::content, encode_case(message.member, arguments, call.reply));
+    call.lookup = grain.lookup;
+    std::string content = counted_field(field::content, encode_case(message, arguments, call));
     content += plain_field(detail::field_tag(field::request), R"("u64")", 1);
     content += plain_field(detail::field_tag(field::acknowledged), R"("bool")", !call.reply);
     content += plain_field(detail::field_tag(field::time_left), R"("i64")", timeout.millis());
@@ -252,10 +263,10 @@ json::value decode_reply(CallMessage const& message, std::string_view content, S
     if (!message.reply) {
         return nullptr;
     }
-    Type const whole = message.reply->element();
-    Type const& type = whole.members().at(0).type;
-    json::value value = json_of_record(whole, content, secrets).at(0);
-    Member const* const ok = type.form() == "union" ? member_with(type, 1) : nullptr;
+    Type const whole = Type(*message.reply).element();
+    Type const type = whole.member(1);
+    json::value value = json_of_record(whole, content, message.lookup, secrets).at(0);
+    Member const* const ok = type.form() == Form::sum ? type.find(1) : nullptr;
     if (ok == nullptr || ok->name != "Ok") {
         return shown_value(type, std::move(value));
     }
@@ -263,7 +274,7 @@ json::value decode_reply(CallMessage const& message, std::string_view content, S
         throw CallProblem(CallExit::handler_failed,
                           "the handler replied with an error: " + text_of(error->at("value")));
     }
-    return shown_value(ok->type.members().at(0).type, value.at("Ok").at("value"));
+    return shown_value(type.type_of(*ok).member(1), value.at("Ok").at("value"));
 }
 
 CallProblem problem_of(AskError const& error)

@@ -30,14 +30,15 @@ struct CallProblem : schema::Problem {
 
 struct CallMessage {
     std::string frame;
-    std::optional<schema::Type> reply; // empty if the case has no `Reply` field
+    std::optional<schema::Layout> reply; // empty if the case has no `Reply` field
+    schema::SchemaLookup lookup;         // describes the grains that the reply refers to
 };
 
 /// Returns the one full name in `types` that is `name` or ends with `.name`. Throws CallProblem.
 std::string find_grain_type(List<String> const& types, std::string const& name);
 
 /// Encodes the arguments TYPE KEY... CASE [JSON] as a request. `grain` is the node's description of
-/// the type, and must outlive the result. Throws Problem.
+/// the type. Throws Problem.
 CallMessage encode_call(schema::Schema const& grain, std::span<std::string const> words,
                         Duration timeout);
 

@@ -16,16 +16,16 @@ namespace {
 
 using namespace janus::schema;
 
-// Holds the fields that lead from the state to a place. They refer to their schema.
+// Holds the fields that lead from the state to a place.
 using FieldChain = std::vector<Member>;
 
 // Returns fewer fields than there are names if the schema lacks one.
-FieldChain follow_names(Schema const& schema, std::vector<std::string> const& names)
+FieldChain follow_names(Type state, std::vector<std::string> const& names)
 {
     FieldChain chain;
     for (std::string const& name : names) {
-        Type const type = chain.empty() ? schema.state() : chain.back().type;
-        if (type.form() != "struct") {
+        Type const type = chain.empty() ? state : state.type_of(chain.back());
+        if (type.form() != Form::record) {
             break;
         }
         auto const field = std::ranges::find_if(type.members(), [&](Member const& one) {
@@ -62,7 +62,7 @@ std::string describe_meaning(FieldChain const& chain)
 std::ptrdiff_t count_unreadable_fields(Schema const& version, std::string const& layout)
 {
     using detail::LayoutDifference;
-    detail::Layout const stored = detail::Layout::decode(layout).value_or(detail::Layout());
+    Layout const stored = Layout::decode(layout).value_or(Layout());
     return std::ranges::count_if(detail::compare_layouts(stored, detail::StateTypes(version).fields,
                                                          detail::LayoutUse::state),
                                  [](LayoutDifference const& one) {
@@ -72,30 +72,31 @@ std::ptrdiff_t count_unreadable_fields(Schema const& version, std::string const&
 }
 
 // The types of the other fields stay as they are, because their bytes do.
-std::string layout_after_edit(Schema const& version, std::string const& layout, std::int64_t tag)
+std::string layout_after_edit(Schema const& version, std::string const& layout, std::uint32_t tag)
 {
-    std::optional<detail::Layout> const stored = detail::Layout::decode(layout);
+    std::optional<Layout> const stored = Layout::decode(layout);
     detail::StateTypes types(version);
     if (!stored || layout.empty() || layout == types.encoded_fields) {
         return layout;
     }
     std::erase_if(types.fields.members_of(types.fields.root),
-                  [&](detail::Layout::Member const& field) { return field.tag != tag; });
+                  [&](Layout::Member const& field) { return field.tag != tag; });
     return detail::merge_layouts(types.fields, *stored).encoded(types.enum_cases);
 }
 
-std::string encode_change(FieldChain const& chain, std::string const& value)
+std::string encode_change(Type state, FieldChain const& chain, std::string const& value,
+                          SchemaLookup const& lookup)
 {
     std::vector<std::uint32_t> path;
     for (Member const& field : chain) {
-        path.push_back(static_cast<std::uint32_t>(field.tag));
+        path.push_back(field.tag);
     }
     Member const& field = chain.back();
     std::string operations;
     detail::append_replace(operations, path,
-                           value == "absent" && is_patch_field(field)
-                               ? field_of_json(field.tag, field.type, nullptr)
-                               : member_of_json(field, parse(value)));
+                           value == "absent" && is_patch_field(state, field)
+                               ? field_of_json(field.tag, state.type_of(field), nullptr)
+                               : member_of_json(state, field, parse(value), {lookup}));
     return detail::change_of(operations, false);
 }
 
@@ -108,7 +109,7 @@ std::vector<std::string> resolve_place(std::vector<Schema> const& versions,
     for (std::string name; std::getline(parts, name, '.');) {
         names.push_back(name);
     }
-    FieldChain const chain = follow_names(versions.front(), names);
+    FieldChain const chain = follow_names(versions.front().state(), names);
     if (chain.size() < names.size()) {
         throw Problem(fmt::format(
             "there is no field '{}'; `get` shows the fields, which are those of revision {}",
@@ -120,7 +121,7 @@ std::vector<std::string> resolve_place(std::vector<Schema> const& versions,
         }
     }
     for (Schema const& version : versions) {
-        FieldChain const other = follow_names(version, names);
+        FieldChain const other = follow_names(version.state(), names);
         if (other.size() == names.size() && tags_as_names(other) != tags_as_names(chain)) {
             throw Problem(fmt::format("versions of the program have different fields named '{}'; "
                                       "write {}, or {}",
@@ -145,7 +146,8 @@ FieldEdit plan_field_edit(Schema const& schema, std::span<Schema const> all,
     }
     std::vector<std::string> const tags = resolve_place(versions, place, value);
     for (Schema const& writer : versions) {
-        FieldChain const chain = follow_names(writer, tags);
+        Layout const state = writer.state();
+        FieldChain const chain = follow_names(state, tags);
         if (chain.size() < tags.size()) {
             continue;
         }
@@ -155,7 +157,7 @@ FieldEdit plan_field_edit(Schema const& schema, std::span<Schema const> all,
                    count_unreadable_fields(reader, layout);
         };
         if (std::ranges::none_of(versions, is_harmed)) {
-            return {encode_change(chain, value), edited};
+            return {encode_change(state, chain, value, writer.lookup), edited};
         }
     }
     throw Problem(fmt::format("versions of the program give '{}' different types, and this grain "

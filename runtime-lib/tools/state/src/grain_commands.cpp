@@ -76,16 +76,13 @@ json::value json_of_session_key(Command const& command, std::string const& key)
 
 json::value json_of_key(Schema const& schema, std::string const& key, Secrets secrets)
 try {
-    json::object const no_types;
-    json::value const any = json::array{"tuple"};
     detail::ByteCursor field(key);
     field.varint();
     std::string_view const bytes = field.counted();
     if (field.failed()) {
         return json_of_unreadable_key(schema, key, secrets);
     }
-    json::value parts =
-        json_of_record(schema.facts.is_null() ? Type(any, no_types) : schema.key(), bytes, secrets);
+    json::value parts = json_of_record(layout_of_key(schema, {}), bytes, schema.lookup, secrets);
     for (std::size_t at = 0; secrets == Secrets::masked && at < parts.as_array().size(); ++at) {
         if (schema.is_secret_in_key(at)) {
             parts.at(at) = json::value(secret_mask);
@@ -165,7 +162,7 @@ int get(Command const& command)
         schema.facts.at("state").as_array().push_back(parse(
             R"(["@schedules", ["list", ["tuple", "String", "i64", "String", "String", "i64"]]])"));
     }
-    json::value state = json_of_record(schema.state(), row.bytes, command.secrets);
+    json::value state = json_of_record(schema.state(), row.bytes, schema.lookup, command.secrets);
     state.as_object().erase(fmt::format("#{}", detail::StoredPosts::tag)); // see `outbox ls`
     state.as_object().erase(fmt::format("#{}", detail::StoredReplies::tag));
     state.as_object().erase(fmt::format("#{}", detail::field_tag("@delays")));

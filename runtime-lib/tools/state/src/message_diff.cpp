@@ -16,33 +16,31 @@ namespace {
 constexpr std::string_view add_a_case =
     "keep it as it was, and add a new case to the message instead";
 
-bool is_local_error(Member const& error)
+bool is_local_error(Type error)
 {
-    return error.type.form() == "local";
+    return error.form() == Form::opaque && error.name() == "local";
 }
 
 // Returns the error type that may have taken over from `old`. That is one that has gained a case
 // which `old` has lost, or else, if `old` is gone, any new one.
-Member const* find_successor(Member const& old, Type const& before, Type const& now)
+Member const* find_successor(Member const& old, Type before, Type now)
 {
-    auto const has_case = [](Member const* error, std::string const& name) {
-        return error != nullptr && error->type.has_named_cases() &&
-               member_named(error->type, name) != nullptr;
+    auto const has_case = [](Type error, std::string const& name) {
+        return error.has_cases() && error.find_named(name) != nullptr;
     };
-    Member const* const same = member_with(now, old.tag);
+    Type const cases = before.type_of(old);
     for (Member const& other : now.members()) {
-        if (old.type.has_named_cases() &&
-            std::ranges::any_of(old.type.members(), [&](Member const& one) {
-                return (same == nullptr || member_with(same->type, one.tag) == nullptr) &&
-                       has_case(&other, one.name) &&
-                       !has_case(member_with(before, other.tag), one.name);
+        if (cases.has_cases() && std::ranges::any_of(cases.members(), [&](Member const& one) {
+                return !now.member(old.tag).has_member(one.tag) &&
+                       has_case(now.type_of(other), one.name) &&
+                       !has_case(before.member(other.tag), one.name);
             })) {
             return &other;
         }
     }
     auto const added = std::ranges::find_if(
-        now.members(), [&](Member const& one) { return member_with(before, one.tag) == nullptr; });
-    return same != nullptr || added == now.members().end() ? nullptr : &*added;
+        now.members(), [&](Member const& one) { return before.find(one.tag) == nullptr; });
+    return now.has_member(old.tag) || added == now.members().end() ? nullptr : &*added;
 }
 
 Difference describe_type(LayoutDifference const& change)
@@ -135,27 +133,24 @@ bool lists_stored_type(json::value const& grain, std::string_view name, std::str
     return listed != nullptr && std::ranges::count(listed->as_array(), json::value(entry)) != 0;
 }
 
-bool can_hold(Type const& type, std::string const& name, std::set<std::string>& seen)
+bool can_hold(Type type, std::string const& name, std::set<Layout::Id>& seen)
 {
-    if (type.form() == "actor" || (type.has_name() && !seen.insert(type.name()).second)) {
+    if (type.form() == Form::actor || !seen.insert(type.id).second) {
         return false;
     }
-    if (type.is_sequence() || type.form() == "option" || type.form() == "reply") {
-        return can_hold(type.element(), name, seen);
-    }
     return type.name() == name || std::ranges::any_of(type.members(), [&](Member const& one) {
-               return can_hold(one.type, name, seen);
+               return can_hold(type.type_of(one), name, seen);
            });
 }
 
 // Lists the cases of a grain's protocols whose message or reply can hold the named type.
-std::string calls_with(Type const& messages, std::string const& name)
+std::string calls_with(Type messages, std::string const& name)
 {
     std::vector<std::string> calls;
-    for (Protocol const& protocol : messages.protocols()) {
-        for (Member const& call : protocol.type.members()) {
-            if (std::set<std::string> seen; can_hold(call.type, name, seen)) {
-                calls.push_back(protocol.names.front() + '.' + call.name);
+    for (Member const& protocol : messages.members()) {
+        for (Member const& call : messages.type_of(protocol).members()) {
+            if (std::set<Layout::Id> seen; can_hold(messages.type_of(call), name, seen)) {
+                calls.push_back(protocol.name + '.' + call.name);
             }
         }
     }
@@ -163,8 +158,8 @@ std::string calls_with(Type const& messages, std::string const& name)
 }
 
 // Words a field with a default if the version that lacks it cannot skip it; see RequiredFields.
-std::optional<Difference> describe_required(LayoutDifference const& change, Type const& before,
-                                            Type const& now, ProgramSchemas const& program)
+std::optional<Difference> describe_required(LayoutDifference const& change, Type before, Type now,
+                                            ProgramSchemas const& program)
 {
     bool const is_new = change.kind == LayoutDifference::Kind::added;
     bool is_stored = false;
@@ -200,8 +195,8 @@ std::optional<Difference> describe_required(LayoutDifference const& change, Type
 
 } // namespace
 
-void compare_messages(std::string const& place, Type const& before, Type const& now,
-                      std::vector<Difference>& all, ProgramSchemas const& program)
+void compare_messages(std::string const& place, Type before, Type now, std::vector<Difference>& all,
+                      ProgramSchemas const& program)
 {
     using enum LayoutDifference::Kind;
     for (LayoutDifference const& one : compare_types(place, before, now, LayoutUse::message)) {
@@ -222,23 +217,23 @@ void compare_messages(std::string const& place, Type const& before, Type const& 
 }
 
 // A type or a case that is only removed is harmless, because no pattern can name it any more.
-void compare_errors(Type const& before, Type const& now, std::vector<Difference>& all)
+void compare_errors(Type before, Type now, std::vector<Difference>& all)
 {
     auto const error = [&](std::string const& place, std::string text) {
         all.push_back({true, place, std::move(text)});
     };
     auto const known = std::ssize(all);
     for (Member const& old : before.members()) {
-        Member const* const same = member_with(now, old.tag);
-        if (is_local_error(old)) {
+        Member const* const same = now.find(old.tag);
+        if (is_local_error(before.type_of(old))) {
             continue;
         }
-        if (same != nullptr && is_local_error(*same)) {
+        if (same != nullptr && is_local_error(now.type_of(*same))) {
             error(old.name,
                   "can no longer be stored or sent, so an `Error` that holds it would match "
                   "no pattern; move the case with a function to a type of its own");
         } else if (Member const* const successor = find_successor(old, before, now);
-                   successor && same == nullptr && member_with(before, successor->tag) == nullptr) {
+                   successor && same == nullptr && before.find(successor->tag) == nullptr) {
             error(
                 old.name,
                 fmt::format("is gone, and `{}` is new, so an `Error` that holds it would match no "
@@ -253,7 +248,7 @@ void compare_errors(Type const& before, Type const& now, std::vector<Difference>
                                         "would not match; keep the case, and match both",
                                         successor->name));
         } else if (same != nullptr) {
-            compare_messages(old.name, old.type, same->type, all);
+            compare_messages(old.name, before.type_of(old), now.type_of(*same), all);
         }
     }
     all.erase(std::remove_if(all.begin() + known, all.end(),

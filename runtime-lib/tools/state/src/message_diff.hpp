@@ -19,9 +19,9 @@ struct ProgramSchemas {
 };
 
 // Compares two types, such as the protocols of a grain, and all types that they can reach.
-void compare_messages(std::string const& place, Type const& before, Type const& now,
-                      std::vector<Difference>& all, ProgramSchemas const& program = {});
+void compare_messages(std::string const& place, Type before, Type now, std::vector<Difference>& all,
+                      ProgramSchemas const& program = {});
 // Compares the error types that an `Error` can hold, and reports only errors.
-void compare_errors(Type const& before, Type const& now, std::vector<Difference>& all);
+void compare_errors(Type before, Type now, std::vector<Difference>& all);
 
 } // namespace janus::tool

@@ -43,7 +43,7 @@ void compare_keys(Schema const& before, Schema const& now, std::vector<Differenc
                 {true, now.name(),
                  fmt::format("its key has changed, from {} to {}: existing grains would not be "
                              "found; keep the old grain and add a new one",
-                             before.key().name(), now.key().name())});
+                             Type(before.key()).name(), Type(now.key()).name())});
         }
     }
 }

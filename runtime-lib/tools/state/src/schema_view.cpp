@@ -35,10 +35,10 @@ Enum enum_named(std::span<std::string_view const> names, json::value const& name
 
 // Converts a decoded field to the value of its column. Returns nothing if the field has another
 // type than the schema says, or is a case that the schema lacks.
-std::optional<ColumnValue> column_value_of(ColumnType column, Type const& declared,
+std::optional<ColumnValue> column_value_of(ColumnType column, Type declared,
                                            json::value const& value)
 {
-    Type const type = declared.form() == "option" ? declared.element() : declared;
+    Type const type = declared.form() == Form::option ? declared.element() : declared;
     bool const is_not_finite = column == ColumnType::real && value.is_string();
     if (value.is_null() || is_not_finite) {
         return ColumnValue();
@@ -63,10 +63,10 @@ std::optional<ColumnValue> column_value_of(ColumnType column, Type const& declar
     if (column != ColumnType::text || !value.is_string()) {
         return std::nullopt;
     }
-    if (type.form() != "enum") {
+    if (type.form() != Form::enumeration) {
         return string_of(value);
     }
-    Member const* const held = member_named(type, value.get_string());
+    Member const* const held = type.find_named(value.get_string());
     return held != nullptr ? std::optional<ColumnValue>(held->stored_name) : std::nullopt;
 }
 
@@ -118,12 +118,14 @@ std::vector<std::string_view> SchemaView::find_stale_columns(StoreKey const& key
     if (columns_.empty() || row.revision != view_.revision) {
         return {};
     }
-    Type const key_type = schema_.key();
-    Type const state_type = schema_.state();
+    Layout const key_layout = schema_.key();
+    Layout const state_layout = schema_.state();
+    Type const key_type = key_layout;
+    Type const state_type = state_layout;
     json::value const parts = json_of_key(schema_, key.key, Secrets::revealed);
     json::value state;
     try {
-        state = json_of_record(state_type, row.bytes, Secrets::revealed);
+        state = json_of_record(state_type, row.bytes, schema_.lookup, Secrets::revealed);
     } catch (Problem const&) {
         return {}; // A version with another schema has written the row.
     }
@@ -135,10 +137,11 @@ std::vector<std::string_view> SchemaView::find_stale_columns(StoreKey const& key
         json::value const* const field = state.as_object().if_contains(column.name);
         std::optional<ColumnValue> value;
         if (column.role == ColumnRole::key && has_key) {
-            value = column_value_of(column.type, key_type.members()[at].type, parts.at(at));
+            value = column_value_of(column.type, key_type.type_of(key_type.members()[at]),
+                                    parts.at(at));
         } else if (column.role != ColumnRole::key && field != nullptr) {
-            value =
-                column_value_of(column.type, member_named(state_type, column.name)->type, *field);
+            value = column_value_of(
+                column.type, state_type.type_of(*state_type.find_named(column.name)), *field);
         }
         if (!value) {
             skipped.push_back(column.name);

@@ -25,28 +25,29 @@ bool is_unread(LayoutDifference const& change)
     return change.effect == ReadEffect::skips;
 }
 
+using Step = detail::StateTypes::Step;
+
 // Follows the stored fields through the steps of a schema migration, as RowDecoder does.
 class MigrationCheck {
 public:
-    MigrationCheck(Schema const& before, Schema const& now, detail::StateTypes const& types,
+    MigrationCheck(std::string grain, Type before, Type now, detail::StateTypes const& types,
                    std::vector<Difference>& found)
-        : types_(types), grain_(now.name()), before_(before.state()), now_(now.state()),
-          found_(found)
+        : types_(types), grain_(std::move(grain)), before_(before), now_(now), found_(found)
     {
         for (Member const& field : before_.members()) {
-            old_fields_[field.tag] = &field;
+            old_fields_[field.tag] = before_.type_of(field);
         }
     }
 
-    void add_step(MigrationStep const& step)
+    void add_step(Step const& step)
     {
-        for (Member const& read : step.reads.members()) {
+        for (Member const& read : Type(step.reads).members()) {
             check_read(step, read);
         }
         written_.insert(step.writes.begin(), step.writes.end());
         for (Member const& field : now_.members()) {
             if (!old_fields_.contains(field.tag) || written_.contains(field.tag)) {
-                old_fields_[field.tag] = &field;
+                old_fields_[field.tag] = now_.type_of(field);
             }
         }
     }
@@ -57,7 +58,7 @@ public:
             check_stored_field(field);
         }
         for (Member const& field : now_.members()) {
-            if (member_with(before_, field.tag) == nullptr) {
+            if (before_.find(field.tag) == nullptr) {
                 found_.push_back({false, place_of(field),
                                   written_.contains(field.tag)
                                       ? "is new, and `migrate` sets it"
@@ -69,12 +70,12 @@ public:
 private:
     std::string place_of(Member const& field) const { return grain_ + '.' + field.name; }
 
-    void check_read(MigrationStep const& step, Member const& read)
+    void check_read(Step const& step, Member const& read)
     {
         auto const source = old_fields_.find(read.tag);
         if (source == old_fields_.end()) {
             if (std::ranges::count(step.tests, read.tag) == 0) {
-                Member const* const renamed = member_named(before_, read.name);
+                Member const* const renamed = before_.find_named(read.name);
                 found_.push_back(
                     {true, place_of(read),
                      fmt::format(
@@ -88,7 +89,8 @@ private:
             }
             return;
         }
-        TypeChanges reading = compare_types(place_of(read), source->second->type, read.type);
+        TypeChanges reading =
+            compare_types(place_of(read), source->second, {step.reads, read.type});
         for (LayoutDifference const& one : reading) {
             if (!is_unreadable(one)) {
                 continue;
@@ -98,7 +100,7 @@ private:
                                           "that it is stored as, and then convert it",
                                           summary_of(one), step.from, read.name)});
         }
-        if (source->second == member_with(before_, read.tag)) {
+        if (source->second.layout == before_.layout) {
             readings_[read.tag].push_back(std::move(reading));
         }
     }
@@ -106,12 +108,12 @@ private:
     void check_stored_field(Member const& field)
     {
         std::vector<TypeChanges>& readings = readings_[field.tag];
-        Member const* const same = member_with(now_, field.tag);
-        TypeChanges kept = same != nullptr ? compare_types(place_of(*same), field.type, same->type)
+        Member const* const same = now_.find(field.tag);
+        TypeChanges kept = same != nullptr ? compare_types(place_of(*same), before_.type_of(field),
+                                                           now_.type_of(*same))
                                            : TypeChanges();
-        auto const tag = static_cast<std::uint32_t>(field.tag);
         bool const fits = same != nullptr && std::ranges::none_of(kept, is_unreadable);
-        if (types_.is_frame(tag) || (!fits && !types_.is_assignable(tag))) {
+        if (types_.is_frame(field.tag) || (!fits && !types_.is_assignable(field.tag))) {
             std::ranges::move(describe_stored(kept), std::back_inserter(found_));
             return;
         }
@@ -151,34 +153,35 @@ private:
     Type before_;
     Type now_;
     std::vector<Difference>& found_;
-    std::map<std::int64_t, Member const*> old_fields_; // what `old` holds in the next step, by tag
+    std::map<std::int64_t, Type> old_fields_; // what `old` holds in the next step, by tag
     std::map<std::int64_t, std::vector<TypeChanges>> readings_; // of each stored field
     std::set<std::int64_t> written_;
 };
 
 // Mirrors UnknownFieldKeeper. `path` leads to a struct that the old version changes in place.
 struct RollbackLimits {
-    void add_struct(std::string const& outer, Type const& before, Type const& now)
+    void add_struct(std::string const& outer, Type before, Type now)
     {
         for (Member const& field : before.members()) {
-            Member const* const same = member_with(now, field.tag);
+            Member const* const same = now.find(field.tag);
             if (same == nullptr) {
                 continue;
             }
-            path.push_back(static_cast<std::uint32_t>(field.tag));
-            Type const type = same->type.form() == "option" && field.type.form() != "option"
-                                  ? same->type.element()
-                                  : same->type;
-            if (is_listed_in("in_place") && type.form() == "struct") {
-                add_struct(outer + '.' + same->name, field.type, type);
+            path.push_back(field.tag);
+            Type const was = before.type_of(field);
+            Type const is = now.type_of(*same);
+            Type const content =
+                is.form() == Form::option && was.form() != Form::option ? is.element() : is;
+            if (is_listed_in("in_place") && content.is_struct()) {
+                add_struct(outer + '.' + same->name, was, content);
             } else {
-                add_value(outer + '.' + same->name, field.type, same->type);
+                add_value(outer + '.' + same->name, was, is);
             }
             path.pop_back();
         }
     }
 
-    void add_value(std::string const& place, Type const& before, Type const& now)
+    void add_value(std::string const& place, Type before, Type now)
     {
         using enum Difference::Refusal;
         TypeChanges const changes = compare_types(place, before, now);
@@ -239,20 +242,22 @@ std::vector<Difference> compare_instance(Schema const& before, Schema const& now
 {
     std::vector<Difference> found;
     detail::StateTypes const types(now);
+    Layout const old_state = before.state();
+    Layout const new_state = now.state();
     auto const chain = types.steps_from(static_cast<std::uint32_t>(before.revision()));
     if (chain.empty()) {
-        found = describe_stored(compare_types(now.name(), before.state(), now.state()));
+        found = describe_stored(compare_types(now.name(), old_state, new_state));
     } else {
-        MigrationCheck check(before, now, types, found);
-        std::vector<MigrationStep> const steps = now.steps();
-        for (detail::StateTypes::Step const* const step : chain) {
-            check.add_step(*std::ranges::find(steps, step->from, &MigrationStep::from));
+        MigrationCheck check(now.name(), old_state, new_state, types, found);
+        std::vector<Step> const steps = now.steps(LayoutFor::tools);
+        for (Step const* const step : chain) {
+            check.add_step(*std::ranges::find(steps, step->from, &Step::from));
         }
         check.finish();
     }
     std::string const rollback = describe_rollback(before, now, types);
     if (!rollback.starts_with("the old version refuses")) {
-        find_rollback_limits(before, now.name(), before.state(), now.state(), found);
+        find_rollback_limits(before, now.name(), old_state, new_state, found);
     }
     bool const needs_new_nodes = std::ranges::any_of(
         found, [](Difference const& one) { return one.text.ends_with(no_rollback); });
@@ -274,11 +279,9 @@ std::vector<Difference> compare_instance(Schema const& before, Schema const& now
 
 } // namespace
 
-TypeChanges compare_types(std::string const& place, Type const& before, Type const& now,
-                          LayoutUse use)
+TypeChanges compare_types(std::string const& place, Type before, Type now, LayoutUse use)
 {
-    return compare_layouts(detail::layout_in_schema(before), detail::layout_in_schema(now), use,
-                           place);
+    return compare_layouts(before, now, use, place);
 }
 
 std::string summary_of(LayoutDifference const& change)
@@ -322,8 +325,8 @@ std::vector<Difference> describe_stored(TypeChanges const& changes, std::string_
     return all;
 }
 
-void find_rollback_limits(Schema const& old, std::string const& place, Type const& before,
-                          Type const& now, std::vector<Difference>& all)
+void find_rollback_limits(Schema const& old, std::string const& place, Type before, Type now,
+                          std::vector<Difference>& all)
 {
     RollbackLimits{old, all}.add_struct(place, before, now);
 }

@@ -17,7 +17,7 @@ using TypeChanges = std::vector<LayoutDifference>;
 
 inline constexpr std::string_view needs_migration = "; raise @revision and write a `migrate`";
 
-TypeChanges compare_types(std::string const& place, Type const& before, Type const& now,
+TypeChanges compare_types(std::string const& place, Type before, Type now,
                           LayoutUse use = LayoutUse::state);
 /// Returns, for example, "was i32, is i64" or "is no longer read".
 std::string summary_of(LayoutDifference const& change);
@@ -30,7 +30,7 @@ void compare_fields(Schema const& before, Schema const& now, std::vector<Differe
 
 /// Reports what the old version refuses because of new fields inside its variables. `before` and
 /// `now` are the states or the sessions of two versions, and `old` is the schema of `before`.
-void find_rollback_limits(Schema const& old, std::string const& place, Type const& before,
-                          Type const& now, std::vector<Difference>& all);
+void find_rollback_limits(Schema const& old, std::string const& place, Type before, Type now,
+                          std::vector<Difference>& all);
 
 } // namespace janus::tool

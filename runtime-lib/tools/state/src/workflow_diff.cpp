@@ -23,11 +23,15 @@ std::string without_function(std::string const& variable)
     return variable.substr(variable.find_last_of("./") + 1);
 }
 
-Type frame_type(Schema const& schema)
+Layout frame_type(Schema const& schema)
 {
-    Type const state = schema.state();
-    Member const* const frame = member_named(state, "frame");
-    return frame != nullptr ? frame->type : throw Problem("the schema of a workflow has no frame");
+    Layout state = schema.state();
+    Member const* const frame = Type(state).find_named("frame");
+    if (frame == nullptr) {
+        throw Problem("the schema of a workflow has no frame");
+    }
+    state.root = frame->type;
+    return state;
 }
 
 // A reason why an instance could not continue, or might not end as one of the versions would.
@@ -245,11 +249,13 @@ private:
         if (old == nullptr) {
             return std::nullopt;
         }
-        if (old->type.form() != step.type.form() &&
-            !(old->type.has_named_cases() && step.type.has_named_cases())) {
-            return fmt::format("returned {}, returns {}", old->type.name(), step.type.name());
+        Type const was = old->type;
+        Type const is = step.type;
+        if ((was.form() != is.form() && !(was.has_cases() && is.has_cases())) ||
+            (is.form() == Form::opaque && was.name() != is.name())) {
+            return fmt::format("returned {}, returns {}", was.name(), is.name());
         }
-        for (auto const& one : compare_types("result", old->type, step.type, LayoutUse::message)) {
+        for (auto const& one : compare_types("result", was, is, LayoutUse::message)) {
             if (one.effect != ReadEffect::none) {
                 return fmt::format("its {} {}", one.place, summary_of(one));
             }
@@ -357,12 +363,13 @@ private:
 // Variables may come and go, so the rules for fields apply only to those of both versions.
 Schema with_common_variables(Schema schema, Schema const& other)
 {
-    Type const own = frame_type(schema);
-    Type const others = frame_type(other);
+    Layout const frame = frame_type(schema);
+    Layout const others = frame_type(other);
+    Type const own = frame;
     json::array& members = schema.facts.at("types").at(own.name()).as_array();
     json::array common{members.front()};
     for (std::size_t at = 0; at < own.members().size(); ++at) {
-        if (member_with(others, own.members()[at].tag) != nullptr) {
+        if (Type(others).has_member(own.members()[at].tag)) {
             common.push_back(members[at + 1]);
         }
     }

@@ -61,7 +61,7 @@ WorkflowSchema::WorkflowSchema(Schema const& schema)
         json::value const& hashes = facts.at("hashes");
         SchemaStep step{string_of(facts.at("name")),
                         string_of(facts.at("kind")),
-                        Type(facts.at("type"), schema.facts.at("types").as_object()),
+                        schema.layout_of(facts.at("type")),
                         facts.as_object().contains("retired"),
                         facts.as_object().contains("deferred"),
                         names_in(facts, "needs"),

@@ -39,7 +39,7 @@ struct SchemaStep {
 
     std::string name;
     std::string kind;
-    Type type;
+    Layout type;
     bool is_retired;
     bool is_deferred;
     NameSet needs;

@@ -241,6 +241,13 @@ std::string_view LayoutType::name() const
                     : name_of_form(form());
 }
 
+std::string_view LayoutType::outline() const
+{
+    bool const has_outline =
+        id >= Layout::first_node && !layout->nodes[id - Layout::first_node].outline.empty();
+    return has_outline ? std::string_view(layout->nodes[id - Layout::first_node].outline) : name();
+}
+
 std::optional<std::size_t> LayoutType::length() const
 {
     return id < Layout::first_node ? std::nullopt : layout->nodes[id - Layout::first_node].length;
@@ -254,16 +261,24 @@ std::span<Layout::Member const> LayoutType::members() const
     return layout->nodes[id - Layout::first_node].members;
 }
 
-bool LayoutType::has_member(std::uint32_t tag) const
+Layout::Member const* LayoutType::find(std::int64_t tag) const
 {
-    return std::ranges::count(members(), tag, &Layout::Member::tag) != 0;
+    auto const found = std::ranges::find(members(), tag, &Layout::Member::tag);
+    return found == members().end() ? nullptr : &*found;
+}
+
+Layout::Member const* LayoutType::find_named(std::string_view name) const
+{
+    auto const found = std::ranges::find(members(), name, &Layout::Member::name);
+    return found == members().end() ? nullptr : &*found;
 }
 
 LayoutType LayoutType::member(std::uint32_t tag) const
 {
-    std::span<Layout::Member const> const all = members();
-    auto const found = std::ranges::find(all, tag, &Layout::Member::tag);
-    return {*layout, found == all.end() ? 0 : found->type};
+    Layout::Member const* const found = find(tag);
+    LayoutType type = *this;
+    type.id = found != nullptr ? found->type : 0;
+    return type;
 }
 
 Layout merge_layouts(LayoutType own, LayoutType other)

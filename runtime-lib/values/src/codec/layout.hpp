@@ -87,6 +87,7 @@ struct Layout {
         std::vector<Member> members;
         std::string name = {};
         std::optional<std::size_t> length = {}; ///< The length of an array.
+        std::string outline = {}; ///< Describes a type to which the program has given no name.
     };
     enum class EnumCases : std::uint8_t { listed, omitted };
 
@@ -109,20 +110,38 @@ struct Layout {
 
 /// Refers to one type of a layout, which must outlive this object.
 struct LayoutType {
+    /// Creates an unknown type.
+    LayoutType() = default;
     LayoutType(Layout const& whole) : layout(&whole), id(whole.root) {}
     LayoutType(Layout const& whole, Layout::Id part) : layout(&whole), id(part) {}
 
     LayoutForm form() const;
     /// Returns the type's name for messages, or else that of its form.
     std::string_view name() const;
+    /// Works like `name`, but lists the members of each type that has no name, as in
+    /// `list of struct { x, y }`.
+    std::string_view outline() const;
     std::optional<std::size_t> length() const;
     std::span<Layout::Member const> members() const;
-    bool has_member(std::uint32_t tag) const;
+    /// These return null if there is no such member.
+    Layout::Member const* find(std::int64_t tag) const;
+    Layout::Member const* find_named(std::string_view name) const;
+    bool has_member(std::uint32_t tag) const { return find(tag) != nullptr; }
+    LayoutType type_of(Layout::Member const& member) const { return {*layout, member.type}; }
     /// Returns an unknown type if there is no such member. An element has the tag 0.
     LayoutType member(std::uint32_t tag) const;
+    /// Returns the content of an option, a sequence or a reply. For a map, that is the tuple of key
+    /// and value.
+    LayoutType element() const { return member(0); }
 
-    Layout const* layout;
-    Layout::Id id;
+    bool is_integer() const { return family_of(form()) == LayoutForm::int64; }
+    bool is_struct() const { return family_of(form()) == LayoutForm::record; }
+    bool is_sequence() const { return family_of(form()) == LayoutForm::list; }
+    /// Returns whether this is a union or an enum.
+    bool has_cases() const { return family_of(form()) == LayoutForm::sum; }
+
+    Layout const* layout = nullptr;
+    Layout::Id id = 0;
 };
 
 /// Returns `own`, extended at every depth by the fields and cases that only `other` has. The result

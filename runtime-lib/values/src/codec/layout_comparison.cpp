@@ -30,11 +30,6 @@ bool form_has_fields(LayoutForm form)
     return family_of(form) == LayoutForm::record || form == LayoutForm::tuple;
 }
 
-bool has_member_named(LayoutType type, std::string const& name)
-{
-    return std::ranges::count(type.members(), name, &Layout::Member::name) != 0;
-}
-
 // The forms must be different ones of one family.
 bool have_same_key_bytes(LayoutForm one, LayoutForm other)
 {
@@ -206,8 +201,8 @@ private:
             }
             if (is_numbered(own)) { // A case may get a new name, but not that of another case.
                 return one.number == member.number &&
-                       (one.name == member.name || (!has_member_named(other, member.name) &&
-                                                    !has_member_named(own, one.name)));
+                       (one.name == member.name || (other.find_named(member.name) == nullptr &&
+                                                    own.find_named(one.name) == nullptr));
             }
             return one.tag == member.tag;
         });
@@ -249,7 +244,7 @@ private:
         for (Member const& is : reader.members()) {
             Member const* const was = find_match(is, reader, written);
             // A case that has only got another number is reported once, as removed.
-            if (was != nullptr || !is_numbered(reader) || !has_member_named(written, is.name)) {
+            if (was != nullptr || !is_numbered(reader) || written.find_named(is.name) == nullptr) {
                 steps_.push_back({written, reader, current_, is.name, was, &is});
             }
         }

@@ -534,7 +534,7 @@ TEST_CASE("a type without known parts is read only as itself")
 {
     using namespace janus::detail;
     auto const layout_named = [](char const* name) {
-        return layout_in_schema({boost::json::value(name), boost::json::object()});
+        return janus::schema::layout_of(boost::json::value(name));
     };
     Layout const stored = Layout::decode(layout_named("Url").encoded()).value();
     CHECK_FALSE(find_conflict(stored, layout_named("Url"), LayoutUse::newer_state));

@@ -31,8 +31,7 @@ schema::json::object present_step_json(StoredWorkflow const& workflow)
 }
 
 // Removes the members of the frame that have no value.
-void trim_frame(StoredWorkflow const& workflow, schema::Type const& type,
-                schema::json::object& frame)
+void trim_frame(StoredWorkflow const& workflow, schema::Type type, schema::json::object& frame)
 {
     schema::json::object variables;
     for (schema::Member const& member : type.members()) {
@@ -48,7 +47,7 @@ void trim_frame(StoredWorkflow const& workflow, schema::Type const& type,
 
 } // namespace
 
-schema::json::value extract_workflow_json(std::string_view bytes, schema::Type const& type,
+schema::json::value extract_workflow_json(std::string_view bytes, schema::Type type,
                                           schema::json::object& fields)
 {
     Option<StoredWorkflow> workflow;
@@ -70,7 +69,7 @@ schema::json::value extract_workflow_json(std::string_view bytes, schema::Type c
         {"ended_at_ms", workflow->ended_at},       {"step_count", workflow->counter}};
     described["steps"] = std::move(steps);
     if (auto* const frame = fields.if_contains("frame"); frame != nullptr && frame->is_object()) {
-        trim_frame(*workflow, member_named(type, "frame")->type, frame->get_object());
+        trim_frame(*workflow, type.type_of(*type.find_named("frame")), frame->get_object());
     }
     schema::json::array& deferred = described["deferred"].emplace_array();
     for (String const& name : workflow->deferred) {

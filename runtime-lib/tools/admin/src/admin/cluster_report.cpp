@@ -35,10 +35,10 @@ json::array grain_types_json(GrainHost const& host)
         json::object described{{"name", type->name}};
         schema::Schema const known = schema_in_program(*type);
         if (!known.facts.is_null()) {
-            schema::Type const key = known.key();
+            Layout const key = known.key();
             json::array& parts = described["key"].emplace_array();
-            for (schema::Member const& part : key.members()) {
-                parts.emplace_back(part.type.name());
+            for (schema::Member const& part : LayoutType(key).members()) {
+                parts.emplace_back(LayoutType(key, part.type).name());
             }
         }
         if (type->exposed != nullptr) {

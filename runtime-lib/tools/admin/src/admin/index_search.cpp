@@ -35,13 +35,17 @@ std::size_t position_of_index(GrainType const& type, std::string const& name)
 // Returns the cases of the field's enum, or none for any other field.
 std::vector<schema::Member> cases_of_column(schema::Schema const& known, ViewColumn const& column)
 {
-    schema::Type const state = known.state();
-    schema::Member const* const field = schema::member_named(state, column.name);
+    Layout const state = known.state();
+    schema::Member const* const field = LayoutType(state).find_named(column.name);
     if (field == nullptr) {
         return {};
     }
-    schema::Type const type = field->type.form() == "option" ? field->type.element() : field->type;
-    return type.form() == "enum" ? type.members() : std::vector<schema::Member>();
+    LayoutType const declared(state, field->type);
+    LayoutType const type = declared.form() == LayoutForm::option ? declared.element() : declared;
+    if (type.form() != LayoutForm::enumeration) {
+        return {};
+    }
+    return {type.members().begin(), type.members().end()};
 }
 
 ColumnValue searched_value(schema::Schema const& known, ViewColumn const& column,

@@ -129,7 +129,7 @@ private:
         std::vector<ValueChange> changes() const
         {
             return other != nullptr && other->has_fields
-                       ? value_changes(schema.state(), grain.fields, other->fields)
+                       ? value_changes(schema.state(), schema.lookup, grain.fields, other->fields)
                        : std::vector<ValueChange>();
         }
     };
@@ -255,12 +255,15 @@ private:
         auto const tag = static_cast<std::int64_t>(stored.varint());
         reread.varint();
         for (Schema const& schema : from.schemas) {
-            for (Protocol const& protocol : schema.messages().protocols()) {
-                Member const* const held = member_with(protocol.type, tag);
-                if (held == nullptr || std::ranges::count(protocol.names, post.protocol) == 0) {
+            Layout const messages = schema.messages();
+            for (Member const& protocol : Type(messages).members()) {
+                Member const* const held = Type(messages, protocol.type).find(tag);
+                if (held == nullptr ||
+                    std::ranges::count(protocol.wire_names, post.protocol) == 0) {
                     continue;
                 }
-                for (auto const& change : value_changes(held->type, stored.rest(), reread.rest())) {
+                for (auto const& change : value_changes({messages, held->type}, schema.lookup,
+                                                        stored.rest(), reread.rest())) {
                     if (to.is_new || required.contains(change.holder, change.tag)) {
                         add({defect_of(change, post.protocol + '.' + held->name, post.title)});
                     }

@@ -73,9 +73,10 @@ bool is_row_of(Version const& version, Rows::value_type const& row)
     if (schema == nullptr) {
         return false;
     }
-    Type const state = schema->state();
+    Layout const layout = schema->state();
+    Type const state = layout;
     for (detail::FieldCursor fields(row.second.bytes); auto const field = fields.next();) {
-        if (member_with(state, field->tag) != nullptr) {
+        if (state.has_member(field->tag)) {
             return true;
         }
     }

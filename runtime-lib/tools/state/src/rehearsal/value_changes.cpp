@@ -21,8 +21,7 @@ constexpr std::size_t max_value_text = 60;
 struct ValuePlace {
     ValuePlace operator/(Member const& member) const
     {
-        return {path + '.' + member.name, is_secret || member.is_secret,
-                static_cast<std::uint32_t>(member.tag)};
+        return {path + '.' + member.name, is_secret || member.is_secret, member.tag};
     }
 
     // The parts of a value are never shown, because they may be secret.
@@ -48,9 +47,9 @@ struct ValuePlace {
 
 // Returns the elements of a sequence. Those of a set or a map are sorted, because a sorted
 // collection may replace an unsorted one.
-json::array elements_of(Type const& type, json::value const& sequence)
+json::array elements_of(Type type, json::value const& sequence)
 {
-    if (type.form() != "set" && type.form() != "map" && sequence.is_array()) {
+    if (type.form() != Form::set && type.form() != Form::map && sequence.is_array()) {
         return sequence.get_array();
     }
     std::multimap<std::string, json::value> sorted;
@@ -80,13 +79,13 @@ json::object as_case(json::value const& value)
 
 class ValueComparison {
 public:
-    void compare(ValuePlace const& place, Type const& type, json::value const& before,
+    void compare(ValuePlace const& place, Type type, json::value const& before,
                  json::value const& after)
     {
-        if (type.form() == "option") {
+        if (type.form() == Form::option) {
             compare(place, type.element(), before, after);
         } else if (before != after && !try_compare_parts(place, type, before, after)) {
-            add({place.path, place.show(before), place.show(after), type.bits() != 0});
+            add({place.path, place.show(before), place.show(after), type.is_integer()});
         }
     }
 
@@ -101,10 +100,10 @@ private:
     }
 
     // Returns false if the values differ in their shape, or have no parts.
-    bool try_compare_parts(ValuePlace const& place, Type const& type, json::value const& before,
+    bool try_compare_parts(ValuePlace const& place, Type type, json::value const& before,
                            json::value const& after)
     {
-        if (type.has_named_cases()) {
+        if (type.has_cases()) {
             json::object const first = as_case(before);
             json::object const second = as_case(after);
             if (first.empty() || !second.contains(first.begin()->key())) {
@@ -116,15 +115,16 @@ private:
         if (before.kind() != after.kind() || !before.is_structured()) {
             return false;
         }
-        if (type.form() == "struct" && before.is_object()) {
+        if (type.form() == Form::record && before.is_object()) {
             compare_members(place, type, before.get_object(), after.get_object());
             return true;
         }
         json::array const first = elements_of(type, before);
         json::array const second = elements_of(type, after);
-        if (type.form() == "tuple" && first.size() <= second.size()) {
+        if (type.form() == Form::tuple && first.size() <= second.size()) {
             for (std::size_t at = 0; at < std::min(first.size(), type.members().size()); ++at) {
-                compare(place / type.members()[at], type.members()[at].type, first[at], second[at]);
+                Member const& part = type.members()[at];
+                compare(place / part, type.type_of(part), first[at], second[at]);
             }
             return true;
         }
@@ -140,21 +140,22 @@ private:
     }
 
     // Equal C++ objects need not have equal archives.
-    void compare_members(ValuePlace const& outer, Type const& type, json::object const& before,
+    void compare_members(ValuePlace const& outer, Type type, json::object const& before,
                          json::object const& after)
     {
         for (Member const& member : type.members()) {
             json::value const* const value = before.if_contains(member.name);
-            if (value == nullptr && is_patch_field(member) && after.contains(member.name)) {
-                compare(outer / member, member.type, nullptr, after.at(member.name));
+            if (value == nullptr && is_patch_field(type, member) && after.contains(member.name)) {
+                compare(outer / member, type.type_of(member), nullptr, after.at(member.name));
             }
-            if (value == nullptr || (member.name == "archive" && member.type.form() == "Bytes")) {
+            if (value == nullptr ||
+                (member.name == "archive" && type.type_of(member).form() == Form::bytes)) {
                 continue;
             }
             ValuePlace place = outer / member;
-            place.tag = type.has_named_cases() ? outer.tag : place.tag;
+            place.tag = type.has_cases() ? outer.tag : place.tag;
             if (json::value const* const other = after.if_contains(member.name)) {
-                compare(place, member.type, *value, *other);
+                compare(place, type.type_of(member), *value, *other);
             } else {
                 add({place.path, place.show(*value), "", false, outer.tag, place.tag});
             }
@@ -164,13 +165,13 @@ private:
 
 } // namespace
 
-std::vector<ValueChange> value_changes(Type const& type, std::string_view before,
-                                       std::string_view after)
+std::vector<ValueChange> value_changes(Type type, SchemaLookup const& lookup,
+                                       std::string_view before, std::string_view after)
 try {
     ValueComparison comparison;
     if (before != after) {
-        comparison.compare({}, type, json_of_record(type, before, Secrets::revealed),
-                           json_of_record(type, after, Secrets::revealed));
+        comparison.compare({}, type, json_of_record(type, before, lookup, Secrets::revealed),
+                           json_of_record(type, after, lookup, Secrets::revealed));
     }
     return comparison.changes;
 } catch (std::exception const&) {

@@ -16,7 +16,7 @@ struct ValueChange {
 };
 
 /// Returns the first change at each path.
-std::vector<ValueChange> value_changes(schema::Type const& type, std::string_view before,
-                                       std::string_view after);
+std::vector<ValueChange> value_changes(schema::Type type, schema::SchemaLookup const& lookup,
+                                       std::string_view before, std::string_view after);
 
 } // namespace janus::tool
