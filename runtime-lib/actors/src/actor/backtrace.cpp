@@ -14,7 +14,7 @@
 
 #include <janus/detail/seams/lock.hpp>
 
-#include "values/place_text.hpp"
+#include "values/error_text.hpp"
 
 #if JANUS_HAS_LIBBACKTRACE
 #include <backtrace.h>

@@ -11,8 +11,6 @@
 #include "message/lost_messages.hpp"
 #include "message/node_directory.hpp"
 #include "values/error_text.hpp"
-#include "values/exception_text.hpp"
-#include "values/place_text.hpp"
 
 namespace janus::detail {
 

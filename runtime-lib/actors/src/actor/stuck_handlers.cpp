@@ -17,7 +17,7 @@
 #include "message/observation/actor_name.hpp"
 #include "message/runtime.hpp"
 #include "scheduler/this_thread.hpp"
-#include "values/place_text.hpp"
+#include "values/error_text.hpp"
 
 namespace janus::detail {
 

@@ -5,7 +5,7 @@
 
 #include <janus/seams.hpp>
 
-#include "values/json_string.hpp"
+#include "values/utf8.hpp"
 
 namespace janus::detail {
 

@@ -14,7 +14,7 @@
 #include "message/runtime.hpp"
 #include "message/signal.hpp"
 #include "scheduler/this_thread.hpp"
-#include "values/exception_text.hpp"
+#include "values/error_text.hpp"
 
 namespace janus {
 

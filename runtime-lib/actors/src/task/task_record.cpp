@@ -21,7 +21,7 @@
 #include "message/task_effects.hpp"
 #include "task/task_failures.hpp"
 #include "task/task_group.hpp"
-#include "values/place_text.hpp"
+#include "values/error_text.hpp"
 
 namespace janus::detail {
 

@@ -7,7 +7,7 @@
 #include <string_view>
 
 #include "store/store_engine.hpp"
-#include "values/passwords.hpp"
+#include "values/error_text.hpp"
 
 namespace janus::detail {
 

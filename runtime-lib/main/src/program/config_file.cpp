@@ -12,7 +12,7 @@
 #include <toml_library.hpp>
 
 #include "program/nearest_option.hpp"
-#include "values/passwords.hpp"
+#include "values/error_text.hpp"
 
 namespace janus::detail {
 

@@ -10,7 +10,7 @@
 
 #include "observe/log_line.hpp"
 #include "program/number_option.hpp"
-#include "values/passwords.hpp"
+#include "values/error_text.hpp"
 #include "values/utf8.hpp"
 
 namespace janus::detail {

@@ -16,7 +16,7 @@
 #include "program/declared_options.hpp"
 #include "program/nearest_option.hpp"
 #include "program/option_sources.hpp"
-#include "values/passwords.hpp"
+#include "values/error_text.hpp"
 
 namespace janus {
 

@@ -21,8 +21,6 @@
 #include "seams/interrupts.hpp"
 #include "values/assertion.hpp"
 #include "values/error_text.hpp"
-#include "values/exception_text.hpp"
-#include "values/place_text.hpp"
 
 namespace janus::detail {
 

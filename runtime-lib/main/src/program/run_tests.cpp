@@ -22,8 +22,6 @@
 #include "seams/interrupts.hpp"
 #include "task/task_failures.hpp"
 #include "values/error_text.hpp"
-#include "values/exception_text.hpp"
-#include "values/place_text.hpp"
 
 namespace janus {
 

@@ -1,8 +1,23 @@
-#include <janus/error.hpp>
-#include <janus/result.hpp>
-#include <janus/values/exit_reason.hpp>
+// The built-in error types, and the texts with which failures are reported.
+
+#include <cerrno>
+#include <cstdlib>
+#include <exception>
+#include <memory>
+#include <system_error>
+#include <typeinfo>
+#include <vector>
+
+#include <cxxabi.h>
 
 #include <fmt/format.h>
+
+#include <janus/error.hpp>
+#include <janus/result.hpp>
+#include <janus/string.hpp>
+#include <janus/values/exit_reason.hpp>
+#include <janus/values/header_lines.hpp>
+#include <janus/values/io_error.hpp>
 
 #include "values/error_text.hpp"
 
@@ -136,4 +151,147 @@ std::source_location place_in_program(std::source_location where, std::source_lo
 
 } // namespace detail
 
+IoError IoError::from_errno(int number)
+{
+    switch (number) {
+    case ENOENT:
+        return {NotFound{}};
+    case EACCES:
+    case EPERM:
+    case EROFS:
+        return {Denied{}};
+    case EEXIST:
+        return {AlreadyExists{}};
+    case EISDIR:
+        return {IsDirectory{}};
+    case ENOTDIR:
+        return {NotADirectory{}};
+    case ENOTEMPTY:
+        return {NotEmpty{}};
+    default:
+        return {Other{String(std::generic_category().message(number))}};
+    }
+}
+
 } // namespace janus
+
+namespace janus::detail {
+
+namespace {
+
+std::string readable_name(std::type_info const& type)
+{
+    int status = 0;
+    std::unique_ptr<char, decltype(&std::free)> const name(
+        abi::__cxa_demangle(type.name(), nullptr, nullptr, &status), &std::free);
+    return status == 0 ? name.get() : type.name();
+}
+
+} // namespace
+
+std::string text_of_foreign_exception()
+{
+    std::type_info const* const type = abi::__cxa_current_exception_type();
+    std::string text = type == nullptr ? "unknown type" : readable_name(*type);
+    try {
+        throw;
+    } catch (std::exception const& exception) {
+        text += ": ";
+        text += exception.what();
+    } catch (...) {
+        // Nothing more is known.
+    }
+    return text;
+}
+
+} // namespace janus::detail
+
+namespace janus {
+
+namespace {
+
+struct KnownHeader {
+    std::string_view header;
+    std::string_view source;
+    std::vector<std::pair<int, int>> lines;
+
+    bool is(std::string_view file) const
+    {
+        return file == header ||
+               (file.ends_with(header) && file[file.size() - header.size() - 1] == '/');
+    }
+    // Returns the corresponding line of the Janus source, or 0 if there is none.
+    int source_line(int header_line) const
+    {
+        int found = 0;
+        for (auto const& [from, source_from] : lines) {
+            if (from > header_line) {
+                break;
+            }
+            found = source_from == 0 ? 0 : source_from + header_line - from;
+        }
+        return found;
+    }
+};
+
+std::vector<KnownHeader>& known_headers()
+{
+    static auto& headers = *new std::vector<KnownHeader>; // written before `main` only
+    return headers;
+}
+
+} // namespace
+
+HeaderLines::HeaderLines(char const* header, char const* source,
+                         std::initializer_list<std::pair<int, int>> lines)
+{
+    known_headers().push_back({header, source, lines});
+}
+
+namespace detail {
+
+std::string place_text(std::source_location where)
+{
+    return place_text(where.file_name(), static_cast<int>(where.line()));
+}
+
+std::string place_text(std::string_view file, int line)
+{
+    // The longest name wins, because the path of `shop/cart` also ends with that of `cart`.
+    KnownHeader const* found = nullptr;
+    for (KnownHeader const& known : known_headers()) {
+        if (known.is(file) && (found == nullptr || known.header.size() > found->header.size())) {
+            found = &known;
+        }
+    }
+    if (int const source = found == nullptr ? 0 : found->source_line(line); source != 0) {
+        return std::string(found->source) + ':' + std::to_string(source);
+    }
+    return std::string(file) + ':' + std::to_string(line);
+}
+
+bool is_in_program(std::source_location where)
+{
+    return place_in_program(where, {}, __FILE__).line() != 0;
+}
+
+std::string at_place(std::source_location where)
+{
+    return is_in_program(where) ? " at " + place_text(where) : std::string();
+}
+
+} // namespace detail
+
+} // namespace janus
+
+namespace janus::detail {
+
+bool may_contain_password(std::string_view text)
+{
+    // An IPv6 range such as fd00::/8 is not the beginning of a URL.
+    String const lower = String(text).to_ascii_lowercase().replace("::/", "");
+    return lower.contains("@") || lower.contains(":/") || lower.contains("passw") ||
+           lower.contains("pwd");
+}
+
+} // namespace janus::detail

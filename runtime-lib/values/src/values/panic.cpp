@@ -1,10 +1,15 @@
-#include <janus/values/panic.hpp>
+// Panics, and the failures of checked operations that raise them.
 
 #include <algorithm>
+#include <cmath>
+#include <string>
 
 #include <execinfo.h>
 
 #include <fmt/format.h>
+
+#include <janus/values/checked.hpp>
+#include <janus/values/panic.hpp>
 
 namespace janus {
 
@@ -79,3 +84,42 @@ void panic_conflicting_writes(std::source_location where)
 } // namespace detail
 
 } // namespace janus
+
+namespace janus::detail {
+
+void panic_overflow(char const* operation, std::source_location where)
+{
+    throw Panic("P002", fmt::format("integer overflow in '{}'", operation), where);
+}
+
+void panic_zero_division(std::source_location where)
+{
+    throw Panic("P003", "division by zero", where);
+}
+
+void panic_shift(long long amount, int width, std::source_location where)
+{
+    throw Panic("P002", fmt::format("shift by {} of an integer of {} bits", amount, width), where);
+}
+
+void panic_convert(std::source_location where)
+{
+    throw Panic("P002", "value does not fit the type it is converted to", where);
+}
+
+double float_remainder(double a, double b)
+{
+    return std::fmod(a, b);
+}
+
+float float_remainder(float a, float b)
+{
+    return std::fmod(a, b);
+}
+
+double float_power(double base, double exponent)
+{
+    return std::pow(base, exponent);
+}
+
+} // namespace janus::detail

@@ -1,10 +1,23 @@
-#include <janus/string.hpp>
+// The storage and the methods of String.
 
 #include <algorithm>
 #include <atomic>
+#include <charconv>
+#include <cstddef>
 #include <new>
+#include <string>
 
+#include <janus/bytes.hpp>
+#include <janus/list.hpp>
+#include <janus/option.hpp>
+#include <janus/result.hpp>
+#include <janus/string.hpp>
+#include <janus/values/characters.hpp>
+#include <janus/values/parse_error.hpp>
+#include <janus/values/text.hpp>
 #include <janus/values/value_memory.hpp>
+
+#include "values/utf8.hpp"
 
 namespace janus {
 
@@ -115,6 +128,440 @@ String& String::operator+=(std::string_view tail)
     }
     adopt(made, size);
     return *this;
+}
+
+namespace {
+
+bool is_ascii_space(char byte)
+{
+    return byte == ' ' || (byte >= '\t' && byte <= '\r');
+}
+
+char upper(char byte)
+{
+    return byte >= 'a' && byte <= 'z' ? static_cast<char>(byte - 'a' + 'A') : byte;
+}
+
+char lower(char byte)
+{
+    return byte >= 'A' && byte <= 'Z' ? static_cast<char>(byte - 'A' + 'a') : byte;
+}
+
+// Decodes the first character of a text that is not empty, without a call if it is ASCII.
+detail::Decoded first_character(std::string_view text)
+{
+    auto const byte = static_cast<unsigned char>(text.front());
+    return characters::is_ascii(byte) ? detail::Decoded{byte, 1, true} : detail::decode_utf8(text);
+}
+
+// Returns the length in bytes of the white space character that `text` starts with, or 0.
+inline std::size_t space_size(std::string_view text)
+{
+    if (text.empty()) {
+        return 0;
+    }
+    if (characters::is_ascii(static_cast<unsigned char>(text.front()))) [[likely]] {
+        return is_ascii_space(text.front()) ? 1 : 0;
+    }
+    detail::Decoded const first = detail::decode_utf8(text);
+    return characters::is_whitespace(first.character) ? first.size : 0;
+}
+
+std::string_view without_leading_space(std::string_view text)
+{
+    while (std::size_t const size = space_size(text)) {
+        text.remove_prefix(size);
+    }
+    return text;
+}
+
+std::string_view without_trailing_space(std::string_view text)
+{
+    constexpr std::size_t max_space_size = 3; // bytes of U+3000, the last white space character
+    std::size_t size = 1;
+    while (size <= max_space_size && size <= text.size()) {
+        if (space_size(text.substr(text.size() - size)) == size) {
+            text.remove_suffix(size);
+            size = 1;
+        } else if (characters::is_ascii(static_cast<unsigned char>(text.back()))) {
+            break;
+        } else {
+            ++size;
+        }
+    }
+    return text;
+}
+
+std::string_view without_ascii_space(std::string_view text)
+{
+    while (!text.empty() && is_ascii_space(text.front())) {
+        text.remove_prefix(1);
+    }
+    while (!text.empty() && is_ascii_space(text.back())) {
+        text.remove_suffix(1);
+    }
+    return text;
+}
+
+// Converts the case of the non-ASCII characters. Bytes that are not UTF-8 are kept.
+String convert_beyond_ascii(String text, char32_t (*convert)(char32_t))
+{
+    std::string_view rest = text.view();
+    auto const is_ascii = [](unsigned char byte) { return characters::is_ascii(byte); };
+    if (std::ranges::all_of(rest, is_ascii)) {
+        return text;
+    }
+    std::string made;
+    while (!rest.empty()) {
+        detail::Decoded const next = first_character(rest);
+        if (next.valid) {
+            detail::write_char(made, convert(next.character));
+        } else {
+            made += rest.substr(0, next.size);
+        }
+        rest.remove_prefix(next.size);
+    }
+    return String(made);
+}
+
+// Both cases are compared, because several letters can share one of them, as the two sigmas do.
+bool is_same_letter(char32_t a, char32_t b)
+{
+    return a == b || characters::to_lowercase(a) == characters::to_lowercase(b) ||
+           characters::to_uppercase(a) == characters::to_uppercase(b);
+}
+
+Option<std::int64_t> position(std::size_t found)
+{
+    return found == std::string_view::npos ? Option<std::int64_t>()
+                                           : Option<std::int64_t>(static_cast<std::int64_t>(found));
+}
+
+// Accepts a leading `+` and surrounding white space.
+template <class T> Result<T, ParseError> parse(std::string_view text, auto... radix)
+{
+    text = without_ascii_space(text);
+    if (text.empty()) {
+        return ParseError::Empty{};
+    }
+    if (text.front() == '+' && text.size() > 1 && text[1] != '-') {
+        text.remove_prefix(1);
+    }
+    T value{};
+    auto const [end, error] =
+        std::from_chars(text.data(), text.data() + text.size(), value, radix...);
+    if (error == std::errc::result_out_of_range) {
+        return ParseError::OutOfRange{};
+    }
+    if (error != std::errc{} || end != text.data() + text.size()) {
+        return ParseError::Invalid{};
+    }
+    return value;
+}
+
+// Returns the padding that makes the text `width` characters long.
+std::string padding(String const& text, std::int64_t width, std::string_view fill)
+{
+    std::int64_t const missing = std::max<std::int64_t>(width, 0) - text.char_count();
+    std::string made;
+    String const unit(fill);
+    if (missing <= 0 || fill.empty()) {
+        return made;
+    }
+    detail::reserve_text(made, static_cast<std::size_t>(missing));
+    List<char32_t> const letters = unit.chars();
+    for (std::int64_t i = 0; i < missing; ++i) {
+        detail::write_char(made, letters[i % letters.len()]);
+    }
+    return made;
+}
+
+// Searches for a single byte, which most separators are, without a further comparison.
+inline std::size_t find_part(std::string_view text, std::string_view part)
+{
+    return part.size() == 1 ? text.find(part.front()) : text.find(part);
+}
+
+} // namespace
+
+// Returns the text before and after the `size` bytes at `at`, unless nothing was found.
+Option<std::tuple<String, String>> String::around(std::size_t at, std::size_t size) const
+{
+    Option<std::tuple<String, String>> parts;
+    if (std::string_view const text = view(); at != text.npos) {
+        parts.emplace(part(text.substr(0, at)), part(text.substr(at + size)));
+    }
+    return parts;
+}
+
+template <class Convert> String String::map_bytes(Convert convert) const
+{
+    String made = is_shared() ? String(view()) : *this;
+    std::string_view const text = made.view();
+    std::ranges::transform(text, const_cast<char*>(text.data()), convert);
+    return made;
+}
+
+String String::pad_start(std::int64_t width, std::string_view fill) const
+{
+    return String(padding(*this, width, fill)) + *this;
+}
+
+String String::pad_end(std::int64_t width, std::string_view fill) const
+{
+    return *this + String(padding(*this, width, fill));
+}
+
+bool String::contains(std::string_view part) const noexcept
+{
+    return find_part(view(), part) != std::string_view::npos;
+}
+
+Option<std::int64_t> String::index_of(std::string_view part) const
+{
+    return position(find_part(view(), part));
+}
+
+Option<std::int64_t> String::last_index_of(std::string_view part) const
+{
+    return position(view().rfind(part));
+}
+
+String String::substring(std::int64_t first, std::int64_t end, std::source_location where) const
+{
+    std::string_view const text = view();
+    detail::check_slice(first, end, text.size(), where);
+    return part(
+        text.substr(static_cast<std::size_t>(first), static_cast<std::size_t>(end - first)));
+}
+
+String String::to_ascii_uppercase() const
+{
+    return map_bytes([](char byte) { return upper(byte); });
+}
+
+String String::to_ascii_lowercase() const
+{
+    return map_bytes([](char byte) { return lower(byte); });
+}
+
+String String::to_upper() const
+{
+    return convert_beyond_ascii(to_ascii_uppercase(), characters::to_uppercase);
+}
+
+String String::to_lower() const
+{
+    return convert_beyond_ascii(to_ascii_lowercase(), characters::to_lowercase);
+}
+
+String String::trim_ascii() const
+{
+    return part(without_ascii_space(view()));
+}
+
+String String::trim() const
+{
+    return part(without_trailing_space(without_leading_space(view())));
+}
+
+String String::trim_start() const
+{
+    return part(without_leading_space(view()));
+}
+
+String String::trim_end() const
+{
+    return part(without_trailing_space(view()));
+}
+
+String String::replace(std::string_view from, std::string_view to) const
+{
+    if (from.empty()) {
+        return *this;
+    }
+    std::string_view const text = view();
+    std::string made;
+    std::size_t done = 0;
+    for (std::size_t at = text.find(from); at != text.npos; at = text.find(from, done)) {
+        detail::reserve_text(made, at - done + to.size());
+        made += text.substr(done, at - done);
+        made += to;
+        done = at + from.size();
+    }
+    made += text.substr(done);
+    return String(made);
+}
+
+String String::repeat(std::int64_t count) const
+{
+    String made;
+    if (count <= 0 || view().empty()) {
+        return made;
+    }
+    auto const times = static_cast<std::size_t>(count);
+    if (times > static_cast<std::size_t>(PTRDIFF_MAX) / view().size()) {
+        throw std::bad_alloc();
+    }
+    // Allocate everything first, so that an oversized result fails before it fills the memory.
+    made.reserve(times * view().size());
+    for (std::int64_t i = 0; i < count; ++i) {
+        made += view();
+    }
+    return made;
+}
+
+List<String> String::split(std::string_view separator) const
+{
+    return splitn(max_of<std::int64_t>, separator);
+}
+
+// An empty separator splits into characters, as `chars` would.
+List<String> String::splitn(Index count, std::string_view separator) const
+{
+    if (count.value < 0) {
+        detail::panic_count(count.value, count.where);
+    }
+    List<String> parts;
+    std::string_view rest = view();
+    while (parts.len() < count.value - 1 && !rest.empty()) {
+        std::size_t const at =
+            separator.empty() ? detail::decode_utf8(rest).size : find_part(rest, separator);
+        if (at == rest.npos) {
+            break;
+        }
+        std::string_view const part = rest.substr(0, at);
+        parts.push(separator.empty() ? String(detail::as_utf8(part)) : String(part));
+        rest.remove_prefix(at + separator.size());
+    }
+    if (count.value > 0 && !(separator.empty() && rest.empty())) {
+        parts.push(part(rest));
+    }
+    return parts;
+}
+
+Option<std::tuple<String, String>> String::split_once(std::string_view separator) const
+{
+    return around(find_part(view(), separator), separator.size());
+}
+
+Option<std::tuple<String, String>> String::rsplit_once(std::string_view separator) const
+{
+    return around(view().rfind(separator), separator.size());
+}
+
+Option<String> String::strip_prefix(std::string_view prefix) const
+{
+    return starts_with(prefix) ? some(part(view().substr(prefix.size()))) : none;
+}
+
+Option<String> String::strip_suffix(std::string_view suffix) const
+{
+    return ends_with(suffix) ? some(part(view().substr(0, view().size() - suffix.size()))) : none;
+}
+
+List<String> String::lines() const
+{
+    List<String> made;
+    std::string_view rest = view();
+    while (!rest.empty()) {
+        std::size_t const at = rest.find('\n');
+        std::string_view line = rest.substr(0, at);
+        if (line.ends_with('\r')) {
+            line.remove_suffix(1);
+        }
+        made.push(String(line));
+        rest.remove_prefix(at == rest.npos ? rest.size() : at + 1);
+    }
+    return made;
+}
+
+List<String> String::words() const
+{
+    List<String> made;
+    std::string_view rest = without_leading_space(view());
+    while (!rest.empty()) {
+        std::size_t size = 0;
+        while (size < rest.size() && space_size(rest.substr(size)) == 0) {
+            ++size;
+        }
+        made.push(String(rest.substr(0, size)));
+        rest = without_leading_space(rest.substr(size));
+    }
+    return made;
+}
+
+Bytes String::bytes() const
+{
+    return Bytes(view());
+}
+
+Bytes String::to_bytes() const
+{
+    return bytes();
+}
+
+bool String::equals_ignore_case(std::string_view other) const
+{
+    std::string_view text = view();
+    while (!text.empty() && !other.empty()) {
+        detail::Decoded const a = first_character(text);
+        detail::Decoded const b = first_character(other);
+        if (a.valid && b.valid ? !is_same_letter(a.character, b.character)
+                               : text.substr(0, a.size) != other.substr(0, b.size)) {
+            return false;
+        }
+        text.remove_prefix(a.size);
+        other.remove_prefix(b.size);
+    }
+    return text.empty() && other.empty();
+}
+
+bool String::eq_ignore_ascii_case(std::string_view other) const noexcept
+{
+    std::string_view const text = view();
+    if (text.size() != other.size()) {
+        return false;
+    }
+    for (std::size_t i = 0; i < text.size(); ++i) {
+        if (lower(text[i]) != lower(other[i])) {
+            return false;
+        }
+    }
+    return true;
+}
+
+Option<std::int64_t> String::parse_int() const
+{
+    auto const parsed = to_int();
+    return parsed.is_ok() ? Option<std::int64_t>(*parsed) : Option<std::int64_t>();
+}
+
+Option<std::int64_t> String::parse_int(Index radix) const
+{
+    constexpr std::int64_t max_radix = 36; // ten digits and 26 letters
+    if (radix.value < 2 || radix.value > max_radix) {
+        panic("P004", janus::concat("`parse_int` needs a radix from 2 to 36, not ", radix.value),
+              radix.where);
+    }
+    auto const parsed = parse<std::int64_t>(view(), static_cast<int>(radix.value));
+    return parsed.is_ok() ? Option<std::int64_t>(*parsed) : Option<std::int64_t>();
+}
+
+Option<double> String::parse_float() const
+{
+    auto const parsed = to_float();
+    return parsed.is_ok() ? Option<double>(*parsed) : Option<double>();
+}
+
+Result<std::int64_t, ParseError> String::to_int() const
+{
+    return parse<std::int64_t>(view());
+}
+
+Result<double, ParseError> String::to_float() const
+{
+    return parse<double>(view());
 }
 
 } // namespace janus

@@ -1,11 +1,16 @@
-#include <janus/values/text.hpp>
+// Turns values into text, with or without a format specifier.
 
 #include <algorithm>
 #include <charconv>
 #include <cmath>
+#include <string>
 
 #include <fmt/format.h>
+
 #include <janus/values/basic_map.hpp>
+#include <janus/values/format.hpp>
+#include <janus/values/panic.hpp>
+#include <janus/values/text.hpp>
 
 #include "values/utf8.hpp"
 
@@ -150,6 +155,179 @@ void write_bytes(std::string& out, std::string_view bytes)
         }
     }
     out += '"';
+}
+
+namespace {
+
+struct Spec {
+    char fill = ' ';
+    char align = 0;
+    bool zero = false;
+    std::size_t width = 0;
+    int digits = -1;
+    char type = 0;
+};
+
+bool is_align(char c)
+{
+    return c == '<' || c == '>' || c == '^';
+}
+
+// Consumes at most four leading digits, which is enough for any sensible width.
+int take_number(std::string_view& rest)
+{
+    int number = 0;
+    int count = 0;
+    while (!rest.empty() && rest[0] >= '0' && rest[0] <= '9' && count < 4) {
+        number = number * 10 + (rest[0] - '0');
+        rest.remove_prefix(1);
+        ++count;
+    }
+    return number;
+}
+
+Spec parse_spec(std::string_view text)
+{
+    Spec spec;
+    std::string_view rest = text;
+    if (rest.size() >= 2 && is_align(rest[1])) {
+        spec.fill = rest[0];
+        spec.align = rest[1];
+        rest.remove_prefix(2);
+    } else if (!rest.empty() && is_align(rest[0])) {
+        spec.align = rest[0];
+        rest.remove_prefix(1);
+    }
+    if (!rest.empty() && rest[0] == '0') {
+        spec.zero = true;
+    }
+    spec.width = static_cast<std::size_t>(take_number(rest));
+    if (!rest.empty() && rest[0] == '.') {
+        rest.remove_prefix(1);
+        spec.digits = take_number(rest);
+    }
+    if (!rest.empty() && std::string_view("dfexXbos").find(rest[0]) != std::string_view::npos) {
+        spec.type = rest[0];
+        rest.remove_prefix(1);
+    }
+    if (!rest.empty()) {
+        panic("P004", fmt::format("invalid format specification '{}'", text));
+    }
+    return spec;
+}
+
+// Width counts characters, not bytes.
+String padded(std::string text, Spec const& spec, char natural_align)
+{
+    std::size_t size = 0;
+    for (char const byte : text) {
+        size += (static_cast<unsigned char>(byte) & 0xC0) != 0x80 ? 1 : 0;
+    }
+    if (size >= spec.width) {
+        return String(text);
+    }
+    std::size_t const padding_size = spec.width - size;
+    if (spec.zero && spec.align == 0 && natural_align == '>') {
+        std::size_t const sign = !text.empty() && text[0] == '-' ? 1 : 0;
+        return String(text.insert(sign, padding_size, '0'));
+    }
+    char const align = spec.align != 0 ? spec.align : natural_align;
+    std::size_t const left = align == '<' ? 0 : align == '>' ? padding_size : padding_size / 2;
+    text.insert(0, left, spec.fill);
+    text.append(padding_size - left, spec.fill);
+    return String(text);
+}
+
+std::string digits_of(u128 magnitude, unsigned base, char const* digits)
+{
+    std::string text;
+    do {
+        text.insert(text.begin(), digits[static_cast<unsigned>(magnitude % base)]);
+        magnitude /= base;
+    } while (magnitude != 0);
+    return text;
+}
+
+std::string with_decimals(std::string const& whole, std::string fraction, std::size_t decimals)
+{
+    fraction.resize(decimals, '0');
+    return decimals == 0 ? whole : whole + '.' + fraction;
+}
+
+// Writes an integer as `1.5e+03` from its digits, because a `double` would lose some of them. A tie
+// is rounded to an even digit, as for a float.
+std::string with_exponent(std::string digits, std::size_t decimals)
+{
+    std::size_t exponent = digits.size() - 1;
+    if (std::size_t at = decimals + 1; at < digits.size()) {
+        bool const is_tie = digits[at] == '5' && digits.find_last_not_of('0') == at;
+        if (is_tie ? (digits[at - 1] - '0') % 2 == 1 : digits[at] >= '5') {
+            for (; at > 0 && digits[at - 1] == '9'; --at) {
+                digits[at - 1] = '0';
+            }
+            if (at == 0) {
+                digits.insert(0, 1, '1');
+                ++exponent;
+            } else {
+                ++digits[at - 1];
+            }
+        }
+    }
+    return fmt::format("{}e+{:02}", with_decimals(digits.substr(0, 1), digits.substr(1), decimals),
+                       exponent);
+}
+
+} // namespace
+
+String format_integer(bool negative, u128 magnitude, std::string_view text)
+{
+    Spec const spec = parse_spec(text);
+    if (spec.type == 'f' || spec.type == 'e' || spec.digits >= 0) {
+        std::size_t const decimals = spec.digits >= 0 ? static_cast<std::size_t>(spec.digits) : 6;
+        std::string const digits = digits_of(magnitude, 10, "0123456789");
+        std::string const number = spec.type == 'e' ? with_exponent(digits, decimals)
+                                                    : with_decimals(digits, "", decimals);
+        return padded((negative ? "-" : "") + number, spec, '>');
+    }
+    unsigned const base = spec.type == 'x' || spec.type == 'X' ? 16
+                          : spec.type == 'b'                   ? 2
+                          : spec.type == 'o'                   ? 8
+                                                               : 10;
+    char const* const digits = spec.type == 'X' ? "0123456789ABCDEF" : "0123456789abcdef";
+    return padded((negative ? "-" : "") + digits_of(magnitude, base, digits), spec, '>');
+}
+
+String format_float(double value, std::string_view text)
+{
+    Spec const spec = parse_spec(text);
+    if (!std::isfinite(value)) {
+        return padded(to_text(value).to_std(),
+                      Spec{spec.fill, spec.align, false, spec.width, -1, 0}, '>');
+    }
+    if (spec.type == 'e') {
+        return padded(fmt::format("{:.{}e}", value, spec.digits >= 0 ? spec.digits : 6), spec, '>');
+    }
+    if (spec.digits >= 0 || spec.type == 'f') {
+        return padded(fmt::format("{:.{}f}", value, spec.digits >= 0 ? spec.digits : 6), spec, '>');
+    }
+    return padded(to_text(value).to_std(), spec, '>');
+}
+
+// A precision such as `.3` truncates a string to that many characters.
+String format_string(std::string_view value, std::string_view text)
+{
+    Spec const spec = parse_spec(text);
+    if (spec.digits >= 0) {
+        std::size_t size = 0;
+        for (int left = spec.digits; size < value.size(); ++size) {
+            bool const starts = (static_cast<unsigned char>(value[size]) & 0xC0) != 0x80;
+            if (starts && left-- == 0) {
+                break;
+            }
+        }
+        value = value.substr(0, size);
+    }
+    return padded(std::string(value), spec, '<');
 }
 
 } // namespace janus::detail

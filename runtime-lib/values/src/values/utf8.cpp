@@ -1,12 +1,22 @@
-#include <values/utf8.hpp>
+// Unicode text: the UTF-8 encoding, quoting for JSON, and the classes and cases of characters.
+
+#include "values/utf8.hpp"
 
 #include <algorithm>
+#include <array>
+#include <iterator>
+#include <span>
+
+#include <fmt/format.h>
 
 #include <janus/bytes.hpp>
 #include <janus/list.hpp>
 #include <janus/string.hpp>
+#include <janus/values/characters.hpp>
 #include <janus/values/integer_types.hpp>
 #include <janus/values/text.hpp>
+
+#include "values/unicode_tables.hpp"
 
 namespace janus {
 
@@ -171,3 +181,166 @@ String Bytes::to_string() const
 }
 
 } // namespace janus
+
+namespace janus::detail {
+
+namespace {
+
+/// Whether a byte is printable ASCII that needs no escape.
+constexpr auto is_plain_byte = [] {
+    std::array<bool, 256> plain{};
+    for (std::size_t byte = ' '; byte <= '~'; ++byte) {
+        plain[byte] = byte != '"' && byte != '\\';
+    }
+    return plain;
+}();
+
+/// Appends a short text in quotes, in one step. Returns false, and appends nothing, unless all its
+/// bytes are plain.
+bool try_append_plain_quoted(std::string& out, std::string_view text)
+{
+    constexpr std::size_t max_length = 62; // enough for names and most values
+    if (text.size() > max_length) {
+        return false;
+    }
+    std::array<char, max_length + 2> quoted;
+    quoted[0] = '"';
+    for (std::size_t at = 0; at < text.size(); ++at) {
+        char const byte = text[at];
+        if (!is_plain_byte[static_cast<unsigned char>(byte)]) {
+            return false;
+        }
+        quoted[at + 1] = byte;
+    }
+    quoted[text.size() + 1] = '"';
+    out.append(quoted.data(), text.size() + 2);
+    return true;
+}
+
+void append_json_string(std::string& out, std::string_view text, ControlEscapes escapes)
+{
+    if (!is_utf8(text)) {
+        append_json_string(out, as_utf8(text), escapes);
+        return;
+    }
+    // RFC 8259, section 7, has a short escape for each of these characters.
+    constexpr std::string_view escaped = "\"\\\b\f\n\r\t";
+    constexpr std::string_view letters = "\"\\bfnrt";
+    out += '"';
+    std::size_t written = 0;
+    for (std::size_t at = 0; at < text.size(); ++at) {
+        auto const byte = static_cast<unsigned char>(text[at]);
+        if (byte >= 0x20 && byte != '"' && byte != '\\') {
+            continue;
+        }
+        out.append(text, written, at - written) += '\\';
+        written = at + 1;
+        if (std::size_t const index = escaped.find(text[at]);
+            index != escaped.npos && (byte >= 0x20 || escapes == ControlEscapes::shortest)) {
+            out += letters[index];
+        } else {
+            fmt::format_to(std::back_inserter(out), "u{:04x}", byte);
+        }
+    }
+    out.append(text, written) += '"';
+}
+
+} // namespace
+
+void write_json_text(std::string& out, std::string_view text)
+{
+    if (!try_append_plain_quoted(out, text)) {
+        append_json_string(out, text, ControlEscapes::shortest);
+    }
+}
+
+std::string json_quoted(std::string_view text, ControlEscapes escapes)
+{
+    std::string quoted;
+    append_json_string(quoted, text, escapes);
+    return quoted;
+}
+
+} // namespace janus::detail
+
+namespace janus::characters {
+
+namespace {
+
+// Returns the run that contains the character, or null.
+tables::Run const* find_run(std::span<tables::Run const> table, char32_t c)
+{
+    auto const run = std::ranges::lower_bound(table, c, {}, &tables::Run::last);
+    return run != table.end() && run->first <= c && (c - run->first) % run->step == 0 ? &*run
+                                                                                      : nullptr;
+}
+
+char32_t map_case(std::span<tables::Run const> table, char32_t c)
+{
+    tables::Run const* const run = find_run(table, c);
+    return run ? static_cast<char32_t>(static_cast<int>(c) + run->offset) : c;
+}
+
+} // namespace
+
+Option<std::int64_t> to_digit(char32_t c, std::int64_t radix, std::source_location where)
+{
+    constexpr std::int64_t max_radix = 36; // ten digits and 26 letters
+    if (radix < 2 || radix > max_radix) {
+        panic("P004", fmt::format("a radix must lie between 2 and 36, not {}", radix), where);
+    }
+    if (!is_ascii_alphanumeric(c)) {
+        return none;
+    }
+    std::int64_t const value = is_ascii_digit(c) ? c - U'0' : to_ascii_lowercase(c) - U'a' + 10;
+    return value < radix ? some(value) : none;
+}
+
+bool is_digit(char32_t c, std::int64_t radix, std::source_location where)
+{
+    return to_digit(c, radix, where).is_some();
+}
+
+bool is_whitespace(char32_t c)
+{
+    return c == ' ' || (c >= '\t' && c <= '\r') || c == 0x85 || c == 0xA0 || c == 0x1680 ||
+           (c >= 0x2000 && c <= 0x200A) || c == 0x2028 || c == 0x2029 || c == 0x202F ||
+           c == 0x205F || c == 0x3000;
+}
+
+bool is_numeric(char32_t c)
+{
+    return find_run(tables::numeric, c) != nullptr;
+}
+
+bool is_alphabetic(char32_t c)
+{
+    return is_ascii(c) ? is_ascii_alphabetic(c) : find_run(tables::alphabetic, c) != nullptr;
+}
+
+bool is_alphanumeric(char32_t c)
+{
+    return is_alphabetic(c) || is_numeric(c);
+}
+
+bool is_uppercase(char32_t c)
+{
+    return is_ascii(c) ? is_ascii_uppercase(c) : find_run(tables::uppercase, c) != nullptr;
+}
+
+bool is_lowercase(char32_t c)
+{
+    return is_ascii(c) ? is_ascii_lowercase(c) : find_run(tables::lowercase, c) != nullptr;
+}
+
+char32_t to_uppercase(char32_t c)
+{
+    return is_ascii(c) ? to_ascii_uppercase(c) : map_case(tables::to_uppercase, c);
+}
+
+char32_t to_lowercase(char32_t c)
+{
+    return is_ascii(c) ? to_ascii_lowercase(c) : map_case(tables::to_lowercase, c);
+}
+
+} // namespace janus::characters

@@ -1,12 +1,16 @@
 #pragma once
-// Strict UTF-8 decoding, which rejects overlong forms, surrogates and values above U+10FFFF. The
-// functions are pure.
+// Strict UTF-8 decoding, which rejects overlong forms, surrogates and values above U+10FFFF, and
+// the quoting of text for JSON. The functions are pure.
 
 #include <cstddef>
+#include <cstdint>
 #include <string>
 #include <string_view>
 
 namespace janus::detail {
+
+// Strict UTF-8 decoding, which rejects overlong forms, surrogates and values above U+10FFFF. The
+// functions are pure.
 
 struct Decoded {
     char32_t character; // U+FFFD if the bytes are not valid UTF-8
@@ -20,5 +24,14 @@ Decoded decode_utf8(std::string_view text) noexcept;
 bool is_utf8(std::string_view text) noexcept;
 // Returns the text with U+FFFD in place of each invalid byte.
 std::string as_utf8(std::string_view text);
+
+// Writes the strings of JSON. Any thread may call these functions.
+
+/// Selects how a control character such as a newline is written. The columns of stored rows use
+/// `numeric`, because their bytes must not differ between versions.
+enum class ControlEscapes : std::uint8_t { shortest, numeric };
+
+/// Returns `text` as a JSON string. Bytes that are not valid UTF-8 become U+FFFD.
+std::string json_quoted(std::string_view text, ControlEscapes escapes = ControlEscapes::shortest);
 
 } // namespace janus::detail

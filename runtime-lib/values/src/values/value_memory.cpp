@@ -1,11 +1,17 @@
-#include <janus/values/value_memory.hpp>
+// Allocates, shares and destroys the storage of values.
 
 #include <algorithm>
 #include <atomic>
+#include <new>
+#include <vector>
 
 #include <fmt/format.h>
 
+#include <janus/values/deep_drop.hpp>
+#include <janus/values/light_utilities.hpp>
 #include <janus/values/panic.hpp>
+#include <janus/values/shared_array.hpp>
+#include <janus/values/value_memory.hpp>
 
 namespace janus::detail {
 
@@ -64,6 +70,66 @@ void reserve_long_text(std::string& text, std::size_t more)
         check_block(text.size() + more);
         text.reserve(std::max(needed, 2 * text.capacity()));
     }
+}
+
+std::shared_ptr<void> share_object(void* object, void (*destroy)(void* object))
+{
+    return {object, destroy};
+}
+
+void Viewing::leave(std::size_t size) noexcept
+{
+    left = size;
+    if (fate == Fate::attached) {
+        fate = Fate::released;
+    }
+    for (StorageWatch const* watch = watches; watch != nullptr; watch = watch->next) {
+        watch->notify(watch->watcher);
+    }
+}
+
+thread_local constinit int shared_drop_depth = 0;
+
+namespace {
+
+struct PendingDrop {
+    void (*destroy)(void* objects, std::size_t count) noexcept;
+    void* objects;
+    std::size_t count;
+};
+
+// The work list of the outermost `drop_iteratively` on this thread, or null.
+thread_local constinit std::vector<PendingDrop>* pending_drops = nullptr;
+
+} // namespace
+
+void drop_iteratively(void (*destroy)(void*, std::size_t) noexcept, void* objects,
+                      std::size_t count) noexcept
+{
+    if (pending_drops != nullptr) {
+        try {
+            pending_drops->push_back({destroy, objects, count});
+        } catch (std::bad_alloc const&) {
+            destroy(objects, count); // uses the reserve of the stack instead
+        }
+        return;
+    }
+    std::vector<PendingDrop> pending;
+    pending_drops = &pending;
+    destroy(objects, count);
+    while (!pending.empty()) {
+        PendingDrop const next = pending.back();
+        pending.pop_back();
+        next.destroy(next.objects, next.count);
+    }
+    pending_drops = nullptr;
+}
+
+void drop_iteratively(std::shared_ptr<void const> object) noexcept
+{
+    using Pointer = std::shared_ptr<void const>;
+    drop_iteratively([](void* owner, std::size_t) noexcept { delete static_cast<Pointer*>(owner); },
+                     new (std::nothrow) Pointer(std::move(object)), 1);
 }
 
 } // namespace janus::detail

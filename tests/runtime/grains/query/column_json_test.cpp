@@ -3,7 +3,7 @@
 #include <catch2.hpp>
 
 #include "store/view/columns.hpp"
-#include "values/json_string.hpp"
+#include "values/utf8.hpp"
 
 TEST_CASE("a stored column escapes control characters by number, unlike other JSON")
 {

@@ -11,7 +11,6 @@
 #include "store/checksum.hpp"
 #include "store/view/flat_json.hpp"
 #include "values/assertion.hpp"
-#include "values/json_string.hpp"
 #include "values/utf8.hpp"
 
 namespace janus::detail {

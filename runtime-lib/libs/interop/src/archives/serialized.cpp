@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "values/exception_text.hpp"
+#include "values/error_text.hpp"
 
 namespace janus {
 

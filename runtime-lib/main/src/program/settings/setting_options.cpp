@@ -11,7 +11,7 @@
 #include "program/option_sources.hpp"
 #include "program/settings/declared_settings.hpp"
 #include "program/settings/setting_text.hpp"
-#include "values/passwords.hpp"
+#include "values/error_text.hpp"
 
 namespace janus::detail {
 
