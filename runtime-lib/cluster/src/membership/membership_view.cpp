@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "codec/records.hpp"
+#include "codec/encoded_fields.hpp"
 
 namespace janus::detail {
 

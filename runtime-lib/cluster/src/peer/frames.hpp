@@ -20,7 +20,7 @@
 #include <janus/string.hpp>
 #include <janus/values/exit_reason.hpp>
 
-#include "codec/records.hpp"
+#include "codec/encoded_fields.hpp"
 #include "message/grain_directory.hpp"
 #include "wire/references.hpp"
 

@@ -14,7 +14,7 @@
 
 #include <janus/store.hpp>
 
-#include "codec/baseline.hpp"
+#include "codec/change_log.hpp"
 #include "store/grain_thresholds.hpp"
 
 namespace janus::detail {

@@ -6,7 +6,7 @@
 #include <janus/codec.hpp>
 #include <janus/detail/grain/grain_base.hpp>
 
-#include "codec/baseline.hpp"
+#include "codec/change_log.hpp"
 #include "delivery/small_posts.hpp"
 #include "values/assertion.hpp"
 

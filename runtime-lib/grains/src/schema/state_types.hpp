@@ -8,7 +8,7 @@
 
 #include <janus/detail/codec/codec_format.hpp>
 
-#include "codec/layout_comparison.hpp"
+#include "codec/layout.hpp"
 
 namespace janus::schema {
 struct Schema;

@@ -4,7 +4,7 @@
 #include <janus/detail/codec/newer_fields.hpp>
 #include <janus/store.hpp>
 
-#include "codec/records.hpp"
+#include "codec/encoded_fields.hpp"
 #include "message/node_directory.hpp"
 
 namespace janus::detail {

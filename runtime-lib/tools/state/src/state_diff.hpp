@@ -4,7 +4,7 @@
 
 #include <vector>
 
-#include "codec/layout_comparison.hpp"
+#include "codec/layout.hpp"
 #include "schema_diff.hpp"
 
 namespace janus::tool {

@@ -1,13 +1,13 @@
 #include "codec/change_log.hpp"
 
 #include <algorithm>
-#include <map>
 #include <utility>
-#include <vector>
 
 #include <janus/detail/codec/codec_format.hpp>
+#include <janus/values/hashers.hpp>
 
 #include "codec/encoded_fields.hpp"
+#include "codec/unknown_field_keeper.hpp"
 #include "values/assertion.hpp"
 
 namespace janus::detail {
@@ -285,6 +285,318 @@ bool try_replace_field(std::string& stored, std::uint32_t tag, std::string_view 
     std::string operations;
     append_replace(operations, {&tag, 1}, field);
     return fold_changes(stored += change_of(operations, false)) != Folded::damaged;
+}
+
+namespace {
+
+using Part = StateParts::Part;
+using Path = StateParts::Path;
+
+template <class F> void for_each_part(LiveState& state, F function)
+{
+    struct Visitor final : StateParts {
+        F& function;
+
+        explicit Visitor(F& called) : function(called) {}
+        void visit(Path const& path, Part const& part) override { function(path, part); }
+    } visitor(function);
+    state.show(visitor);
+}
+
+UnknownFields const* unknown_at(UnknownFields const& all, FieldPath path)
+{
+    UnknownFields const* fields = &all;
+    for (std::uint32_t const tag : path) {
+        auto const found = fields->nested.find(tag);
+        if (found == fields->nested.end()) {
+            return nullptr;
+        }
+        fields = &found->second;
+    }
+    return fields;
+}
+
+// Returns an empty string if the part cannot be encoded.
+std::string written_field(UnknownFields const& all, Path const& path, Part const& part)
+{
+    JANUS_ASSERT(!path.empty());
+    FieldPath const record = FieldPath(path).first(path.size() - 1);
+    StateWriter writer(static_cast<int>(record.size()));
+    part.write(writer, path.back(), part.value);
+    if (writer.failed()) {
+        return {};
+    }
+    UnknownFields const* const unknown = all.nested.empty() ? nullptr : unknown_at(all, record);
+    return unknown == nullptr ? writer.take()
+                              : with_nested_unknown_fields(writer.bytes(), *unknown);
+}
+
+// Returns the part's journal, or null if the collection has been replaced since the baseline.
+Journal const* journal_since(std::uint64_t baseline, Part const& part)
+{
+    Journal const* const journal =
+        baseline != 0 && part.journal ? part.journal(part.value) : nullptr;
+    return journal != nullptr && journal->baseline() == baseline ? journal : nullptr;
+}
+
+// Removes the first of `Baseline::paths_` if it equals `path`.
+bool try_take_path(FieldPath& paths, Path const& path)
+{
+    if (paths.empty() || !std::ranges::equal(paths.subspan(1, paths.front()), path)) {
+        return false;
+    }
+    paths = paths.subspan(1 + path.size());
+    return true;
+}
+
+// The secret keeps a caller from finding a value whose change would go unnoticed.
+std::uint64_t keyed_digest(std::string_view bytes)
+{
+    FixedHasher hasher;
+    hasher.add(SeededHasher::of_process().finish());
+    hasher.add_bytes(bytes);
+    return hasher.finish();
+}
+
+template <class Text> Text const& text_of(Part const& part)
+{
+    return *static_cast<Text const*>(part.value);
+}
+
+bool is_same_text(std::string_view known, std::string_view live)
+{
+    return known.size() == live.size() && (known.data() == live.data() || known == live);
+}
+
+// Each element of a collection with its position.
+using PlacedElements = std::vector<std::pair<std::string_view, std::size_t>>;
+
+PlacedElements placed_elements(EncodedPart const& field, bool ignores_order)
+{
+    PlacedElements placed;
+    for (EncodedPart const& element : encoded_elements(field.content.value_or(""))) {
+        placed.emplace_back(element.bytes, placed.size());
+    }
+    if (ignores_order) {
+        std::ranges::sort(placed);
+    }
+    return placed;
+}
+
+// Returns the position in `stored` of each element of `live`, or nothing if the two differ. Changes
+// append their elements, so a sorted collection is stored in another order.
+std::optional<std::vector<std::int64_t>> stored_positions(EncodedPart const& live,
+                                                          EncodedPart const& stored, bool is_sorted)
+{
+    PlacedElements const in_memory = placed_elements(live, is_sorted);
+    PlacedElements const in_row = placed_elements(stored, is_sorted);
+    constexpr auto bytes = &PlacedElements::value_type::first;
+    if (!std::ranges::equal(in_memory, in_row, {}, bytes, bytes)) {
+        return std::nullopt;
+    }
+    std::vector<std::int64_t> positions(in_row.size());
+    for (std::size_t at = 0; at < in_row.size(); ++at) {
+        positions[in_memory[at].second] = static_cast<std::int64_t>(in_row[at].second);
+    }
+    return positions;
+}
+
+} // namespace
+
+Baseline::StoredNumbers::StoredNumbers(std::vector<std::int64_t> by_position)
+{
+    if (by_position.empty()) {
+        return;
+    }
+    begin_ = std::ranges::min(by_position);
+    end_ = std::ranges::max(by_position) + 1;
+    if (end_ - begin_ == std::ssize(by_position) && std::ranges::is_sorted(by_position)) {
+        end_ = begin_; // consecutive numbers need no table
+    } else {
+        by_position_ = std::move(by_position);
+    }
+}
+
+std::int64_t Baseline::StoredNumbers::of(Journal::Number number) const
+{
+    if (number >= std::ssize(by_position_)) {
+        return end_ + number - std::ssize(by_position_);
+    }
+    return number < 0 ? begin_ + number : by_position_[static_cast<std::size_t>(number)];
+}
+
+// Takes `encoded` over if it matches a digest, because comparing is faster than hashing.
+bool Baseline::Known::has_encoding(std::string& encoded)
+{
+    if (std::string const* const whole = std::get_if<std::string>(&field)) {
+        return *whole == encoded;
+    }
+    Digest const* const digest = std::get_if<Digest>(&field);
+    if (digest == nullptr || *digest != Digest{keyed_digest(encoded)}) {
+        return false;
+    }
+    field = std::move(encoded);
+    return true;
+}
+
+void Baseline::trim()
+{
+    for (Known& known : parts_) {
+        if (auto const* const whole = std::get_if<std::string>(&known.field);
+            whole != nullptr && whole->size() > sizeof known.field) {
+            known.field = Digest{keyed_digest(*whole)};
+        }
+    }
+    trimmable_bytes_ = 0;
+}
+
+std::optional<std::string> Baseline::number_elements(LiveState& state,
+                                                     ElementNumbers& numbers) const
+{
+    std::string operations;
+    FieldPath paths = paths_;
+    std::size_t seen = 0;
+    for_each_part(state, [&](Path const& path, Part const& part) {
+        Known const* const known = try_take_path(paths, path) ? &parts_[seen++] : nullptr;
+        Journal const* const journal = known ? journal_since(known->baseline, part) : nullptr;
+        if (journal == nullptr) {
+            return;
+        }
+        std::vector<std::int64_t> stored = part.offsets(part.value);
+        bool is_from_zero = true;
+        for (std::int64_t position = 0; std::int64_t& number : stored) {
+            number = known->numbers.of(journal->front() + number);
+            is_from_zero &= number == position++;
+        }
+        if (stored.empty()) { // the encoding may leave an empty collection out
+            append_replace(operations, path, written_field({}, path, part));
+        } else if (!is_from_zero) {
+            numbers[path] = std::move(stored);
+        }
+    });
+    return seen == parts_.size() ? std::optional(std::move(operations)) : std::nullopt;
+}
+
+// A collection that gets no journal here is replaced as a whole by the next change.
+void Baseline::restart_journals(LiveState& state, std::string_view folded,
+                                ElementNumbers const& numbers)
+{
+    FieldPath paths = paths_;
+    std::size_t seen = 0;
+    for_each_part(state, [&](Path const& path, Part const& part) {
+        Known* const known = try_take_path(paths, path) ? &parts_[seen++] : nullptr;
+        if (known == nullptr || known->baseline == 0 || journal_since(known->baseline, part)) {
+            return;
+        }
+        std::string const field = written_field({}, path, part);
+        auto stored = stored_positions(find_encoded_field(field, path.back()),
+                                       field_at_path(folded, path), part.is_sorted);
+        if (!stored) {
+            return;
+        }
+        if (auto const former = numbers.find(path); former != numbers.end()) {
+            for (std::int64_t& position : *stored) {
+                position = former->second.at(static_cast<std::size_t>(position));
+            }
+        }
+        known->baseline = part.begin_journal(part.value, true);
+        known->field = stored->empty() ? field : std::string();
+        known->numbers = StoredNumbers(*std::move(stored));
+    });
+}
+
+void Baseline::advance(LiveState& state)
+{
+    std::size_t seen = 0;
+    trimmable_bytes_ = 0;
+    UnknownFields const& all_unknown = state.unknown_fields();
+    for_each_part(state, [&](Path const& path, Part const& part) {
+        if (seen == parts_.size()) {
+            parts_.emplace_back();
+            paths_.push_back(static_cast<std::uint32_t>(path.size()));
+            paths_.insert(paths_.end(), path.begin(), path.end());
+        }
+        Known& known = parts_[seen++];
+        Journal const* const journal = journal_since(known.baseline, part);
+        if (journal != nullptr && journal->noted().empty()) {
+            return;
+        }
+        if (journal == nullptr) {
+            known.numbers = {};
+        }
+        // Unknown fields inside elements are matched to their elements only when the whole
+        // collection is written, so such a collection gets no journal.
+        UnknownFields const* const unknown = unknown_at(all_unknown, path);
+        bool const by_elements = part.begin_journal && (unknown == nullptr || unknown->is_empty());
+        known.baseline = by_elements ? part.begin_journal(part.value, journal == nullptr) : 0;
+        if (part.is_string) {
+            known.field = text_of<String>(part);
+        } else if (part.is_bytes) {
+            known.field = text_of<Bytes>(part);
+        } else {
+            std::string field = known.baseline == 0 ? written_field(all_unknown, path, part) : "";
+            trimmable_bytes_ += field.size();
+            known.field.emplace<std::string>(std::move(field)); // frees the old buffer
+        }
+    });
+}
+
+std::optional<std::string> Baseline::changes(LiveState& state, std::size_t max_field_bytes)
+{
+    std::string operations;
+    FieldPath paths = paths_; // a hand-written `serialize` may visit different fields each time
+    std::size_t seen = 0;
+    bool failed = false;
+    trimmable_bytes_ = 0;
+    UnknownFields const& all_unknown = state.unknown_fields();
+    for_each_part(state, [&](Path const& path, Part const& part) {
+        failed = failed || !try_take_path(paths, path);
+        if (failed) {
+            return;
+        }
+        Known& known = parts_[seen++];
+        if (Journal const* const journal = journal_since(known.baseline, part)) {
+            for (Journal::Number const number : journal->noted()) {
+                StateWriter writer(static_cast<int>(path.size()));
+                if (part.write_element(writer, part.value, number - journal->front())) {
+                    JANUS_ASSERT(writer.failed() || !writer.bytes().empty()); // empty means removed
+                    append_put(operations, path, known.numbers.of(number), writer.bytes());
+                } else {
+                    append_remove(operations, path, known.numbers.of(number));
+                }
+                failed = failed || writer.failed();
+            }
+            return;
+        }
+        if (auto* const string = std::get_if<String>(&known.field);
+            string != nullptr && part.is_string && is_same_text(*string, text_of<String>(part))) {
+            if (string->view().data() != text_of<String>(part).view().data()) {
+                *string = text_of<String>(part); // shares the equal string that an undo has decoded
+            }
+            return;
+        }
+        if (auto const* const bytes = std::get_if<Bytes>(&known.field);
+            bytes != nullptr && part.is_bytes &&
+            is_same_text(bytes->view(), text_of<Bytes>(part).view())) {
+            return;
+        }
+        if ((part.is_string && text_of<String>(part).view().size() > max_field_bytes) ||
+            (part.is_bytes && text_of<Bytes>(part).view().size() > max_field_bytes)) {
+            failed = true;
+            return;
+        }
+        std::string field = written_field(all_unknown, path, part);
+        failed = field.empty();
+        trimmable_bytes_ += part.is_string || part.is_bytes ? 0 : field.size();
+        if (known.has_encoding(field)) {
+            return;
+        }
+        failed = failed || field.size() > max_field_bytes;
+        if (!failed) {
+            append_replace(operations, path, field);
+        }
+    });
+    return failed || seen != parts_.size() ? std::nullopt : std::optional(std::move(operations));
 }
 
 } // namespace janus::detail

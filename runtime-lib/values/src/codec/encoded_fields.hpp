@@ -1,6 +1,6 @@
 #pragma once
-// Splits and extends encoded records and collections, without knowing their types. The input may be
-// untrusted, and must outlive the views that are returned. Any thread may use these.
+// Splits and extends encoded records and collections without knowing their types, and decodes the
+// runtime's own records. The input may be untrusted, and must outlive the results.
 
 #include <cstdint>
 #include <optional>
@@ -9,9 +9,13 @@
 #include <string_view>
 #include <vector>
 
+#include <janus/codec.hpp>
 #include <janus/detail/codec/codec_format.hpp>
 
 namespace janus::detail {
+
+// Splits and extends encoded records and collections, without knowing their types. The input may be
+// untrusted, and must outlive the views that are returned. Any thread may use these.
 
 /// A field of a record, or an element of a collection.
 struct EncodedPart {
@@ -63,5 +67,20 @@ inline void append_counted_field(std::string& record, std::uint32_t tag, std::st
 
 /// Returns the elements in the content of a collection, up to the first damaged one.
 std::vector<EncodedPart> encoded_elements(std::string_view collection);
+
+// Decodes the runtime's own records and frames, which a newer Janus may have given more fields. The
+// input may be untrusted. Any thread may call this function.
+
+/// Decodes the result of `encode`, or returns nothing if it is malformed. Unlike `decode`, this
+/// accepts unknown fields. A record with NewerFields keeps them, and any other skips them.
+template <class T> Option<T> decode_record(std::string_view bytes)
+{
+    StateReader reader(bytes, Unknown::skip);
+    Option<T> value;
+    reader.read_field(1, value);
+    Unit no_other_fields;
+    reader.read_record(no_other_fields);
+    return reader.failed() ? Option<T>() : std::move(value);
+}
 
 } // namespace janus::detail

@@ -3,6 +3,9 @@
 #include <algorithm>
 #include <array>
 #include <map>
+#include <set>
+
+#include <fmt/format.h>
 
 #include <janus/detail/codec/codec_format.hpp>
 
@@ -284,6 +287,387 @@ LayoutType LayoutType::member(std::uint32_t tag) const
 Layout merge_layouts(LayoutType own, LayoutType other)
 {
     return LayoutMerger().run(own, other);
+}
+
+namespace {
+
+// Both forms must be of one family.
+bool holds_all_of(LayoutForm wide, LayoutForm narrow)
+{
+    if (family_of(wide) == LayoutForm::int64) {
+        auto const is_signed_form = [](LayoutForm form) { return form < LayoutForm::uint8; };
+        auto const width = [&](LayoutForm form) {
+            return static_cast<int>(form) -
+                   static_cast<int>(is_signed_form(form) ? LayoutForm::int8 : LayoutForm::uint8);
+        };
+        return wide == narrow ||
+               (width(wide) > width(narrow) && (is_signed_form(wide) || !is_signed_form(narrow)));
+    }
+    return wide == narrow || wide == family_of(wide) || wide == LayoutForm::empty_record ||
+           wide == LayoutForm::enumeration;
+}
+
+bool form_has_fields(LayoutForm form)
+{
+    return family_of(form) == LayoutForm::record || form == LayoutForm::tuple;
+}
+
+// The forms must be different ones of one family.
+bool have_same_key_bytes(LayoutForm one, LayoutForm other)
+{
+    if (family_of(one) == LayoutForm::int64) {
+        return (one < LayoutForm::uint8) == (other < LayoutForm::uint8);
+    }
+    return family_of(one) == LayoutForm::list || form_has_fields(one);
+}
+
+// Returns the effect of reading one type as another, apart from their members.
+ReadEffect effect_of_types(LayoutType written, LayoutType reader, LayoutUse use)
+{
+    LayoutForm const from = written.form();
+    LayoutForm const to = reader.form();
+    if (family_of(from) != family_of(to) ||
+        (use == LayoutUse::key && from != to && !have_same_key_bytes(from, to))) {
+        return ReadEffect::conflict;
+    }
+    if (to == LayoutForm::opaque) {
+        bool const is_same =
+            !written.members().empty() && reader.has_member(written.members()[0].tag);
+        return is_same ? ReadEffect::none : ReadEffect::conflict;
+    }
+    if (written.length() && reader.length() && written.length() != reader.length()) {
+        return ReadEffect::refuses_all;
+    }
+    if (holds_all_of(to, from)) {
+        return ReadEffect::none;
+    }
+    // StateReader refuses a duplicate key, but ValueReader would drop it.
+    if (use == LayoutUse::message && (to == LayoutForm::set || to == LayoutForm::map)) {
+        return ReadEffect::conflict;
+    }
+    return to == LayoutForm::float32 ? ReadEffect::refuses_all : ReadEffect::refuses_some;
+}
+
+// Visits each pair of types once, depth first. It does not recurse, because a layout may be
+// untrusted.
+class LayoutComparison {
+public:
+    enum class Goal : std::uint8_t { all, first_conflict, first_new_field };
+
+    LayoutComparison(LayoutUse use, Goal goal) : use_(use), goal_(goal) {}
+
+    std::vector<LayoutDifference> run(LayoutType written, LayoutType reader, std::string_view name)
+    {
+        steps_.push_back({written, reader, 0, name});
+        for (std::vector<std::size_t> stack{0};
+             !stack.empty() && (goal_ == Goal::all || found_.empty());) {
+            current_ = stack.back();
+            stack.pop_back();
+            std::size_t const known = steps_.size();
+            if (Step const step = steps_[current_]; step.was != nullptr || step.is != nullptr) {
+                compare_member(step);
+            } else {
+                compare_types(step.written, step.reader);
+            }
+            for (std::size_t next = steps_.size(); next > known; --next) {
+                stack.push_back(next - 1);
+            }
+        }
+        return std::move(found_);
+    }
+
+private:
+    using Kind = LayoutDifference::Kind;
+    using Member = Layout::Member;
+
+    // Two types to compare. If `was` or `is` is set, only that member of theirs is compared.
+    struct Step {
+        LayoutType written;
+        LayoutType reader;
+        std::size_t outer; // the position of the step that has led to this one
+        std::string_view name = {};
+        Member const* was = nullptr;
+        Member const* is = nullptr;
+    };
+
+    void compare_types(LayoutType written, LayoutType reader)
+    {
+        LayoutForm const form = reader.form();
+        if (written.form() == LayoutForm::unknown || form == LayoutForm::unknown) {
+            return;
+        }
+        if ((written.form() == LayoutForm::option) != (form == LayoutForm::option)) {
+            return compare_with_option(written, reader);
+        }
+        // A caller learns too late that it cannot read a reply, because the handler has already
+        // run.
+        if (written.form() == form && form == LayoutForm::reply &&
+            are_different(written.member(0), reader.member(0))) {
+            return report({Kind::retyped, ReadEffect::conflict, ReadEffect::conflict});
+        }
+        if (are_different(written, reader)) {
+            report({Kind::retyped, effect_of_types(written, reader, use_),
+                    effect_of_types(reader, written, use_)});
+        }
+        if (effect_of_types(written, reader, use_) == ReadEffect::conflict ||
+            (written.members().empty() && reader.members().empty()) ||
+            !seen_.emplace(written.id, reader.id).second) {
+            return;
+        }
+        if (family_of(form) == LayoutForm::list) {
+            compare_element_keys(written, reader);
+            steps_.push_back({written.member(0), reader.member(0), current_, "[]"});
+        } else if (form == LayoutForm::option || form == LayoutForm::reply) {
+            steps_.push_back({written.member(0), reader.member(0), current_});
+        } else if (!is_enum_or_flags(written.form()) || !written.members().empty()) {
+            add_members(written, reader);
+        }
+    }
+
+    bool are_different(LayoutType one, LayoutType other) const
+    {
+        return effect_of_types(one, other, use_) != ReadEffect::none ||
+               effect_of_types(other, one, use_) != ReadEffect::none;
+    }
+
+    // An option with a value is encoded like the value, unless it is inside another option. In a
+    // sequence it has other bytes too, but both decoders accept those.
+    void compare_with_option(LayoutType written, LayoutType reader)
+    {
+        bool const is_new = reader.form() == LayoutForm::option;
+        LayoutType const content = (is_new ? reader : written).member(0);
+        LayoutForm const outer =
+            current_ == 0 ? LayoutForm::unknown : steps_[steps_[current_].outer].reader.form();
+        bool const is_nested = content.form() == LayoutForm::option || outer == LayoutForm::option;
+        bool const changes_key =
+            use_ == LayoutUse::key && (is_nested || family_of(outer) == LayoutForm::list);
+        ReadEffect const wrapping = changes_key ? ReadEffect::conflict : ReadEffect::none;
+        ReadEffect const unwrapping =
+            is_nested ? ReadEffect::refuses_all : ReadEffect::refuses_some;
+        report({Kind::retyped, is_new ? wrapping : unwrapping, is_new ? unwrapping : wrapping});
+        if (seen_.emplace(written.id, reader.id).second) {
+            steps_.push_back({is_new ? written : content, is_new ? content : reader, current_});
+        }
+    }
+
+    // This takes a comparison of its own, because the type of the keys may have appeared before.
+    void compare_element_keys(LayoutType written, LayoutType reader)
+    {
+        LayoutForm const form = reader.form();
+        if (goal_ != Goal::all || written.form() != form ||
+            (form != LayoutForm::set && form != LayoutForm::map)) {
+            return;
+        }
+        auto const key_in = [&](LayoutType all) {
+            return form == LayoutForm::set ? all.member(0) : all.member(0).member(1);
+        };
+        if (!LayoutComparison(use_, Goal::first_new_field)
+                 .run(key_in(written), key_in(reader), {})
+                 .empty()) {
+            report({Kind::key_extended, ReadEffect::none, ReadEffect::refuses_some});
+        }
+    }
+
+    bool is_numbered(LayoutType type) const
+    {
+        return use_ == LayoutUse::key && is_enum_or_flags(type.form());
+    }
+
+    // Returns the member of `other` that stands for `member` of `own`, or null.
+    Member const* find_match(Member const& member, LayoutType own, LayoutType other) const
+    {
+        auto const found = std::ranges::find_if(other.members(), [&](Member const& one) {
+            if (own.form() == LayoutForm::actor) {
+                return std::ranges::find_first_of(one.wire_names, member.wire_names) !=
+                       one.wire_names.end();
+            }
+            if (is_numbered(own)) { // A case may get a new name, but not that of another case.
+                return one.number == member.number &&
+                       (one.name == member.name || (other.find_named(member.name) == nullptr &&
+                                                    own.find_named(one.name) == nullptr));
+            }
+            return one.tag == member.tag;
+        });
+        return found == other.members().end() ? nullptr : &*found;
+    }
+
+    std::string find_counterpart(Member const& member, LayoutType own, LayoutType other) const
+    {
+        auto const last_word = [](std::string_view name) {
+            return name.substr(name.rfind('.') + 1);
+        };
+        std::string found;
+        for (Member const& one : other.members()) {
+            // Prefer a protocol that has only moved to another module.
+            if ((is_numbered(own) ? one.number == member.number
+                                  : find_match(one, other, own) == nullptr) &&
+                (found.empty() || last_word(one.name) == last_word(member.name))) {
+                found = one.name;
+            }
+        }
+        return found;
+    }
+
+    void add_members(LayoutType written, LayoutType reader)
+    {
+        if (use_ == LayoutUse::key && form_has_fields(reader.form()) &&
+            !std::ranges::equal(written.members(), reader.members(), {}, &Member::tag,
+                                &Member::tag)) {
+            return report({Kind::reordered, ReadEffect::conflict, ReadEffect::conflict});
+        }
+        // A removed member is never a conflict, and an untrusted writer may list very many.
+        if (goal_ == Goal::all) {
+            for (Member const& was : written.members()) {
+                if (find_match(was, written, reader) == nullptr) {
+                    steps_.push_back({written, reader, current_, was.name, &was, nullptr});
+                }
+            }
+        }
+        for (Member const& is : reader.members()) {
+            Member const* const was = find_match(is, reader, written);
+            // A case that has only got another number is reported once, as removed.
+            if (was != nullptr || !is_numbered(reader) || written.find_named(is.name) == nullptr) {
+                steps_.push_back({written, reader, current_, is.name, was, &is});
+            }
+        }
+    }
+
+    void compare_member(Step const& step)
+    {
+        if (step.was != nullptr && step.is != nullptr) {
+            if (goal_ == Goal::all && step.was->name != step.is->name) {
+                report({.kind = Kind::renamed, .member = *step.was, .counterpart = step.is->name});
+            }
+            steps_.push_back({{*step.written.layout, step.was->type},
+                              {*step.reader.layout, step.is->type},
+                              current_});
+            return;
+        }
+        bool const is_new = step.is != nullptr;
+        Member const& member = is_new ? *step.is : *step.was;
+        LayoutType const owner = is_new ? step.reader : step.written;
+        LayoutType const other = is_new ? step.written : step.reader;
+        bool const is_field = form_has_fields(owner.form());
+        ReadEffect const unknown = is_field ? ReadEffect::skips : ReadEffect::refuses_some;
+        ReadEffect const missing = is_field && use_ == LayoutUse::message && !member.has_default
+                                       ? ReadEffect::refuses_all
+                                       : ReadEffect::none;
+        Step const& holder = steps_[steps_[step.outer].outer];
+        LayoutType const around = is_new ? holder.reader : holder.written;
+        bool const is_in_case = is_field && around.form() == LayoutForm::sum;
+        report({.kind = is_new ? Kind::added : Kind::removed,
+                .effect = is_new ? missing : unknown,
+                .reverse = is_new ? unknown : missing,
+                .member = member,
+                .member_form = LayoutType(*owner.layout, member.type).form(),
+                .counterpart = goal_ == Goal::all ? find_counterpart(member, owner, other) : "",
+                .owner = std::string((is_in_case ? around : owner).name())});
+    }
+
+    void report(LayoutDifference difference)
+    {
+        Step const& step = steps_[current_];
+        if (use_ == LayoutUse::newer_state && difference.reverse != ReadEffect::none) {
+            difference.effect = ReadEffect::conflict;
+        }
+        difference.written = step.written.form();
+        difference.reader = step.reader.form();
+        if ((goal_ == Goal::first_conflict && difference.effect != ReadEffect::conflict) ||
+            (goal_ == Goal::first_new_field &&
+             !(difference.kind == Kind::added && difference.is_of_field()))) {
+            return;
+        }
+        // A change from `?T` to `??T` is found one level down, as one from `T` to `?T`.
+        std::size_t named = current_;
+        while (
+            (difference.written == LayoutForm::option || difference.reader == LayoutForm::option) &&
+            named != 0 && steps_[steps_[named].outer].written.form() == LayoutForm::option &&
+            steps_[steps_[named].outer].reader.form() == LayoutForm::option) {
+            named = steps_[named].outer;
+        }
+        difference.written_name = steps_[named].written.name();
+        difference.reader_name = steps_[named].reader.name();
+        locate(difference);
+        found_.push_back(std::move(difference));
+    }
+
+    // A place within a protocol begins at the protocol. A missing protocol has its reference's
+    // place.
+    void locate(LayoutDifference& difference) const
+    {
+        constexpr std::size_t max_place_bytes = 1'000; // an untrusted layout may nest without end
+        std::string& place = difference.place;
+        for (std::size_t at = current_;; at = steps_[at].outer) {
+            Step const& step = steps_[at];
+            Member const* const member = step.was != nullptr ? step.was : step.is;
+            bool const is_protocol = member != nullptr && step.reader.form() == LayoutForm::actor;
+            if (is_protocol && at == current_) {
+                continue;
+            }
+            std::string_view const name =
+                member != nullptr && at == current_ ? std::string_view(member->name) : step.name;
+            if (!name.empty()) {
+                place =
+                    fmt::format("{}{}{}", name, place.empty() || place[0] == '[' ? "" : ".", place);
+            }
+            if (member != nullptr) {
+                difference.path = fmt::format("{}/{}", member->tag, difference.path);
+            }
+            if (at == 0 || is_protocol || place.size() > max_place_bytes) {
+                return;
+            }
+        }
+    }
+
+    LayoutUse const use_;
+    Goal const goal_;
+    std::vector<Step> steps_;
+    std::size_t current_ = 0; // the position of the step that is being compared
+    std::set<std::pair<Layout::Id, Layout::Id>> seen_;
+    std::vector<LayoutDifference> found_;
+};
+
+} // namespace
+
+bool LayoutDifference::is_of_field() const
+{
+    return form_has_fields(reader);
+}
+
+// An enum is left out, because the decoder also accepts the number of a case.
+bool LayoutDifference::is_visible_in_bytes() const
+{
+    auto const is_number = [](LayoutForm form) {
+        return form <= LayoutForm::float64 || form == LayoutForm::duration ||
+               form == LayoutForm::timestamp;
+    };
+    return is_number(written) != is_number(reader) && !is_enum_or_flags(reader) &&
+           reader != LayoutForm::option;
+}
+
+std::string LayoutDifference::text(std::string_view reading) const
+{
+    std::string const subject = place.empty() ? "it" : fmt::format("`{}`", place);
+    if (kind == Kind::added) {
+        return fmt::format("{} is not stored", subject);
+    }
+    return fmt::format(
+        "{} is stored as {}, but {} expects {}", subject, name_of_form(written), reading,
+        reader == LayoutForm::opaque ? std::string_view(reader_name) : name_of_form(reader));
+}
+
+std::vector<LayoutDifference> compare_layouts(LayoutType written, LayoutType reader, LayoutUse use,
+                                              std::string_view name)
+{
+    return LayoutComparison(use, LayoutComparison::Goal::all).run(written, reader, name);
+}
+
+std::optional<LayoutDifference> find_conflict(LayoutType written, LayoutType reader, LayoutUse use,
+                                              std::string_view name)
+{
+    auto found =
+        LayoutComparison(use, LayoutComparison::Goal::first_conflict).run(written, reader, name);
+    return found.empty() ? std::nullopt : std::optional(std::move(found.front()));
 }
 
 } // namespace janus::detail

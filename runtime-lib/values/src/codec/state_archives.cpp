@@ -1,5 +1,4 @@
-#include <janus/detail/codec/state_reader.hpp>
-#include <janus/detail/codec/state_writer.hpp>
+// The parts of the archives for stored state that do not depend on the type of a value.
 
 #include <algorithm>
 #include <cstring>
@@ -7,7 +6,11 @@
 #include <fmt/format.h>
 
 #include <janus/detail/codec/archive_error.hpp>
+#include <janus/detail/codec/old_state.hpp>
 #include <janus/detail/codec/state_parts.hpp>
+#include <janus/detail/codec/state_reader.hpp>
+#include <janus/detail/codec/state_writer.hpp>
+#include <janus/values/placeholder.hpp>
 
 #include "codec/encoded_fields.hpp"
 #include "values/assertion.hpp"
@@ -257,4 +260,39 @@ void detail::StateParts::remaining_fields(Bytes const& fields)
     }
 }
 
+std::string_view OldState::find(std::uint32_t tag) const
+{
+    for (std::string_view const record : records_) {
+        if (auto const field = detail::find_encoded_field(record, tag); !field.bytes.empty()) {
+            return field.bytes;
+        }
+    }
+    return {};
+}
+
+bool OldState::has(String const& name) const
+{
+    return !find(detail::field_tag(name.view())).empty();
+}
+
+void OldState::note_read(std::string_view name, StateReader const& reader) const
+{
+    if (unread_ != nullptr && !reader.saw_unknown()) {
+        std::erase(*unread_, detail::field_tag(name));
+    }
+}
+
+void OldState::refuse(std::string_view name)
+{
+    std::string const text =
+        fmt::format("the stored state has no field `{}` of the type that `migrate` reads", name);
+    throw EscapedError(Error("StorageFailed", String(text)));
+}
+
 } // namespace janus
+
+namespace janus::detail {
+
+thread_local constinit SkippedDefaults skipped_defaults = SkippedDefaults::none;
+
+} // namespace janus::detail

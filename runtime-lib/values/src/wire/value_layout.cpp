@@ -6,7 +6,7 @@
 #include <janus/detail/wire/wire_type.hpp>
 
 #include "codec/encoded_fields.hpp"
-#include "codec/layout_comparison.hpp"
+#include "codec/layout.hpp"
 #include "wire/fields.hpp"
 #include "wire/limits.hpp"
 #include "wire/wire_layout.hpp"

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include "codec/encoded_fields.hpp"
-#include "codec/records.hpp"
 #include "values/error_text.hpp"
 
 namespace janus::detail {

@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 
 #include "activation/incarnation.hpp"
-#include "codec/records.hpp"
+#include "codec/encoded_fields.hpp"
 #include "delivery/durable_call.hpp"
 #include "delivery/post_state.hpp"
 #include "delivery/stored_message.hpp"
