@@ -12,7 +12,7 @@
 #include "api/decoding.hpp"
 #include "message/owned_envelope.hpp"
 #include "wire/message_codec.hpp"
-#include "wire/no_references.hpp"
+#include "wire/references.hpp"
 
 namespace fuzz_api {
 

@@ -10,7 +10,7 @@
 #include "message/owned_envelope.hpp"
 #include "sample_values.hpp"
 #include "wire/message_codec.hpp"
-#include "wire/no_references.hpp"
+#include "wire/references.hpp"
 
 namespace api_test {
 

@@ -8,7 +8,7 @@
 #include "peer/cluster_bugs.hpp"
 #include "peer/peer.hpp"
 #include "sample_grains.hpp"
-#include "wire/message_types.hpp"
+#include "wire/type_registry.hpp"
 
 namespace link_test {
 

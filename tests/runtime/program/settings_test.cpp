@@ -11,7 +11,7 @@
 
 #include "../core/wire/two_nodes.hpp"
 #include "forked_program.hpp"
-#include "wire/value_writer.hpp"
+#include "wire/value_codec.hpp"
 
 namespace settings_test {
 

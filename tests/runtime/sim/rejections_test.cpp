@@ -4,7 +4,7 @@
 
 #include "peer/frames.hpp"
 #include "sample_cluster.hpp"
-#include "wire/message_types.hpp"
+#include "wire/type_registry.hpp"
 
 #include "../core/wire/two_nodes.hpp"
 

@@ -15,8 +15,8 @@
 #include "peer/client_rules.hpp"
 #include "peer/remote_chain.hpp"
 #include "wire/message_codec.hpp"
-#include "wire/message_types.hpp"
-#include "wire/value_reader.hpp"
+#include "wire/type_registry.hpp"
+#include "wire/value_codec.hpp"
 
 namespace janus::detail {
 

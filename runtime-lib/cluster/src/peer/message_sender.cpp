@@ -11,8 +11,8 @@
 #include "message/observation/turn_sample.hpp"
 #include "peer/cluster_bugs.hpp"
 #include "peer/remote_chain.hpp"
-#include "wire/message_types.hpp"
-#include "wire/no_references.hpp"
+#include "wire/references.hpp"
+#include "wire/type_registry.hpp"
 
 namespace janus::detail {
 

@@ -15,7 +15,7 @@
 #include "peer/peer_timer.hpp"
 #include "peer/withdrawals.hpp"
 #include "seams/lock.hpp"
-#include "wire/remote_call.hpp"
+#include "wire/references.hpp"
 
 namespace janus::detail {
 

@@ -12,7 +12,7 @@
 #include "transport/open_file_limit.hpp"
 #include "transport/tcp_net.hpp"
 #include "transport/tls_net.hpp"
-#include "wire/actor_types.hpp"
+#include "wire/type_registry.hpp"
 
 namespace janus::detail {
 

@@ -7,13 +7,11 @@
 #include <janus/values/panic.hpp>
 
 #include "message/runtime.hpp"
-#include "wire/fields.hpp"
 #include "wire/message_codec.hpp"
-#include "wire/message_types.hpp"
-#include "wire/no_references.hpp"
-#include "wire/value_layout.hpp"
-#include "wire/value_reader.hpp"
-#include "wire/value_writer.hpp"
+#include "wire/references.hpp"
+#include "wire/type_registry.hpp"
+#include "wire/value_codec.hpp"
+#include "wire/wire_layout.hpp"
 
 namespace janus::detail {
 

@@ -14,7 +14,7 @@
 #include "schema/state_json.hpp"
 #include "type_names.hpp"
 #include "values/error_text.hpp"
-#include "wire/fields.hpp"
+#include "wire/value_codec.hpp"
 
 namespace janus::tool {
 

@@ -2,9 +2,8 @@
 
 #include <vector>
 
-#include "wire/missing_fields.hpp"
-#include "wire/wire_values.hpp"
 #include "json/json_place.hpp"
+#include "wire/wire_values.hpp"
 
 namespace janus::detail {
 

@@ -13,12 +13,9 @@
 #include <janus/values/mathematics.hpp>
 #include <janus/values/parse_error.hpp>
 
-#include "wire/fields.hpp"
-#include "wire/limits.hpp"
-#include "wire/no_references.hpp"
-#include "wire/value_layout.hpp"
-#include "wire/value_reader.hpp"
-#include "wire/value_writer.hpp"
+#include "wire/references.hpp"
+#include "wire/value_codec.hpp"
+#include "wire/wire_layout.hpp"
 
 namespace janus {
 

@@ -9,11 +9,8 @@
 #include "message/dead_letter.hpp"
 #include "message/observation/request_trace.hpp"
 #include "scheduler/this_thread.hpp"
-#include "wire/fields.hpp"
-#include "wire/limits.hpp"
 #include "wire/references.hpp"
-#include "wire/value_reader.hpp"
-#include "wire/value_writer.hpp"
+#include "wire/value_codec.hpp"
 
 namespace janus::detail {
 

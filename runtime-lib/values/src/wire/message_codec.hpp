@@ -13,8 +13,8 @@
 #include <janus/detail/wire/wire_message.hpp>
 #include <janus/values/ask_error.hpp>
 
-#include "wire/remote_call.hpp"
-#include "wire/value_reader.hpp"
+#include "wire/references.hpp"
+#include "wire/value_codec.hpp"
 
 namespace janus::detail {
 

@@ -11,10 +11,9 @@
 
 #include "codec/encoded_fields.hpp"
 #include "seams/planted_bugs.hpp"
-#include "wire/fields.hpp"
-#include "wire/missing_fields.hpp"
-#include "wire/no_references.hpp"
-#include "wire/value_writer.hpp"
+#include "wire/references.hpp"
+#include "wire/value_codec.hpp"
+#include "wire/wire_values.hpp"
 
 namespace janus::detail {
 

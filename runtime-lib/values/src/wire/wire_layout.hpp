@@ -1,6 +1,10 @@
 #pragma once
 // Derives layouts from the types that the message codec uses. Any thread may call these functions.
 
+#include <cstdint>
+#include <string>
+#include <string_view>
+
 #include <janus/detail/wire/wire_message.hpp>
 
 #include "codec/layout.hpp"
@@ -14,5 +18,41 @@ Layout layout_of_value(void const* value, WireType const& type);
 /// `element`. Throws if the default value of a part panics.
 Layout layout_of_type(void (*show)(PartVisitor& visitor));
 Layout layout_of_type(WireMessage const& message);
+
+struct WireType;
+
+// Adds a layout to a message, a reply or an error that is stored, so that a later version of the
+// program does not read it as another type. The layout covers only the parts that the value has.
+
+/// Appends the layout of `value` to `bytes`, which are its encoding.
+void append_value_layout(std::string& bytes, void const* value, WireType const& type);
+
+/// Returns why `value`, which was decoded from `bytes`, is not what their writer meant, and must be
+/// discarded. Returns an empty string if the types agree, or if the bytes have no layout.
+std::string find_misread_part(std::string_view bytes, void const* value, WireType const& type);
+
+} // namespace janus::detail
+
+namespace janus {
+class WireMessage;
+// Hashes the wire layout of a message type: its cases and the names and types of its fields,
+// recursively. The hash is the same on every machine. It may be computed on any thread.
+
+} // namespace janus
+
+namespace janus::detail {
+
+// A 64-bit FNV-1a hash.
+class TypeHash {
+public:
+    void add(std::string_view text);
+    void add(std::uint64_t number);
+    std::uint64_t value() const { return value_; }
+
+private:
+    std::uint64_t value_ = 14695981039346656037u;
+};
+
+std::uint64_t hash_of_fields(WireMessage const& type);
 
 } // namespace janus::detail

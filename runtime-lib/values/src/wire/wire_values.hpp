@@ -1,7 +1,9 @@
 #pragma once
 // Reaches the parts of a value through its WireType. Any thread may use these functions.
 
+#include <cstddef>
 #include <cstring>
+#include <string_view>
 
 #include <janus/detail/wire/wire_type.hpp>
 
@@ -146,5 +148,14 @@ void store_bits(void* value, std::size_t size, u128 bits);
 
 /// Returns what `janus::footprint` returns for the value.
 std::size_t footprint_of(void const* value, WireType const& type);
+
+// Decides whether a field that is missing from a message can keep its initial value. Any thread may
+// call these functions.
+
+// Returns whether the declaration of a record, or of one case of a sum, gives the field a default.
+bool declares_default(FieldDefaults const& defaults, std::size_t case_index, std::string_view name);
+
+// Returns whether the value contains a box without content, which a program cannot use.
+bool has_empty_box(void* value, WireType const& type);
 
 } // namespace janus::detail

@@ -7,9 +7,8 @@
 #include "sample_messages.hpp"
 #include "two_nodes.hpp"
 #include "two_versions.hpp"
-#include "wire/message_types.hpp"
-#include "wire/value_reader.hpp"
-#include "wire/value_writer.hpp"
+#include "wire/type_registry.hpp"
+#include "wire/value_codec.hpp"
 
 using janus::String;
 using two_nodes::Caller;

@@ -6,10 +6,9 @@
 
 #include "sample_messages.hpp"
 #include "two_nodes.hpp"
-#include "wire/message_types.hpp"
-#include "wire/remote_caller.hpp"
-#include "wire/value_reader.hpp"
-#include "wire/value_writer.hpp"
+#include "wire/references.hpp"
+#include "wire/type_registry.hpp"
+#include "wire/value_codec.hpp"
 
 using janus::AskError;
 using janus::String;

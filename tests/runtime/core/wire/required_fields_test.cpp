@@ -1,9 +1,8 @@
 #include <catch2.hpp>
 
-#include "wire/no_references.hpp"
+#include "wire/references.hpp"
 #include "wire/required_fields.hpp"
-#include "wire/value_reader.hpp"
-#include "wire/value_writer.hpp"
+#include "wire/value_codec.hpp"
 
 namespace required_fields {
 

@@ -6,9 +6,8 @@
 #include "message/program_types.hpp"
 #include "two_nodes.hpp"
 #include "two_versions.hpp"
-#include "wire/message_types.hpp"
-#include "wire/value_reader.hpp"
-#include "wire/value_writer.hpp"
+#include "wire/type_registry.hpp"
+#include "wire/value_codec.hpp"
 
 namespace two_versions {
 

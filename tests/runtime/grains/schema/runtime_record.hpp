@@ -12,7 +12,7 @@
 #include <janus/codec.hpp>
 #include <janus/detail/codec/old_state.hpp>
 
-#include "wire/value_reader.hpp"
+#include "wire/value_codec.hpp"
 
 namespace runtime_record {
 

@@ -14,8 +14,8 @@
 #include "delivery/stored_message.hpp"
 #include "runtime_record.hpp"
 #include "schema/migration_rules.hpp"
-#include "wire/fields.hpp"
-#include "wire/no_references.hpp"
+#include "wire/references.hpp"
+#include "wire/value_codec.hpp"
 #include "workflows/stored_frame.hpp"
 #include "workflows/stored_workflow.hpp"
 

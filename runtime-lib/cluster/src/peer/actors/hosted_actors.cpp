@@ -10,7 +10,7 @@
 #include "message/mailbox/inbox_level.hpp"
 #include "peer/cluster_bugs.hpp"
 #include "peer/peers.hpp"
-#include "wire/actor_types.hpp"
+#include "wire/type_registry.hpp"
 
 namespace janus::detail {
 

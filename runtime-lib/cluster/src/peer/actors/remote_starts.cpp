@@ -5,7 +5,7 @@
 #include <fmt/format.h>
 
 #include "peer/peer.hpp"
-#include "wire/actor_types.hpp"
+#include "wire/type_registry.hpp"
 
 namespace janus::detail {
 

@@ -10,7 +10,7 @@
 #include "peer/peer.hpp"
 #include "peer/peers.hpp"
 #include "seams/backoff.hpp"
-#include "wire/message_types.hpp"
+#include "wire/type_registry.hpp"
 
 namespace janus::detail {
 

@@ -8,10 +8,8 @@
 
 #include <janus/json.hpp>
 
-#include "wire/fields.hpp"
-#include "wire/no_references.hpp"
-#include "wire/value_reader.hpp"
-#include "wire/value_writer.hpp"
+#include "wire/references.hpp"
+#include "wire/value_codec.hpp"
 
 namespace janus::detail {
 

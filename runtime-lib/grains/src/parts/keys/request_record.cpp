@@ -6,12 +6,10 @@
 #include "delivery/stored_message.hpp"
 #include "parts/keys/normal_form.hpp"
 #include "store/grain_thresholds.hpp"
-#include "wire/fields.hpp"
 #include "wire/message_codec.hpp"
-#include "wire/no_references.hpp"
-#include "wire/value_layout.hpp"
-#include "wire/value_reader.hpp"
-#include "wire/value_writer.hpp"
+#include "wire/references.hpp"
+#include "wire/value_codec.hpp"
+#include "wire/wire_layout.hpp"
 
 namespace janus::detail {
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "wire/type_hash.hpp"
+#include "wire/wire_layout.hpp"
 
 namespace janus::detail {
 

@@ -11,8 +11,7 @@
 #include "peer/peer_references.hpp"
 #include "peer/peers.hpp"
 #include "sim/world.hpp"
-#include "wire/value_reader.hpp"
-#include "wire/value_writer.hpp"
+#include "wire/value_codec.hpp"
 
 namespace janus {
 

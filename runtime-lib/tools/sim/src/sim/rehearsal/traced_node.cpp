@@ -15,7 +15,7 @@
 #include "sim/rehearsal/action.hpp"
 #include "store/forwarding_store.hpp"
 #include "wire/message_codec.hpp"
-#include "wire/no_references.hpp"
+#include "wire/references.hpp"
 
 namespace janus::detail::rehearsal {
 
