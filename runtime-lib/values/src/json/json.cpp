@@ -1,11 +1,232 @@
-#include <janus/json.hpp>
+// Parses and prints JsonValue, and writes the JSON of the values that need no knowledge of a type.
 
 #include <algorithm>
 #include <array>
+#include <charconv>
 #include <cmath>
+#include <cstdint>
+#include <forward_list>
+#include <limits>
+#include <string>
+#include <system_error>
 #include <utility>
+#include <vector>
 
+#include <boost/json/basic_parser_impl.hpp>
+
+#include <janus/detail/wire/error_codec.hpp>
+#include <janus/json.hpp>
+
+#include "values/assertion.hpp"
+#include "wire/wire_values.hpp"
 #include "json/json_reader.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+using JsonText = boost::json::string_view;
+using JsonFailure = boost::system::error_code;
+
+constexpr std::size_t max_json_depth = 512;
+// Comparing this many keys costs about as much as building an index.
+constexpr std::size_t max_unindexed_members = 16;
+
+// Owns what the nodes refer to. It is flat, so that destroying a deep document needs no recursion.
+struct JsonDocument {
+    JsonNode root;
+    std::string strings; // the bytes of all keys and strings
+    std::vector<std::vector<JsonNode>> node_lists;
+    std::forward_list<JsonNode::Object::Index> indexes;
+};
+
+// Returns the double that is nearest to a number of any length. A number out of range becomes zero
+// or infinite, and Boost's approximation `about` decides which.
+double nearest_double(JsonText digits, double about)
+{
+    double value = 0;
+    auto const result = std::from_chars(digits.data(), digits.data() + digits.size(), value);
+    if (result.ec == std::errc::result_out_of_range) {
+        bool const large = std::abs(about) > 1;
+        value = std::copysign(large ? std::numeric_limits<double>::infinity() : 0.0,
+                              digits.front() == '-' ? -1.0 : 1.0);
+    }
+    return value;
+}
+
+// Returns the integer that a JSON number denotes exactly, as `25.0` and `2.5e1` do.
+std::optional<std::int64_t> exact_integer(std::string_view number)
+{
+    constexpr std::int64_t max_digits = 19;
+    std::size_t const mark = std::min(number.find_first_of("eE"), number.size());
+    std::string digits(number.substr(0, mark));
+    std::int64_t zeros = 0; // the power of ten by which `digits` must be multiplied
+    if (std::size_t const point = digits.find('.'); point != digits.npos) {
+        zeros = static_cast<std::int64_t>(point) - std::ssize(digits.erase(point, 1));
+    }
+    if (digits.find_first_not_of("-0") == digits.npos) {
+        return 0;
+    }
+    for (; digits.back() == '0'; ++zeros) {
+        digits.pop_back();
+    }
+    if (mark != number.size()) {
+        std::string_view const power = number.substr(mark + (number[mark + 1] == '+' ? 2 : 1));
+        int exponent = 0;
+        if (std::from_chars(power.data(), power.data() + power.size(), exponent).ec !=
+            std::errc()) {
+            return std::nullopt;
+        }
+        zeros += exponent;
+    }
+    if (zeros < 0 || zeros > max_digits) {
+        return std::nullopt;
+    }
+    digits.append(static_cast<std::size_t>(zeros), '0');
+    std::int64_t value = 0;
+    auto const read = std::from_chars(digits.data(), digits.data() + digits.size(), value);
+    return read.ec == std::errc() ? std::optional(value) : std::nullopt;
+}
+
+// The handler of Boost's parser. Returning false would stop the parser. The whole text is passed at
+// once, so a number never arrives in parts.
+class JsonBuilder {
+public:
+    // The length of the text is the only limit.
+    static constexpr std::size_t max_object_size = SIZE_MAX;
+    static constexpr std::size_t max_array_size = SIZE_MAX;
+    static constexpr std::size_t max_key_size = SIZE_MAX;
+    static constexpr std::size_t max_string_size = SIZE_MAX;
+
+    // A decoded string is never longer than its source, so the strings never move in memory.
+    JsonBuilder(JsonDocument& document, std::size_t text_size) : document_(document)
+    {
+        document_.strings.reserve(text_size);
+    }
+
+    bool on_document_begin(JsonFailure&) { return true; }
+    bool on_document_end(JsonFailure&)
+    {
+        document_.root = stack_.back();
+        return true;
+    }
+    bool on_object_begin(JsonFailure&) { return true; }
+    bool on_object_end(std::size_t size, JsonFailure&)
+    {
+        JsonNode* const nodes = pop_nodes(2 * size);
+        JsonNode::Object object{.keys_and_values = nodes};
+        JsonNode::Object::Index* positions = nullptr;
+        if (size > max_unindexed_members) {
+            object.positions = positions = &document_.indexes.emplace_front();
+            positions->reserve(size);
+        }
+        // A repeated key keeps its first position and gets its last value.
+        for (std::size_t member = 0; member < size; ++member) {
+            std::string_view const key = object.key(member);
+            std::size_t const position =
+                positions != nullptr ? positions->try_emplace(key, object.size).first->second
+                                     : object.position_of(key);
+            object.size += position == object.size ? 1 : 0;
+            nodes[2 * position] = nodes[2 * member];
+            nodes[2 * position + 1] = nodes[2 * member + 1];
+        }
+        return push(object);
+    }
+    bool on_array_begin(JsonFailure&) { return true; }
+    bool on_array_end(std::size_t size, JsonFailure&)
+    {
+        return push(JsonNode::Array{pop_nodes(size), size});
+    }
+    bool on_key_part(JsonText part, std::size_t size, JsonFailure& failure)
+    {
+        return on_string_part(part, size, failure);
+    }
+    bool on_key(JsonText end, std::size_t size, JsonFailure& failure)
+    {
+        return on_string(end, size, failure);
+    }
+    bool on_string_part(JsonText part, std::size_t, JsonFailure&)
+    {
+        JANUS_ASSERT(part.size() <= document_.strings.capacity() - document_.strings.size());
+        document_.strings.append(part.data(), part.size());
+        return true;
+    }
+    bool on_string(JsonText end, std::size_t size, JsonFailure& failure)
+    {
+        on_string_part(end, size, failure);
+        std::string_view const all = document_.strings;
+        return push(all.substr(std::exchange(string_start_, all.size())));
+    }
+    bool on_number_part(JsonText, JsonFailure&) { return true; }
+    bool on_int64(std::int64_t number, JsonText digits, JsonFailure&)
+    {
+        // An integer cannot represent -0.
+        return number == 0 && digits.front() == '-' ? push_double(-0.0, digits) : push(number);
+    }
+    bool on_uint64(std::uint64_t number, JsonText, JsonFailure&)
+    {
+        return std::in_range<std::int64_t>(number) ? push(static_cast<std::int64_t>(number))
+                                                   : push(number);
+    }
+    bool on_double(double about, JsonText digits, JsonFailure&)
+    {
+        return push_double(nearest_double(digits, about), digits);
+    }
+    bool on_bool(bool value, JsonFailure&) { return push(value); }
+    bool on_null(JsonFailure&) { return push(std::monostate()); }
+    bool on_comment_part(JsonText, JsonFailure&) { return true; }
+    bool on_comment(JsonText, JsonFailure&) { return true; }
+
+private:
+    bool push(auto content)
+    {
+        stack_.push_back(JsonNode{content});
+        return true;
+    }
+    bool push_double(double value, JsonText digits)
+    {
+        push(value);
+        bool const may_be_integer = std::abs(value) < 0x1p63 && std::trunc(value) == value;
+        if (auto const exact = may_be_integer ? exact_integer(digits) : std::nullopt) {
+            stack_.back().integer_excess =
+                static_cast<std::int16_t>(*exact - static_cast<std::int64_t>(value));
+        }
+        return true;
+    }
+    // Moves the last nodes of the stack into the document, and returns the first of them.
+    JsonNode* pop_nodes(std::size_t count)
+    {
+        if (count == 0) {
+            return nullptr;
+        }
+        auto const first = stack_.end() - static_cast<std::ptrdiff_t>(count);
+        JsonNode* const nodes = document_.node_lists.emplace_back(first, stack_.end()).data();
+        stack_.erase(first, stack_.end());
+        return nodes;
+    }
+
+    JsonDocument& document_;
+    std::vector<JsonNode> stack_;  // the parts of the arrays and objects that are still open
+    std::size_t string_start_ = 0; // where the next string begins in `document_.strings`
+};
+
+} // namespace
+
+std::shared_ptr<JsonNode const> read_json(std::string_view text, std::size_t& read,
+                                          boost::system::error_code& error)
+{
+    auto const document = std::make_shared<JsonDocument>();
+    boost::json::parse_options options;
+    options.max_depth = max_json_depth;
+    boost::json::basic_parser<JsonBuilder> parser(options, *document, text.size());
+    read = parser.write_some(false, text.data(), text.size(), error);
+    if (!error && read < text.size()) {
+        error = boost::json::error::extra_data;
+    }
+    return error ? nullptr : std::shared_ptr<JsonNode const>(document, &document->root);
+}
+
+} // namespace janus::detail
 
 namespace janus {
 
@@ -300,4 +521,136 @@ std::string indented_json(std::string_view compact)
 
 } // namespace detail
 
+constinit ErrorCodec const type_info<JsonError>::codec = error_codec<JsonError>();
+
 } // namespace janus
+
+namespace janus::detail {
+
+namespace {
+
+// The parts of writing JSON that do not depend on the C++ type of a value.
+
+std::string name_of_enum_value(void const* value, WireType const& type)
+{
+    EnumNames const& names = *type.enumeration;
+    auto const bits = static_cast<std::uint64_t>(load_bits(value, type.size));
+    std::string text;
+    for (EnumNames::Case const& known : names.cases) {
+        if (!names.is_flags && known.bits == bits) {
+            return std::string(json_name(*type.json, {}, known.name));
+        }
+        if (names.is_flags && known.bits != 0 && (bits & known.bits) == known.bits) {
+            text += text.empty() ? "" : " | ";
+            text += json_name(*type.json, {}, known.name);
+        }
+    }
+    if (names.is_flags) {
+        return text.empty() ? "none" : text;
+    }
+    write_signed(text, static_cast<i128>(load_bits(value, type.size, names.is_signed)));
+    return text;
+}
+
+} // namespace
+
+std::string_view json_name(JsonNames const& owner, std::string_view case_name,
+                           std::string_view name)
+{
+    for (RenamedInJson const& renamed : owner.renamed) {
+        std::size_t const dot = renamed.name.find('.');
+        if (renamed.name.substr(0, dot == name.npos ? 0 : dot) == case_name &&
+            renamed.name.substr(dot + 1) == name) {
+            return renamed.json_name;
+        }
+    }
+    return name;
+}
+
+void write_json_enum(std::string& out, void const* value, WireType const& type)
+{
+    if (!type.json->is_tagged) {
+        return write_json_text(out, name_of_enum_value(value, type));
+    }
+    JsonParts parts(out, '{', '}');
+    parts.key(type.json->tag);
+    write_json_text(out, name_of_enum_value(value, type));
+}
+
+void JsonFields::open(Shape shape)
+{
+    shape_ = shape;
+    count_ = 0;
+    if (!names_.cases.empty()) {
+        out_ += '{';
+        if (names_.is_tagged) {
+            write_json_text(out_, names_.tag);
+            out_ += ':';
+        }
+        write_json_text(out_, json_name(names_, {}, names_.cases[case_index_]));
+        out_ += names_.is_tagged ? "" : ":";
+    }
+    start_ = out_.size();
+    if (shape != Shape::bare) {
+        out_ += shape == Shape::array ? '[' : '{';
+    }
+}
+
+bool JsonFields::begin_field(std::string_view name, bool is_absent)
+{
+    if (shape_ == Shape::unknown) {
+        if (is_positional_field(name)) {
+            shape_ = Shape::counting;
+        } else {
+            open(Shape::object);
+        }
+    }
+    if (shape_ == Shape::object && is_absent) {
+        return false;
+    }
+    bool const is_first = count_++ == 0;
+    if (shape_ == Shape::counting) {
+        return false;
+    }
+    if (!is_first) {
+        out_ += ',';
+    }
+    if (shape_ == Shape::object) {
+        if (!names_.renamed.empty()) {
+            name = json_name(names_, names_.cases.empty() ? "" : names_.cases[case_index_], name);
+        }
+        write_json_text(out_, name);
+        out_ += ':';
+    }
+    return true;
+}
+
+bool JsonFields::end_pass()
+{
+    bool const is_case = !names_.cases.empty();
+    if (shape_ == Shape::counting) {
+        open(count_ == 1 ? Shape::bare : Shape::array);
+        return true;
+    }
+    if (shape_ == Shape::unknown) {
+        if (is_case && !names_.is_tagged) {
+            write_json_text(out_, json_name(names_, {}, names_.cases[case_index_]));
+            return false;
+        }
+        open(Shape::object);
+    }
+    if (shape_ != Shape::bare) {
+        out_ += shape_ == Shape::array ? ']' : '}';
+    }
+    if (is_case) {
+        // The fields, or the case's only struct, form an object that then loses its braces.
+        if (names_.is_tagged) {
+            out_[start_] = ',';
+            out_.resize(out_.size() == start_ + 2 ? start_ : out_.size() - 1);
+        }
+        out_ += '}';
+    }
+    return false;
+}
+
+} // namespace janus::detail

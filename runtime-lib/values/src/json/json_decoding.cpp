@@ -1,13 +1,324 @@
 // Decodes JSON into a value of any type, through its WireType.
 
+#include "json/json_decoding.hpp"
+
+#include <algorithm>
+#include <charconv>
+#include <cmath>
 #include <vector>
 
-#include "json/json_place.hpp"
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
 #include "wire/wire_values.hpp"
 
 namespace janus::detail {
 
 namespace {
+
+bool is_in_secret(JsonPlace const& place)
+{
+    return place.is_secret || (place.parent != nullptr && is_in_secret(*place.parent));
+}
+
+} // namespace
+
+JsonPlace JsonPlace::root(String const& text)
+{
+    auto const parsed = json_parse(text);
+    if (parsed.is_ok()) {
+        return {*parsed};
+    }
+    auto const& [position, message] = as<JsonError::Syntax>(parsed.error());
+    std::string_view const before = text.view().substr(0, static_cast<std::size_t>(position));
+    throw DecodeError{
+        DecodeError::Invalid{fmt::format("line {}, column {}", std::ranges::count(before, '\n') + 1,
+                                         before.size() - before.rfind('\n')),
+                             message}};
+}
+
+void JsonPlace::fail(String problem) const
+{
+    std::string path;
+    for (JsonPlace const* step = this; step->parent != nullptr; step = step->parent) {
+        if (step->is_secret) {
+            path.clear(); // the keys of a secret map are secret too
+        }
+        path.insert(0, step->index >= 0 ? fmt::format("[{}]", step->index)
+                                        : fmt::format(".{}", step->key));
+    }
+    throw DecodeError{
+        DecodeError::Invalid{path.substr(path.starts_with('.') ? 1 : 0), std::move(problem)}};
+}
+
+void JsonPlace::is_not(std::string_view expected) const
+{
+    // A refusal is logged, and a value of the wrong form may be a secret in the wrong place.
+    if (api != nullptr) {
+        fail(fmt::format("expected {}", expected));
+    }
+    if (is_in_secret(*this)) {
+        fail(fmt::format("expected {}, found {}", expected, secret_mask));
+    }
+    String const text = value.to_text();
+    fail(text.len() <= 40
+             ? fmt::format("expected {}, found {}", expected, text.view())
+             : fmt::format("expected {}, found a long {}", expected, value.kind().view()));
+}
+
+std::int64_t JsonPlace::length(std::int64_t exactly) const
+{
+    if (value.kind() != "array" || (exactly >= 0 && value.len() != exactly)) {
+        is_not(exactly < 0 ? "an array" : fmt::format("an array of {}", exactly));
+    }
+    return value.len();
+}
+
+void JsonPlace::is_no_case(std::span<std::string_view const> names) const
+{
+    is_not(fmt::format("one of {}", fmt::join(names, ", ")));
+}
+
+JsonValue JsonPlace::parse_key(String const& text) const
+{
+    if (api != nullptr) {
+        int levels = 0;
+        for (JsonPlace const* step = this; step != nullptr; step = step->parent) {
+            ++levels;
+        }
+        api->check_key_text(text.view(), levels);
+    }
+    Result<JsonValue, JsonError> const parsed = json_parse(text);
+    return parsed.is_ok() ? *parsed : to_json(text);
+}
+
+void JsonPlace::refuse_unknown_members(std::span<std::string_view const> known) const
+{
+    if (api == nullptr) {
+        return;
+    }
+    if (value.kind() != "object") {
+        is_not("an object");
+    }
+    auto const is_given = [this](std::string_view name) { return value.get(name).is_some(); };
+    if (std::ranges::count_if(known, is_given) + (tag ? 1 : 0) == value.len()) {
+        return;
+    }
+    HashMap<String, JsonValue> const members = *value.as_object();
+    for (auto const& [name, member] : members) {
+        if (std::ranges::count(known, name.view()) != 0 || (tag && *tag == name.view())) {
+            continue;
+        }
+        std::string const expected =
+            known.empty() ? "no member" : fmt::format("only {}", fmt::join(known, ", "));
+        if (is_in_secret(*this)) {
+            fail(fmt::format("has an unknown member; expected {}", expected));
+        }
+        JsonPlace{member, this, name.view()}.fail(fmt::format("is unknown; expected {}", expected));
+    }
+}
+
+double JsonPlace::number() const
+{
+    if (Option<String> const name = value.as_string(); name && api != nullptr) {
+        using Limits = std::numeric_limits<double>;
+        if (*name == "NaN") {
+            return Limits::quiet_NaN();
+        }
+        if (*name == "Infinity" || *name == "-Infinity") {
+            return *name == "Infinity" ? Limits::infinity() : -Limits::infinity();
+        }
+    }
+    double const finite = expect(value.as_number(), "a number");
+    if (std::isinf(finite)) {
+        is_not("a number in the range of f64");
+    }
+    return finite;
+}
+
+float JsonPlace::single_precision() const
+{
+    double const exact = number();
+    auto const rounded = static_cast<float>(exact);
+    if (std::isinf(rounded) && !std::isinf(exact)) {
+        is_not("a number in the range of f32");
+    }
+    return rounded;
+}
+
+i128 JsonPlace::integer(std::size_t bytes, bool is_signed) const
+{
+    Option<std::int64_t> const whole = value.as_int();
+    i128 number = whole.unwrap_or(0);
+    if (api != nullptr) {
+        if (whole.is_none() || !api->can_write(*whole)) {
+            number = static_cast<i128>(wide_integer(true));
+        }
+    } else if (whole.is_none()) {
+        std::string const text = value.to_text().to_std();
+        std::uint64_t large = 0;
+        auto const [end, error] = std::from_chars(text.data(), text.data() + text.size(), large);
+        if (error != std::errc() || *end != '\0') {
+            is_not("an integer");
+        }
+        number = large;
+    }
+    i128 const limit = i128{1} << (bytes * 8 - (is_signed ? 1 : 0));
+    if (i128 const lowest = is_signed ? -limit : 0; number >= limit || number < lowest) {
+        is_not(fmt::format("an integer from {} to {}", to_text(lowest).view(),
+                           to_text(limit - 1).view()));
+    }
+    // Only an `i64` is written as a number and can be too large for that.
+    return bytes == 8 && is_signed ? writable(static_cast<std::int64_t>(number)) : number;
+}
+
+namespace {
+
+// The values that JSON has no exact form for: times and 128-bit integers.
+
+constexpr std::int64_t nanoseconds_per_millisecond = 1'000'000;
+constexpr std::size_t millisecond_decimals = 6;
+
+/// Below this many milliseconds, which is 11 days, an `f64` keeps all six decimals, because it
+/// keeps every decimal number of up to 15 digits.
+constexpr std::int64_t max_exact_for_nanos = 1'000'000'000;
+/// Below this many milliseconds, which is 278 years, an `f64` tells all microseconds apart.
+constexpr std::int64_t max_exact_for_micros = std::int64_t{1} << 43;
+
+/// Parses an optional `-` and decimal digits into the bits of a 128-bit integer. Returns none if
+/// the text is anything else, or if the number is out of range.
+Option<u128> parse_wide_integer(std::string_view text, bool is_signed)
+{
+    bool const negative = text.starts_with('-');
+    text.remove_prefix(negative ? 1 : 0);
+    u128 magnitude = 0;
+    for (char const digit : text) {
+        if (digit < '0' || digit > '9' || magnitude > max_of<u128> / 10 ||
+            __builtin_add_overflow(magnitude * 10, digit - '0', &magnitude)) {
+            return none;
+        }
+    }
+    u128 const max_negative = is_signed ? u128{1} << 127 : 0;
+    u128 const max_positive = is_signed ? max_negative - 1 : max_of<u128>;
+    if (text.empty() || magnitude > (negative ? max_negative : max_positive)) {
+        return none;
+    }
+    return negative ? -magnitude : magnitude;
+}
+
+/// Parses milliseconds with up to six decimals into nanoseconds.
+Option<i128> parse_milliseconds(std::string_view text)
+{
+    std::size_t const point = text.find('.');
+    std::string_view const decimals = point == text.npos ? "" : text.substr(point + 1);
+    if (decimals.size() > millisecond_decimals || text.find_first_of("0123456789") >= point) {
+        return none;
+    }
+    std::string const digits =
+        fmt::format("{}{:0<{}}", text.substr(0, point), decimals, millisecond_decimals);
+    return parse_wide_integer(digits, true).map([](u128 bits) { return static_cast<i128>(bits); });
+}
+
+/// Rounds milliseconds to the finest unit that an `f64` of their size keeps, and returns the result
+/// in nanoseconds. Returns none if the number is too large to keep microseconds.
+Option<i128> round_milliseconds(double number)
+{
+    double const whole = std::trunc(number);
+    if (!(std::abs(whole) < double{max_exact_for_micros})) {
+        return none;
+    }
+    // Scaling the whole number at once would round it a second time.
+    std::int64_t const unit = std::abs(whole) < double{max_exact_for_nanos} ? 1 : 1'000;
+    double const units = (number - whole) * static_cast<double>(nanoseconds_per_millisecond / unit);
+    return static_cast<i128>(whole) * nanoseconds_per_millisecond + std::llround(units) * unit;
+}
+
+/// Returns the nanoseconds in a JSON value that counts milliseconds.
+Option<i128> read_milliseconds(JsonValue const& value)
+{
+    if (Option<std::int64_t> const whole = value.as_int()) {
+        return i128{*whole} * nanoseconds_per_millisecond;
+    }
+    if (Option<double> const number = value.as_number()) {
+        return round_milliseconds(*number);
+    }
+    Option<String> const text = value.as_string();
+    return text.is_some() ? parse_milliseconds(text->view()) : Option<i128>();
+}
+
+/// A number with a fraction is written in a string unless `round_milliseconds` can restore it.
+void write_milliseconds(std::string& out, std::int64_t whole, std::int64_t nanoseconds)
+{
+    if (nanoseconds == 0) {
+        write_number(out, whole);
+        return;
+    }
+    std::string text = fmt::format("{}{}.{:0{}}", nanoseconds < 0 ? "-" : "", std::abs(whole),
+                                   std::abs(nanoseconds), millisecond_decimals);
+    text.erase(text.find_last_not_of('0') + 1);
+    if (std::abs(whole) < (nanoseconds % 1'000 == 0 ? max_exact_for_micros : max_exact_for_nanos)) {
+        out += text;
+    } else {
+        write_json_text(out, text);
+    }
+}
+
+} // namespace
+
+void write_json_duration(std::string& out, Duration duration)
+{
+    write_milliseconds(out, duration.millis(),
+                       duration.nanoseconds() % nanoseconds_per_millisecond);
+}
+
+void write_json_timestamp(std::string& out, Timestamp time)
+{
+    write_milliseconds(out, time.micros() / 1'000, time.micros() % 1'000 * 1'000);
+}
+
+Option<Timestamp> read_json_timestamp(JsonValue const& value)
+{
+    Option<i128> const count = read_milliseconds(value);
+    if (count.is_none() || !fits<std::int64_t>(*count / 1'000)) {
+        return none;
+    }
+    return Timestamp::from_microseconds(static_cast<std::int64_t>(*count / 1'000));
+}
+
+Timestamp JsonPlace::timestamp() const
+{
+    return expect(read_json_timestamp(value), "a number of milliseconds since 1970");
+}
+
+u128 JsonPlace::wide_integer(bool is_signed) const
+{
+    // JavaScript may already have rounded such a number.
+    if (std::abs(value.as_number().unwrap_or(0)) >= 0x1p53 && api != nullptr) {
+        fail("has more digits than a number of JavaScript can hold; write a u64, i128 or u128 as "
+             "a string");
+    }
+    // `as_int` also takes a whole number that is written like `1.0`.
+    String const digits = value.as_int().is_some() ? to_text(*value.as_int())
+                                                   : value.as_string().unwrap_or(value.to_text());
+    char const* const wanted =
+        is_signed ? "an integer of 128 bits" : "an unsigned integer of 128 bits";
+    // Smaller types are read in this way for an API.
+    return expect(parse_wide_integer(digits.view(), is_signed),
+                  is_signed && api != nullptr ? "an integer" : wanted);
+}
+
+Duration JsonPlace::duration() const
+{
+    Option<i128> const count = read_milliseconds(value);
+    if (count.is_none() || !fits<std::int64_t>(*count)) {
+        is_not("a number of milliseconds, at most 292 years");
+    }
+    return nanoseconds(static_cast<std::int64_t>(*count));
+}
+
+namespace {
+
+// Decodes JSON into a value of any type, through its WireType.
 
 template <class T> void assign_decoded(void* into, T value)
 {

@@ -3,8 +3,8 @@
 
 #include <janus/detail/api/api_table.hpp>
 
+#include "json/json_decoding.hpp"
 #include "message/owned_envelope.hpp"
-#include "json/json_place.hpp"
 
 namespace janus::detail {
 

@@ -1,13 +1,74 @@
-#include <janus/input_archive.hpp>
+// The parts of the archives for C++ classes, and of `Serialized`, that do not depend on a class.
 
 #include <algorithm>
 #include <bit>
+#include <limits>
 #include <locale>
 #include <sstream>
 
 #include <fmt/format.h>
 
+#include <janus/input_archive.hpp>
+#include <janus/output_archive.hpp>
+#include <janus/serialized.hpp>
+
+#include "values/error_text.hpp"
+
 namespace janus {
+
+std::string detail::primitive_text(void const* value, void (*write)(std::ostream&, void const*))
+{
+    std::ostringstream out;
+    out.imbue(std::locale::classic());
+    out.precision(std::numeric_limits<double>::max_digits10);
+    write(out, value);
+    return std::move(out).str();
+}
+
+namespace {
+
+constexpr char const* too_deep_to_save = "the value nests deeper than 64 levels";
+
+} // namespace
+
+void OutputArchive::save_binary(void const* data, std::size_t size)
+{
+    std::size_t const key = bytes_.size();
+    detail::append_varint(bytes_, std::uint64_t{++unnamed_fields_} << 3);
+    set_kind(key, Kind::bytes);
+    detail::append_counted(bytes_, std::string_view(static_cast<char const*>(data), size));
+}
+
+// The kind is in the three low bits of a key's first byte.
+void OutputArchive::set_kind(std::size_t position, Kind kind)
+{
+    bytes_[position] = static_cast<char>(bytes_[position] | static_cast<char>(kind));
+}
+
+detail::WireKind OutputArchive::append_value_of(StateWriter const& writer)
+{
+    if (writer.failed()) {
+        throw ArchiveError(too_deep_to_save);
+    }
+    bytes_.append(writer.bytes(), 1);
+    return static_cast<Kind>(writer.bytes().front() & 7);
+}
+
+std::size_t OutputArchive::open()
+{
+    if (++depth_ > detail::max_nesting) {
+        throw ArchiveError(too_deep_to_save);
+    }
+    return bytes_.size();
+}
+
+void OutputArchive::close(std::size_t start)
+{
+    --depth_;
+    std::string length;
+    detail::append_varint(length, bytes_.size() - start);
+    bytes_.insert(start, length);
+}
 
 bool detail::parse_primitive(std::string_view text, void* value, void (*read)(std::istream&, void*))
 {
@@ -172,6 +233,80 @@ InputArchive::Value InputArchive::next_element(Elements& elements) const
                           ? static_cast<Kind>(std::min<u128>(elements.rest.varint(), 7))
                           : elements.kind;
     return take_value(elements.rest, kind);
+}
+
+namespace detail {
+
+namespace {
+
+// Throws the exception that is being handled as an ArchiveError.
+[[noreturn]] void rethrow_as_archive_error(std::string_view action)
+{
+    try {
+        throw;
+    } catch (ArchiveError const& error) {
+        throw ArchiveError(fmt::format("cannot be {}: {}", action, error.what()));
+    } catch (...) {
+        throw ArchiveError(fmt::format("cannot be {}: {}", action, text_of_foreign_exception()));
+    }
+}
+
+} // namespace
+
+std::string ArchivedValue::save() const
+{
+    try {
+        OutputArchive archive;
+        save_to(archive);
+        return archive.bytes();
+    } catch (...) {
+        rethrow_as_archive_error("saved");
+    }
+}
+
+void ArchivedValue::load(std::string_view bytes)
+{
+    try {
+        InputArchive archive(bytes);
+        load_from(archive);
+    } catch (...) {
+        rethrow_as_archive_error("loaded");
+    }
+}
+
+void show_archived_value(void const* value, PartVisitor& visitor)
+{
+    Bytes bytes(static_cast<ArchivedValue const*>(value)->save());
+    visitor.element(&bytes, wire_type<Bytes>);
+}
+
+void make_archived_value(void* value, std::size_t, PartVisitor& visitor)
+{
+    Bytes bytes;
+    if (visitor.element(&bytes, wire_type<Bytes>)) {
+        static_cast<ArchivedValue*>(value)->load(bytes.view());
+    }
+}
+
+} // namespace detail
+
+template <> void StateWriter::write_body(detail::ArchivedValue const& value)
+{
+    try {
+        bytes_ += value.save();
+    } catch (ArchiveError const& error) {
+        throw EscapedError(
+            Error("StorageFailed", String(fmt::format("a C++ value {}", error.what()))));
+    }
+}
+
+template <> void StateReader::read_body(std::string_view body, detail::ArchivedValue& value)
+{
+    try {
+        value.load(body);
+    } catch (ArchiveError const& error) {
+        fail(error.what());
+    }
 }
 
 } // namespace janus

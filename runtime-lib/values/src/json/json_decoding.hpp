@@ -1,5 +1,4 @@
 #pragma once
-// JsonPlace is a JSON value that is being decoded, and reports where in its document an error is.
 
 #include <span>
 
@@ -25,6 +24,7 @@ protected:
     ~ApiRules() = default;
 };
 
+// JsonPlace is a JSON value that is being decoded, and reports where in its document an error is.
 // A JSON value with its path from the root, for error messages. The methods throw DecodeError.
 struct JsonPlace {
     JsonValue value;
