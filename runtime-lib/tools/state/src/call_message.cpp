@@ -10,7 +10,6 @@
 
 #include "codec/encoded_fields.hpp"
 #include "peer/frames.hpp"
-#include "schema/grain_key.hpp"
 #include "schema/state_json.hpp"
 #include "type_names.hpp"
 #include "values/error_text.hpp"

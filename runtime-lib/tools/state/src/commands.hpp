@@ -2,7 +2,6 @@
 // The commands of the tool. Each prints its result and returns the exit code, or throws Problem.
 
 #include "open_store.hpp"
-#include "schema/grain_key.hpp"
 #include "schema/state_json.hpp"
 
 namespace janus::tool {

@@ -7,7 +7,7 @@
 
 #include <fmt/format.h>
 
-#include "schema/migration_rules.hpp"
+#include "schema/state_types.hpp"
 
 namespace janus::tool {
 

@@ -4,7 +4,7 @@
 
 #include <fmt/format.h>
 
-#include "schema/migration_rules.hpp"
+#include "schema/state_types.hpp"
 #include "state_diff.hpp"
 #include "store/runtime_rows.hpp"
 #include "workflows/stored_frame.hpp"

@@ -13,7 +13,7 @@
 #include "codec/encoded_fields.hpp"
 #include "delivery/stored_message.hpp"
 #include "runtime_record.hpp"
-#include "schema/migration_rules.hpp"
+#include "schema/state_types.hpp"
 #include "wire/references.hpp"
 #include "wire/value_codec.hpp"
 #include "workflows/stored_frame.hpp"

@@ -9,7 +9,7 @@
 #include "activation/part_kind.hpp"
 #include "codec/encoded_fields.hpp"
 #include "commit/grain_state.hpp"
-#include "schema/migration_rules.hpp"
+#include "schema/state_types.hpp"
 
 namespace janus::detail {
 

@@ -9,7 +9,6 @@
 
 #include "admin/api_error.hpp"
 #include "admin/grain_json.hpp"
-#include "schema/grain_key.hpp"
 #include "schema/state_json.hpp"
 
 namespace janus::detail {
