@@ -6,7 +6,7 @@
 #include <janus/sql.hpp>
 
 #include "activation/rows/query_error.hpp"
-#include "api/presented_tokens.hpp"
+#include "api/front_end.hpp"
 #include "site.hpp"
 
 namespace api_test {

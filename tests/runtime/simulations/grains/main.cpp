@@ -6,7 +6,7 @@
 
 #include <fmt/format.h>
 
-#include "api/api_bugs.hpp"
+#include "api/instrumentation.hpp"
 #include "commit/grain_bugs.hpp"
 #include "seams/forked.hpp"
 #include "workflows/workflows.hpp"

@@ -1,9 +1,12 @@
 #pragma once
 // ApiFailure is what a client gets instead of a value. The front end throws it.
 
+#include <map>
+
 #include <janus/http.hpp>
 
 #include "api/part/requests.hpp"
+#include "seams/lock.hpp"
 
 namespace janus::detail {
 
@@ -39,5 +42,26 @@ ApiValue value_in(ApiReply const& reply, ApiCase const& api_case);
 ApiValue value_in(PollReply const& reply, ApiCase const& api_case);
 /// Returns the JSON of such a value. Throws ApiFailure.
 std::string json_of(ApiValue const& value, ApiCase const& api_case);
+
+// RefusalLog counts the failures that clients get, and logs each kind of them at a limited rate.
+// It has a limit of its own, so that a hostile caller cannot suppress other warnings. Any thread
+// may use it.
+class RefusalLog {
+public:
+    explicit RefusalLog(Runtime& runtime) : runtime_(runtime) {}
+
+    /// Ignores the errors of the program's own arms. `client` is the address of the client.
+    void report(ApiFailure const& failure, String const& client);
+
+private:
+    struct Kind {
+        Duration silent_until;
+        std::int64_t unreported = 0;
+    };
+
+    Runtime& runtime_;
+    Lock lock_;
+    std::map<String, Kind> kinds_; // by the name or the message of the failure
+};
 
 } // namespace janus::detail

@@ -2,7 +2,11 @@
 // FrontEnd holds what the requests and connections of one node share. The functions below are the
 // steps that HTTP and WebSocket have in common. They run in an actor, and throw ApiFailure.
 
-#include "api/caller_limits.hpp"
+#include <vector>
+
+#include <janus/http.hpp>
+
+#include "api/client_link.hpp"
 #include "api/decoding.hpp"
 
 namespace janus::detail {
@@ -36,5 +40,30 @@ Task<> check_unknown_grain(ApiTarget const& target, Caller const& caller);
 
 /// Call it only after `check_unknown_grain`.
 Address address_of_target(ApiTarget const& target);
+
+// A socket learns when a token expires from the verification itself, but only if `identify` does
+// that in its own actor. PresentedTokens covers a task, another actor, another node and a cache.
+
+/// The expiries that the JSON Web Tokens in a request claim. They are not verified, so they may
+/// only make the result of `identify` end earlier.
+class PresentedTokens {
+public:
+    PresentedTokens() = default;
+    /// Searches the path, the query and the headers.
+    explicit PresentedTokens(HttpRequest const& request);
+
+    /// Returns the first moment after `time` at which a verifier may begin to refuse a token.
+    Option<Timestamp> next_expiry(Timestamp time) const;
+
+private:
+    void search(String const& text);
+
+    std::vector<Timestamp> expiries_;
+};
+
+// The WebSocket of `http_api`, which carries a client's subscriptions and its calls without keys.
+
+/// Responds to a handshake whose origin has been checked.
+HttpResponse open_api_socket(HttpRequest const& request, ApiSettings const& settings);
 
 } // namespace janus::detail

@@ -1,15 +1,440 @@
 // Writes the difference between two values of one type; see docs/internals/api.md.
 
 #include <algorithm>
+#include <cstdint>
+#include <cstring>
+#include <forward_list>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
 
-#include "api/api_thresholds.hpp"
+#include <janus/values/text.hpp>
+
 #include "api/conversion/api_json.hpp"
-#include "api/conversion/delta_parts.hpp"
-#include "api/conversion/value_pairs.hpp"
+#include "api/instrumentation.hpp"
+#include "wire/wire_values.hpp"
 
 namespace janus::detail {
 
+/// Returns the addresses of the elements of a collection.
+std::vector<void const*> elements_of(void const* collection, WireType const& type);
+/// Returns whether two collections share their elements, as copies do until one of them changes.
+bool share_elements(void const* a, void const* b, WireType const& type);
+
 namespace {
+
+template <class T> bool are_equal(void const* a, void const* b)
+{
+    return *static_cast<T const*>(a) == *static_cast<T const*>(b);
+}
+
+} // namespace
+
+// ValuePairs walks through two values of one type side by side. It is not thread-safe.
+class ValuePairs {
+public:
+    /// Calls `visit(name, field_of_a, field_of_b, type)` for each field of two structs or tuples,
+    /// or of two sums that hold the same case. Stops and returns false when `visit` does so.
+    template <class Visit>
+    bool all_fields(void const* a, void const* b, WireType const& type, Visit visit)
+    {
+        check_nesting();
+        if (Layout const* const layout = layout_of(a, type)) {
+            for (Member const& member : layout->members) {
+                if (!visit(member.name, static_cast<char const*>(a) + member.offset,
+                           static_cast<char const*>(b) + member.offset, *member.type)) {
+                    return false;
+                }
+            }
+            return true;
+        }
+        // A hand-written `serialize` may present a temporary as a field, so each field of `b` is
+        // used while it is being visited.
+        bool continues = true;
+        visit_fields(a, type, [&](WireField const& left) {
+            visit_fields(b, type, [&](WireField const& right) {
+                if (continues && &left.type == &right.type && left.name == right.name) {
+                    continues = visit(left.name, left.value, right.value, left.type);
+                }
+            });
+        });
+        return continues;
+    }
+
+    /// Returns what `identical` returns for the two values.
+    bool are_identical(void const* a, void const* b, WireType const& type)
+    {
+        switch (type.form) {
+        case WireForm::string:
+            return are_equal<String>(a, b);
+        case WireForm::bytes:
+            return are_equal<Bytes>(a, b);
+        case WireForm::boolean:
+        case WireForm::integer:
+        case WireForm::enumeration:
+        case WireForm::floating:
+        case WireForm::duration:
+        case WireForm::timestamp:
+            // With a constant size, the comparison is inlined.
+            return type.size == 8 ? std::memcmp(a, b, 8) == 0 : std::memcmp(a, b, type.size) == 0;
+        case WireForm::option:
+        case WireForm::wrapper: {
+            void const* const left = first_part(a, type);
+            void const* const right = first_part(b, type);
+            return left == right || (left && right && are_identical(left, right, *type.element));
+        }
+        case WireForm::sequence:
+        case WireForm::array:
+            return are_identical_elements(a, b, type);
+        case WireForm::sum:
+        case WireForm::record:
+            return (type.form == WireForm::record || type.count(a) == type.count(b)) &&
+                   all_fields(
+                       a, b, type,
+                       [this](std::string_view, void const* left, void const* right,
+                              WireType const& field) { // The commonest fields need no further call.
+                           if (field.form == WireForm::integer && field.size == 8) {
+                               return std::memcmp(left, right, 8) == 0;
+                           }
+                           return field.form == WireForm::string
+                                      ? are_equal<String>(left, right)
+                                      : are_identical(left, right, field);
+                       });
+        case WireForm::none:
+        case WireForm::actor:
+        case WireForm::reply:
+        case WireForm::pid:
+            break;
+        }
+        return true; // JSON cannot show such a value.
+    }
+
+private:
+    struct Member {
+        std::string_view name;
+        std::size_t offset;
+        WireType const* type;
+    };
+    /// The fields of a struct, a tuple or a case. With their offsets, comparing the elements of a
+    /// long list is about as fast as code for their type would be.
+    struct Layout {
+        WireType const* type;
+        std::size_t case_index;
+        std::vector<Member> members = {};
+        bool is_usable = true; // every field is inside its value
+    };
+
+    /// Returns null unless all values of this type and case have their fields at the same offsets.
+    Layout const* layout_of(void const* value, WireType const& type)
+    {
+        if (!type.has_fixed_fields) {
+            return nullptr;
+        }
+        std::size_t const case_index = type.form == WireForm::sum ? type.count(value) : 0;
+        for (Layout const& known : layouts_) {
+            if (known.type == &type && known.case_index == case_index) {
+                return known.is_usable ? &known : nullptr;
+            }
+        }
+        Layout& made = layouts_.emplace_front(Layout{&type, case_index});
+        constexpr std::size_t usual_fields = 8;
+        made.members.reserve(usual_fields);
+        visit_fields(value, type, [&](WireField const& field) {
+            std::size_t const offset = reinterpret_cast<std::uintptr_t>(field.value) -
+                                       reinterpret_cast<std::uintptr_t>(value);
+            made.is_usable = made.is_usable && offset < type.size;
+            // The names of a tuple's parts do not outlive the visit.
+            bool const is_named = type.variety != WireVariety::tuple;
+            made.members.push_back({is_named ? field.name : "", offset, &field.type});
+        });
+        return made.is_usable ? &made : nullptr;
+    }
+
+    bool are_identical_elements(void const* a, void const* b, WireType const& type)
+    {
+        if (type.count(a) != type.count(b)) {
+            return false;
+        }
+        if (type.count(a) == 0 || share_elements(a, b, type)) {
+            return true;
+        }
+        std::vector<void const*> const others = elements_of(b, type);
+        std::size_t position = 0;
+        bool is_same = true;
+        visit_elements(a, type, [&](void const* element) {
+            return is_same = are_identical(element, others[position++], *type.element);
+        });
+        return is_same;
+    }
+
+    std::forward_list<Layout> layouts_;
+};
+
+std::vector<void const*> elements_of(void const* collection, WireType const& type)
+{
+    std::vector<void const*> elements(type.count(collection));
+    visit_elements(collection, type,
+                   [next = elements.data()](void const* element) mutable { *next++ = element; });
+    return elements;
+}
+
+bool share_elements(void const* a, void const* b, WireType const& type)
+{
+    std::size_t const count = type.count(a);
+    return count != 0 && count == type.count(b) && first_part(a, type) == first_part(b, type);
+}
+
+// The pieces of which deltas are made; see docs/internals/api.md.
+
+/// Consecutive elements that two lists have in common, and where they begin in each list.
+struct CommonRun {
+    std::size_t before = 0;
+    std::size_t after = 0;
+    std::size_t length = 0;
+};
+
+/// Compares the hashes of the elements of two lists in linear time. The runs are in order in both
+/// lists, but need not be the longest possible.
+std::vector<CommonRun> find_common_runs(std::span<std::uint64_t const> before,
+                                        std::span<std::uint64_t const> after);
+
+/// Writes the delta of an object, which is nothing unless a member has changed.
+class MemberDeltas {
+public:
+    explicit MemberDeltas(std::string& out) : out_(out), start_(out.size()), end_(out.size()) {}
+
+    /// Makes the delta that has just been appended the delta of this member.
+    void add(std::string_view quoted_key)
+    {
+        out_.insert(end_, quoted_key.size() + 2, ':');
+        out_[end_] = end_ == start_ ? '{' : ',';
+        quoted_key.copy(&out_[end_ + 1], quoted_key.size());
+        end_ = out_.size();
+    }
+
+    void add_named(std::string_view name)
+    {
+        std::string quoted;
+        write_json_text(quoted, name);
+        add(quoted);
+    }
+
+    /// Returns whether anything has changed.
+    bool finish()
+    {
+        out_ += end_ == start_ ? "" : "}";
+        return end_ != start_;
+    }
+
+private:
+    std::string& out_;
+    std::size_t const start_;
+    std::size_t end_; // of the members so far
+};
+
+/// Writes the delta of an array. Its methods go through the old elements from the front.
+class ElementDeltas {
+public:
+    explicit ElementDeltas(std::string& out) : out_(out), start_(out.size()) {}
+
+    void drop(std::size_t count)
+    {
+        if (count == 0) {
+            return;
+        }
+        if (step_.kept != 0 || !step_.deltas.empty() || !step_.items.empty()) {
+            end_step();
+        }
+        step_.dropped += count;
+        has_changed_ = true;
+    }
+
+    void keep(std::size_t count)
+    {
+        if (count != 0 && (!step_.deltas.empty() || !step_.items.empty())) {
+            end_step();
+        }
+        step_.kept += count;
+    }
+
+    /// Keeps one element. If it `has_changed`, its delta has just been appended.
+    void update(bool has_changed)
+    {
+        if (!has_changed) {
+            return keep(1);
+        }
+        if (step_.kept != 0 || !step_.items.empty()) {
+            end_step();
+        }
+        move_appended_text(step_.deltas);
+    }
+
+    /// Inserts the value that has just been appended.
+    void insert() { move_appended_text(step_.items); }
+
+    /// Returns whether anything has changed.
+    bool finish()
+    {
+        if (!has_changed_) {
+            return false;
+        }
+        // A client drops whatever follows the last step.
+        if (steps_.empty() || step_.kept != 0 || !step_.deltas.empty() || !step_.items.empty()) {
+            end_step();
+        }
+        out_.append(1, '[').append(steps_) += ']';
+        return true;
+    }
+
+private:
+    // One triple of the delta. It has either `kept` or `deltas`.
+    struct Step {
+        std::size_t dropped = 0;
+        std::size_t kept = 0;
+        std::string deltas = {};
+        std::string items = {};
+    };
+
+    void end_step()
+    {
+        steps_.append(steps_.empty() ? "" : ",").append(std::to_string(step_.dropped)) += ',';
+        if (step_.deltas.empty()) {
+            steps_ += std::to_string(step_.kept);
+        } else {
+            steps_.append(1, '[').append(step_.deltas) += ']';
+        }
+        steps_.append(",[").append(step_.items) += ']';
+        step_ = {};
+    }
+
+    void move_appended_text(std::string& list)
+    {
+        list += list.empty() ? "" : ",";
+        list.append(out_, start_);
+        out_.resize(start_);
+        has_changed_ = true;
+    }
+
+    std::string& out_;
+    std::size_t const start_;
+    std::string steps_;
+    Step step_;
+    bool has_changed_ = false;
+};
+
+namespace {
+
+// Finds what two lists have in common, for the delta of an array.
+
+// A single equal element proves little in a list of booleans or digits, so the search first looks
+// for this many equal elements in a row. Between those, it looks for 4, and then for 1.
+constexpr std::size_t max_window = 16;
+constexpr std::size_t window_divisor = 4;
+
+// A position in each of the two lists.
+struct ListPositions {
+    std::size_t before = 0;
+    std::size_t after = 0;
+};
+
+class RunFinder {
+public:
+    RunFinder(std::span<std::uint64_t const> before, std::span<std::uint64_t const> after)
+        : before_(before), after_(after)
+    {}
+
+    // Adds the runs between `from` and `end`. A search that takes n steps to find a match also
+    // moves n elements forward in one of the lists, so each size of window takes linear time.
+    void search(ListPositions from, ListPositions end, std::size_t window)
+    {
+        if (window == 0) {
+            return;
+        }
+        while (std::optional<ListPositions> const start = find_nearest_match(from, end, window)) {
+            search(from, *start, window / window_divisor);
+            for (from = *start; from.before < end.before && from.after < end.after &&
+                                before_[from.before] == after_[from.after];) {
+                ++from.before;
+                ++from.after;
+            }
+            runs.push_back({start->before, start->after, from.before - start->before});
+        }
+        search(from, end, window / window_divisor);
+    }
+
+    std::vector<CommonRun> runs;
+
+private:
+    // Advances through both lists at the same pace, until a window of one list has been seen in the
+    // other. The latest occurrence wins, because a changed element is more likely than a shift.
+    std::optional<ListPositions> find_nearest_match(ListPositions from, ListPositions end,
+                                                    std::size_t window) const
+    {
+        if (from.before + window > end.before || from.after + window > end.after) {
+            return std::nullopt;
+        }
+        HashMap<std::uint64_t, std::size_t> seen_before;
+        HashMap<std::uint64_t, std::size_t> seen_after;
+        for (ListPositions at = from;
+             at.before + window <= end.before || at.after + window <= end.after;
+             ++at.before, ++at.after) {
+            Option<std::uint64_t> const old_hash = hash_at(before_, at.before, end.before, window);
+            Option<std::uint64_t> const new_hash = hash_at(after_, at.after, end.after, window);
+            if (old_hash) {
+                seen_before.set(*old_hash, at.before);
+            }
+            if (new_hash) {
+                seen_after.set(*new_hash, at.after);
+                if (auto const old = seen_before.get(*new_hash);
+                    old && starts_run({*old, at.after})) {
+                    return ListPositions{*old, at.after};
+                }
+            }
+            if (auto const found = old_hash ? seen_after.get(*old_hash) : none;
+                found && starts_run({at.before, *found})) {
+                return ListPositions{at.before, *found};
+            }
+        }
+        return std::nullopt;
+    }
+
+    // The search must advance even if the hashes of two windows collide.
+    bool starts_run(ListPositions at) const { return before_[at.before] == after_[at.after]; }
+
+    // Returns nothing for a window that reaches beyond `end`.
+    static Option<std::uint64_t> hash_at(std::span<std::uint64_t const> hashes, std::size_t at,
+                                         std::size_t end, std::size_t window)
+    {
+        if (at + window > end) {
+            return none;
+        }
+        constexpr std::uint64_t odd_multiplier = 0x9E37'79B9'7F4A'7C15;
+        std::uint64_t combined = 0;
+        for (std::uint64_t const hash : hashes.subspan(at, window)) {
+            combined = combined * odd_multiplier + hash;
+        }
+        return combined;
+    }
+
+    std::span<std::uint64_t const> const before_;
+    std::span<std::uint64_t const> const after_;
+};
+
+} // namespace
+
+std::vector<CommonRun> find_common_runs(std::span<std::uint64_t const> before,
+                                        std::span<std::uint64_t const> after)
+{
+    RunFinder finder(before, after);
+    finder.search({}, {before.size(), after.size()}, max_window);
+    return std::move(finder.runs);
+}
+
+namespace {
+
+// Writes the difference between two values of one type; see docs/internals/api.md.
 
 using ElementSpan = std::span<void const* const>;
 

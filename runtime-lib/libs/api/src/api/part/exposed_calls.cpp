@@ -1,12 +1,270 @@
 // What an exposed call adds to the grain's queue of calls, which is mainly its authorisation.
 
+#include "api/part/exposed_calls.hpp"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "activation/grain_host.hpp"
 #include "activation/incarnation.hpp"
-#include "api/api_bugs.hpp"
-#include "api/arguments.hpp"
-#include "api/part/exposed_message.hpp"
+#include "api/decoding.hpp"
+#include "api/instrumentation.hpp"
+#include "delivery/stored_message.hpp"
+#include "message/countdown.hpp"
+#include "message/mailbox/inbox_level.hpp"
+#include "net/network.hpp"
 #include "parts/keys/call_queue.hpp"
 
 namespace janus::detail {
+
+namespace {
+
+// Lets the grain's code run between two turns. An arm may promise that it changes nothing, which
+// must not be taken for a promise of the turn whose commit follows. Its reply must not be held.
+class OutsideTurn {
+public:
+    explicit OutsideTurn(GrainState& state)
+        : state_(state), was_untouched_(state.is_untouched()),
+          effects_(std::exchange(current().effects, nullptr))
+    {}
+    OutsideTurn(OutsideTurn const&) = delete;
+    OutsideTurn& operator=(OutsideTurn const&) = delete;
+    ~OutsideTurn()
+    {
+        state_.restore_promise(was_untouched_);
+        current().effects = effects_;
+    }
+
+    Grain& body() const { return *state_.object; }
+
+private:
+    GrainState& state_;
+    bool const was_untouched_;
+    EffectBuffer* const effects_;
+};
+
+// Keeps a state that was loaded only to deny a request, so that a stream of such requests costs one
+// load each second. Further denials do not extend that time.
+class ScreeningPart final : public GrainPart {
+public:
+    static constexpr int rank = 95;
+
+    void keep_loaded(Cell& cell)
+    {
+        if (!kept_) {
+            kept_.emplace(cell, seconds(1));
+        }
+    }
+    bool needs(PartNeed what) const override
+    {
+        return what == PartNeed::to_stay_active && kept_ && !kept_->has_ended();
+    }
+    std::optional<Duration> on_end(IncarnationEnd const&) override
+    {
+        kept_.reset();
+        return std::nullopt;
+    }
+
+private:
+    std::optional<Countdown> kept_;
+};
+
+} // namespace
+
+std::optional<ExposedMessage> ExposedMessage::load(Runtime& runtime, GrainType const& grain,
+                                                   StoredMessage const& message, bool is_view)
+{
+    ApiType const* const type = find_api_type(grain);
+    OwnedEnvelope envelope = load_message(runtime, message, protocols_of(*grain.kind)).envelope;
+    if (type == nullptr || envelope == nullptr) {
+        return std::nullopt;
+    }
+    std::string_view const name = envelope->operations->case_name(envelope->payload());
+    for (ApiCase const& known : type->cases) {
+        if (known.protocol == envelope->operations && known.name == name &&
+            (known.read != nullptr) == is_view) {
+            return ExposedMessage(*type, known, std::move(envelope));
+        }
+    }
+    return std::nullopt;
+}
+
+// Only the JSON tells a field that the client has sent from a default of the front end's version.
+Option<ApiReply> ExposedMessage::find_refusal(GrainActivation const& grain,
+                                              StoredMessage const& sent,
+                                              String const& arguments) const
+try {
+    if (grain.route() != nullptr && !arguments.is_empty() &&
+        store_message(*envelope_, SIZE_MAX).bytes != sent.bytes) {
+        check_arguments(*case_, arguments);
+    }
+    return none;
+} catch (ApiFailure const& failure) {
+    return ApiReply{.outcome = ApiOutcome::bad_arguments, .problem = failure.message};
+} catch (Panic const&) { // this version cannot encode the message
+    return ApiReply{ApiOutcome::unknown_case};
+}
+
+bool ExposedMessage::authorize(GrainActivation& grain, Caller const& caller)
+try {
+    OutsideTurn const outside(grain.incarnation().state());
+    set_caller(*envelope_, caller);
+    return case_->authorize(type_->object_of(outside.body()), caller, envelope_->payload());
+} catch (...) {
+    report_panic("on_authorize for", std::current_exception());
+    return false;
+}
+
+bool ExposedMessage::authorize_initial(std::string const& key, Caller const& caller)
+try {
+    set_caller(*envelope_, caller);
+    return case_->authorize(type_->make_initial(key).get(), caller, envelope_->payload());
+} catch (...) {
+    return false; // a hook may well assume that its grain has been set up
+}
+
+Result<ApiValue> ExposedMessage::read(GrainActivation& grain)
+{
+    OutsideTurn const outside(grain.incarnation().state());
+    return case_->read(type_->object_of(outside.body()), envelope_->payload());
+}
+
+void ExposedMessage::report_panic(std::string_view subject, std::exception_ptr const& failure) const
+{
+    report_failure(fmt::format("api: {} {}.{}", subject, type_->name, case_->name), failure);
+}
+
+bool authorizes_before_hooks(GrainType const& grain)
+{
+    ApiType const* const type = find_api_type(grain);
+    return type == nullptr || type->make_initial != nullptr;
+}
+
+void send_denial(GrainActivation& grain, std::function<void()> const& send)
+{
+    Incarnation& incarnation = grain.incarnation();
+    GrainState const& state = incarnation.state();
+    if (incarnation.is_screening() && state.row.stored_at.is_some()) {
+        grain.parts.ensure<ScreeningPart>().keep_loaded(grain.cell());
+    }
+    // In these two cases no handler has run yet, so the denial depends on no uncommitted turn.
+    bool const needs_no_commit =
+        !grain.is_in_use() || (state.unstored_values == UnstoredValues::unseen &&
+                               !incarnation.committer().is_handling_message());
+    EffectBuffer* const effects = current().effects;
+    current().effects = needs_no_commit ? nullptr : effects;
+    send();
+    current().effects = effects;
+}
+
+} // namespace janus::detail
+
+janus::WireMessage const janus::type_info<janus::detail::ApiCall>::wire =
+    janus::wire_message<janus::detail::ApiCall>();
+janus::WireMessage const janus::type_info<janus::detail::ApiPoll>::wire =
+    janus::wire_message<janus::detail::ApiPoll>();
+
+namespace janus::detail {
+
+namespace {
+
+template <class Request> Request* payload_if(Envelope& message)
+{
+    return message.operations == &payload_operations<Request>
+               ? static_cast<Request*>(message.payload())
+               : nullptr;
+}
+
+// A poll that several viewers share belongs to none of them, because one viewer who has reached the
+// limit could otherwise hold up the others. Each feed has only one poll in flight.
+std::optional<String> caller_of_request(Envelope& request)
+{
+    if (ApiCall const* const call = payload_if<ApiCall>(request)) {
+        return call->caller.id;
+    }
+    List<Caller> const& callers = payload_if<ApiPoll>(request)->callers;
+    return callers.len() == 1 ? std::optional(callers[0].id) : std::nullopt;
+}
+
+// All callers together get about the default limits of a mailbox, in equal shares.
+MailboxLimits share_of_callers(std::size_t callers)
+{
+    MailboxOptions share;
+    share.capacity = static_cast<std::uint32_t>(share.capacity / callers);
+    share.bytes /= callers;
+    return MailboxLimits(share);
+}
+
+} // namespace
+
+bool WaitingRequests::includes(Envelope const& message) const noexcept
+{
+    return message.operations == &payload_operations<ApiCall> ||
+           message.operations == &payload_operations<ApiPoll>;
+}
+
+// No limit refuses the only request of a caller.
+bool WaitingRequests::try_count(Address grain, Envelope& request)
+{
+    MailboxLimits const& limits = host_of(*grain.cell->runtime).type_of(grain).kind->limits;
+    CallerId caller = caller_of_request(request);
+    Level const level = level_of(request);
+    {
+        Shard& shard = shard_of(grain.generation);
+        LockGuard const guard(shard.lock);
+        GrainLevels& levels = shard.grains[grain.generation];
+        Level& own = levels.by_caller[caller];
+        if (caller && (limits.are_exceeded_by(own + level) ||
+                       share_of_callers(levels.by_caller.size()).are_exceeded_by(own + level))) {
+            return false;
+        }
+        own += level;
+        levels.total += level;
+    }
+    ApiCall* const call = payload_if<ApiCall>(request);
+    WaitingMark& mark = call != nullptr ? call->waiting : payload_if<ApiPoll>(request)->waiting;
+    mark.count = std::shared_ptr<void const>(
+        this, [self = shared_from_this(), generation = grain.generation, caller = std::move(caller),
+               level](void const*) { self->uncount(generation, caller, level); });
+    return true;
+}
+
+void WaitingRequests::uncount(std::uint32_t generation, CallerId const& caller,
+                              Level level) noexcept
+{
+    Shard& shard = shard_of(generation);
+    LockGuard const guard(shard.lock);
+    GrainLevels& levels = shard.grains.at(generation);
+    if ((levels.total -= level) == 0) {
+        shard.grains.erase(generation);
+    } else if ((levels.by_caller.at(caller) -= level) == 0) {
+        levels.by_caller.erase(caller);
+    }
+}
+
+Level WaitingRequests::level_in(std::uint32_t generation) noexcept
+{
+    Shard& shard = shard_of(generation);
+    LockGuard const guard(shard.lock);
+    auto const found = shard.grains.find(generation);
+    return found != shard.grains.end() ? found->second.total : 0;
+}
+
+std::uint32_t WaitingRequests::count_beyond_share(std::uint32_t generation, Envelope& ask) noexcept
+{
+    Shard& shard = shard_of(generation);
+    LockGuard const guard(shard.lock);
+    auto const found = shard.grains.find(generation);
+    if (found == shard.grains.end()) {
+        return 0;
+    }
+    auto const& [total, by_caller] = found->second;
+    auto const own = includes(ask) ? by_caller.find(caller_of_request(ask)) : by_caller.end();
+    std::size_t const share = own != by_caller.end() ? messages_of(own->second) : 1;
+    std::size_t const all = messages_of(total);
+    return static_cast<std::uint32_t>(all - std::min(all, share * by_caller.size()));
+}
 
 namespace {
 
