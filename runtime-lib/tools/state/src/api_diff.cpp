@@ -1,4 +1,4 @@
-#include "api_diff.hpp"
+#include "schema_diff.hpp"
 
 #include <algorithm>
 #include <map>

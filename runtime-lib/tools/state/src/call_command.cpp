@@ -1,23 +1,526 @@
 // `janusc call` asks a node for the description of a grain type, sends one message to a grain of
 // that type, and prints the reply.
 
+#include <algorithm>
+#include <functional>
+#include <future>
 #include <iostream>
+#include <memory>
+#include <optional>
+#include <span>
+#include <string>
+#include <utility>
 #include <vector>
 
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
-#include "call_message.hpp"
+#include <janus/list.hpp>
+#include <janus/options.hpp>
+#include <janus/values/ask_error.hpp>
+#include <janus/values/text.hpp>
+#include <janus/values/time_values.hpp>
+
 #include "client/client_frames.hpp"
+#include "client/node_connection.hpp"
+#include "codec/encoded_fields.hpp"
 #include "commands.hpp"
-#include "node_session.hpp"
+#include "open_store.hpp"
+#include "peer/frames.hpp"
+#include "peer/link/link.hpp"
 #include "program/command_line.hpp"
 #include "program/duration_option.hpp"
+#include "roles/cluster_network.hpp"
+#include "schema/state_json.hpp"
+#include "seams/real_world.hpp"
 #include "transport/tcp_net.hpp"
+#include "values/error_text.hpp"
+#include "wire/value_codec.hpp"
 
 namespace janus::tool {
 
+using detail::Frame;
+using detail::FrameKind;
+using detail::PolledTask;
+
+// NodeSession is the link of `janusc call` to one node. Unlike a client's link, it carries frames
+// that the caller has encoded, and it does not reconnect. Its functions block, and must be called
+// on one thread.
+class NodeSession {
+public:
+    /// Connects to the first node in `options.cluster.connect` that can take messages. The options
+    /// must outlive the session. Throws ClusterError with the reason for each address.
+    explicit NodeSession(Options const& options)
+        : options_(options),
+          network_(options, nullptr, [](std::string const& line) { std::cerr << line << '\n'; })
+    {
+        network_.net().after(0, [this] { send_heartbeats(); });
+        std::string failures;
+        for (String const& address : options.cluster.connect) {
+            std::string failure;
+            run([&] { return connect(address.to_std(), failure); });
+            if (failure.empty()) {
+                return;
+            }
+            run([this] { return close(); });
+            failures += fmt::format("\n  {}: {}", address.view(), failure);
+        }
+        network_.net().stop();
+        throw ClusterError("cannot connect to a node" + failures);
+    }
+
+    /// Tells the node that the client has ended.
+    ~NodeSession()
+    {
+        run([this] { return close(); });
+        network_.net().stop();
+    }
+
+    NodeSession(NodeSession const&) = delete;
+    NodeSession& operator=(NodeSession const&) = delete;
+
+    /// Sends a frame, and returns the next frame of type `F`. Fails with `Timeout` or `NodeLost`.
+    template <class F> Result<F> exchange(std::string const& frame, Duration timeout)
+    {
+        std::optional<std::string> content;
+        bool has_timed_out = false;
+        run([&] { return send_and_receive(frame, F::kind, timeout, content, has_timed_out); });
+        if (Option<F> decoded = content ? detail::decode_record<F>(*content) : Option<F>()) {
+            return *std::move(decoded);
+        }
+        return has_timed_out ? AskError{AskError::Timeout{}} : AskError{AskError::NodeLost{}};
+    }
+
+private:
+    // Runs a task on the network thread, and waits for its end.
+    void run(std::function<PolledTask<>()> const& start)
+    {
+        auto const done = std::make_shared<std::promise<void>>();
+        std::future<void> const finished = done->get_future();
+        network_.net().after(0, [this, &start, done] {
+            task_ = start();
+            task_done_ = done;
+            poll();
+        });
+        finished.wait();
+    }
+
+    void poll()
+    {
+        if (task_ && task_->poll()) {
+            task_.reset();
+            std::exchange(task_done_, nullptr)->set_value();
+        }
+    }
+
+    void send_heartbeats()
+    {
+        if (received_bytes_) {
+            connection_->stream().write(to_frame(detail::Received{*received_bytes_}));
+        }
+        network_.net().after(detail::Link::heartbeat_interval.millis(),
+                             [this] { send_heartbeats(); });
+    }
+
+    detail::PolledTask<> connect(std::string address, std::string& failure)
+    {
+        connection_.emplace(network_.net(),
+                            [this] { network_.net().after(0, [this] { poll(); }); });
+        detail::RealRandom random;
+        detail::Hello const hello{.cluster = String(options_.cluster.name),
+                                  .node = detail::new_client_id(random),
+                                  .link = 1};
+        auto opening = connection_->open(address, hello);
+        auto const outcome = co_await opening;
+        if (auto const* const refusal = std::get_if<detail::ConnectFailure>(&outcome)) {
+            failure = refusal->reason;
+            co_return;
+        }
+        received_bytes_ = 0;
+        auto receiving = receive(FrameKind::client_status);
+        std::optional<std::string> const content = co_await receiving;
+        Option<detail::StatusFrame> const status =
+            detail::decode_record<detail::StatusFrame>(content.value_or(""));
+        if (status.is_none() || !status->is_serving || status->is_draining) {
+            failure = "the node is starting, draining, or cut off from its cluster";
+        }
+    }
+
+    detail::PolledTask<> send_and_receive(std::string const& frame, FrameKind kind,
+                                          Duration timeout, std::optional<std::string>& content,
+                                          bool& has_timed_out)
+    {
+        connection_->set_timeout(timeout);
+        connection_->stream().write(frame);
+        auto receiving = receive(kind);
+        content = co_await receiving;
+        has_timed_out = connection_->has_timed_out();
+    }
+
+    // Yields the content of the next frame of this kind, and skips all other frames.
+    detail::PolledTask<std::optional<std::string>> receive(FrameKind kind)
+    {
+        detail::FrameReader pieces;
+        pieces.allow(detail::FrameReader::max_member_frame);
+        for (;;) {
+            auto reading = connection_->next_frame();
+            std::optional<Frame> frame = co_await reading;
+            if (!frame) {
+                co_return std::nullopt;
+            }
+            if (is_counted(frame->kind)) {
+                *received_bytes_ += frame->size();
+                connection_->stream().write(to_frame(detail::Received{*received_bytes_}));
+            }
+            if (frame->kind == FrameKind::piece) {
+                pieces.add(frame->content);
+                frame = pieces.next();
+            }
+            if (frame && frame->kind == kind) {
+                co_return std::string(frame->content);
+            }
+        }
+    }
+
+    // The node ends the connection, which shows that it has freed this client.
+    detail::PolledTask<> close()
+    {
+        if (received_bytes_) {
+            connection_->set_timeout(seconds(1));
+            connection_->stream().write(to_frame(detail::ReleaseFrame{.closes = true}));
+            auto waiting = receive(FrameKind::hello);
+            co_await waiting;
+        }
+        received_bytes_.reset();
+        connection_.reset();
+    }
+
+    Options const& options_;
+    detail::ClusterNetwork network_;
+    // Only the network thread uses the remaining members.
+    std::optional<detail::NodeConnection> connection_;
+    std::optional<std::uint64_t> received_bytes_; // set once the node has accepted the connection
+    std::optional<detail::PolledTask<>> task_;
+    std::shared_ptr<std::promise<void>> task_done_;
+};
+
+// Turns the arguments of `janusc call` into a message, and its reply into JSON.
+
+/// The exit codes of `janusc call`, apart from 0.
+enum class CallExit : int {
+    handler_failed = 1,
+    invalid_input = 2, // as for any other Problem
+    unknown_name = 3,
+    no_node = 4,
+    ask_failed = 5
+};
+
+struct CallProblem : schema::Problem {
+    CallProblem(CallExit its_code, std::string const& text) : Problem(text), code(its_code) {}
+
+    CallExit code;
+};
+
+struct CallMessage {
+    std::string frame;
+    std::optional<schema::Layout> reply; // empty if the case has no `Reply` field
+    schema::SchemaLookup lookup;         // describes the grains that the reply refers to
+};
+
+/// Returns the one full name in `types` that is `name` or ends with `.name`. Throws CallProblem.
+std::string find_grain_type(List<String> const& types, std::string const& name);
+
+/// Encodes the arguments TYPE KEY... CASE [JSON] as a request. `grain` is the node's description of
+/// the type. Throws Problem.
+CallMessage encode_call(schema::Schema const& grain, std::span<std::string const> words,
+                        Duration timeout);
+
+/// Returns the value in the content of a ReplyFrame, or throws CallProblem if it is an error.
+boost::json::value decode_reply(CallMessage const& message, std::string_view content,
+                                schema::Secrets secrets);
+
+/// Returns the problem of an ask that has failed with `error`.
+CallProblem problem_of(AskError const& error);
+
+using namespace schema;
+
 namespace {
+
+using Names = std::vector<std::string>;
+
+// A case of one of the grain's protocols.
+struct MessageCase {
+    std::string protocol;
+    std::uint32_t revision;
+    std::string name;
+    std::uint32_t tag;
+    Type fields;
+};
+
+// Returns the index of the one full name that is `name` or ends with `.name`.
+std::size_t find_name(Names const& full_names, std::string const& name, std::string const& unknown,
+                      Names const& shown)
+{
+    FullNames const matches = names_matching({full_names.begin(), full_names.end()}, name);
+    if (matches.size() == 1) {
+        return static_cast<std::size_t>(std::ranges::find(full_names, *matches.begin()) -
+                                        full_names.begin());
+    }
+    throw CallProblem(
+        CallExit::unknown_name,
+        matches.empty()
+            ? fmt::format("{} '{}'; it has {}", unknown, name,
+                          shown.empty() ? "none" : fmt::format("{}", fmt::join(shown, ", ")))
+            : ambiguity_text(name, matches));
+}
+
+std::vector<Member> fields_to_give(MessageCase const& message)
+{
+    std::vector<Member> fields;
+    std::ranges::copy_if(
+        message.fields.members(), std::back_inserter(fields),
+        [&](Member const& field) { return message.fields.type_of(field).form() != Form::reply; });
+    return fields;
+}
+
+// Fields without names are called 0, 1 and so on.
+bool has_positional_fields(MessageCase const& message)
+{
+    std::vector<Member> const fields = fields_to_give(message);
+    return !fields.empty() && std::isdigit(fields[0].name[0]) != 0;
+}
+
+// Returns, for example, `Deposit { amount: i64 }` or `Promote(enum { Basic, Gold })`.
+std::string signature_of(MessageCase const& message)
+{
+    bool const is_positional = has_positional_fields(message);
+    Names fields;
+    for (Member const& field : fields_to_give(message)) {
+        fields.push_back((is_positional ? "" : field.name + ": ") +
+                         std::string(message.fields.type_of(field).outline()));
+    }
+    return fields.empty()  ? message.name
+           : is_positional ? fmt::format("{}({})", message.name, fmt::join(fields, ", "))
+                           : fmt::format("{} {{ {} }}", message.name, fmt::join(fields, ", "));
+}
+
+// `messages` is the layout of the grain's messages, and must outlive the result.
+std::vector<MessageCase> cases_of(Schema const& grain, Type messages)
+{
+    std::vector<MessageCase> cases;
+    std::size_t index = 0;
+    for (Member const& protocol : messages.members()) {
+        auto const revision = grain.facts.at("revisions").at(index++).to_number<std::uint32_t>();
+        if (Type const type = messages.type_of(protocol); type.has_cases()) {
+            for (Member const& one : type.members()) {
+                cases.push_back({protocol.name, revision, one.name, one.tag, type.type_of(one)});
+            }
+        }
+    }
+    return cases;
+}
+
+Names signatures_of(std::vector<MessageCase> const& cases)
+{
+    Names signatures;
+    for (MessageCase const& one : cases) {
+        signatures.push_back(signature_of(one));
+    }
+    return signatures;
+}
+
+MessageCase find_case(Schema const& grain, std::vector<MessageCase> const& cases,
+                      std::string const& name)
+{
+    Names names;
+    for (MessageCase const& one : cases) {
+        names.push_back(one.protocol + '.' + one.name);
+    }
+    return cases[find_name(names, name, grain.name() + " has no message", signatures_of(cases))];
+}
+
+// One field without a name is given as its value, and several as an array.
+json::object arguments_by_name(MessageCase const& message, json::value const& given)
+{
+    std::vector<Member> const fields = fields_to_give(message);
+    bool const is_positional = has_positional_fields(message);
+    if (!is_positional && given.is_object()) {
+        return given.as_object();
+    }
+    json::array const values = fields.size() == 1 ? json::array(1, given)
+                               : given.is_array() ? given.as_array()
+                                                  : json::array();
+    if (!is_positional || values.size() != fields.size()) {
+        throw Problem(
+            fmt::format("the JSON for {} must be {}", signature_of(message),
+                        is_positional ? "an array with a value for each field" : "an object"));
+    }
+    json::object named;
+    for (std::size_t i = 0; i < fields.size(); ++i) {
+        named[fields[i].name] = values[i];
+    }
+    return named;
+}
+
+// Encodes a field whose type is written as in a schema.
+std::string plain_field(std::uint32_t tag, char const* type, json::value const& value)
+{
+    return field_of_json(tag, layout_of(parse(type)), value);
+}
+
+std::string counted_field(std::string_view name, std::string_view bytes)
+{
+    std::string field;
+    detail::append_counted_field(field, detail::field_tag(name), bytes);
+    return field;
+}
+
+std::string encode_argument(MessageCase const& message, Member const& field,
+                            json::value const* given, SchemaLookup const& lookup)
+{
+    if (given == nullptr) {
+        if (std::optional<std::string> const omitted = omitted_field(message.fields, field)) {
+            return *omitted;
+        }
+        throw Problem(fmt::format("the field '{}' is missing; the message is {}", field.name,
+                                  signature_of(message)));
+    }
+    try {
+        return member_of_json(message.fields, field, *given,
+                              {lookup, Required::fields_without_default});
+    } catch (Problem const& problem) {
+        throw Problem(
+            fmt::format("the field '{}' of {}: {}", field.name, message.name, problem.what()));
+    }
+}
+
+// The first `Reply` field becomes the message's only call, and any further ones have no caller.
+std::string encode_case(MessageCase const& message, json::object const& arguments,
+                        CallMessage& call)
+{
+    std::vector<Member> const expected = fields_to_give(message);
+    for (auto const& argument : arguments) {
+        if (std::ranges::count(expected, std::string(argument.key()), &Member::name) == 0) {
+            throw CallProblem(CallExit::unknown_name,
+                              fmt::format("there is no field '{}'; the message is {}",
+                                          std::string(argument.key()), signature_of(message)));
+        }
+    }
+    std::string bytes;
+    detail::append_varint(bytes, static_cast<u128>(message.tag));
+    for (Member const& field : message.fields.members()) {
+        if (message.fields.type_of(field).form() != Form::reply) {
+            bytes +=
+                encode_argument(message, field, arguments.if_contains(field.name), call.lookup);
+            continue;
+        }
+        bytes += plain_field(field.tag, R"("u64")", call.reply ? 0 : 1);
+        if (!call.reply) {
+            call.reply = *message.fields.layout;
+            call.reply->root = field.type;
+        }
+    }
+    return bytes;
+}
+
+// The value of a `Reply[void]` is an empty tuple.
+json::value shown_value(Type type, json::value value)
+{
+    return type.form() == Form::tuple && type.members().empty() ? json::value() : std::move(value);
+}
+
+} // namespace
+
+std::string find_grain_type(List<String> const& types, std::string const& name)
+{
+    Names names;
+    for (String const& type : types) {
+        names.push_back(type.to_std());
+    }
+    std::ranges::sort(names);
+    return names[find_name(names, name, "the node has no grain type", names)];
+}
+
+CallMessage encode_call(Schema const& grain, std::span<std::string const> words, Duration timeout)
+{
+    namespace field = detail::wire_field;
+    Layout const key = grain.key();
+    Layout const messages = grain.messages();
+    std::vector<MessageCase> const cases = cases_of(grain, messages);
+    std::size_t const case_at = 1 + Type(key).members().size();
+    if (words.size() <= case_at || words.size() > case_at + 2) {
+        throw Problem(fmt::format(
+            "the key of {} is {}; pass one argument for each part, then the message, and then its "
+            "fields as one argument of JSON. The messages are {}",
+            grain.name(), Type(key).outline(), fmt::join(signatures_of(cases), ", ")));
+    }
+    MessageCase const message = find_case(grain, cases, words[case_at]);
+    json::object const arguments = words.size() > case_at + 1
+                                       ? arguments_by_name(message, parse(words.back()))
+                                       : json::object();
+    CallMessage call;
+    call.lookup = grain.lookup;
+    std::string content = counted_field(field::content, encode_case(message, arguments, call));
+    content += plain_field(detail::field_tag(field::request), R"("u64")", 1);
+    content += plain_field(detail::field_tag(field::acknowledged), R"("bool")", !call.reply);
+    content += plain_field(detail::field_tag(field::time_left), R"("i64")", timeout.millis());
+    content +=
+        plain_field(detail::field_tag(field::calls), R"(["list", "u64"])", json::array(1, 1));
+
+    detail::MessageHead head;
+    head.to.type = String(grain.name());
+    head.to.key = Bytes(key_of(grain, words.first(case_at)).key);
+    head.type = String(message.protocol);
+    head.revision = message.revision;
+    detail::append_message(call.frame, encode(head).unwrap(), content);
+    return call;
+}
+
+json::value decode_reply(CallMessage const& message, std::string_view content, Secrets secrets)
+{
+    Option<AskError> refusal;
+    StateReader reader(content, Unknown::skip);
+    reader.read_field(detail::field_tag(detail::wire_field::error), refusal);
+    if (refusal.is_some()) {
+        throw problem_of(reader.failed() ? AskError{AskError::NoReply{}} : *refusal);
+    }
+    if (!message.reply) {
+        return nullptr;
+    }
+    Type const whole = Type(*message.reply).element();
+    Type const type = whole.member(1);
+    json::value value = json_of_record(whole, content, message.lookup, secrets).at(0);
+    Member const* const ok = type.form() == Form::sum ? type.find(1) : nullptr;
+    if (ok == nullptr || ok->name != "Ok") {
+        return shown_value(type, std::move(value));
+    }
+    if (json::value const* const error = value.as_object().if_contains("Err")) {
+        throw CallProblem(CallExit::handler_failed,
+                          "the handler replied with an error: " + text_of(error->at("value")));
+    }
+    return shown_value(type.type_of(*ok).member(1), value.at("Ok").at("value"));
+}
+
+CallProblem problem_of(AskError const& error)
+{
+    if (which(error) == AskError::Case::Failed) {
+        return {CallExit::handler_failed, fmt::format("the handler replied with an error: {}",
+                                                      detail::error_with_details(error))};
+    }
+    if (which(error) == AskError::Case::ActorCrashed) {
+        return {CallExit::handler_failed,
+                "the handler crashed; the log of the grain's node has the reason"};
+    }
+    return {CallExit::ask_failed,
+            fmt::format("the ask failed with {}; the message {}", error.name().view(),
+                        error.maybe_executed() ? "may have had an effect" : "has had no effect")};
+}
+
+namespace {
+
+// `janusc call` asks a node for the description of a grain type, sends one message to a grain of
+// that type, and prints the reply.
 
 // Returns the address of the node that runs with these options, or nothing if they do not fix it.
 std::optional<std::string> address_of_node(ClusterOptions const& node)

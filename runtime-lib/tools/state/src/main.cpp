@@ -28,9 +28,8 @@
 #include "platform/platform.hpp"
 #include "rehearsal/rehearse.hpp"
 #include "schema_diff.hpp"
-#include "schema_view.hpp"
 #include "store/synced_folders.hpp"
-#include "workflow_diff.hpp"
+#include "store_census.hpp"
 
 namespace janus::tool {
 

@@ -1,4 +1,4 @@
-#include "message_diff.hpp"
+#include "schema_diff.hpp"
 
 #include <algorithm>
 #include <optional>
@@ -6,8 +6,6 @@
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
-
-#include "state_diff.hpp"
 
 namespace janus::tool {
 

@@ -7,15 +7,17 @@
 #include <iostream>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <janus/options.hpp>
 
 #include "activation/types/schemas.hpp"
+#include "cluster_view.hpp"
 #include "codec/change_log.hpp"
 #include "commands.hpp"
 #include "commit/stored_state.hpp"
 #include "commit/two_phase_replica.hpp"
-#include "handover_requests.hpp"
+#include "membership/membership_view.hpp"
 #include "program/duration_option.hpp"
 #include "schema/state_types.hpp"
 #include "seams/real_world.hpp"
@@ -27,6 +29,91 @@
 #include "store/store_address.hpp"
 
 namespace janus::tool {
+
+FullNames type_names_in(boost::json::array const& schemas)
+{
+    FullNames names;
+    for (boost::json::value const& facts : schemas) {
+        names.insert(schema::Schema{facts}.name());
+    }
+    return names;
+}
+
+FullNames names_matching(FullNames const& full_names, std::string const& name)
+{
+    if (full_names.contains(name)) {
+        return {name};
+    }
+    FullNames matches = full_names;
+    std::erase_if(matches, [&](std::string const& full) { return !full.ends_with('.' + name); });
+    return matches;
+}
+
+std::string ambiguity_text(std::string const& name, FullNames const& matches)
+{
+    return fmt::format("'{}' is ambiguous; write {}", name, fmt::join(matches, " or "));
+}
+
+std::string full_name_of(FullNames const& full_names, std::string const& name)
+{
+    FullNames const matches = names_matching(full_names, name);
+    if (matches.size() > 1) {
+        throw schema::Problem(ambiguity_text(name, matches));
+    }
+    return matches.empty() ? name : *matches.begin();
+}
+
+std::string full_place_of(FullNames const& full_names, std::string const& place)
+{
+    for (std::size_t end = place.size(); end != place.npos && end != 0;
+         end = place.rfind('.', end - 1)) {
+        if (std::string const name = full_name_of(full_names, place.substr(0, end));
+            full_names.contains(name)) {
+            return name + place.substr(end);
+        }
+    }
+    return place;
+}
+
+// HandoverRequests asks the members of a cluster for rows, through the membership view that they
+// read every second. RowHandover is the other side. Its methods throw Problem.
+class HandoverRequests {
+public:
+    // `tool` is the owner number of this process.
+    HandoverRequests(OpenStore& store, std::uint64_t tool)
+        : store_(store), tool_(tool),
+          members_(detail::MembershipView::read(store.exchange({}).document)
+                       .value_or(detail::MembershipView()))
+    {}
+
+    // Returns whether the owner of a row is a live member, which can be asked.
+    bool is_member(std::uint64_t owner) const { return members_.is_live(owner); }
+    void add(detail::HandoverRequest request) { requests_.push(std::move(request)); }
+
+    // Shows the requests to the members for two seconds, or until `is_done` returns true.
+    void publish_until(std::function<bool()> const& is_done)
+    {
+        constexpr int max_polls = 40;
+        constexpr int poll_interval_us = 50'000;
+        if (requests_.is_empty()) {
+            return;
+        }
+        auto const make = [&](ClusterView const& view) {
+            return OperatorRequest{view.membership.view, none, requests_, tool_};
+        };
+        with_operator_request(store_, make, [&] {
+            for (int polls = 0; polls < max_polls && !is_done(); ++polls) {
+                detail::EventCount().sleep_for(0, poll_interval_us);
+            }
+        });
+    }
+
+private:
+    OpenStore& store_;
+    std::uint64_t const tool_;
+    detail::MembershipView members_;
+    List<detail::HandoverRequest> requests_;
+};
 
 namespace {
 

@@ -10,13 +10,12 @@
 #include <janus/detail/codec/old_state.hpp>
 
 #include "activation/types/schemas.hpp"
+#include "damaged_rows.hpp"
 #include "delivery/durable_call.hpp"
 #include "delivery/post_state.hpp"
 #include "delivery/row_posts.hpp"
 #include "delivery/stored_message.hpp"
 #include "delivery/stored_replies.hpp"
-#include "row_survey.hpp"
-#include "workflow_repair.hpp"
 
 namespace janus::tool {
 

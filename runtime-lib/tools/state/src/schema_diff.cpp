@@ -5,11 +5,7 @@
 
 #include <fmt/format.h>
 
-#include "api_diff.hpp"
-#include "message_diff.hpp"
-#include "schema_view.hpp"
-#include "state_diff.hpp"
-#include "workflow_diff.hpp"
+#include "store_census.hpp"
 
 namespace janus::tool {
 

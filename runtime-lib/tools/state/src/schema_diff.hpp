@@ -3,6 +3,13 @@
 // state that the old version has stored, and whether the two would understand each other's
 // messages.
 
+#include <string>
+#include <vector>
+
+#include <janus/grain_view.hpp>
+#include <janus/store.hpp>
+
+#include "codec/layout.hpp"
 #include "schema/schema.hpp"
 
 namespace janus::tool {
@@ -27,5 +34,91 @@ json::array instances_of_grain(Schema const& grain);
 // Takes two arrays of schemas, and the census of a real store if there is one.
 std::vector<Difference> differences(json::array const& older, json::array const& newer,
                                     StoreCensus const* census = nullptr);
+
+// Reports how a new version would load the fields of a grain, with or without a schema migration,
+// and whether the old version could load them again afterwards.
+
+using detail::LayoutDifference;
+using detail::LayoutForm;
+using detail::LayoutUse;
+using detail::ReadEffect;
+using TypeChanges = std::vector<LayoutDifference>;
+
+inline constexpr std::string_view needs_migration = "; raise @revision and write a `migrate`";
+
+TypeChanges compare_types(std::string const& place, Type before, Type now,
+                          LayoutUse use = LayoutUse::state);
+/// Returns, for example, "was i32, is i64" or "is no longer read".
+std::string summary_of(LayoutDifference const& change);
+/// Words the changes to a state or a session. `hint` follows each change of type that is an error.
+std::vector<Difference> describe_stored(TypeChanges const& changes,
+                                        std::string_view hint = needs_migration);
+
+/// Appends the differences to `all`.
+void compare_fields(Schema const& before, Schema const& now, std::vector<Difference>& all);
+
+/// Reports what the old version refuses because of new fields inside its variables. `before` and
+/// `now` are the states or the sessions of two versions, and `old` is the schema of `before`.
+void find_rollback_limits(Schema const& old, std::string const& place, Type before, Type now,
+                          std::vector<Difference>& all);
+
+// Reports whether two versions of a program understand each other's messages and replies. During an
+// upgrade every type may travel in both directions, because old and new nodes call and host grains.
+//
+// A change is an error if it makes the nodes refuse or misread what the old version sends today, or
+// what the new version cannot avoid sending. It is a note if it affects only new values.
+
+// The schemas of all grains of both versions, which say what the program stores.
+struct ProgramSchemas {
+    json::array older;
+    json::array newer;
+};
+
+// Compares two types, such as the protocols of a grain, and all types that they can reach.
+void compare_messages(std::string const& place, Type before, Type now, std::vector<Difference>& all,
+                      ProgramSchemas const& program = {});
+// Compares the error types that an `Error` can hold, and reports only errors.
+void compare_errors(Type before, Type now, std::vector<Difference>& all);
+
+// Reports whether a page that was generated for one version of a program works with another. It
+// reads the member `api` of the schemas, which transpiler/api/openapi.hpp specifies.
+//
+// A change is an error if the server would refuse or ignore what such a page sends, or if the page
+// would miss or misread what it gets. Whatever clients can newly reach is a note.
+
+// Takes two arrays of schemas, and appends the differences to `found`.
+void compare_apis(json::array const& older, json::array const& newer,
+                  std::vector<Difference>& found);
+
+// SchemaView describes the fields that a grain type exposes to queries and to SQL, as the member
+// `view` of its schema lists them.
+class SchemaView {
+public:
+    // A schema that is null, or that has no `view`, yields a view without columns.
+    explicit SchemaView(Schema schema);
+    SchemaView(SchemaView const&) = delete;
+
+    // The result refers to this object.
+    GrainView const& view() const { return view_; }
+
+    // Returns the names of the row's columns that differ from its state. It skips each value that
+    // only the program can compute, such as a default value or the result of a schema migration.
+    // If the backfill has failed for the row, it returns the columns that were left null.
+    std::vector<std::string_view> find_stale_columns(StoreKey const& key,
+                                                     StoreRow const& row) const;
+    /// Returns the columns that the backfill has failed to compute for the row.
+    std::vector<std::string_view> find_unknown_columns(StoreRow const& row) const;
+
+private:
+    Schema schema_;
+    std::vector<ViewColumn> columns_;
+    GrainView view_{};
+};
+
+// Reports how queries and SQL views change from one version of a grain to the next.
+void compare_views(Schema const& before, Schema const& now, std::vector<Difference>& all);
+
+// Implements `janusc schema sql`. `engine` is the name of a store engine.
+void print_view_scripts(json::array const& schemas, std::string_view engine, bool as_json);
 
 } // namespace janus::tool

@@ -1,4 +1,4 @@
-#include "schema_view.hpp"
+#include "schema_diff.hpp"
 
 #include <algorithm>
 #include <iostream>

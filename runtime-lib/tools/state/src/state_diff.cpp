@@ -1,4 +1,4 @@
-#include "state_diff.hpp"
+#include "schema_diff.hpp"
 
 #include <algorithm>
 #include <functional>

@@ -5,7 +5,7 @@
 #include <fmt/format.h>
 
 #include "schema/state_types.hpp"
-#include "state_diff.hpp"
+#include "schema_diff.hpp"
 #include "store/runtime_rows.hpp"
 #include "workflows/stored_frame.hpp"
 #include "workflows/stored_workflow.hpp"

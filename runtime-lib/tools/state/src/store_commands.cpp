@@ -1,21 +1,236 @@
-// Implements `janusc state verify` and `janusc state dump`.
+// `janusc state verify`, `dump` and `restore`, which work on all rows of a store.
 
-#include "commands.hpp"
-
+#include <cerrno>
+#include <cstdio>
+#include <cstdlib>
+#include <cstring>
+#include <filesystem>
+#include <future>
 #include <iostream>
 #include <map>
+#include <memory>
+
+#include <sys/stat.h>
+#include <unistd.h>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include "activation/types/schemas.hpp"
 #include "codec/change_log.hpp"
-#include "dump_file.hpp"
-#include "row_survey.hpp"
+#include "commands.hpp"
+#include "damaged_rows.hpp"
+#include "delivery/row_posts.hpp"
+#include "open_store.hpp"
 #include "schema/state_json.hpp"
-#include "schema_view.hpp"
+#include "schema_diff.hpp"
+#include "store/checksum.hpp"
+#include "store/purging.hpp"
+#include "store/restore_mark.hpp"
+#include "store/runtime_rows.hpp"
+#include "store_census.hpp"
 
 namespace janus::tool {
+
+// A dump has one line of JSON for each row, and a last line with the dump's format and the number
+// of rows. Bytes are hexadecimal.
+
+/// Does not rise with the format of the store, so that a dump can move grains between two of those.
+inline constexpr std::int64_t dump_format = 7;
+
+struct DumpPage {
+    std::vector<StoreKey> keys;
+    std::vector<StoreRow> rows;
+
+    DumpPage only(std::function<bool(StoreKey const&)> const& is_wanted) const
+    {
+        DumpPage part;
+        for (std::size_t i = 0; i < keys.size(); ++i) {
+            if (is_wanted(keys[i])) {
+                part.keys.push_back(keys[i]);
+                part.rows.push_back(rows[i]);
+            }
+        }
+        return part;
+    }
+};
+
+/// These two return the checksums in the line of a row.
+std::uint64_t checksum_in_dump(StoreKey const& key, StoreRow const& row);
+std::uint64_t times_checksum_in_dump(StoreRow const& row);
+
+namespace {
+
+// Returns false if a checksum is wrong.
+bool try_read_row(json::value const& line, StoreKey& key, StoreRow& row)
+{
+    key = {string_of(line.at("type")), from_hexadecimal(string_of(line.at("key")))};
+    row.has_state = true;
+    row.bytes = from_hexadecimal(string_of(line.at("state")));
+    row.revision = line.at("revision").to_number<std::uint32_t>();
+    row.stored_at = RowTime(line.at("stored_at").as_int64());
+    row.next_reminder = RowTime(line.at("next_reminder").as_int64());
+    return line.at("checksum") == checksum_in_dump(key, row) &&
+           line.at("times_checksum") == times_checksum_in_dump(row);
+}
+
+std::shared_ptr<std::FILE> owned_file(std::FILE* file, std::string const& failure)
+{
+    if (file == nullptr) {
+        throw Problem(fmt::format("{}: {}", failure, std::strerror(errno)));
+    }
+    return {file, [](std::FILE* opened) { std::fclose(opened); }};
+}
+
+// A dump is read more than once, so the content of a pipe is copied to a file without a name.
+std::shared_ptr<std::FILE> open_rewindable(std::string const& path)
+{
+    auto const file =
+        owned_file(std::fopen(path.c_str(), "r"), fmt::format("cannot read '{}'", path));
+    if (struct stat status{};
+        ::fstat(fileno(file.get()), &status) == 0 && S_ISREG(status.st_mode)) {
+        return file;
+    }
+    std::filesystem::path const folder = std::filesystem::temp_directory_path();
+    std::string const failure = fmt::format("cannot copy '{}' to '{}'", path, folder.string());
+    std::string name = folder / "janus-dump-XXXXXX";
+    int const descriptor = ::mkstemp(name.data());
+    auto const copy = owned_file(descriptor >= 0 ? ::fdopen(descriptor, "w+") : nullptr, failure);
+    ::unlink(name.c_str());
+    char buffer[BUFSIZ];
+    for (std::size_t size = 1; size != 0;) {
+        size = std::fread(buffer, 1, sizeof buffer, file.get());
+        if (std::ferror(file.get()) != 0 || std::fwrite(buffer, 1, size, copy.get()) != size ||
+            std::fflush(copy.get()) != 0) {
+            throw Problem(fmt::format("{}: {}", failure, std::strerror(errno)));
+        }
+    }
+    return copy;
+}
+
+bool try_read_line(std::FILE* file, std::string& line)
+{
+    char* buffer = nullptr;
+    std::size_t capacity = 0;
+    ssize_t const size = ::getline(&buffer, &capacity, file);
+    std::unique_ptr<char, decltype(&std::free)> const owned(buffer, &std::free);
+    if (size > 0) {
+        line.assign(buffer, static_cast<std::size_t>(size));
+    }
+    return size > 0;
+}
+
+bool has_only_spaces_left(std::FILE* file)
+{
+    int next = 0;
+    do {
+        next = std::getc(file);
+    } while (std::isspace(next) != 0);
+    return next == EOF && std::ferror(file) == 0;
+}
+
+} // namespace
+
+std::uint64_t checksum_in_dump(StoreKey const& key, StoreRow const& row)
+{
+    return detail::checksum_of(
+        row.bytes, detail::checksum_of(key.type + key.key + std::to_string(row.revision)));
+}
+
+std::uint64_t times_checksum_in_dump(StoreRow const& row)
+{
+    return detail::checksum_of(
+        fmt::format("{} {}", row.stored_at.millis(), row.next_reminder.millis()));
+}
+
+/// Reads a dump. The constructor and the methods throw Problem.
+class DumpFile {
+public:
+    /// Validates the whole dump, so that a bad one causes no write. The path may name a pipe.
+    explicit DumpFile(std::string path) : path_(std::move(path)), file_(open_rewindable(path_))
+    {
+        auto const [format, identity, is_rescued] =
+            read_rows([&](StoreKey const&, StoreRow const&) { ++size_; });
+        identity_ = identity;
+        is_rescued_ = is_rescued;
+        if (format != dump_format) {
+            throw Problem(
+                fmt::format("'{}' has format {}, but this janusc knows {}; use the janusc "
+                            "that has written it",
+                            path_, format, dump_format));
+        }
+    }
+
+    std::size_t size() const { return size_; }
+    /// Returns a checksum of all rows, by which a repeated restore recognises its dump.
+    std::uint64_t identity() const { return identity_; }
+    /// Returns whether `dump` has reported damage, so that the dump may lack grains.
+    bool is_rescued() const { return is_rescued_; }
+
+    /// Visits the rows in pages of at most `rows`. Throws at the end if the file has changed.
+    void for_each_page(std::size_t rows, std::function<void(DumpPage const&)> const& visit) const
+    {
+        DumpPage page;
+        auto const add = [&](StoreKey const& key, StoreRow row) {
+            if (!detail::is_runtime_row_type(key.type) &&
+                detail::fold_changes(row.bytes, &row.layout) == detail::Folded::damaged) {
+                throw Problem(fmt::format("{}: a state of {} is damaged", path_, key.type));
+            }
+            page.keys.push_back(key);
+            page.rows.push_back(std::move(row));
+            if (page.keys.size() == rows) {
+                visit(std::exchange(page, {}));
+            }
+        };
+        if (read_rows(add).identity != identity_) {
+            throw Problem(fmt::format("'{}' was changed while it was being restored", path_));
+        }
+        visit(page);
+    }
+
+private:
+    struct Summary {
+        std::int64_t format;
+        std::uint64_t identity;
+        bool is_rescued;
+    };
+
+    Summary read_rows(std::function<void(StoreKey const&, StoreRow)> const& visit) const
+    {
+        std::rewind(file_.get());
+        std::size_t count = 0;
+        std::uint64_t identity = 0;
+        for (std::string text; try_read_line(file_.get(), text); ++count) {
+            StoreKey key;
+            StoreRow row;
+            try {
+                json::value const line = parse(text);
+                if (line.as_object().contains("janus_dump") && line.at("rows") == count &&
+                    has_only_spaces_left(file_.get())) {
+                    return {line.at("janus_dump").as_int64(), identity,
+                            line.as_object().contains("damaged")};
+                }
+                if (!try_read_row(line, key, row)) {
+                    break;
+                }
+            } catch (std::exception const&) {
+                break;
+            }
+            identity = detail::checksum_of(fmt::format(
+                "{} {} {}", identity, checksum_in_dump(key, row), row.stored_at.millis()));
+            visit(key, std::move(row));
+        }
+        throw Problem(fmt::format("{}:{}: the dump is damaged or cut off", path_, count + 1));
+    }
+
+    std::string const path_;
+    std::shared_ptr<std::FILE> const file_; // stays open, because a new dump may take over the path
+    std::size_t size_ = 0;
+    std::uint64_t identity_ = 0;
+    bool is_rescued_ = false;
+};
+
+// Implements `janusc state verify` and `janusc state dump`.
 
 void print_counts(Command const& command, json::object const& counts)
 {
@@ -88,6 +303,239 @@ int dump(Command const& command)
     }
     std::cout << last << '\n';
     return damaged == 0 ? 0 : 1;
+}
+
+namespace {
+
+// Implements `janusc state restore`.
+
+bool lacks_state(StoreRow const& present, StoreRow const& dumped)
+{
+    return !present.has_state || (!present.has_fields() && dumped.has_fields());
+}
+
+bool is_of_grain(StoreKey const& key)
+{
+    return !detail::is_runtime_row_type(key.type);
+}
+
+enum class IntactState : std::uint8_t { keep, replace };
+
+bool is_wanted(StoreKey const& key, StoreRow const& dumped, LoadResult const& present,
+               IntactState intact)
+{
+    return intact == IntactState::replace ||
+           (present.status == StoreStatus::done ? lacks_state(present.row, dumped)
+                                                : is_of_grain(key));
+}
+
+// The sender of a mark may have been deleted before the dump, and must number its next post above
+// that mark. A store records the logical time of a deletion even if it matches no row.
+void record_senders_as_deleted(OpenStore& store, std::span<StoreRow const> rows)
+{
+    constexpr std::uint64_t impossible_epoch = INT64_MAX;
+    std::map<StoreKey, detail::PostNumber> senders;
+    for (StoreRow const& row : rows) {
+        if (auto const posts = detail::decode_posts(row.bytes); posts.is_some()) {
+            for (auto const& [sender, mark] : posts->marks) {
+                auto& highest = senders[{sender.type.to_std(), std::string(sender.key.view())}];
+                highest = std::max(highest, mark.number);
+            }
+        }
+    }
+    std::vector<std::future<CommitResult>> results;
+    for (auto const& [key, number] : senders) {
+        auto const result = std::make_shared<std::promise<CommitResult>>();
+        results.push_back(result->get_future());
+        store.engine().features().purging->edit(
+            {.kind = detail::RowEdit::Kind::remove,
+             .key = key,
+             .row = {.bytes = {}, .epoch = impossible_epoch},
+             .logical_time = detail::time_that_passes(number)},
+            [result](CommitResult done) { result->set_value(std::move(done)); });
+    }
+    for (std::future<CommitResult>& result : results) {
+        if (CommitResult const done = result.get(); done.status != StoreStatus::conflict) {
+            throw Problem(done.failure.text);
+        }
+    }
+}
+
+// Returns the number of rows that it has written. It judges each row again when it owns the row,
+// because a running program may write the row until then.
+std::size_t write_page(OpenStore& store, DumpPage const& page, IntactState intact)
+{
+    DumpPage wanted;
+    std::vector<LoadResult> present = store.read(page.keys);
+    for (std::size_t i = 0; i < present.size(); ++i) {
+        if (is_wanted(page.keys[i], page.rows[i], present[i], intact)) {
+            wanted.keys.push_back(page.keys[i]);
+            wanted.rows.push_back(page.rows[i]);
+        }
+    }
+    std::vector<StoreRow> const owned = store.own(wanted.keys, OpenStore::Purpose::replace);
+    present = store.read(wanted.keys);
+    DumpPage written;
+    for (std::size_t i = 0; i < present.size(); ++i) {
+        if (!is_wanted(wanted.keys[i], wanted.rows[i], present[i], intact)) {
+            store.engine().release(wanted.keys[i]);
+            continue;
+        }
+        written.keys.push_back(wanted.keys[i]);
+        StoreRow& row = written.rows.emplace_back(wanted.rows[i]);
+        row.etag = owned[i].etag;
+        row.epoch = owned[i].epoch;
+        row.write_id = owned[i].write_id;
+        if (intact == IntactState::replace) {
+            row.stored_at =
+                RowTime(store.clock().wall_time()); // The grain must not expire at once.
+            require_restorable_step(present[i].row, row);
+            carry_over_joiners(present[i].row, row);
+        }
+        carry_over_posts(present[i].row, row);
+    }
+    record_senders_as_deleted(store, written.rows);
+    store.write(written.keys, written.rows);
+    return written.keys.size();
+}
+
+// One write replaces the row, so that no caller finds the grain in its initial state meanwhile.
+int restore_grain(Command const& command)
+{
+    auto const grain = command.words.subspan(1);
+    StoreKey const wanted = find_key(command.store, grain);
+    DumpPage found;
+    DumpFile(command.words[0]).for_each_page(command.store.page_rows(), [&](DumpPage const& page) {
+        for (std::size_t i = 0; i < page.keys.size(); ++i) {
+            if (page.keys[i] == wanted) {
+                found = {{page.keys[i]}, {page.rows[i]}};
+            }
+        }
+    });
+    if (found.keys.empty()) {
+        throw Problem(fmt::format("'{}' has no such grain; use another dump, or `rm` to reset it",
+                                  command.words[0]));
+    }
+    print_counts(command, {{"restored", write_page(command.store, found, IntactState::replace)},
+                           {"already there", 0}});
+    return 0;
+}
+
+// Prints a line whenever the added rows pass a multiple of 10,000, which is every few seconds.
+void show_progress(std::size_t before, std::size_t added, std::size_t total)
+{
+    constexpr std::size_t rows_per_line = 10'000;
+    if (std::size_t const done = before + added; done / rows_per_line != before / rows_per_line) {
+        std::cerr << fmt::format("restoring: {} of {} rows ({} %)\n", done, total,
+                                 100 * done / total);
+    }
+}
+
+// Returns whether the store lacks a state that the dump has. It also takes the wanted rows that a
+// running program may own, so that a program which keeps one fails the restore before the store is
+// marked.
+bool prepare_unmarked_store(OpenStore& store, DumpFile const& file)
+{
+    bool lacks_any = false;
+    file.for_each_page(store.page_rows(), [&](DumpPage const& page) {
+        std::vector<StoreKey> held;
+        std::vector<LoadResult> const present = store.read(page.keys);
+        for (std::size_t i = 0; i < present.size(); ++i) {
+            if (is_wanted(page.keys[i], page.rows[i], present[i], IntactState::keep)) {
+                bool const is_damaged = present[i].status != StoreStatus::done;
+                lacks_any = lacks_any || !is_damaged;
+                if (is_damaged || present[i].row.owner != 0) {
+                    held.push_back(page.keys[i]);
+                }
+            }
+        }
+        store.own(held, OpenStore::Purpose::replace);
+    });
+    return lacks_any;
+}
+
+// Another restore may change the mark at the same time. A mark that is already there is written
+// again, because an interrupted commit may not have reached every worker of Citus.
+void set_own_mark(detail::RestoreMarking& marking, detail::RestoreMark found,
+                  detail::RestoreMark own)
+{
+    if (found == own) {
+        found = marking.replace_restore_mark(own, own);
+    }
+    while (found == detail::no_restore || found == detail::restore_of_any_dump) {
+        found = marking.replace_restore_mark(found, own);
+    }
+    if (found != own) {
+        throw Problem(
+            "the store has an unfinished restore of another dump; repeat that restore, or "
+            "restore this dump into a new store");
+    }
+}
+
+// Counts the grains that keep another state than the dump has.
+std::size_t count_differing(OpenStore& store, DumpPage const& page)
+{
+    std::size_t count = 0;
+    std::vector<LoadResult> const present = store.read(page.keys);
+    for (std::size_t i = 0; i < present.size(); ++i) {
+        count += present[i].row.stored_at != page.rows[i].stored_at ? 1U : 0U;
+    }
+    return count;
+}
+
+} // namespace
+
+// The restore of a whole dump never overwrites intact state, so it can be repeated after an
+// interruption. A store that is only damaged needs no mark, because a damaged grain is never taken
+// for a new one.
+int restore(Command const& command)
+{
+    if (command.words.size() > 1) {
+        return restore_grain(command);
+    }
+    OpenStore& store = command.store;
+    DumpFile const file(command.words[0]);
+    detail::RestoreMarking& marking = *store.engine().features().marking;
+    detail::RestoreMark const own = std::max(file.identity(), detail::restore_of_any_dump + 1);
+    detail::RestoreMark const found = marking.read_restore_mark();
+    bool const needs_mark = found != detail::no_restore || prepare_unmarked_store(store, file);
+    if (needs_mark) {
+        set_own_mark(marking, found, own);
+    }
+    std::size_t grains = 0;
+    std::size_t restored = 0;
+    std::size_t differing = 0;
+    std::size_t done = 0;
+    file.for_each_page(store.page_rows(), [&](DumpPage const& page) {
+        write_page(store, page.only(std::not_fn(is_of_grain)), IntactState::keep);
+        DumpPage const of_grains = page.only(is_of_grain);
+        std::size_t const written = write_page(store, of_grains, IntactState::keep);
+        grains += of_grains.keys.size();
+        restored += written;
+        differing += written < of_grains.keys.size() ? count_differing(store, of_grains) : 0;
+        show_progress(std::exchange(done, done + page.keys.size()), page.keys.size(), file.size());
+    });
+    if (needs_mark) {
+        marking.replace_restore_mark(own, detail::no_restore);
+    }
+    if (file.is_rescued()) {
+        std::cerr << "janusc: warning: this dump was made from a damaged store, and may lack the "
+                     "grains that `dump` has named; restore those from an older dump\n";
+    }
+    if (differing != 0) {
+        std::cerr << fmt::format("janusc: warning: the store keeps its own state of {} grains, "
+                                 "which differs from the dump; to get the dump's state, restore "
+                                 "into a new store\n",
+                                 differing);
+    }
+    print_counts(command, {{"restored", restored}, {"already there", grains - restored}});
+    command.store.load_schemas();
+    if (std::ranges::any_of(command.store.schemas(), &Schema::is_workflow)) {
+        std::cerr << "janusc: warning: this dump lacks what workflows have done since, and one "
+                     "that starts again repeats its effects with new step ids; compare it with the "
+                     "records of other services before you start the program\n";
+    }
+    return 0;
 }
 
 } // namespace janus::tool

@@ -1,16 +1,245 @@
-#include "workflow_diff.hpp"
+// Reports whether the running instances of a workflow can continue in a new version.
 
 #include <algorithm>
+#include <map>
+#include <set>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "changed_lines.hpp"
 #include "commands.hpp"
-#include "state_diff.hpp"
-#include "workflow_schema.hpp"
+#include "schema_diff.hpp"
+#include "store_census.hpp"
+#include "workflows/upgrade_proof.hpp"
 
 namespace janus::tool {
+
+// Reads the member `workflow` of a schema, which must outlive these objects. The format is in
+// transpiler/semantics/program/text/schema.cpp.
+
+using NameSet = std::set<std::string>;
+
+struct SourceLine {
+    std::string place; ///< For example `shop/orders.jan:12`.
+    std::string text;
+};
+
+struct SchemaBlock {
+    NameSet steps;
+    NameSet retired_steps;
+    NameSet needs;
+    NameSet exits;
+
+    bool has_step(std::string const& name) const
+    {
+        return steps.contains(name) || retired_steps.contains(name);
+    }
+
+    /// Returns whether an instance that has deferred these steps runs the block.
+    bool is_registered_by(NameSet const& deferred) const
+    {
+        return std::ranges::any_of(deferred,
+                                   [&](std::string const& name) { return has_step(name); });
+    }
+};
+
+struct SchemaStep {
+    struct PendingBlock {
+        SchemaBlock const* block;
+        std::uint64_t hash;
+    };
+
+    std::string name;
+    std::string kind;
+    Layout type;
+    bool is_retired;
+    bool is_deferred;
+    NameSet needs;
+    NameSet optional;
+    NameSet variables; ///< All that are in scope.
+    NameSet next;
+    NameSet fields;
+    detail::CodeHashes hashes; ///< Without the pending blocks.
+    std::vector<PendingBlock> pending;
+    json::object const& lines;
+
+    /// Returns the hashes for an instance that has deferred these steps.
+    detail::CodeHashes hashes_with(NameSet const& deferred) const
+    {
+        detail::CodeHashes own = hashes;
+        for (auto const& [block, hash] : pending) {
+            own.add_block(hash, block->steps.empty(), block->is_registered_by(deferred));
+        }
+        return own;
+    }
+
+    /// Returns the pending block with this step, or null.
+    SchemaBlock const* pending_block_with(std::string const& step) const
+    {
+        auto const found = std::ranges::find_if(
+            pending, [&](PendingBlock const& one) { return one.block->has_step(step); });
+        return found != pending.end() ? found->block : nullptr;
+    }
+};
+
+namespace {
+
+// The schema leaves an empty list out.
+NameSet names_in(json::value const& facts, std::string_view member)
+{
+    json::value const* const listed = facts.as_object().if_contains(member);
+    return listed != nullptr ? json::value_to<NameSet>(*listed) : NameSet();
+}
+
+std::uint64_t hash_in(json::value const& text)
+{
+    return std::stoull(string_of(text), nullptr, 16);
+}
+
+} // namespace
+
+class WorkflowSchema {
+public:
+    /// Throws Problem if the schema is not that of a workflow from this version of janusc.
+    explicit WorkflowSchema(Schema const& schema) : facts_(schema.facts.at("workflow").as_object())
+    {
+        if (!facts_.contains("hash")) {
+            throw Problem(
+                fmt::format("the schema of {} has no hashes of its code; compare with the "
+                            "sources, or run `janusc schema show` on them again",
+                            schema.name()));
+        }
+        for (json::value const& block : facts_.at("deferred").as_array()) {
+            blocks.push_back({names_in(block, "steps"), names_in(block, "retired_steps"),
+                              names_in(block, "needs"), names_in(block, "exits")});
+        }
+        for (json::value const& facts : facts_.at("steps").as_array()) {
+            json::value const& hashes = facts.at("hashes");
+            SchemaStep step{string_of(facts.at("name")),
+                            string_of(facts.at("kind")),
+                            schema.layout_of(facts.at("type")),
+                            facts.as_object().contains("retired"),
+                            facts.as_object().contains("deferred"),
+                            names_in(facts, "needs"),
+                            names_in(facts, "optional"),
+                            names_in(facts, "unused"),
+                            names_in(facts, "next"),
+                            names_in(facts, "fields"),
+                            {hash_in(facts_.at("hash")), hash_in(hashes.at("before")),
+                             hash_in(hashes.at("step")), hash_in(hashes.at("after"))},
+                            {},
+                            facts.at("lines").as_object()};
+            step.variables.insert(step.needs.begin(), step.needs.end());
+            step.variables.insert(step.optional.begin(), step.optional.end());
+            for (json::value const& pending : facts.at("blocks").as_array()) {
+                auto const block = std::ranges::find_if(blocks, [&](SchemaBlock const& one) {
+                    return one.has_step(string_of(pending.at(0)));
+                });
+                step.pending.push_back(
+                    {&blocks.at(static_cast<std::size_t>(block - blocks.begin())),
+                     hash_in(pending.at(1))});
+            }
+            steps.push_back(std::move(step));
+        }
+        for (auto const& handler : facts_.at("handlers").as_object()) {
+            handlers[std::string(handler.key())] = json::value_to<NameSet>(handler.value());
+        }
+    }
+
+    WorkflowSchema(WorkflowSchema const&) = delete;
+
+    /// Returns null if there is no such step.
+    SchemaStep const* find(std::string const& step) const
+    {
+        auto const found = std::ranges::find(steps, step, &SchemaStep::name);
+        return found != steps.end() ? &*found : nullptr;
+    }
+
+    /// Returns the steps that can follow this one, directly or not.
+    NameSet steps_after(SchemaStep const& step) const
+    {
+        NameSet found;
+        for (std::vector<SchemaStep const*> open{&step}; !open.empty();) {
+            SchemaStep const& from = *open.back();
+            open.pop_back();
+            for (std::string const& name : from.next) {
+                if (SchemaStep const* const next =
+                        found.insert(name).second ? find(name) : nullptr) {
+                    open.push_back(next);
+                }
+            }
+        }
+        return found;
+    }
+
+    /// Returns the source of one part of the code, which is "before", "step" or "after".
+    std::vector<SourceLine> lines_of(SchemaStep const& step, std::string_view part) const
+    {
+        auto const bounds = json::value_to<std::vector<std::size_t>>(step.lines.at(part));
+        std::vector<SourceLine> lines;
+        for (std::size_t range = 0; range + 1 < bounds.size(); range += 2) {
+            for (std::size_t at = bounds[range]; at <= bounds[range + 1]; ++at) {
+                json::value const& line = facts_.at("lines").at(at);
+                lines.push_back({string_of(line.at(0)), string_of(line.at(1))});
+            }
+        }
+        return lines;
+    }
+
+    std::vector<SchemaBlock> blocks;
+    std::vector<SchemaStep> steps;
+    std::map<std::string, NameSet> handlers; ///< The fields that each handler may change.
+
+private:
+    json::object const& facts_;
+};
+
+// Shows which lines of some code differ between two versions.
+
+/// Returns a title and the first few lines that were removed or added, each after a line break.
+/// Returns an empty string if the texts are equal.
+std::string changed_lines(std::string_view title, std::vector<SourceLine> const& before,
+                          std::vector<SourceLine> const& now);
+
+// A longer list would bury the other findings.
+constexpr std::size_t max_shown_lines = 12;
+
+// This is the textbook search for a longest common subsequence.
+std::string changed_lines(std::string_view title, std::vector<SourceLine> const& before,
+                          std::vector<SourceLine> const& now)
+{
+    std::vector common(before.size() + 1, std::vector<std::uint32_t>(now.size() + 1));
+    for (std::size_t left = before.size(); left-- > 0;) {
+        for (std::size_t right = now.size(); right-- > 0;) {
+            common[left][right] = before[left].text == now[right].text
+                                      ? common[left + 1][right + 1] + 1
+                                      : std::max(common[left + 1][right], common[left][right + 1]);
+        }
+    }
+    std::string text;
+    std::size_t count = 0;
+    auto const show = [&](char sign, SourceLine const& line) {
+        if (++count <= max_shown_lines) {
+            text += fmt::format("\n    {} {}: {}", sign, line.place, line.text);
+        }
+    };
+    for (std::size_t left = 0, right = 0; left < before.size() || right < now.size();) {
+        bool const has_both = left < before.size() && right < now.size();
+        if (has_both && before[left].text == now[right].text) {
+            ++left;
+            ++right;
+        } else if (has_both ? common[left + 1][right] >= common[left][right + 1]
+                            : left < before.size()) {
+            show('-', before[left++]);
+        } else {
+            show('+', now[right++]);
+        }
+    }
+    if (count > max_shown_lines) {
+        text += fmt::format("\n    and {} more lines", count - max_shown_lines);
+    }
+    return count == 0 ? "" : fmt::format("\n  {}:{}", title, text);
+}
 
 namespace {
 

@@ -1,0 +1,38 @@
+#pragma once
+
+#include <functional>
+#include <ostream>
+#include <string_view>
+
+#include <janus/store.hpp>
+
+#include "commands.hpp"
+#include "delivery/stored_posts.hpp"
+
+namespace janus::tool {
+
+// Reads all rows of a store that may be damaged. See docs/internals/damage.md.
+
+/// Prints one line about a damaged row.
+void report_damage(Command const& command, std::ostream& report, StoreKey const& key,
+                   std::string const& problem);
+
+/// Says whether `for_each_row` visits a row that is intact, but that a program cannot use.
+enum class UnusableRows : std::uint8_t { skip, rescue };
+
+/// Visits the intact rows that have state, and with `rescue` as of one moment.
+/// Prints a line to `report` for each damaged row or other part, and returns the number of lines.
+std::size_t for_each_row(Command const& command, std::ostream& report, UnusableRows unusable,
+                         std::function<void(StoreKey const&, StoreRow const&)> const& visit);
+
+// Keeps the repair of one row from leaving a workflow waiting forever. Each function takes folded
+// rows, and does nothing for a grain that is not a workflow.
+
+/// Throws Problem if the workflow in `dumped` waits for a reply that may have been delivered since.
+void require_restorable_step(StoreRow const& present, StoreRow const& dumped);
+/// Gives a restored row the parents that wait for the row that it replaces.
+void carry_over_joiners(StoreRow const& replaced, StoreRow& restored);
+/// Adds the posts that fail the `step.join` of each parent that waits for a row that is removed.
+void dismiss_joiners(StoreRow const& removed, Option<detail::StoredPosts>& posts, Timestamp now);
+
+} // namespace janus::tool
