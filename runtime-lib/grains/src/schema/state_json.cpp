@@ -19,10 +19,13 @@
 
 namespace janus::schema {
 
+// -- bytes to JSON
+
 namespace {
 
+using detail::append_varint;
 using detail::ByteCursor;
-using Kind = detail::WireKind;
+using detail::WireKind;
 
 template <class T> json::value json_of_number(Type type, T number)
 {
@@ -63,11 +66,11 @@ public:
                 add_error_value(fields, from);
                 continue;
             }
-            auto const kind = static_cast<Kind>(key & 7);
+            auto const kind = static_cast<WireKind>(key & 7);
             json::value held = value(known ? type.type_of(*known) : Type(), kind, from);
             bool const is_masked =
                 masks_ && (known ? known->is_secret : type.form() == Form::record);
-            if (is_masked || kind != Kind::null || known == nullptr ||
+            if (is_masked || kind != WireKind::null || known == nullptr ||
                 !is_patch_field(type, *known)) {
                 fields[known ? known->name : '#' + std::to_string(tag)] =
                     is_masked ? json::value(secret_mask) : std::move(held);
@@ -97,7 +100,7 @@ private:
         }
     }
 
-    json::value value(Type type, Kind kind, ByteCursor& from)
+    json::value value(Type type, WireKind kind, ByteCursor& from)
     {
         check(++depth_ <= 3 * detail::max_nesting);
         json::value made = type.form() == Form::option ? value(type.element(), kind, from)
@@ -107,23 +110,23 @@ private:
         return made;
     }
 
-    json::value plain(Type type, Kind kind, ByteCursor& from)
+    json::value plain(Type type, WireKind kind, ByteCursor& from)
     {
         switch (kind) {
-        case Kind::unsigned_number:
+        case WireKind::unsigned_number:
             return json_of_number(type, from.varint());
-        case Kind::signed_number:
+        case WireKind::signed_number:
             return json_of_number(type, detail::unzigzag(from.varint()));
-        case Kind::float32:
+        case WireKind::float32:
             return json_of_float(std::bit_cast<float>(static_cast<std::uint32_t>(from.fixed(4))));
-        case Kind::float64:
+        case WireKind::float64:
             return json_of_float(std::bit_cast<double>(from.fixed(8)));
-        case Kind::some:
-        case Kind::mixed:
-            return value(type, static_cast<Kind>(from.varint() & 7), from);
-        case Kind::bytes:
+        case WireKind::some:
+        case WireKind::mixed:
+            return value(type, static_cast<WireKind>(from.varint() & 7), from);
+        case WireKind::bytes:
             return body(type, from.counted());
-        case Kind::null:
+        case WireKind::null:
             break;
         }
         return nullptr;
@@ -233,7 +236,7 @@ private:
         Type const element = type.element();
         json::array all;
         while (all.size() < header >> 3) {
-            all.push_back(value(element, static_cast<Kind>(header & 7), from));
+            all.push_back(value(element, static_cast<WireKind>(header & 7), from));
         }
         if (type.form() != Form::map || element.member(1).form() != Form::string) {
             return all;
@@ -291,10 +294,9 @@ std::string hexadecimal(std::string_view bytes)
     return boost::algorithm::hex_lower(std::string(bytes));
 }
 
-namespace {
+// -- JSON to bytes
 
-using detail::append_varint;
-using detail::WireKind;
+namespace {
 
 void expect(bool holds, Type type, json::value const& value, std::string const& more = {})
 {
@@ -614,6 +616,8 @@ try {
 } catch (boost::algorithm::hex_decode_error const&) {
     throw Problem("bytes are written as pairs of hexadecimal digits");
 }
+
+// -- keys
 
 Layout layout_of_key(Schema const& schema, json::array guessed)
 {

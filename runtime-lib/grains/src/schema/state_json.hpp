@@ -69,7 +69,7 @@ std::optional<Timestamp> timestamp_of_json(json::value const& value);
 std::string hexadecimal(std::string_view bytes);
 std::string from_hexadecimal(std::string const& digits);
 
-// Encodes the key of a grain that an operator has typed.
+// -- the key of a grain that an operator has typed
 
 // Returns the layout of a grain's key. Without a schema, it is a tuple of the types in `guessed`.
 Layout layout_of_key(Schema const& schema, json::array guessed);

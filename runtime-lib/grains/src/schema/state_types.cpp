@@ -74,6 +74,8 @@ bool remove_conflicting_fields(schema::Schema& schema, std::string_view layout)
     return fields.size() != count;
 }
 
+// -- schema migrations
+
 namespace {
 
 // Follows the types of the fields of `old` through the steps.

@@ -56,8 +56,10 @@ struct StateTypes {
 /// shown as unknown ones. Returns whether there were any.
 bool remove_conflicting_fields(schema::Schema& schema, std::string_view layout);
 
-// Decides whether a schema migration can carry all the data of a row over, without decoding it.
-// Loading enforces the answer, and `janusc schema diff --store` prints it. Pure; any thread.
+// -- schema migrations
+
+// These functions decide whether a schema migration can carry all the data of a row over, without
+// decoding it. Loading enforces the result, and `janusc schema diff --store` prints it.
 
 /// Explains which step a row of that revision lacks on its way to the program's revision, or
 /// returns an empty string. Nothing in a row or a store can show that a deleted step has changed no

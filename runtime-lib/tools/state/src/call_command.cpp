@@ -40,6 +40,10 @@
 
 namespace janus::tool {
 
+// -- the connection to a node
+
+namespace {
+
 using detail::Frame;
 using detail::FrameKind;
 using detail::PolledTask;
@@ -123,7 +127,7 @@ private:
                              [this] { send_heartbeats(); });
     }
 
-    detail::PolledTask<> connect(std::string address, std::string& failure)
+    PolledTask<> connect(std::string address, std::string& failure)
     {
         connection_.emplace(network_.net(),
                             [this] { network_.net().after(0, [this] { poll(); }); });
@@ -147,9 +151,8 @@ private:
         }
     }
 
-    detail::PolledTask<> send_and_receive(std::string const& frame, FrameKind kind,
-                                          Duration timeout, std::optional<std::string>& content,
-                                          bool& has_timed_out)
+    PolledTask<> send_and_receive(std::string const& frame, FrameKind kind, Duration timeout,
+                                  std::optional<std::string>& content, bool& has_timed_out)
     {
         connection_->set_timeout(timeout);
         connection_->stream().write(frame);
@@ -159,7 +162,7 @@ private:
     }
 
     // Yields the content of the next frame of this kind, and skips all other frames.
-    detail::PolledTask<std::optional<std::string>> receive(FrameKind kind)
+    PolledTask<std::optional<std::string>> receive(FrameKind kind)
     {
         detail::FrameReader pieces;
         pieces.allow(detail::FrameReader::max_member_frame);
@@ -184,7 +187,7 @@ private:
     }
 
     // The node ends the connection, which shows that it has freed this client.
-    detail::PolledTask<> close()
+    PolledTask<> close()
     {
         if (received_bytes_) {
             connection_->set_timeout(seconds(1));
@@ -201,11 +204,11 @@ private:
     // Only the network thread uses the remaining members.
     std::optional<detail::NodeConnection> connection_;
     std::optional<std::uint64_t> received_bytes_; // set once the node has accepted the connection
-    std::optional<detail::PolledTask<>> task_;
+    std::optional<PolledTask<>> task_;
     std::shared_ptr<std::promise<void>> task_done_;
 };
 
-// Turns the arguments of `janusc call` into a message, and its reply into JSON.
+// -- from the arguments to a message, and from its reply to JSON
 
 /// The exit codes of `janusc call`, apart from 0.
 enum class CallExit : int {
@@ -216,7 +219,7 @@ enum class CallExit : int {
     ask_failed = 5
 };
 
-struct CallProblem : schema::Problem {
+struct CallProblem : Problem {
     CallProblem(CallExit its_code, std::string const& text) : Problem(text), code(its_code) {}
 
     CallExit code;
@@ -224,28 +227,9 @@ struct CallProblem : schema::Problem {
 
 struct CallMessage {
     std::string frame;
-    std::optional<schema::Layout> reply; // empty if the case has no `Reply` field
-    schema::SchemaLookup lookup;         // describes the grains that the reply refers to
+    std::optional<Layout> reply; // empty if the case has no `Reply` field
+    SchemaLookup lookup;         // describes the grains that the reply refers to
 };
-
-/// Returns the one full name in `types` that is `name` or ends with `.name`. Throws CallProblem.
-std::string find_grain_type(List<String> const& types, std::string const& name);
-
-/// Encodes the arguments TYPE KEY... CASE [JSON] as a request. `grain` is the node's description of
-/// the type. Throws Problem.
-CallMessage encode_call(schema::Schema const& grain, std::span<std::string const> words,
-                        Duration timeout);
-
-/// Returns the value in the content of a ReplyFrame, or throws CallProblem if it is an error.
-boost::json::value decode_reply(CallMessage const& message, std::string_view content,
-                                schema::Secrets secrets);
-
-/// Returns the problem of an ask that has failed with `error`.
-CallProblem problem_of(AskError const& error);
-
-using namespace schema;
-
-namespace {
 
 using Names = std::vector<std::string>;
 
@@ -430,8 +414,7 @@ json::value shown_value(Type type, json::value value)
     return type.form() == Form::tuple && type.members().empty() ? json::value() : std::move(value);
 }
 
-} // namespace
-
+// Returns the one full name in `types` that is `name` or ends with `.name`. Throws CallProblem.
 std::string find_grain_type(List<String> const& types, std::string const& name)
 {
     Names names;
@@ -442,6 +425,8 @@ std::string find_grain_type(List<String> const& types, std::string const& name)
     return names[find_name(names, name, "the node has no grain type", names)];
 }
 
+// Encodes the arguments TYPE KEY... CASE [JSON] as a request. `grain` is the node's description of
+// the type. Throws Problem.
 CallMessage encode_call(Schema const& grain, std::span<std::string const> words, Duration timeout)
 {
     namespace field = detail::wire_field;
@@ -477,12 +462,29 @@ CallMessage encode_call(Schema const& grain, std::span<std::string const> words,
     return call;
 }
 
+CallProblem problem_of(AskError const& error)
+{
+    if (which(error) == AskError::Case::Failed) {
+        return {CallExit::handler_failed, fmt::format("the handler replied with an error: {}",
+                                                      detail::error_with_details(error))};
+    }
+    if (which(error) == AskError::Case::ActorCrashed) {
+        return {CallExit::handler_failed,
+                "the handler crashed; the log of the grain's node has the reason"};
+    }
+    return {CallExit::ask_failed,
+            fmt::format("the ask failed with {}; the message {}", error.name().view(),
+                        error.maybe_executed() ? "may have had an effect" : "has had no effect")};
+}
+
+// Returns the value in the content of a ReplyFrame, or throws CallProblem if it is an error.
 json::value decode_reply(CallMessage const& message, std::string_view content, Secrets secrets)
 {
     Option<AskError> refusal;
     StateReader reader(content, Unknown::skip);
     reader.read_field(detail::field_tag(detail::wire_field::error), refusal);
     if (refusal.is_some()) {
+        // Returns the problem of an ask that has failed with `error`.
         throw problem_of(reader.failed() ? AskError{AskError::NoReply{}} : *refusal);
     }
     if (!message.reply) {
@@ -502,25 +504,7 @@ json::value decode_reply(CallMessage const& message, std::string_view content, S
     return shown_value(type.type_of(*ok).member(1), value.at("Ok").at("value"));
 }
 
-CallProblem problem_of(AskError const& error)
-{
-    if (which(error) == AskError::Case::Failed) {
-        return {CallExit::handler_failed, fmt::format("the handler replied with an error: {}",
-                                                      detail::error_with_details(error))};
-    }
-    if (which(error) == AskError::Case::ActorCrashed) {
-        return {CallExit::handler_failed,
-                "the handler crashed; the log of the grain's node has the reason"};
-    }
-    return {CallExit::ask_failed,
-            fmt::format("the ask failed with {}; the message {}", error.name().view(),
-                        error.maybe_executed() ? "may have had an effect" : "has had no effect")};
-}
-
-namespace {
-
-// `janusc call` asks a node for the description of a grain type, sends one message to a grain of
-// that type, and prints the reply.
+// -- the command
 
 // Returns the address of the node that runs with these options, or nothing if they do not fix it.
 std::optional<std::string> address_of_node(ClusterOptions const& node)

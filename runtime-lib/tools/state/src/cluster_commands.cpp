@@ -13,9 +13,9 @@
 
 namespace janus::tool {
 
-namespace {
+// -- commands that only read
 
-// The read-only commands of `janusc cluster`.
+namespace {
 
 // Prints a table whose headings are the rows' keys, or one line of JSON for each row.
 int print_rows(Command const& command, std::vector<json::object> rows)
@@ -253,9 +253,9 @@ int report_unusable_store(StoreError const& error, bool as_json)
     return 1;
 }
 
-namespace {
+// -- commands that change the membership view
 
-// The commands of `janusc cluster` that change the membership view, which nodes read every second.
+namespace {
 
 int wait_for(int seconds, std::function<bool()> const& holds, std::string const& otherwise)
 {

@@ -1,4 +1,6 @@
 #pragma once
+// Finds the damaged rows of a store, and keeps the repair of one row from leaving a workflow
+// waiting forever. See docs/internals/damage.md.
 
 #include <functional>
 #include <ostream>
@@ -10,8 +12,6 @@
 #include "delivery/stored_posts.hpp"
 
 namespace janus::tool {
-
-// Reads all rows of a store that may be damaged. See docs/internals/damage.md.
 
 /// Prints one line about a damaged row.
 void report_damage(Command const& command, std::ostream& report, StoreKey const& key,
@@ -25,8 +25,7 @@ enum class UnusableRows : std::uint8_t { skip, rescue };
 std::size_t for_each_row(Command const& command, std::ostream& report, UnusableRows unusable,
                          std::function<void(StoreKey const&, StoreRow const&)> const& visit);
 
-// Keeps the repair of one row from leaving a workflow waiting forever. Each function takes folded
-// rows, and does nothing for a grain that is not a workflow.
+// The next three functions take folded rows, and do nothing for a grain that is not a workflow.
 
 /// Throws Problem if the workflow in `dumped` waits for a reply that may have been delivered since.
 void require_restorable_step(StoreRow const& present, StoreRow const& dumped);

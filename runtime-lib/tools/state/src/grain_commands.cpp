@@ -26,25 +26,16 @@
 
 namespace janus::tool {
 
-// Encodes the change of `janusc state set`. The store cannot say which version of the program will
-// read the row next, so the change must mean the same to all versions that may do so.
+// -- the change that `set` makes
 
+namespace {
+
+// The store cannot say which version of the program will read the row next, so a change must mean
+// the same to all versions that may do so.
 struct FieldEdit {
     std::string change; ///< Is to be appended to the row's bytes.
     std::string layout; ///< Replaces the row's layout.
 };
-
-/// `place` has the names or `#TAG`s of nested fields in `schema`, with dots between them. `value`
-/// is JSON, or `absent` for the outer null of `??T`. `all` has the schemas in the store, the
-/// preferred ones first. Throws Problem if the place is ambiguous, or if every type of the field
-/// would make the row unreadable for a version that can read it now.
-FieldEdit plan_field_edit(schema::Schema const& schema, std::span<schema::Schema const> all,
-                          std::string const& layout, std::string const& place,
-                          std::string const& value);
-
-namespace {
-
-using namespace janus::schema;
 
 // Holds the fields that lead from the state to a place.
 using FieldChain = std::vector<Member>;
@@ -161,8 +152,10 @@ std::vector<std::string> resolve_place(std::vector<Schema> const& versions,
     return tags_as_names(chain);
 }
 
-} // namespace
-
+// `place` has the names or `#TAG`s of nested fields in `schema`, with dots between them. `value`
+// is JSON, or `absent` for the outer null of `??T`. `all` has the schemas in the store, the
+// preferred ones first. Throws Problem if the place is ambiguous, or if every type of the field
+// would make the row unreadable for a version that can read it now.
 FieldEdit plan_field_edit(Schema const& schema, std::span<Schema const> all,
                           std::string const& layout, std::string const& place,
                           std::string const& value)
@@ -195,9 +188,7 @@ FieldEdit plan_field_edit(Schema const& schema, std::span<Schema const> all,
                               place));
 }
 
-namespace {
-
-// The commands of `janusc state` that list, show, change and remove single grains.
+// -- the commands
 
 using Words = std::span<std::string const>;
 

@@ -30,6 +30,8 @@
 
 namespace janus::tool {
 
+// -- the names of types
+
 FullNames type_names_in(boost::json::array const& schemas)
 {
     FullNames names;
@@ -75,6 +77,10 @@ std::string full_place_of(FullNames const& full_names, std::string const& place)
     return place;
 }
 
+// -- the store
+
+namespace {
+
 // HandoverRequests asks the members of a cluster for rows, through the membership view that they
 // read every second. RowHandover is the other side. Its methods throw Problem.
 class HandoverRequests {
@@ -114,8 +120,6 @@ private:
     detail::MembershipView members_;
     List<detail::HandoverRequest> requests_;
 };
-
-namespace {
 
 // Shows the user why a command is waiting.
 struct StandardErrorLog final : Log {

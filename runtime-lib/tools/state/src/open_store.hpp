@@ -1,6 +1,7 @@
 #pragma once
-// OpenStore gives the tool blocking access to a store that running programs may be using. It sends
-// requests one page at a time. Its methods throw Problem if the store fails.
+// OpenStore gives the tool blocking access to a store that running programs may be using, and
+// resolves the names of its types. It sends requests one page at a time. Its methods throw Problem
+// if the store fails.
 
 #include <functional>
 #include <map>
@@ -17,9 +18,10 @@
 
 namespace janus::tool {
 
+using namespace janus::schema;
+
 // Every command accepts the full name of a type, such as `bank.Account`, and any unambiguous end
 // of that name, such as `Account`.
-
 using FullNames = std::set<std::string>;
 
 /// Returns the types in the output of `janusc schema show`.
@@ -36,8 +38,6 @@ std::string full_name_of(FullNames const& full_names, std::string const& name);
 
 /// Returns a place such as `Order.charge` with the full name of its type. Throws like the above.
 std::string full_place_of(FullNames const& full_names, std::string const& place);
-
-using namespace janus::schema;
 
 inline constexpr char const* damaged_state_text =
     "the state is damaged; use `restore DUMP TYPE KEY...`, or `rm`";

@@ -1,7 +1,7 @@
 #pragma once
-// Compares the schemas of two versions of a program, and reports how the new version would read the
-// state that the old version has stored, and whether the two would understand each other's
-// messages.
+// Compares the schemas of two versions of a program for `janusc schema diff`. It reports how the
+// new version would read what the old one has stored, and how messages, pages and SQL views are
+// affected. Each section has a source file of its own.
 
 #include <string>
 #include <vector>
@@ -35,6 +35,8 @@ json::array instances_of_grain(Schema const& grain);
 std::vector<Difference> differences(json::array const& older, json::array const& newer,
                                     StoreCensus const* census = nullptr);
 
+// -- stored fields
+
 // Reports how a new version would load the fields of a grain, with or without a schema migration,
 // and whether the old version could load them again afterwards.
 
@@ -62,6 +64,8 @@ void compare_fields(Schema const& before, Schema const& now, std::vector<Differe
 void find_rollback_limits(Schema const& old, std::string const& place, Type before, Type now,
                           std::vector<Difference>& all);
 
+// -- messages
+
 // Reports whether two versions of a program understand each other's messages and replies. During an
 // upgrade every type may travel in both directions, because old and new nodes call and host grains.
 //
@@ -80,6 +84,8 @@ void compare_messages(std::string const& place, Type before, Type now, std::vect
 // Compares the error types that an `Error` can hold, and reports only errors.
 void compare_errors(Type before, Type now, std::vector<Difference>& all);
 
+// -- the API
+
 // Reports whether a page that was generated for one version of a program works with another. It
 // reads the member `api` of the schemas, which transpiler/api/openapi.hpp specifies.
 //
@@ -89,6 +95,8 @@ void compare_errors(Type before, Type now, std::vector<Difference>& all);
 // Takes two arrays of schemas, and appends the differences to `found`.
 void compare_apis(json::array const& older, json::array const& newer,
                   std::vector<Difference>& found);
+
+// -- views
 
 // SchemaView describes the fields that a grain type exposes to queries and to SQL, as the member
 // `view` of its schema lists them.

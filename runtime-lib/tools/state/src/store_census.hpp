@@ -1,7 +1,7 @@
 #pragma once
 // Counts the rows of a store by their revisions and layouts, and its running workflows by where
-// they are and what they have set. Rows are migrated lazily, so any earlier release may have
-// written them.
+// they are and what they have set, and reports how an upgrade affects them. Rows are migrated
+// lazily, so any earlier release may have written them.
 
 #include <map>
 #include <set>
@@ -57,8 +57,6 @@ private:
 /// written. Without a census, the removal of a `migrate` step needs a review.
 void compare_earlier_rows(Schema const& before, Schema const& now, StoreCensus const* census,
                           std::vector<Difference>& all);
-
-// Reports whether the running instances of a workflow can continue in a new version.
 
 /// Appends the differences in the steps and the fields of a workflow. A change is an error unless
 /// it is proven harmless. With a census, it is an error only if an instance is at an affected step

@@ -32,11 +32,15 @@
 
 namespace janus::tool {
 
+// -- the format of a dump
+
 // A dump has one line of JSON for each row, and a last line with the dump's format and the number
 // of rows. Bytes are hexadecimal.
 
+namespace {
+
 /// Does not rise with the format of the store, so that a dump can move grains between two of those.
-inline constexpr std::int64_t dump_format = 7;
+constexpr std::int64_t dump_format = 7;
 
 struct DumpPage {
     std::vector<StoreKey> keys;
@@ -55,11 +59,18 @@ struct DumpPage {
     }
 };
 
-/// These two return the checksums in the line of a row.
-std::uint64_t checksum_in_dump(StoreKey const& key, StoreRow const& row);
-std::uint64_t times_checksum_in_dump(StoreRow const& row);
+// These two return the checksums in the line of a row.
+std::uint64_t checksum_in_dump(StoreKey const& key, StoreRow const& row)
+{
+    return detail::checksum_of(
+        row.bytes, detail::checksum_of(key.type + key.key + std::to_string(row.revision)));
+}
 
-namespace {
+std::uint64_t times_checksum_in_dump(StoreRow const& row)
+{
+    return detail::checksum_of(
+        fmt::format("{} {}", row.stored_at.millis(), row.next_reminder.millis()));
+}
 
 // Returns false if a checksum is wrong.
 bool try_read_row(json::value const& line, StoreKey& key, StoreRow& row)
@@ -127,20 +138,6 @@ bool has_only_spaces_left(std::FILE* file)
         next = std::getc(file);
     } while (std::isspace(next) != 0);
     return next == EOF && std::ferror(file) == 0;
-}
-
-} // namespace
-
-std::uint64_t checksum_in_dump(StoreKey const& key, StoreRow const& row)
-{
-    return detail::checksum_of(
-        row.bytes, detail::checksum_of(key.type + key.key + std::to_string(row.revision)));
-}
-
-std::uint64_t times_checksum_in_dump(StoreRow const& row)
-{
-    return detail::checksum_of(
-        fmt::format("{} {}", row.stored_at.millis(), row.next_reminder.millis()));
 }
 
 /// Reads a dump. The constructor and the methods throw Problem.
@@ -230,7 +227,9 @@ private:
     bool is_rescued_ = false;
 };
 
-// Implements `janusc state verify` and `janusc state dump`.
+} // namespace
+
+// -- verify and dump
 
 void print_counts(Command const& command, json::object const& counts)
 {
@@ -305,9 +304,9 @@ int dump(Command const& command)
     return damaged == 0 ? 0 : 1;
 }
 
-namespace {
+// -- restore
 
-// Implements `janusc state restore`.
+namespace {
 
 bool lacks_state(StoreRow const& present, StoreRow const& dumped)
 {

@@ -14,8 +14,9 @@
 
 namespace janus::tool {
 
-// Reads the member `workflow` of a schema, which must outlive these objects. The format is in
-// transpiler/semantics/program/text/schema.cpp.
+// -- the member `workflow` of a schema
+
+namespace {
 
 using NameSet = std::set<std::string>;
 
@@ -82,8 +83,6 @@ struct SchemaStep {
     }
 };
 
-namespace {
-
 // The schema leaves an empty list out.
 NameSet names_in(json::value const& facts, std::string_view member)
 {
@@ -96,8 +95,8 @@ std::uint64_t hash_in(json::value const& text)
     return std::stoull(string_of(text), nullptr, 16);
 }
 
-} // namespace
-
+// The schema must outlive this object. Its format is described in the transpiler, in
+// semantics/program/text/workflow_schema.hpp.
 class WorkflowSchema {
 public:
     /// Throws Problem if the schema is not that of a workflow from this version of janusc.
@@ -194,16 +193,13 @@ private:
     json::object const& facts_;
 };
 
-// Shows which lines of some code differ between two versions.
-
-/// Returns a title and the first few lines that were removed or added, each after a line break.
-/// Returns an empty string if the texts are equal.
-std::string changed_lines(std::string_view title, std::vector<SourceLine> const& before,
-                          std::vector<SourceLine> const& now);
+// -- the lines that differ between two versions
 
 // A longer list would bury the other findings.
 constexpr std::size_t max_shown_lines = 12;
 
+// Returns a title and the first few lines that were removed or added, each after a line break.
+// Returns an empty string if the texts are equal.
 // This is the textbook search for a longest common subsequence.
 std::string changed_lines(std::string_view title, std::vector<SourceLine> const& before,
                           std::vector<SourceLine> const& now)
@@ -241,7 +237,7 @@ std::string changed_lines(std::string_view title, std::vector<SourceLine> const&
     return count == 0 ? "" : fmt::format("\n  {}:{}", title, text);
 }
 
-namespace {
+// -- the comparison
 
 using detail::CodeHashes;
 using detail::Proof;

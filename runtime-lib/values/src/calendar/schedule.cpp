@@ -17,6 +17,8 @@
 
 namespace janus::detail {
 
+// -- cron expressions
+
 namespace {
 
 struct CronField {
@@ -205,6 +207,8 @@ LocalTime CronExpression::next_after(LocalTime time) const
     }
 }
 
+// -- time zones
+
 namespace {
 
 namespace cctz = absl::time_internal::cctz;
@@ -286,6 +290,8 @@ Instants TimeZone::instants_of(LocalTime time) const
     return {found.kind == Lookup::REPEATED ? Instants::Kind::doubled : Instants::Kind::unique,
             timestamp_of(found.pre), timestamp_of(found.post), transition};
 }
+
+// -- schedules
 
 Result<Schedule, DecodeError> Schedule::parse(std::string_view cron, std::string_view zone)
 {

@@ -26,7 +26,7 @@ namespace janus::detail {
 using LocalTime = std::chrono::local_seconds;
 
 // CronExpression is a set of local times, written in the five fields of crontab(5). It knows
-// nothing of time zones. Any thread may use it.
+// nothing of time zones.
 class CronExpression {
 public:
     /// Fails if the text is invalid or can never match. The transpiler checks literals by the same
@@ -64,7 +64,7 @@ struct Instants {
 };
 
 // TimeZone converts between instants and the local times of one zone in the system's time zone
-// database. Any thread may use it.
+// database.
 class TimeZone {
 public:
     /// Returns the zone with a name such as `Europe/Berlin`. Its file is in the folder `TZDIR`, or

@@ -12,6 +12,8 @@
 
 namespace janus::detail {
 
+// -- writing and folding changes
+
 namespace {
 
 // No field of a grain can have these names.
@@ -53,135 +55,129 @@ struct FieldChanges {
     std::map<u128, FieldChanges> fields;
     std::vector<std::int64_t>* numbers = nullptr; // receives those of the elements that are written
 
-    bool add(std::string_view operations);
-    void report_numbers_to(ElementNumbers& all, std::vector<std::uint32_t> path);
-    bool write_record(std::string& out, std::string_view record);
-    bool write_field(std::string& out, std::string_view field);
-    bool write_collection(std::string& out, std::string_view collection);
-};
+    bool add(std::string_view operations)
+    {
+        ByteCursor from(operations);
+        while (!from.at_end() && !from.failed()) {
+            u128 depth = from.varint();
+            if (depth == 0 || depth > max_nesting + 1) {
+                return false;
+            }
+            FieldChanges* target = this;
+            for (; depth > 0; --depth) {
+                target = &target->fields[from.varint()];
+            }
+            u128 const operation = from.varint();
+            if (operation == replace_field) {
+                *target = {from.counted(), {}, {}};
+            } else if (operation <= remove_element) {
+                auto const number = static_cast<std::int64_t>(unzigzag(from.varint()));
+                target->elements[number] = operation == put_element ? from.counted() : "";
+            } else {
+                return false;
+            }
+        }
+        return !from.failed();
+    }
 
-bool FieldChanges::add(std::string_view operations)
-{
-    ByteCursor from(operations);
-    while (!from.at_end() && !from.failed()) {
-        u128 depth = from.varint();
-        if (depth == 0 || depth > max_nesting + 1) {
+    void report_numbers_to(ElementNumbers& all, std::vector<std::uint32_t> path)
+    {
+        if (!replaced.empty()) {
+            all.erase(path);
+        }
+        if (!elements.empty()) {
+            numbers = &all[path];
+        }
+        path.emplace_back();
+        for (auto& [tag, field] : fields) {
+            path.back() = static_cast<std::uint32_t>(tag);
+            field.report_numbers_to(all, path);
+        }
+    }
+
+    bool write_record(std::string& out, std::string_view record)
+    {
+        FieldCursor from(record);
+        while (auto const field = from.next()) {
+            auto const changed = fields.extract(field->tag);
+            if (changed.empty()) {
+                out += field->bytes;
+            } else if (!changed.mapped().write_field(out, field->bytes)) {
+                return false;
+            }
+        }
+        return from.rest().empty() && std::all_of(fields.begin(), fields.end(), [&](auto& added) {
+                   return added.second.write_field(out, {});
+               });
+    }
+
+    bool write_field(std::string& out, std::string_view field)
+    {
+        field = replaced.empty() ? field : replaced;
+        if (elements.empty() && fields.empty()) {
+            out += field;
+            return true;
+        }
+        ByteCursor from(field);
+        u128 const key = from.varint();
+        std::string_view const before = from.counted();
+        append_varint(out, key);
+        std::size_t const start = out.size();
+        if (from.failed() || static_cast<WireKind>(key & 7) != WireKind::bytes ||
+            !(fields.empty() ? write_collection(out, before) : write_record(out, before))) {
             return false;
         }
-        FieldChanges* target = this;
-        for (; depth > 0; --depth) {
-            target = &target->fields[from.varint()];
-        }
-        u128 const operation = from.varint();
-        if (operation == replace_field) {
-            *target = {from.counted(), {}, {}};
-        } else if (operation <= remove_element) {
-            auto const number = static_cast<std::int64_t>(unzigzag(from.varint()));
-            target->elements[number] = operation == put_element ? from.counted() : "";
-        } else {
-            return false;
-        }
-    }
-    return !from.failed();
-}
-
-void FieldChanges::report_numbers_to(ElementNumbers& all, std::vector<std::uint32_t> path)
-{
-    if (!replaced.empty()) {
-        all.erase(path);
-    }
-    if (!elements.empty()) {
-        numbers = &all[path];
-    }
-    path.emplace_back();
-    for (auto& [tag, field] : fields) {
-        path.back() = static_cast<std::uint32_t>(tag);
-        field.report_numbers_to(all, path);
-    }
-}
-
-bool FieldChanges::write_record(std::string& out, std::string_view record)
-{
-    FieldCursor from(record);
-    while (auto const field = from.next()) {
-        auto const changed = fields.extract(field->tag);
-        if (changed.empty()) {
-            out += field->bytes;
-        } else if (!changed.mapped().write_field(out, field->bytes)) {
-            return false;
-        }
-    }
-    return from.rest().empty() && std::all_of(fields.begin(), fields.end(), [&](auto& added) {
-               return added.second.write_field(out, {});
-           });
-}
-
-bool FieldChanges::write_field(std::string& out, std::string_view field)
-{
-    field = replaced.empty() ? field : replaced;
-    if (elements.empty() && fields.empty()) {
-        out += field;
+        insert_varint(out, start, out.size() - start);
         return true;
     }
-    ByteCursor from(field);
-    u128 const key = from.varint();
-    std::string_view const before = from.counted();
-    append_varint(out, key);
-    std::size_t const start = out.size();
-    if (from.failed() || static_cast<WireKind>(key & 7) != WireKind::bytes ||
-        !(fields.empty() ? write_collection(out, before) : write_record(out, before))) {
-        return false;
-    }
-    insert_varint(out, start, out.size() - start);
-    return true;
-}
 
-bool FieldChanges::write_collection(std::string& out, std::string_view collection)
-{
-    ByteCursor from(collection);
-    u128 const header = from.varint();
-    auto const kind = static_cast<WireKind>(header & 7);
-    if (header >> 3 > from.rest().size()) {
-        return false;
-    }
-    std::size_t const start = out.size();
-    u128 count = 0;
-    auto const take = [&](std::int64_t number, std::string_view element) {
-        out += element;
-        count += element.empty() ? 0U : 1U;
-        if (numbers != nullptr && !element.empty()) {
-            numbers->push_back(number);
+    bool write_collection(std::string& out, std::string_view collection)
+    {
+        ByteCursor from(collection);
+        u128 const header = from.varint();
+        auto const kind = static_cast<WireKind>(header & 7);
+        if (header >> 3 > from.rest().size()) {
+            return false;
         }
-    };
-    auto const next_element = [&] {
-        std::string_view const before = from.rest();
-        from.skip(kind == WireKind::mixed ? static_cast<WireKind>(from.varint() & 7) : kind);
-        return passed(before, from);
-    };
-    auto unread = static_cast<std::int64_t>(header >> 3);
-    if (numbers != nullptr && !numbers->empty()) {
-        JANUS_ASSERT(std::ssize(*numbers) == unread);
-        for (std::int64_t const number : std::exchange(*numbers, {})) {
-            elements.try_emplace(number, next_element());
+        std::size_t const start = out.size();
+        u128 count = 0;
+        auto const take = [&](std::int64_t number, std::string_view element) {
+            out += element;
+            count += element.empty() ? 0U : 1U;
+            if (numbers != nullptr && !element.empty()) {
+                numbers->push_back(number);
+            }
+        };
+        auto const next_element = [&] {
+            std::string_view const before = from.rest();
+            from.skip(kind == WireKind::mixed ? static_cast<WireKind>(from.varint() & 7) : kind);
+            return passed(before, from);
+        };
+        auto unread = static_cast<std::int64_t>(header >> 3);
+        if (numbers != nullptr && !numbers->empty()) {
+            JANUS_ASSERT(std::ssize(*numbers) == unread);
+            for (std::int64_t const number : std::exchange(*numbers, {})) {
+                elements.try_emplace(number, next_element());
+            }
+            unread = 0;
         }
-        unread = 0;
-    }
-    auto changed = elements.begin();
-    for (std::int64_t number = 0; number < unread; ++number) {
-        std::string_view const element = next_element();
-        for (; changed != elements.end() && changed->first < number; ++changed) {
+        auto changed = elements.begin();
+        for (std::int64_t number = 0; number < unread; ++number) {
+            std::string_view const element = next_element();
+            for (; changed != elements.end() && changed->first < number; ++changed) {
+                take(changed->first, changed->second);
+            }
+            if (changed == elements.end() || changed->first != number) {
+                take(number, element);
+            }
+        }
+        for (; changed != elements.end(); ++changed) {
             take(changed->first, changed->second);
         }
-        if (changed == elements.end() || changed->first != number) {
-            take(number, element);
-        }
+        insert_varint(out, start, count << 3 | (header & 7));
+        return !from.failed() && from.at_end();
     }
-    for (; changed != elements.end(); ++changed) {
-        take(changed->first, changed->second);
-    }
-    insert_varint(out, start, count << 3 | (header & 7));
-    return !from.failed() && from.at_end();
-}
+};
 
 } // namespace
 
@@ -286,6 +282,8 @@ bool try_replace_field(std::string& stored, std::uint32_t tag, std::string_view 
     append_replace(operations, {&tag, 1}, field);
     return fold_changes(stored += change_of(operations, false)) != Folded::damaged;
 }
+
+// -- finding the changes of a state
 
 namespace {
 

@@ -60,6 +60,8 @@ Folded fold_changes(std::string& stored, std::string* layout = nullptr,
 /// key. Returns false if the state is damaged.
 bool try_replace_field(std::string& stored, std::uint32_t tag, std::string_view field);
 
+// -- finding the changes of a state
+
 // The decoded state that the program works on.
 class LiveState {
 public:
@@ -84,7 +86,7 @@ public:
     // may exist, because a journal would miss writes through them.
     void advance(LiveState& state);
 
-    // Returns the operations that turn the baseline into `state`; see change_log.hpp. Returns
+    // Returns the operations that turn the baseline into `state`. Returns
     // nothing if only a new snapshot can express the difference, or if a field of more than
     // `max_field_bytes` has changed.
     std::optional<std::string> changes(LiveState& state, std::size_t max_field_bytes);

@@ -13,6 +13,8 @@
 
 namespace janus::detail {
 
+// -- numbers
+
 namespace {
 
 // The keys of fields and the tags of cases are hashes, so most long varints have four or five
@@ -156,6 +158,8 @@ void ByteCursor::skip_other(WireKind kind)
     fail();
 }
 
+// -- the names of enums
+
 namespace {
 
 constexpr std::uint32_t unnamed_tag = 0;
@@ -246,6 +250,8 @@ bool EnumNames::read(ByteCursor& from, std::uint64_t& bits) const
     }
     return true;
 }
+
+// -- fields and elements
 
 namespace {
 

@@ -14,9 +14,6 @@
 
 namespace janus::detail {
 
-// Splits and extends encoded records and collections, without knowing their types. The input may be
-// untrusted, and must outlive the views that are returned. Any thread may use these.
-
 /// A field of a record, or an element of a collection.
 struct EncodedPart {
     std::uint32_t tag = 0;       ///< Is 0 for an element.
@@ -67,9 +64,6 @@ inline void append_counted_field(std::string& record, std::uint32_t tag, std::st
 
 /// Returns the elements in the content of a collection, up to the first damaged one.
 std::vector<EncodedPart> encoded_elements(std::string_view collection);
-
-// Decodes the runtime's own records and frames, which a newer Janus may have given more fields. The
-// input may be untrusted. Any thread may call this function.
 
 /// Decodes the result of `encode`, or returns nothing if it is malformed. Unlike `decode`, this
 /// accepts unknown fields. A record with NewerFields keeps them, and any other skips them.

@@ -289,6 +289,8 @@ Layout merge_layouts(LayoutType own, LayoutType other)
     return LayoutMerger().run(own, other);
 }
 
+// -- comparing layouts
+
 namespace {
 
 // Both forms must be of one family.

@@ -1,8 +1,9 @@
 #pragma once
 // A layout describes the types of encoded values, which their bytes do not reveal: a string, a list
 // and a struct all look alike. The writer stores its layout next to the bytes, and a reader
-// compares that layout with its own; see layout_comparison.hpp and docs/internals/layouts.md. It is
-// safe to decode untrusted layouts. Any thread may call these functions.
+// compares that layout with its own; see docs/internals/layouts.md. The tools use layouts too,
+// which they read from a schema. It is safe to decode untrusted layouts. Any thread may call these
+// functions.
 
 #include <cstdint>
 #include <optional>
@@ -148,8 +149,10 @@ struct LayoutType {
 /// has no names, and only the types that can be reached from its root.
 Layout merge_layouts(LayoutType own, LayoutType other);
 
-// Answers whether one version of a program can read what another has written. Loading enforces the
-// answer, and `janusc schema diff` prints it. Any thread may call these functions.
+// -- comparing layouts
+
+// A comparison says whether one version of a program can read what another has written. Loading
+// enforces the result, and `janusc schema diff` prints it.
 
 enum class LayoutUse : std::uint8_t {
     state,       ///< StateReader reads a row or a session.

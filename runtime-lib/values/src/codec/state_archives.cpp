@@ -17,6 +17,8 @@
 
 namespace janus {
 
+thread_local constinit detail::SkippedDefaults detail::skipped_defaults = SkippedDefaults::none;
+
 namespace {
 
 // Describes the stored type for an error message, as far as the kind reveals it.
@@ -290,9 +292,3 @@ void OldState::refuse(std::string_view name)
 }
 
 } // namespace janus
-
-namespace janus::detail {
-
-thread_local constinit SkippedDefaults skipped_defaults = SkippedDefaults::none;
-
-} // namespace janus::detail

@@ -1,5 +1,3 @@
-// Keeps the fields that another version of the program has stored and this version does not know.
-
 #include "codec/unknown_field_keeper.hpp"
 
 #include <algorithm>

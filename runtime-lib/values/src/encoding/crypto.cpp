@@ -14,9 +14,9 @@
 
 namespace janus {
 
-namespace {
+// -- Base64 and hexadecimal
 
-// Base64 and hexadecimal encoding.
+namespace {
 
 // Returns an error if the text has a character outside `alphabet`, or if `is_whole` is false.
 Option<DecodeError> check_digits(std::string_view text, std::string_view alphabet, bool is_whole,
@@ -82,9 +82,9 @@ Result<Bytes, DecodeError> hex_decode(String const& text)
     return Bytes(boost::algorithm::unhex(text.to_std()));
 }
 
-namespace {
+// -- digests, random bytes and UUIDs
 
-// Digests, secure random bytes and UUIDs.
+namespace {
 
 String uuid_of(Bytes bytes, unsigned version)
 {

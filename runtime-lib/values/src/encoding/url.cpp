@@ -12,10 +12,11 @@
 
 #include "values/utf8.hpp"
 
-namespace janus::detail {
+namespace janus {
 
-// URI references as RFC 3986 defines them: their components, and how one is resolved against
-// another. All functions are pure and may be called from any thread.
+// -- URI references
+
+namespace {
 
 /// The components of a URL or of a relative reference, as they were written: nothing is decoded or
 /// normalized. An absent component differs from an empty one, as `/a` differs from `/a?`.
@@ -32,22 +33,6 @@ struct UriReference {
     std::optional<std::string> query;
     std::optional<std::string> fragment;
 };
-
-/// Splits `text` into its components. Returns nothing unless all of `text` matches the grammar of
-/// RFC 3986, section 4.1.
-std::optional<UriReference> parse_uri_reference(std::string_view text);
-
-/// Returns the target of `reference` by the strict algorithm of RFC 3986, section 5.2. `base` must
-/// have a scheme.
-UriReference resolve_uri(UriReference const& base, UriReference reference);
-
-/// Joins the components as in RFC 3986, section 5.3.
-std::string uri_text(UriReference const& uri);
-
-namespace {
-
-// Splits a reference as in appendix B of RFC 3986, and checks each component against the grammar of
-// appendix A. Resolution works on the components as they were written.
 
 constexpr std::string_view uri_letters = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ";
 constexpr std::string_view uri_digits = "0123456789";
@@ -177,8 +162,8 @@ std::string merge_paths(UriReference const& base, std::string const& relative_pa
     return base.path.substr(0, base.path.rfind('/') + 1) + relative_path;
 }
 
-} // namespace
-
+// Splits `text` into its components. Returns nothing unless all of `text` matches the grammar of
+// RFC 3986, section 4.1. It splits as in appendix B, and checks each component by appendix A.
 std::optional<UriReference> parse_uri_reference(std::string_view text)
 {
     UriReference uri;
@@ -203,6 +188,8 @@ std::optional<UriReference> parse_uri_reference(std::string_view text)
     return is_valid ? std::optional(std::move(uri)) : std::nullopt;
 }
 
+// Returns the target of `reference` by the strict algorithm of RFC 3986, section 5.2. `base` must
+// have a scheme.
 UriReference resolve_uri(UriReference const& base, UriReference reference)
 {
     UriReference target = std::move(reference);
@@ -225,6 +212,7 @@ UriReference resolve_uri(UriReference const& base, UriReference reference)
     return target;
 }
 
+// Joins the components as in RFC 3986, section 5.3.
 std::string uri_text(UriReference const& uri)
 {
     std::string text = uri.scheme ? *uri.scheme + ':' : "";
@@ -240,20 +228,11 @@ std::string uri_text(UriReference const& uri)
     return text;
 }
 
-} // namespace janus::detail
-
-namespace janus {
-
-namespace {
-
-// URLs (RFC 3986) and the fields of forms.
-
-using detail::UriReference;
+// -- URLs
 
 bool is_unreserved(char byte)
 {
-    return (byte >= 'a' && byte <= 'z') || (byte >= 'A' && byte <= 'Z') ||
-           (byte >= '0' && byte <= '9') || std::string_view("-._~").find(byte) != std::string::npos;
+    return is_letter_or_digit(byte) || is_among(byte, "-._~");
 }
 
 bool is_beyond_ascii(char byte)
@@ -288,8 +267,7 @@ std::string with_stray_characters_encoded(std::string_view text)
     std::size_t const path =
         has_authority ? std::min(text.find_first_of("/?#", delimiter + 2), text.size()) : 0;
     return std::string(text.substr(0, path)) + percent_encoded(text.substr(path), [](char byte) {
-               return is_beyond_ascii(byte) ||
-                      std::string_view("\"<>[]^`{|}").find(byte) != std::string::npos;
+               return is_beyond_ascii(byte) || is_among(byte, "\"<>[]^`{|}");
            });
 }
 
@@ -322,7 +300,7 @@ std::int64_t default_port(String const& scheme)
 
 Result<UriReference, DecodeError> read_reference(std::string_view text)
 {
-    auto const uri = detail::parse_uri_reference(with_stray_characters_encoded(text));
+    auto const uri = parse_uri_reference(with_stray_characters_encoded(text));
     if (!uri) {
         return url_error({}, "not a URL");
     }
@@ -352,8 +330,7 @@ Result<UriReference, DecodeError> read_absolute(std::string_view text)
 bool is_host_name(std::string_view decoded)
 {
     return !decoded.empty() && std::ranges::all_of(decoded, [](char byte) {
-        return is_unreserved(byte) || is_beyond_ascii(byte) ||
-               std::string_view("!$&'()*+,;=").find(byte) != std::string::npos;
+        return is_unreserved(byte) || is_beyond_ascii(byte) || is_among(byte, "!$&'()*+,;=");
     });
 }
 
@@ -389,7 +366,7 @@ Result<String, DecodeError> url_join(String const& base, String const& reference
     if (from.is_error() || to.is_error()) {
         return from.is_error() ? from.error() : to.error();
     }
-    String joined(detail::uri_text(detail::resolve_uri(*from, *to)));
+    String joined(uri_text(resolve_uri(*from, *to)));
     // `http:g` is kept as RFC 3986 (5.4.2) resolves it, but an authority must be a valid one.
     if (to->authority || !to->scheme) {
         if (auto const url = url_parse(joined); url.is_error()) {

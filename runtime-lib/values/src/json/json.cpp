@@ -325,6 +325,8 @@ bool are_equal_nodes(JsonNode const& a, JsonNode const& b)
 
 } // namespace
 
+constinit ErrorCodec const type_info<JsonError>::codec = error_codec<JsonError>();
+
 Result<JsonValue, JsonError> JsonValue::parse(std::string_view text)
 {
     std::size_t read = 0;
@@ -519,17 +521,9 @@ std::string indented_json(std::string_view compact)
     return out;
 }
 
-} // namespace detail
-
-constinit ErrorCodec const type_info<JsonError>::codec = error_codec<JsonError>();
-
-} // namespace janus
-
-namespace janus::detail {
+// -- the names and the fields of typed values
 
 namespace {
-
-// The parts of writing JSON that do not depend on the C++ type of a value.
 
 std::string name_of_enum_value(void const* value, WireType const& type)
 {
@@ -653,4 +647,6 @@ bool JsonFields::end_pass()
     return false;
 }
 
-} // namespace janus::detail
+} // namespace detail
+
+} // namespace janus

@@ -172,9 +172,9 @@ i128 JsonPlace::integer(std::size_t bytes, bool is_signed) const
     return bytes == 8 && is_signed ? writable(static_cast<std::int64_t>(number)) : number;
 }
 
-namespace {
+// -- times and 128-bit integers, for which JSON has no exact form
 
-// The values that JSON has no exact form for: times and 128-bit integers.
+namespace {
 
 constexpr std::int64_t nanoseconds_per_millisecond = 1'000'000;
 constexpr std::size_t millisecond_decimals = 6;
@@ -316,9 +316,9 @@ Duration JsonPlace::duration() const
     return nanoseconds(static_cast<std::int64_t>(*count));
 }
 
-namespace {
+// -- typed values
 
-// Decodes JSON into a value of any type, through its WireType.
+namespace {
 
 template <class T> void assign_decoded(void* into, T value)
 {

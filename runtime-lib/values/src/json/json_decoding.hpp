@@ -1,4 +1,6 @@
 #pragma once
+// JsonPlace is a JSON value that is being decoded, and reports where in its document an error is.
+// The functions that decode it reach the parts of a value through its WireType.
 
 #include <span>
 
@@ -24,7 +26,6 @@ protected:
     ~ApiRules() = default;
 };
 
-// JsonPlace is a JSON value that is being decoded, and reports where in its document an error is.
 // A JSON value with its path from the root, for error messages. The methods throw DecodeError.
 struct JsonPlace {
     JsonValue value;

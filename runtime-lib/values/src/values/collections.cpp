@@ -13,6 +13,8 @@
 
 namespace janus::detail {
 
+// -- the journal
+
 struct Journal::Notes {
     std::uint64_t baseline = 0;
     Number front = 0;
@@ -101,6 +103,8 @@ void ArrayHeader::set_journal(Journal given) noexcept
         count.store(journaled | 1, std::memory_order_relaxed);
     }
 }
+
+// -- hash functions
 
 namespace {
 

@@ -37,15 +37,6 @@ template <class E> auto* maybe_executed_field(E& error)
     return field;
 }
 
-// Returns whether a file belongs to any part of the runtime library, however its folders nest.
-constexpr bool is_runtime_file(std::string_view file)
-{
-    std::size_t const root = file.find("runtime-lib/");
-    return root != file.npos &&
-           (file.find("/src/", root) != file.npos || file.find("/include/", root) != file.npos);
-}
-static_assert(is_runtime_file(__FILE__), "errors would be reported at places in the runtime");
-
 } // namespace
 
 bool AskError::is_refusal() const
@@ -96,7 +87,31 @@ String ExitReason::to_text() const
     return String(case_name(*this));
 }
 
+IoError IoError::from_errno(int number)
+{
+    switch (number) {
+    case ENOENT:
+        return {NotFound{}};
+    case EACCES:
+    case EPERM:
+    case EROFS:
+        return {Denied{}};
+    case EEXIST:
+        return {AlreadyExists{}};
+    case EISDIR:
+        return {IsDirectory{}};
+    case ENOTDIR:
+        return {NotADirectory{}};
+    case ENOTEMPTY:
+        return {NotEmpty{}};
+    default:
+        return {Other{String(std::generic_category().message(number))}};
+    }
+}
+
 namespace detail {
+
+// -- the texts of failures
 
 std::string error_details(Error const& error)
 {
@@ -138,45 +153,6 @@ void panic_no_error(std::source_location where)
     throw Panic("P005", "`error` of a success", where);
 }
 
-std::source_location place_in_program(std::source_location where, std::source_location here,
-                                      std::string_view header)
-{
-    std::string_view const file = where.file_name();
-    // A program includes the installed headers, which are all in the folder of `header`.
-    bool const ours = is_runtime_file(file) ||
-                      file.starts_with(header.substr(0, header.rfind('/') + 1)) ||
-                      file.find("/include/c++/") != std::string_view::npos;
-    return ours ? here : where;
-}
-
-} // namespace detail
-
-IoError IoError::from_errno(int number)
-{
-    switch (number) {
-    case ENOENT:
-        return {NotFound{}};
-    case EACCES:
-    case EPERM:
-    case EROFS:
-        return {Denied{}};
-    case EEXIST:
-        return {AlreadyExists{}};
-    case EISDIR:
-        return {IsDirectory{}};
-    case ENOTDIR:
-        return {NotADirectory{}};
-    case ENOTEMPTY:
-        return {NotEmpty{}};
-    default:
-        return {Other{String(std::generic_category().message(number))}};
-    }
-}
-
-} // namespace janus
-
-namespace janus::detail {
-
 namespace {
 
 std::string readable_name(std::type_info const& type)
@@ -204,11 +180,26 @@ std::string text_of_foreign_exception()
     return text;
 }
 
-} // namespace janus::detail
+bool may_contain_password(std::string_view text)
+{
+    // An IPv6 range such as fd00::/8 is not the beginning of a URL.
+    String const lower = String(text).to_ascii_lowercase().replace("::/", "");
+    return lower.contains("@") || lower.contains(":/") || lower.contains("passw") ||
+           lower.contains("pwd");
+}
 
-namespace janus {
+// -- places in the source
 
 namespace {
+
+// Returns whether a file belongs to any part of the runtime library, however its folders nest.
+constexpr bool is_runtime_file(std::string_view file)
+{
+    std::size_t const root = file.find("runtime-lib/");
+    return root != file.npos &&
+           (file.find("/src/", root) != file.npos || file.find("/include/", root) != file.npos);
+}
+static_assert(is_runtime_file(__FILE__), "errors would be reported at places in the runtime");
 
 struct KnownHeader {
     std::string_view header;
@@ -242,13 +233,16 @@ std::vector<KnownHeader>& known_headers()
 
 } // namespace
 
-HeaderLines::HeaderLines(char const* header, char const* source,
-                         std::initializer_list<std::pair<int, int>> lines)
+std::source_location place_in_program(std::source_location where, std::source_location here,
+                                      std::string_view header)
 {
-    known_headers().push_back({header, source, lines});
+    std::string_view const file = where.file_name();
+    // A program includes the installed headers, which are all in the folder of `header`.
+    bool const ours = is_runtime_file(file) ||
+                      file.starts_with(header.substr(0, header.rfind('/') + 1)) ||
+                      file.find("/include/c++/") != std::string_view::npos;
+    return ours ? here : where;
 }
-
-namespace detail {
 
 std::string place_text(std::source_location where)
 {
@@ -282,16 +276,10 @@ std::string at_place(std::source_location where)
 
 } // namespace detail
 
-} // namespace janus
-
-namespace janus::detail {
-
-bool may_contain_password(std::string_view text)
+HeaderLines::HeaderLines(char const* header, char const* source,
+                         std::initializer_list<std::pair<int, int>> lines)
 {
-    // An IPv6 range such as fd00::/8 is not the beginning of a URL.
-    String const lower = String(text).to_ascii_lowercase().replace("::/", "");
-    return lower.contains("@") || lower.contains(":/") || lower.contains("passw") ||
-           lower.contains("pwd");
+    detail::known_headers().push_back({header, source, lines});
 }
 
-} // namespace janus::detail
+} // namespace janus

@@ -10,8 +10,6 @@
 
 namespace janus::detail {
 
-// How reports of a failure describe an error.
-
 /// Returns the text of an open error, or a declared error with its fields, such as `Failed { why:
 /// "no such folder" }`. Returns an empty string if the error has only a name.
 std::string error_details(Error const& error);
@@ -19,23 +17,16 @@ std::string error_details(Error const& error);
 /// Returns the name, followed by the details if there are any, without repeating the name.
 std::string error_with_details(Error const& error);
 
-// Describes C++ exceptions that the runtime did not throw. Any thread may use it.
-
-// Returns the type and message of the exception being handled, such as `std::runtime_error: oops`.
+/// Describes the C++ exception that is being handled, as in `std::runtime_error: oops`.
 std::string text_of_foreign_exception();
 
-// Formats source locations like `till.jan:12`. A location in a generated header is mapped to its
-// Janus source. Any thread may use it.
-
+/// Formats a place like `till.jan:12`. A place in a generated header is mapped to its Janus source.
 std::string place_text(std::source_location where);
+std::string place_text(std::string_view file, int line);
 /// Returns false for an unknown place, and for one in the runtime or the standard library.
 bool is_in_program(std::source_location where);
-std::string place_text(std::string_view file, int line);
-
-// Returns ` at till.jan:12`, or an empty string if the location is unknown or inside the runtime.
+/// Returns ` at till.jan:12`, or an empty string if the location is unknown or inside the runtime.
 std::string at_place(std::source_location where);
-
-// Keeps passwords out of messages.
 
 /// Returns whether `text` may contain a URL or a connection string with a password, or a piece of
 /// one. A message must not quote such text.

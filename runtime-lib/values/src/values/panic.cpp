@@ -81,12 +81,6 @@ void panic_conflicting_writes(std::source_location where)
                 where);
 }
 
-} // namespace detail
-
-} // namespace janus
-
-namespace janus::detail {
-
 void panic_overflow(char const* operation, std::source_location where)
 {
     throw Panic("P002", fmt::format("integer overflow in '{}'", operation), where);
@@ -122,4 +116,6 @@ double float_power(double base, double exponent)
     return std::pow(base, exponent);
 }
 
-} // namespace janus::detail
+} // namespace detail
+
+} // namespace janus

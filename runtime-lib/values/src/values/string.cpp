@@ -21,6 +21,8 @@
 
 namespace janus {
 
+// -- storage
+
 struct String::Buffer {
     std::atomic<std::size_t> count{1};
     std::size_t capacity = 0;
@@ -129,6 +131,8 @@ String& String::operator+=(std::string_view tail)
     adopt(made, size);
     return *this;
 }
+
+// -- methods
 
 namespace {
 

@@ -157,6 +157,8 @@ void write_bytes(std::string& out, std::string_view bytes)
     out += '"';
 }
 
+// -- format specifiers
+
 namespace {
 
 struct Spec {

@@ -9,9 +9,6 @@
 
 namespace janus::detail {
 
-// Strict UTF-8 decoding, which rejects overlong forms, surrogates and values above U+10FFFF. The
-// functions are pure.
-
 struct Decoded {
     char32_t character; // U+FFFD if the bytes are not valid UTF-8
     std::size_t size;   // bytes taken, at least 1
@@ -24,8 +21,6 @@ Decoded decode_utf8(std::string_view text) noexcept;
 bool is_utf8(std::string_view text) noexcept;
 // Returns the text with U+FFFD in place of each invalid byte.
 std::string as_utf8(std::string_view text);
-
-// Writes the strings of JSON. Any thread may call these functions.
 
 /// Selects how a control character such as a newline is written. The columns of stored rows use
 /// `numeric`, because their bytes must not differ between versions.

@@ -88,6 +88,8 @@ void Viewing::leave(std::size_t size) noexcept
     }
 }
 
+// -- destroying deeply nested values without recursion
+
 thread_local constinit int shared_drop_depth = 0;
 
 namespace {

@@ -7,9 +7,10 @@
 
 namespace janus::detail {
 
-// Finds the hint of an AskError, which a reply carries beside the encoded error.
+namespace {
 
-/// Returns null if the case of the error has no hint. `Error` is `AskError`, which may be const.
+// Returns the hint that a reply carries beside the encoded error, or null if the case of the error
+// has none. `Error` is `AskError`, which may be const.
 template <class Error> auto* hint_of(Error& error)
 {
     auto* const crashed = get_if<AskError::ActorCrashed>(&error.value);
@@ -18,6 +19,10 @@ template <class Error> auto* hint_of(Error& error)
            : storage != nullptr ? &storage->is_permanent.value
                                 : nullptr;
 }
+
+} // namespace
+
+// -- callers on this node
 
 bool RemoteCall::reply(std::string_view bytes, ReferenceTable& table)
 {
@@ -60,6 +65,8 @@ void RemoteCall::release(AskError const& reason) noexcept
     drop_sender(*std::exchange(slot_, nullptr));
     current().drop_reason = outer;
 }
+
+// -- callers on another node
 
 namespace {
 

@@ -1,8 +1,6 @@
 #pragma once
-// ReferenceTable translates the references in messages to and from one other node. Actors and
-// callers cannot be sent, so a message contains names that the table on each side resolves. The
-// codec calls the table on the thread that encodes or decodes, but `send_reply` may be called on
-// any thread. A table outlives every `Reply` that was decoded with it.
+// The references in messages between nodes. Actors and callers cannot be sent, so a message
+// contains names for actors and numbers for calls, which a ReferenceTable on each side resolves.
 
 #include <cstdint>
 #include <string>
@@ -22,7 +20,6 @@
 namespace janus::detail {
 
 struct EncodedReply;
-struct ReplySlot;
 
 // Identifies an actor or a grain on the wire.
 struct ActorName {
@@ -45,6 +42,9 @@ struct ActorName {
     }
 };
 
+// Translates the references in the messages to and from one other node. The codec calls the table
+// on the thread that encodes or decodes, but `send_reply` may be called on any thread. A table
+// outlives every `Reply` that was decoded with it.
 class ReferenceTable {
 public:
     // Returns the id by which other nodes know this node.
@@ -157,10 +157,9 @@ public:
     bool was_used = false;
 };
 
-// Represents callers on another node. A `Reply` that was received from that node completes an
-// ordinary slot, whose listener sends the result back. These functions may be called on any thread.
-
-// Returns a new slot with one sender reference. The request's handler may add an owner reference.
+// Returns a new slot for a caller on another node, whose listener sends the result back. The slot
+// has one sender reference, and the request's handler may add an owner reference. Any thread may
+// call this function and the next.
 ReplySlot* open_remote_caller(std::uint64_t call, ReplyWireType const& type, ReferenceTable& table);
 
 // Releases a call for which no slot was opened. It fails unless its `Reply` has other copies.

@@ -160,11 +160,7 @@ void log_type_differences(Log& log, std::string_view other_node,
     }
 }
 
-} // namespace detail
-
-} // namespace janus
-
-namespace janus::detail {
+// -- actor types
 
 namespace {
 
@@ -244,4 +240,6 @@ DecodedArguments decode_arguments(ActorType const& type, std::string_view bytes,
     return {std::move(arguments), {}};
 }
 
-} // namespace janus::detail
+} // namespace detail
+
+} // namespace janus

@@ -1,4 +1,7 @@
 #pragma once
+// The registries of the message types that this program can receive from other nodes, and of the
+// actor types that other nodes may start here. Types register before `main`, and any thread may
+// look them up.
 
 #include <cstdint>
 #include <string>
@@ -14,11 +17,11 @@
 
 namespace janus::detail {
 
-// The registry of the message types that this program can receive from other nodes, which are all
-// that its modules declare. Types register before `main`, and any thread may look them up.
-
 // The functions below take the types of one node, which are null for all types of the process.
 struct ProgramTypes;
+class ReferenceTable;
+
+// -- message types
 
 // Returns the present and former names of a type, one on each line. A message carries all of them,
 // so that a renamed type is understood both by older and by newer versions of the program.
@@ -43,12 +46,9 @@ std::uint64_t message_type_digest(ProgramTypes const* types = nullptr);
 void log_type_differences(Log& log, std::string_view other_node,
                           List<MessageTypeEntry> const& theirs, ProgramTypes const* types);
 
-class ReferenceTable;
+// -- actor types and their arguments
 
-// The registry of the actor types that other nodes may start on this node, and the encoding of
-// their arguments. Types register before `main`, and any thread may look them up.
-
-// Returns the types of one node, sorted by signature. `types` is null for all of the process.
+// Returns the types of one node, sorted by signature.
 std::vector<ActorType const*> actor_types(ProgramTypes const* types);
 // Returns null if the node has no type with this signature.
 ActorType const* find_actor_type(std::string_view signature, ProgramTypes const* types);

@@ -16,7 +16,11 @@
 
 namespace janus::detail {
 
+// -- writing
+
 namespace {
+
+constexpr std::string_view cannot_travel = "holds something that cannot leave its node";
 
 // Returns the integer as it is encoded, which is in zigzag form for a signed type.
 u128 encoded_integer(void const* place, WireType const& type)
@@ -95,7 +99,7 @@ WireKind ValueWriter::write_value(void const* value, WireType const& type)
 {
     switch (type.form) {
     case WireForm::none:
-        fail("holds something that cannot leave its node");
+        fail(cannot_travel);
         return WireKind::null;
     case WireForm::boolean:
     case WireForm::integer:
@@ -281,9 +285,10 @@ void ValueWriter::finish()
     }
 }
 
+// -- reading
+
 namespace {
 
-constexpr std::string_view cannot_travel = "holds something that cannot leave its node";
 constexpr std::string_view unknown_case = "is a case that the program does not know";
 
 template <class T> bool store(void* place, T value)

@@ -1,4 +1,6 @@
 #pragma once
+// The codec for messages. It reaches the parts of a value through its WireType, and has the format
+// of StateWriter.
 
 #include <algorithm>
 #include <cstddef>
@@ -16,9 +18,8 @@
 #include "wire/references.hpp"
 #include "wire/required_fields.hpp"
 
-namespace janus::detail::wire_field {
-
 // The fields of an encoded message or reply. A name such as "#1" stands for the literal tag 1.
+namespace janus::detail::wire_field {
 
 inline constexpr std::string_view content = "#1";
 inline constexpr std::string_view error = "#2"; // in a reply, instead of the content
@@ -40,9 +41,8 @@ inline constexpr std::string_view required = "#12"; // see `RequiredFields`
 
 namespace janus::detail {
 
-// Size limits for messages and replies. The sender enforces the same limits as the receiver, so
-// that it never sends what would be refused.
-
+// The sender of a message or a reply enforces the same limits as the receiver, so that it never
+// sends what would be refused.
 inline constexpr std::size_t max_message_bytes = std::size_t{64} << 20;
 inline constexpr std::string_view too_large = "is larger than 64 MiB";
 

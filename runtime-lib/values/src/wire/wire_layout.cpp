@@ -239,6 +239,8 @@ Layout layout_of_type(WireMessage const& message)
     return walk.finish();
 }
 
+// -- the layouts of stored values
+
 namespace {
 
 constexpr std::uint32_t value_layout_tag = field_tag(wire_field::layout);
@@ -342,6 +344,8 @@ std::string find_misread_part(std::string_view bytes, void const* value, WireTyp
     auto const conflict = find_conflict(*stored, own, LayoutUse::message);
     return conflict ? conflict->text() : std::string();
 }
+
+// -- hashes
 
 void TypeHash::add(std::string_view text)
 {

@@ -1,5 +1,6 @@
 #pragma once
-// Derives layouts from the types that the message codec uses. Any thread may call these functions.
+// Derives layouts from the types that the message codec uses, stores them with values, and hashes
+// them. Any thread may call these functions.
 
 #include <cstdint>
 #include <string>
@@ -19,28 +20,13 @@ Layout layout_of_value(void const* value, WireType const& type);
 Layout layout_of_type(void (*show)(PartVisitor& visitor));
 Layout layout_of_type(WireMessage const& message);
 
-struct WireType;
-
-// Adds a layout to a message, a reply or an error that is stored, so that a later version of the
-// program does not read it as another type. The layout covers only the parts that the value has.
-
-/// Appends the layout of `value` to `bytes`, which are its encoding.
+/// Appends `layout_of_value` to `bytes`, which encode a message, a reply or an error that is
+/// stored, so that a later version of the program does not read them as another type.
 void append_value_layout(std::string& bytes, void const* value, WireType const& type);
 
 /// Returns why `value`, which was decoded from `bytes`, is not what their writer meant, and must be
 /// discarded. Returns an empty string if the types agree, or if the bytes have no layout.
 std::string find_misread_part(std::string_view bytes, void const* value, WireType const& type);
-
-} // namespace janus::detail
-
-namespace janus {
-class WireMessage;
-// Hashes the wire layout of a message type: its cases and the names and types of its fields,
-// recursively. The hash is the same on every machine. It may be computed on any thread.
-
-} // namespace janus
-
-namespace janus::detail {
 
 // A 64-bit FNV-1a hash.
 class TypeHash {
@@ -53,6 +39,8 @@ private:
     std::uint64_t value_ = 14695981039346656037u;
 };
 
+/// Hashes the cases of a message type and the names and types of its fields, recursively. The hash
+/// is the same on every machine.
 std::uint64_t hash_of_fields(WireMessage const& type);
 
 } // namespace janus::detail

@@ -122,29 +122,6 @@ std::size_t footprint_of(void const* value, WireType const& type)
     return footprint_within(value, type, budget);
 }
 
-namespace {
-
-class BoxCheck final : public PartVisitor {
-public:
-    void field(std::string_view, void* value, WireType const& type) override
-    {
-        element(value, type);
-    }
-    bool element(void* value, WireType const& type) override
-    {
-        if (type.form == WireForm::wrapper && type.count(value) == 0) {
-            found = true;
-        } else if (type.form == WireForm::record || type.form == WireForm::sum) {
-            type.show(value, *this);
-        }
-        return true;
-    }
-
-    bool found = false;
-};
-
-} // namespace
-
 bool declares_default(FieldDefaults const& defaults, std::size_t case_index, std::string_view name)
 {
     std::string_view const owner = defaults.cases.empty() ? "" : defaults.cases[case_index];
@@ -159,9 +136,22 @@ bool declares_default(FieldDefaults const& defaults, std::size_t case_index, std
 
 bool has_empty_box(void* value, WireType const& type)
 {
-    BoxCheck boxes;
-    boxes.element(value, type);
-    return boxes.found;
+    if (type.form == WireForm::wrapper) {
+        return type.count(value) == 0;
+    }
+    struct Search final : PartVisitor {
+        void field(std::string_view, void* part, WireType const& its_type) override
+        {
+            found = found || has_empty_box(part, its_type);
+        }
+        bool element(void*, WireType const&) override { return true; }
+
+        bool found = false;
+    } search;
+    if (type.form == WireForm::record || type.form == WireForm::sum) {
+        type.show(value, search);
+    }
+    return search.found;
 }
 
 } // namespace janus::detail

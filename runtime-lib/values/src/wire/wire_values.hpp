@@ -149,9 +149,6 @@ void store_bits(void* value, std::size_t size, u128 bits);
 /// Returns what `janus::footprint` returns for the value.
 std::size_t footprint_of(void const* value, WireType const& type);
 
-// Decides whether a field that is missing from a message can keep its initial value. Any thread may
-// call these functions.
-
 // Returns whether the declaration of a record, or of one case of a sum, gives the field a default.
 bool declares_default(FieldDefaults const& defaults, std::size_t case_index, std::string_view name);
 

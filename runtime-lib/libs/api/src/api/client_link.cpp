@@ -10,6 +10,8 @@
 
 namespace janus::detail {
 
+// -- the usage of callers
+
 namespace {
 
 // Decoding this many bytes costs about as much as serving a small request.
@@ -102,6 +104,8 @@ std::size_t CallerLimits::caller_count()
     LockGuard const guard(lock_);
     return callers_.size();
 }
+
+// -- the sending end of a WebSocket
 
 namespace {
 

@@ -1,8 +1,6 @@
 #pragma once
-// ClientLink is the sending end of one WebSocket, which the socket's actor shares with the feeds of
-// its subscriptions. It limits the frames that the client has not acknowledged, because a browser
-// reads whatever arrives. It also holds the frames of subscriptions back while the credentials may
-// have expired. Any thread may use it.
+// What `http_api` keeps for its clients on one node: the usage of each caller, and the sending end
+// of each WebSocket.
 
 #include <atomic>
 #include <deque>
@@ -61,6 +59,10 @@ enum ApiCloseCode : std::int64_t {
     close_unauthenticated = 4'401
 };
 
+// ClientLink is the sending end of one WebSocket, which the socket's actor shares with the feeds of
+// its subscriptions. It limits the frames that the client has not acknowledged, because a browser
+// reads whatever arrives. It also holds the frames of subscriptions back while the credentials may
+// have expired. Any thread may use it.
 class ClientLink {
 public:
     struct Subscription {

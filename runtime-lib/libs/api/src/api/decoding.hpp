@@ -1,6 +1,7 @@
 #pragma once
-// Decodes what a client sends: HTTP requests and the frames of a WebSocket. These functions use no
-// actor and no grain, and throw ApiFailure for any input that they refuse.
+// Decodes what a client sends: HTTP requests, the frames of a WebSocket, and the JSON arguments in
+// both. These functions use no actor and no grain. Unless they say otherwise, they throw ApiFailure
+// for any input that they refuse.
 
 #include <variant>
 
@@ -11,8 +12,6 @@
 #include "json/json_decoding.hpp"
 
 namespace janus::detail {
-
-// Turns the JSON arguments of a request into a message.
 
 /// Makes a message without its callers and its reply. Throws DecodeError or ValueTooLarge.
 OwnedEnvelope read_api_arguments(ApiCase const& api_case, JsonPlace const& arguments);

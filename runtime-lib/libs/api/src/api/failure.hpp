@@ -1,5 +1,6 @@
 #pragma once
-// ApiFailure is what a client gets instead of a value. The front end throws it.
+// ApiFailure is what a client gets instead of a value. The front end throws it, and RefusalLog
+// reports it to the operator.
 
 #include <map>
 

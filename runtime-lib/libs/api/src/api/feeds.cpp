@@ -196,6 +196,10 @@ std::size_t Feeds::count()
     return feeds_.size();
 }
 
+// -- the viewers of a feed
+
+namespace {
+
 /// Counts against the memory budget of the node until it is destroyed.
 class RetainedBytes {
 public:
@@ -223,14 +227,10 @@ private:
     ApiMetrics& metrics_;
 };
 
-namespace {
-
 // A client that has lost its connection is usually back long before this time has passed.
 constexpr Duration max_absence = seconds(30);
 // An estimate for the actor and the poll of a feed, so that small views count too.
 constexpr std::size_t feed_overhead_bytes = 2'048;
-
-} // namespace
 
 // Audience holds the viewers of one feed, and the value that each of them has. It sends each viewer
 // the difference to the latest value. Only the feed's actor uses it.
@@ -357,8 +357,8 @@ public:
         return none;
     }
 
-    /// Tells the viewers that the grain is unreachable, and why if that is known.
-    // A blocked viewer must wait for the next poll too, because a data frame would make it live.
+    /// Tells the viewers that the grain is unreachable, and why if that is known. A blocked viewer
+    /// must wait for the next poll too, because a data frame would make it live.
     void mark_stale(Option<ApiFailure> const& reason)
     {
         for (auto& [number, viewer] : viewers_) {
@@ -633,9 +633,7 @@ private:
     bool needs_fresh_value_ = false;
 };
 
-namespace {
-
-// The actor of a feed, which keeps one poll in flight while the feed has viewers.
+// -- the actor of a feed
 
 // A display shows no more than this, and a busy grain thus merges its changes.
 constexpr Duration min_poll_interval = milliseconds(25);
@@ -644,6 +642,7 @@ constexpr Duration max_poll_backoff = milliseconds(500);
 // A migration is over long before the viewers are told.
 constexpr Duration time_until_stale = seconds(1);
 
+// Keeps one poll in flight while the feed has viewers.
 class FeedActor {
 public:
     FeedActor(std::shared_ptr<Feeds> feeds, std::shared_ptr<Feed> feed)
@@ -651,9 +650,45 @@ public:
     {}
     FeedActor(FeedActor const&) = delete;
     FeedActor& operator=(FeedActor const&) = delete;
-    ~FeedActor();
 
-    Behaviour run(Mailbox<std::int64_t>& inbox);
+    // The node is stopping, unless the feed has closed itself.
+    ~FeedActor()
+    {
+        feeds_->try_close(*feed_, true);
+        for (FeedCommand const& command : feed_->take_commands()) {
+            if (auto const* const joining = std::get_if<FeedCommand::Join>(&command.action)) {
+                joining->link->fail(joining->id, command.viewer,
+                                    ApiFailure::of_ask(AskError{AskError::ActorDead{}}));
+            }
+        }
+    }
+
+    Behaviour run(Mailbox<std::int64_t>& inbox)
+    {
+        Cell& cell = inbox.cell();
+        feed_->attach(cell);
+        grain_ = address_of_target(feed_->target);
+        for (;;) {
+            audience_.handle_commands();
+            continue_polling(cell);
+            audience_.enforce_budget();
+            Option<Duration> const absence = audience_.expire_departed();
+            if (!absence || has_ended(absence_)) {
+                absence_.reset();
+            }
+            if (absence && !absence_) {
+                absence_.emplace(cell, *absence);
+            }
+            if (!audience_.has_viewers() && !absence &&
+                !runtime_.should_inject(bugs::keeps_unused_feed) &&
+                feeds_->try_close(*feed_, false)) {
+                co_return;
+            }
+            spend_message(cell);
+            ConditionWait next(cell, message_wait, [this] { return has_work(); });
+            co_await next;
+        }
+    }
 
 private:
     // An `Asking` cannot be moved.
@@ -672,10 +707,94 @@ private:
     {
         return timer && timer->has_ended();
     }
-    bool has_work() const;
-    void continue_polling(Cell& cell);
-    void begin_poll(Cell& cell);
-    void end_poll();
+
+    bool has_work() const
+    {
+        return feed_->has_commands() || (poll_ && poll_->asking.await_ready()) ||
+               has_ended(pause_) || has_ended(watchdog_) || has_ended(stale_) ||
+               has_ended(absence_);
+    }
+
+    // A poll without a version is never abandoned, so a stream of new viewers cannot starve the
+    // others.
+    void continue_polling(Cell& cell)
+    {
+        bool const has_timed_out =
+            has_ended(watchdog_) && front_end_time() - polled_at_ >= Poll::timeout;
+        if (poll_ && (poll_->asking.await_ready() || has_timed_out)) {
+            end_poll();
+        }
+        if (has_ended(stale_)) {
+            stale_.reset();
+            // A poll that waits for the store has not failed, so the last failure may be out of
+            // date.
+            Option<ApiFailure> const outage = !last_failure_ || last_failure_->is_transient()
+                                                  ? ApiFailure::of_store_outage()
+                                                  : none;
+            audience_.mark_stale(outage ? outage : last_failure_);
+        }
+        for (std::optional<Countdown>* const timer : {&pause_, &watchdog_}) {
+            if (has_ended(*timer)) {
+                timer->reset();
+            }
+        }
+        if (!audience_.has_viewers()) {
+            poll_.reset();
+            stale_.reset();
+            return;
+        }
+        if (audience_.needs_fresh_value()) {
+            version_ = {};
+            if (poll_ && poll_->may_be_kept) {
+                poll_.reset();
+            }
+        }
+        if (!poll_ && !pause_ && audience_.has_reader()) {
+            begin_poll(cell);
+        }
+        if (poll_ && !watchdog_) {
+            watchdog_.emplace(cell,
+                              std::max(polled_at_ + Poll::timeout - front_end_time(), Duration()));
+        }
+    }
+
+    void begin_poll(Cell& cell)
+    {
+        Duration const now = front_end_time();
+        if (now < next_poll_at_) {
+            pause_.emplace(cell, next_poll_at_ - now);
+            return;
+        }
+        polled_at_ = now;
+        next_poll_at_ = now + min_poll_interval;
+        if (version_.activation == 0 && !stale_) {
+            stale_.emplace(cell, time_until_stale);
+        }
+        poll_.emplace(grain_, ApiPoll{.callers = audience_.begin_poll(),
+                                      .message = feed_->target.message,
+                                      .version = version_,
+                                      .is_subscription = true,
+                                      .is_local = true,
+                                      .arguments = feed_->target.arguments});
+    }
+
+    void end_poll()
+    {
+        Result<PollReply> const reply = poll_->asking.await_resume();
+        poll_.reset();
+        last_failure_ =
+            reply.is_ok() ? audience_.end_poll(*reply) : ApiFailure::of_ask(reply.error());
+        if (!last_failure_) {
+            version_ = reply->version;
+            backoff_.reset();
+            stale_.reset();
+        } else {
+            last_failure_->maybe_executed = false;
+            version_ = {};
+            next_poll_at_ =
+                std::max(next_poll_at_, front_end_time() + backoff_.next(runtime_.random()));
+        }
+    }
 
     Runtime& runtime_ = current_runtime();
     std::shared_ptr<Feeds> const feeds_;
@@ -693,127 +812,6 @@ private:
     std::optional<Countdown> stale_;    // runs while a poll without a version has no reply
     std::optional<Countdown> absence_;  // until the first departed viewer expires
 };
-
-// The node is stopping, unless the feed has closed itself.
-FeedActor::~FeedActor()
-{
-    feeds_->try_close(*feed_, true);
-    for (FeedCommand const& command : feed_->take_commands()) {
-        if (auto const* const joining = std::get_if<FeedCommand::Join>(&command.action)) {
-            joining->link->fail(joining->id, command.viewer,
-                                ApiFailure::of_ask(AskError{AskError::ActorDead{}}));
-        }
-    }
-}
-
-bool FeedActor::has_work() const
-{
-    return feed_->has_commands() || (poll_ && poll_->asking.await_ready()) || has_ended(pause_) ||
-           has_ended(watchdog_) || has_ended(stale_) || has_ended(absence_);
-}
-
-Behaviour FeedActor::run(Mailbox<std::int64_t>& inbox)
-{
-    Cell& cell = inbox.cell();
-    feed_->attach(cell);
-    grain_ = address_of_target(feed_->target);
-    for (;;) {
-        audience_.handle_commands();
-        continue_polling(cell);
-        audience_.enforce_budget();
-        Option<Duration> const absence = audience_.expire_departed();
-        if (!absence || has_ended(absence_)) {
-            absence_.reset();
-        }
-        if (absence && !absence_) {
-            absence_.emplace(cell, *absence);
-        }
-        if (!audience_.has_viewers() && !absence &&
-            !runtime_.should_inject(bugs::keeps_unused_feed) && feeds_->try_close(*feed_, false)) {
-            co_return;
-        }
-        spend_message(cell);
-        ConditionWait next(cell, message_wait, [this] { return has_work(); });
-        co_await next;
-    }
-}
-
-// A poll without a version is never abandoned, so a stream of new viewers cannot starve the others.
-void FeedActor::continue_polling(Cell& cell)
-{
-    bool const has_timed_out =
-        has_ended(watchdog_) && front_end_time() - polled_at_ >= Poll::timeout;
-    if (poll_ && (poll_->asking.await_ready() || has_timed_out)) {
-        end_poll();
-    }
-    if (has_ended(stale_)) {
-        stale_.reset();
-        // A poll that waits for the store has not failed, so the last failure may be out of date.
-        Option<ApiFailure> const outage =
-            !last_failure_ || last_failure_->is_transient() ? ApiFailure::of_store_outage() : none;
-        audience_.mark_stale(outage ? outage : last_failure_);
-    }
-    for (std::optional<Countdown>* const timer : {&pause_, &watchdog_}) {
-        if (has_ended(*timer)) {
-            timer->reset();
-        }
-    }
-    if (!audience_.has_viewers()) {
-        poll_.reset();
-        stale_.reset();
-        return;
-    }
-    if (audience_.needs_fresh_value()) {
-        version_ = {};
-        if (poll_ && poll_->may_be_kept) {
-            poll_.reset();
-        }
-    }
-    if (!poll_ && !pause_ && audience_.has_reader()) {
-        begin_poll(cell);
-    }
-    if (poll_ && !watchdog_) {
-        watchdog_.emplace(cell,
-                          std::max(polled_at_ + Poll::timeout - front_end_time(), Duration()));
-    }
-}
-
-void FeedActor::begin_poll(Cell& cell)
-{
-    Duration const now = front_end_time();
-    if (now < next_poll_at_) {
-        pause_.emplace(cell, next_poll_at_ - now);
-        return;
-    }
-    polled_at_ = now;
-    next_poll_at_ = now + min_poll_interval;
-    if (version_.activation == 0 && !stale_) {
-        stale_.emplace(cell, time_until_stale);
-    }
-    poll_.emplace(grain_, ApiPoll{.callers = audience_.begin_poll(),
-                                  .message = feed_->target.message,
-                                  .version = version_,
-                                  .is_subscription = true,
-                                  .is_local = true,
-                                  .arguments = feed_->target.arguments});
-}
-
-void FeedActor::end_poll()
-{
-    Result<PollReply> const reply = poll_->asking.await_resume();
-    poll_.reset();
-    last_failure_ = reply.is_ok() ? audience_.end_poll(*reply) : ApiFailure::of_ask(reply.error());
-    if (!last_failure_) {
-        version_ = reply->version;
-        backoff_.reset();
-        stale_.reset();
-    } else {
-        last_failure_->maybe_executed = false;
-        version_ = {};
-        next_poll_at_ =
-            std::max(next_poll_at_, front_end_time() + backoff_.next(runtime_.random()));
-    }
-}
 
 } // namespace
 

@@ -22,10 +22,9 @@
 
 namespace janus::detail {
 
-namespace {
+// -- the grain types with exposed cases
 
-// The list of grain types with exposed cases. The component is registered here too, so that it is
-// linked with exactly those programs that have such a type.
+namespace {
 
 constinit std::atomic<ApiTypeRegistration const*> last_api_type{nullptr};
 
@@ -51,6 +50,8 @@ private:
 
 } // namespace
 
+// The component is registered in this file, so that it is linked with exactly those programs that
+// have a type with exposed cases.
 JANUS_COMPONENT(api)
 {
     add_part_kind(calls_kind());
@@ -74,6 +75,8 @@ ApiType const* find_api_type(GrainType const& grain)
     }
     return known != nullptr ? &known->type : nullptr;
 }
+
+// -- the steps that HTTP and WebSocket have in common
 
 namespace {
 
@@ -180,9 +183,9 @@ Address address_of_target(ApiTarget const& target)
     return find_grain(current_runtime(), target.type->grain(), target.key);
 }
 
-namespace {
+// -- HTTP requests
 
-// Responds to the HTTP requests of `http_api`.
+namespace {
 
 // A migration costs a request little time, and a new host is noticed within half a second.
 constexpr Duration min_request_backoff = milliseconds(10);

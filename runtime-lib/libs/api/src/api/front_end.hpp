@@ -41,11 +41,10 @@ Task<> check_unknown_grain(ApiTarget const& target, Caller const& caller);
 /// Call it only after `check_unknown_grain`.
 Address address_of_target(ApiTarget const& target);
 
-// A socket learns when a token expires from the verification itself, but only if `identify` does
-// that in its own actor. PresentedTokens covers a task, another actor, another node and a cache.
-
 /// The expiries that the JSON Web Tokens in a request claim. They are not verified, so they may
-/// only make the result of `identify` end earlier.
+/// only make the result of `identify` end earlier. A socket learns when a token expires from the
+/// verification itself, but only if `identify` does that in its own actor. This class covers a
+/// task, another actor, another node and a cache.
 class PresentedTokens {
 public:
     PresentedTokens() = default;
@@ -61,9 +60,8 @@ private:
     std::vector<Timestamp> expiries_;
 };
 
-// The WebSocket of `http_api`, which carries a client's subscriptions and its calls without keys.
-
-/// Responds to a handshake whose origin has been checked.
+/// Responds to a handshake whose origin has been checked. The WebSocket carries a client's
+/// subscriptions and its calls without keys.
 HttpResponse open_api_socket(HttpRequest const& request, ApiSettings const& settings);
 
 } // namespace janus::detail

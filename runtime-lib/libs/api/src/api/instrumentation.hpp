@@ -8,8 +8,6 @@
 
 namespace janus::detail {
 
-// The metrics of `http_api`. Any thread may use them.
-
 struct ApiMetrics {
     explicit ApiMetrics(MetricFamily::Registry& registry)
         : viewers(registry, "janus_api_subscriptions", "Live views that clients follow here."),
@@ -28,8 +26,7 @@ struct ApiMetrics {
     CounterMetric<1> refusals; ///< by error
 };
 
-// The thresholds of the component `api`, each with its real and its lowest value.
-
+// Each threshold has its real and its lowest value.
 struct ApiThresholds {
     /// A client acknowledges every eighth frame, so a fast one never makes the server wait.
     static constexpr Threshold window_frames{16, 8, Threshold::pacing};
@@ -40,8 +37,6 @@ struct ApiThresholds {
 } // namespace janus::detail
 
 namespace janus::detail::bugs {
-
-// The planted bugs of the component `api`.
 
 inline constexpr PlantedBug runs_denied_call{"runs_denied_call", PlantedBug::always};
 inline constexpr PlantedBug repeats_sequence{"repeats_sequence"};

@@ -1,3 +1,5 @@
+// The WebSocket of `http_api`, which carries a client's subscriptions and its calls without keys.
+
 #include <algorithm>
 #include <list>
 
@@ -92,7 +94,19 @@ public:
     SocketActor& operator=(SocketActor const&) = delete;
     ~SocketActor() { leave_feeds(); }
 
-    Behaviour run(Mailbox<NetEvent>& inbox);
+    Behaviour run(Mailbox<NetEvent>& inbox)
+    {
+        Option<ApiFailure> reason;
+        try {
+            auto serving = serve(inbox);
+            co_await serving;
+            co_return;
+        } catch (ApiFailure const& failure) {
+            reason = failure;
+        }
+        auto closing = close(*reason);
+        co_await closing;
+    }
 
 private:
     struct PendingCall {
@@ -113,22 +127,214 @@ private:
         Countdown const timeout;
     };
 
-    Task<> serve(Mailbox<NetEvent>& inbox);
-    Task<Batch> receive_batch(Mailbox<NetEvent>& inbox);
-    Task<> handle_frame(String const& text, Batch& batch);
+    // Returns when the client has closed the socket.
+    Task<> serve(Mailbox<NetEvent>& inbox)
+    {
+        Cell& cell = inbox.cell();
+        timer_.emplace(cell, hello_timeout);
+        for (;;) {
+            ConditionWait next(cell, message_wait, [this, &cell] {
+                return has_message(cell) || timer_->has_ended() || has_ended_call() ||
+                       needs_confirmation();
+            });
+            co_await next;
+            reply_to_ended_calls();
+            if (timer_->has_ended() || needs_confirmation()) {
+                auto ticking = on_timer();
+                co_await ticking;
+            }
+            auto receiving = receive_batch(inbox);
+            Batch batch = co_await receiving;
+            for (NetEvent const& event : batch.events) {
+                if (holds<NetEvent::Closed>(event)) {
+                    co_return;
+                }
+                if (!holds<NetEvent::Text>(event)) {
+                    throw ApiFailure::bad_request("a frame must be text");
+                }
+                auto handling = handle_frame(as<NetEvent::Text>(event).text, batch);
+                co_await handling;
+            }
+        }
+    }
+
+    Task<Batch> receive_batch(Mailbox<NetEvent>& inbox)
+    {
+        Batch batch;
+        std::size_t bytes = 0;
+        while (batch.events.size() < max_batch_frames && bytes < max_api_bytes &&
+               has_message(inbox.cell())) {
+            auto receiving = inbox.receive();
+            NetEvent event = co_await receiving;
+            if (holds<NetEvent::Text>(event)) {
+                bytes += as<NetEvent::Text>(event).text.view().size();
+            }
+            batch.events.push_back(std::move(event));
+        }
+        co_return batch;
+    }
+
+    Task<> handle_frame(String const& text, Batch& batch)
+    {
+        ClientFrame frame = decode_client_frame(text);
+        if (std::holds_alternative<frames::Hello>(frame) != (link_ == nullptr)) {
+            throw ApiFailure::bad_request("the first frame must be hello, and no other may be");
+        }
+        if (auto* const hello = std::get_if<frames::Hello>(&frame)) {
+            auto greeting = greet(std::move(*hello));
+            co_await greeting;
+            batch.is_identified = true;
+        } else if (auto* const request = std::get_if<frames::Request>(&frame)) {
+            auto beginning = begin_request(std::move(*request), text.view().size(), batch);
+            co_await beginning;
+        } else if (auto const* const wanted = std::get_if<frames::Refresh>(&frame)) {
+            auto refreshing = refresh(*wanted);
+            co_await refreshing;
+        } else if (auto const* const ack = std::get_if<frames::Ack>(&frame)) {
+            if (!link_->acknowledge(ack->total)) {
+                throw ApiFailure::bad_request("the acknowledgement is impossible");
+            }
+        } else if (auto const removed = link_->remove(std::get<frames::Unsubscribe>(frame).id)) {
+            removed->feed->post({removed->viewer, FeedCommand::Leave{false}});
+        }
+    }
+
     Task<> greet(frames::Hello hello);
-    Task<Caller> identify();
-    Task<Option<ApiFailure>> identify_again();
+
+    // Runs the program's `identify`, and records for how long its result holds.
+    Task<Caller> identify()
+    {
+        Duration const began_at = front_end_time();
+        Timestamp const latest = now() + max_identity_age;
+        Option<Timestamp>& expiry = cold_state_of(current_cell()).token_expiry;
+        expiry = std::min(tokens_.next_expiry(now()).unwrap_or(latest), latest);
+        auto identifying = identify_caller(settings_.identify, request_);
+        Caller caller = co_await identifying;
+        identified_at_ = began_at;
+        identity_expires_at_ = front_end_time() + std::min(*expiry - now(), max_identity_age);
+        co_return caller;
+    }
+
+    // Yields the reason if `identify` has no result at present. A caller whose roles have changed
+    // reconnects, so that each view is authorised with the new roles.
+    Task<Option<ApiFailure>> identify_again()
+    {
+        Caller caller;
+        try {
+            auto identifying = identify();
+            caller = co_await identifying;
+        } catch (ApiFailure const& failure) {
+            if (failure.status == 401 || front_end_time() >= identity_expires_at_) {
+                throw;
+            }
+            co_return failure;
+        }
+        if (caller != link_->caller) {
+            throw ApiFailure{401, "Unauthenticated", "the caller or its roles have changed"};
+        }
+        link_->confirm_until(identified_at_ + confirmation_interval);
+        link_->set_expiry(identity_expires_at_);
+        co_return none;
+    }
+
     bool needs_confirmation() const { return link_ != nullptr && link_->needs_confirmation; }
     Task<> on_timer();
-    void set_timer();
-    Task<> begin_request(frames::Request request, std::size_t bytes, Batch& batch);
-    Task<> refresh(frames::Refresh request);
-    void refuse(std::int64_t id, ApiFailure const& failure);
+
+    void set_timer()
+    {
+        Duration const time = front_end_time();
+        Duration due_at = std::min(next_ping_at_, identity_expires_at_);
+        // During an outage this time has passed, and `identify` runs again with each ping.
+        if (Duration const identify_at = identified_at_ + identify_interval; identify_at > time) {
+            due_at = std::min(due_at, identify_at);
+        }
+        if (link_->holds_frames()) {
+            due_at = std::min(due_at, time + confirmation_interval);
+        }
+        timer_.emplace(current_cell(), std::max(due_at - time, milliseconds(1)));
+    }
+
+    // As over HTTP, `identify` begins after the request has arrived, so an ended session runs
+    // nothing.
+    Task<> begin_request(frames::Request request, std::size_t bytes, Batch& batch)
+    {
+        if (link_->find(request.id)) {
+            throw ApiFailure::bad_request("the id is in use");
+        }
+        if (!std::exchange(batch.is_identified, true) || front_end_time() >= identity_expires_at_) {
+            auto identifying = identify_again();
+            batch.outage = co_await identifying;
+        }
+        if (batch.outage) {
+            co_return refuse(request.id, *batch.outage);
+        }
+        FrontEnd& front_end = own_front_end();
+        Caller const& caller = link_->caller;
+        try {
+            front_end.limits->admit_request(caller.id, bytes, settings_.options, front_end_time());
+            ApiTarget target = decode_target(settings_.types, request);
+            CallerLimits::Permit permit;
+            if (request.is_view) {
+                permit = front_end.limits->acquire(caller.id, CallerLimits::Resource::subscription,
+                                                   settings_.options);
+            } else if (calls_.size() >= max_calls_in_flight) {
+                throw ApiFailure::too_many("a connection may have 256 calls in flight");
+            }
+            auto checking = check_unknown_grain(target, caller);
+            co_await checking;
+            if (request.is_view) {
+                front_end.feeds->join(std::move(target), {link_, request.id, request.resumes},
+                                      std::move(permit), settings_.options.view_memory);
+            } else {
+                calls_.emplace_back(request.id, target, caller);
+            }
+        } catch (ApiFailure const& failure) {
+            refuse(request.id, failure);
+        }
+    }
+
+    // A refresh makes the grain run the view, so it counts as a request. It waits instead of
+    // failing.
+    Task<> refresh(frames::Refresh request)
+    {
+        Duration const delay = own_front_end().limits->reserve_request(
+            link_->caller.id, settings_.options, front_end_time());
+        if (delay > Duration()) {
+            auto pause = sleep(delay);
+            co_await pause;
+        }
+        if (auto const found = link_->find(request.id)) {
+            found->feed->post({found->viewer, FeedCommand::Refresh{request.number}});
+        }
+    }
+
+    void refuse(std::int64_t id, ApiFailure const& failure)
+    {
+        link_->send_error(id, failure);
+        if (++refusals_ > max_refusals_per_ping) {
+            throw ApiFailure::too_many("too many requests were refused");
+        }
+    }
+
     bool has_ended_call() const { return std::ranges::any_of(calls_, &PendingCall::has_ended); }
-    void reply_to_ended_calls();
+
+    void reply_to_ended_calls()
+    {
+        calls_.remove_if(
+            [this](PendingCall& call) { return call.has_ended() && (send_reply(call), true); });
+    }
+
     void send_reply(PendingCall& call);
-    void leave_feeds();
+
+    void leave_feeds()
+    {
+        if (link_ != nullptr) {
+            for (auto const& [id, subscription] : link_->remove_all()) {
+                subscription.feed->post({subscription.viewer, FeedCommand::Leave{true}});
+            }
+        }
+    }
+
     Task<> close(ApiFailure failure);
 
     RefusalLog& refusal_log_ = current_runtime().get<RefusalLog>();
@@ -146,92 +352,6 @@ private:
     Duration next_ping_at_;
     int refusals_ = 0; // since the last ping
 };
-
-Behaviour SocketActor::run(Mailbox<NetEvent>& inbox)
-{
-    Option<ApiFailure> reason;
-    try {
-        auto serving = serve(inbox);
-        co_await serving;
-        co_return;
-    } catch (ApiFailure const& failure) {
-        reason = failure;
-    }
-    auto closing = close(*reason);
-    co_await closing;
-}
-
-// Returns when the client has closed the socket.
-Task<> SocketActor::serve(Mailbox<NetEvent>& inbox)
-{
-    Cell& cell = inbox.cell();
-    timer_.emplace(cell, hello_timeout);
-    for (;;) {
-        ConditionWait next(cell, message_wait, [this, &cell] {
-            return has_message(cell) || timer_->has_ended() || has_ended_call() ||
-                   needs_confirmation();
-        });
-        co_await next;
-        reply_to_ended_calls();
-        if (timer_->has_ended() || needs_confirmation()) {
-            auto ticking = on_timer();
-            co_await ticking;
-        }
-        auto receiving = receive_batch(inbox);
-        Batch batch = co_await receiving;
-        for (NetEvent const& event : batch.events) {
-            if (holds<NetEvent::Closed>(event)) {
-                co_return;
-            }
-            if (!holds<NetEvent::Text>(event)) {
-                throw ApiFailure::bad_request("a frame must be text");
-            }
-            auto handling = handle_frame(as<NetEvent::Text>(event).text, batch);
-            co_await handling;
-        }
-    }
-}
-
-Task<Batch> SocketActor::receive_batch(Mailbox<NetEvent>& inbox)
-{
-    Batch batch;
-    std::size_t bytes = 0;
-    while (batch.events.size() < max_batch_frames && bytes < max_api_bytes &&
-           has_message(inbox.cell())) {
-        auto receiving = inbox.receive();
-        NetEvent event = co_await receiving;
-        if (holds<NetEvent::Text>(event)) {
-            bytes += as<NetEvent::Text>(event).text.view().size();
-        }
-        batch.events.push_back(std::move(event));
-    }
-    co_return batch;
-}
-
-Task<> SocketActor::handle_frame(String const& text, Batch& batch)
-{
-    ClientFrame frame = decode_client_frame(text);
-    if (std::holds_alternative<frames::Hello>(frame) != (link_ == nullptr)) {
-        throw ApiFailure::bad_request("the first frame must be hello, and no other may be");
-    }
-    if (auto* const hello = std::get_if<frames::Hello>(&frame)) {
-        auto greeting = greet(std::move(*hello));
-        co_await greeting;
-        batch.is_identified = true;
-    } else if (auto* const request = std::get_if<frames::Request>(&frame)) {
-        auto beginning = begin_request(std::move(*request), text.view().size(), batch);
-        co_await beginning;
-    } else if (auto const* const wanted = std::get_if<frames::Refresh>(&frame)) {
-        auto refreshing = refresh(*wanted);
-        co_await refreshing;
-    } else if (auto const* const ack = std::get_if<frames::Ack>(&frame)) {
-        if (!link_->acknowledge(ack->total)) {
-            throw ApiFailure::bad_request("the acknowledgement is impossible");
-        }
-    } else if (auto const removed = link_->remove(std::get<frames::Unsubscribe>(frame).id)) {
-        removed->feed->post({removed->viewer, FeedCommand::Leave{false}});
-    }
-}
 
 Task<> SocketActor::greet(frames::Hello hello)
 {
@@ -261,42 +381,6 @@ Task<> SocketActor::greet(frames::Hello hello)
     set_timer();
 }
 
-// Runs the program's `identify`, and records for how long its result holds.
-Task<Caller> SocketActor::identify()
-{
-    Duration const began_at = front_end_time();
-    Timestamp const latest = now() + max_identity_age;
-    Option<Timestamp>& expiry = cold_state_of(current_cell()).token_expiry;
-    expiry = std::min(tokens_.next_expiry(now()).unwrap_or(latest), latest);
-    auto identifying = identify_caller(settings_.identify, request_);
-    Caller caller = co_await identifying;
-    identified_at_ = began_at;
-    identity_expires_at_ = front_end_time() + std::min(*expiry - now(), max_identity_age);
-    co_return caller;
-}
-
-// Yields the reason if `identify` has no result at present. A caller whose roles have changed
-// reconnects, so that each view is authorised with the new roles.
-Task<Option<ApiFailure>> SocketActor::identify_again()
-{
-    Caller caller;
-    try {
-        auto identifying = identify();
-        caller = co_await identifying;
-    } catch (ApiFailure const& failure) {
-        if (failure.status == 401 || front_end_time() >= identity_expires_at_) {
-            throw;
-        }
-        co_return failure;
-    }
-    if (caller != link_->caller) {
-        throw ApiFailure{401, "Unauthenticated", "the caller or its roles have changed"};
-    }
-    link_->confirm_until(identified_at_ + confirmation_interval);
-    link_->set_expiry(identity_expires_at_);
-    co_return none;
-}
-
 Task<> SocketActor::on_timer()
 {
     if (link_ == nullptr) {
@@ -320,89 +404,6 @@ Task<> SocketActor::on_timer()
     set_timer();
 }
 
-void SocketActor::set_timer()
-{
-    Duration const time = front_end_time();
-    Duration due_at = std::min(next_ping_at_, identity_expires_at_);
-    // During an outage this time has passed, and `identify` runs again with each ping.
-    if (Duration const identify_at = identified_at_ + identify_interval; identify_at > time) {
-        due_at = std::min(due_at, identify_at);
-    }
-    if (link_->holds_frames()) {
-        due_at = std::min(due_at, time + confirmation_interval);
-    }
-    timer_.emplace(current_cell(), std::max(due_at - time, milliseconds(1)));
-}
-
-// As over HTTP, `identify` begins after the request has arrived, so an ended session runs nothing.
-Task<> SocketActor::begin_request(frames::Request request, std::size_t bytes, Batch& batch)
-{
-    if (link_->find(request.id)) {
-        throw ApiFailure::bad_request("the id is in use");
-    }
-    if (!std::exchange(batch.is_identified, true) || front_end_time() >= identity_expires_at_) {
-        auto identifying = identify_again();
-        batch.outage = co_await identifying;
-    }
-    if (batch.outage) {
-        co_return refuse(request.id, *batch.outage);
-    }
-    FrontEnd& front_end = own_front_end();
-    Caller const& caller = link_->caller;
-    try {
-        front_end.limits->admit_request(caller.id, bytes, settings_.options, front_end_time());
-        ApiTarget target = decode_target(settings_.types, request);
-        CallerLimits::Permit permit;
-        if (request.is_view) {
-            permit = front_end.limits->acquire(caller.id, CallerLimits::Resource::subscription,
-                                               settings_.options);
-        } else if (calls_.size() >= max_calls_in_flight) {
-            throw ApiFailure::too_many("a connection may have 256 calls in flight");
-        }
-        auto checking = check_unknown_grain(target, caller);
-        co_await checking;
-        if (request.is_view) {
-            front_end.feeds->join(std::move(target), {link_, request.id, request.resumes},
-                                  std::move(permit), settings_.options.view_memory);
-        } else {
-            calls_.emplace_back(request.id, target, caller);
-        }
-    } catch (ApiFailure const& failure) {
-        refuse(request.id, failure);
-    }
-}
-
-// A refresh makes the grain run the view, so it counts as a request. It waits instead of failing.
-Task<> SocketActor::refresh(frames::Refresh request)
-{
-    Duration const delay = own_front_end().limits->reserve_request(
-        link_->caller.id, settings_.options, front_end_time());
-    if (delay > Duration()) {
-        auto pause = sleep(delay);
-        co_await pause;
-    }
-    if (auto const found = link_->find(request.id)) {
-        found->feed->post({found->viewer, FeedCommand::Refresh{request.number}});
-    }
-}
-
-void SocketActor::refuse(std::int64_t id, ApiFailure const& failure)
-{
-    link_->send_error(id, failure);
-    if (++refusals_ > max_refusals_per_ping) {
-        throw ApiFailure::too_many("too many requests were refused");
-    }
-}
-
-void SocketActor::leave_feeds()
-{
-    if (link_ != nullptr) {
-        for (auto const& [id, subscription] : link_->remove_all()) {
-            subscription.feed->post({subscription.viewer, FeedCommand::Leave{true}});
-        }
-    }
-}
-
 // Each call that has begun gets its outcome first, so the client knows that no other call has run.
 Task<> SocketActor::close(ApiFailure failure)
 {
@@ -422,12 +423,6 @@ Task<> SocketActor::close(ApiFailure failure)
                   : refuses_hello       ? close_unauthenticated
                                         : close_to_reconnect,
                   failure.name);
-}
-
-void SocketActor::reply_to_ended_calls()
-{
-    calls_.remove_if(
-        [this](PendingCall& call) { return call.has_ended() && (send_reply(call), true); });
 }
 
 void SocketActor::send_reply(PendingCall& call)

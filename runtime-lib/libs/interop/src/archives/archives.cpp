@@ -16,6 +16,8 @@
 
 namespace janus {
 
+// -- saving
+
 std::string detail::primitive_text(void const* value, void (*write)(std::ostream&, void const*))
 {
     std::ostringstream out;
@@ -69,6 +71,8 @@ void OutputArchive::close(std::size_t start)
     detail::append_varint(length, bytes_.size() - start);
     bytes_.insert(start, length);
 }
+
+// -- loading
 
 bool detail::parse_primitive(std::string_view text, void* value, void (*read)(std::istream&, void*))
 {
@@ -234,6 +238,8 @@ InputArchive::Value InputArchive::next_element(Elements& elements) const
                           : elements.kind;
     return take_value(elements.rest, kind);
 }
+
+// -- Serialized
 
 namespace detail {
 

@@ -1,3 +1,6 @@
+// The functions of the standard library that are written in the style of C: strings, vectors,
+// sleeping and the file system.
+
 #include <algorithm>
 #include <filesystem>
 #include <map>

@@ -1,3 +1,5 @@
+// Gives the store that one version has left to the other version, and reports what changes.
+
 #include <algorithm>
 #include <map>
 #include <tuple>
@@ -6,7 +8,7 @@
 
 #include <janus/values/text.hpp>
 
-#include "../workflow_diff.hpp"
+#include "../store_census.hpp"
 #include "codec/change_log.hpp"
 #include "rehearsal.hpp"
 #include "schema/schema.hpp"
@@ -15,8 +17,9 @@
 
 namespace janus::tool {
 
-// Compares two encoded records by the schema of the first. Fields are matched by their tags, so a
-// renamed, widened or added field is not a change.
+// -- the changes in a value
+
+namespace {
 
 struct ValueChange {
     std::string path;   ///< Such as `.lines[].price`, as `schema diff` writes it.
@@ -26,14 +29,6 @@ struct ValueChange {
     std::uint32_t holder = 0; ///< These two identify a lacking field, as for RequiredFields.
     std::uint32_t tag = 0;
 };
-
-/// Returns the first change at each path.
-std::vector<ValueChange> value_changes(schema::Type type, schema::SchemaLookup const& lookup,
-                                       std::string_view before, std::string_view after);
-
-namespace {
-
-using namespace janus::schema;
 
 // Keeps a finding on one or two lines.
 constexpr std::size_t max_value_text = 60;
@@ -183,8 +178,8 @@ private:
     }
 };
 
-} // namespace
-
+// Compares two encoded records by the type of the first, and returns the first change at each path.
+// Fields are matched by their tags, so a renamed, widened or added field is not a change.
 std::vector<ValueChange> value_changes(Type type, SchemaLookup const& lookup,
                                        std::string_view before, std::string_view after)
 try {
@@ -198,7 +193,7 @@ try {
     return {{"", "one type", "another"}};
 }
 
-namespace {
+// -- the check
 
 using Defects = std::vector<Defect>;
 using LoadedGrains = std::map<StoreKey, LoadedGrain>;

@@ -1,15 +1,20 @@
+// Hands the workflows of the tests over at each of their steps, and reports those that then do what
+// neither version does alone.
+
 #include <algorithm>
 #include <array>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "../workflow_diff.hpp"
+#include "../store_census.hpp"
 #include "rehearsal.hpp"
 
 namespace janus::tool {
 
-// Decides whether a workflow that was handed over has done what one version does alone.
+// -- comparing traces
+
+namespace {
 
 /// The traces of one instance under several seeds. A value that differs between them comes from the
 /// clock or from chance.
@@ -26,16 +31,6 @@ enum class TraceMatch : std::uint8_t {
     partial, ///< The actions are equal as far as they go, but one run has stopped too early.
     full
 };
-
-/// Compares the run `index` of the instance that was handed over with all runs of the baseline.
-TraceMatch match_trace(TraceRuns const& handed, std::size_t index, Baseline const& baseline);
-
-/// Returns a phrase such as "keeps looping".
-std::string describe_end(InstanceTrace const& trace);
-/// Returns indented lines with the first run of each, around the places where they part.
-std::string show_traces(TraceRuns const& handed, Baseline const& older, Baseline const& newer);
-
-namespace {
 
 // A longer trace is shown only around its differences.
 constexpr std::size_t max_whole_trace = 8;
@@ -158,13 +153,13 @@ std::string show_trace(std::string_view title, InstanceTrace const& trace,
     return trace.fate == Fate::ended ? text : text + "\n        " + text_of_fate(trace);
 }
 
-} // namespace
-
+// Returns a phrase such as "keeps looping".
 std::string describe_end(InstanceTrace const& trace)
 {
     return trace.fate == Fate::ended ? "ends" : text_of_fate(trace);
 }
 
+// Compares the run `index` of the instance that was handed over with all runs of the baseline.
 TraceMatch match_trace(TraceRuns const& handed, std::size_t index, Baseline const& baseline)
 {
     TraceMatch best = TraceMatch::none;
@@ -174,6 +169,7 @@ TraceMatch match_trace(TraceRuns const& handed, std::size_t index, Baseline cons
     return best;
 }
 
+// Returns indented lines with the first run of each, around the places where they part.
 std::string show_traces(TraceRuns const& handed, Baseline const& older, Baseline const& newer)
 {
     InstanceTrace const& first = handed.front();
@@ -193,7 +189,7 @@ std::string show_traces(TraceRuns const& handed, Baseline const& older, Baseline
                 : "");
 }
 
-namespace {
+// -- the check
 
 // A difference counts only if it appears under this many seeds.
 constexpr std::uint64_t outcome_seeds = 8;

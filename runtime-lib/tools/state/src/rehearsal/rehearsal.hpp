@@ -1,4 +1,6 @@
 #pragma once
+// The parts of `janusc test --upgrade-from`: the two versions of the program, the report, and the
+// two checks. See docs/internals/rehearsal.md.
 
 #include <memory>
 #include <string>
@@ -86,9 +88,9 @@ private:
     std::map<std::string, std::string> notes_;
 };
 
-// RehearsalProgress tells on standard error how far a rehearsal has come.
-/// On a terminal it rewrites one line, which the destructor erases. Otherwise it writes a line now
-/// and then, so that a log shows why the command takes long.
+// Reports on standard error how far a rehearsal has come. On a terminal it rewrites one line, which
+// the destructor erases. Otherwise it writes a line now and then, so that a log shows why the
+// command takes long.
 class RehearsalProgress {
 public:
     RehearsalProgress();
@@ -106,7 +108,6 @@ private:
 
 // A handover gives the store that one version has left to the other version, and judges the result.
 // The first version serves as the control, so that only the effects of the change are reported.
-
 struct Handover {
     Version const& from;
     Version const& to;
@@ -121,16 +122,15 @@ std::optional<Snapshot> hand_over(Handover const& handover, Report& report);
 /// Returns whether a row has the state of a grain.
 bool is_grain_row(Rows::value_type const& row);
 
-// Hands the workflows of the tests over at each of their steps, and reports those that
-// then do what neither version does alone. See docs/internals/rehearsal.md.
-
 struct RehearsedTest {
     Version const* version;
     std::size_t index; ///< Among the tests of that version.
     std::string title;
 };
 
-/// Also notes the steps that the tests do not reach, and those for which it has no verdict.
+/// Hands the workflows of the tests over at each of their steps, and reports those that then do
+/// what neither version does alone. Also notes the steps that the tests do not reach, and those for
+/// which it has no verdict.
 void compare_outcomes(Version const& older, Version const& newer,
                       std::vector<RehearsedTest> const& tests, Report& report,
                       RehearsalProgress& progress);

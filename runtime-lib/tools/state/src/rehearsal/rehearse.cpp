@@ -20,7 +20,6 @@
 
 #include "../schema_diff.hpp"
 #include "../store_census.hpp"
-#include "../workflow_diff.hpp"
 #include "activation/types/schemas.hpp"
 #include "codec/change_log.hpp"
 #include "codec/encoded_fields.hpp"
@@ -129,6 +128,8 @@ Schema const* Version::schema_of(std::string_view type) const
     return found == schemas.end() ? nullptr : &*found;
 }
 
+// -- progress
+
 namespace {
 
 constexpr Duration progress_line_interval = seconds(10);
@@ -164,6 +165,8 @@ void RehearsalProgress::erase() const
         std::cerr << "\r\x1b[K" << std::flush;
     }
 }
+
+// -- the report
 
 namespace {
 
@@ -355,6 +358,8 @@ int Report::print() const
     return std::ranges::all_of(findings_, [&](Finding const& one) { return is_accepted(one); }) ? 0
                                                                                                 : 1;
 }
+
+// -- the rehearsal
 
 namespace {
 

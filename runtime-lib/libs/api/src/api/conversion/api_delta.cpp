@@ -18,19 +18,30 @@
 
 namespace janus::detail {
 
-/// Returns the addresses of the elements of a collection.
-std::vector<void const*> elements_of(void const* collection, WireType const& type);
-/// Returns whether two collections share their elements, as copies do until one of them changes.
-bool share_elements(void const* a, void const* b, WireType const& type);
+// -- comparing values
 
 namespace {
+
+// Returns the addresses of the elements of a collection.
+std::vector<void const*> elements_of(void const* collection, WireType const& type)
+{
+    std::vector<void const*> elements(type.count(collection));
+    visit_elements(collection, type,
+                   [next = elements.data()](void const* element) mutable { *next++ = element; });
+    return elements;
+}
+
+// Returns whether two collections share their elements, as copies do until one of them changes.
+bool share_elements(void const* a, void const* b, WireType const& type)
+{
+    std::size_t const count = type.count(a);
+    return count != 0 && count == type.count(b) && first_part(a, type) == first_part(b, type);
+}
 
 template <class T> bool are_equal(void const* a, void const* b)
 {
     return *static_cast<T const*>(a) == *static_cast<T const*>(b);
 }
-
-} // namespace
 
 // ValuePairs walks through two values of one type side by side. It is not thread-safe.
 class ValuePairs {
@@ -172,33 +183,7 @@ private:
     std::forward_list<Layout> layouts_;
 };
 
-std::vector<void const*> elements_of(void const* collection, WireType const& type)
-{
-    std::vector<void const*> elements(type.count(collection));
-    visit_elements(collection, type,
-                   [next = elements.data()](void const* element) mutable { *next++ = element; });
-    return elements;
-}
-
-bool share_elements(void const* a, void const* b, WireType const& type)
-{
-    std::size_t const count = type.count(a);
-    return count != 0 && count == type.count(b) && first_part(a, type) == first_part(b, type);
-}
-
-// The pieces of which deltas are made; see docs/internals/api.md.
-
-/// Consecutive elements that two lists have in common, and where they begin in each list.
-struct CommonRun {
-    std::size_t before = 0;
-    std::size_t after = 0;
-    std::size_t length = 0;
-};
-
-/// Compares the hashes of the elements of two lists in linear time. The runs are in order in both
-/// lists, but need not be the longest possible.
-std::vector<CommonRun> find_common_runs(std::span<std::uint64_t const> before,
-                                        std::span<std::uint64_t const> after);
+// -- the pieces of which deltas are made
 
 /// Writes the delta of an object, which is nothing unless a member has changed.
 class MemberDeltas {
@@ -324,9 +309,14 @@ private:
     bool has_changed_ = false;
 };
 
-namespace {
+// -- what two lists have in common
 
-// Finds what two lists have in common, for the delta of an array.
+/// Consecutive elements that two lists have in common, and where they begin in each list.
+struct CommonRun {
+    std::size_t before = 0;
+    std::size_t after = 0;
+    std::size_t length = 0;
+};
 
 // A single equal element proves little in a list of booleans or digits, so the search first looks
 // for this many equal elements in a row. Between those, it looks for 4, and then for 1.
@@ -422,8 +412,8 @@ private:
     std::span<std::uint64_t const> const after_;
 };
 
-} // namespace
-
+// Compares the hashes of the elements of two lists in linear time. The runs are in order in both
+// lists, but need not be the longest possible.
 std::vector<CommonRun> find_common_runs(std::span<std::uint64_t const> before,
                                         std::span<std::uint64_t const> after)
 {
@@ -432,9 +422,7 @@ std::vector<CommonRun> find_common_runs(std::span<std::uint64_t const> before,
     return std::move(finder.runs);
 }
 
-namespace {
-
-// Writes the difference between two values of one type; see docs/internals/api.md.
+// -- deltas
 
 using ElementSpan = std::span<void const* const>;
 

@@ -1,5 +1,3 @@
-// What an exposed call adds to the grain's queue of calls, which is mainly its authorisation.
-
 #include "api/part/exposed_calls.hpp"
 
 #include <algorithm>
@@ -266,6 +264,8 @@ std::uint32_t WaitingRequests::count_beyond_share(std::uint32_t generation, Enve
     return static_cast<std::uint32_t>(all - std::min(all, share * by_caller.size()));
 }
 
+// -- what an exposed call adds to the grain's queue of calls
+
 namespace {
 
 // Other clients do not say that a call is a repetition, so their calls count as recovered work for
@@ -282,23 +282,124 @@ public:
     PendingExposedCall(GrainActivation& grain, ApiCall call) : grain_(grain), call_(std::move(call))
     {}
 
-    CallTerms terms() const override;
-    Envelope* load() override;
-    bool try_admit() override;
+    // The front end may have ended together with the grain, so only the client knows of a
+    // repetition.
+    CallTerms terms() const override
+    {
+        std::optional<Timestamp> repeated_since;
+        if (call_.is_repeated || call_.sequence == 0) {
+            repeated_since = wall_time(grain_) -
+                             (call_.is_repeated ? max_repetition_time : usual_repetition_time);
+        }
+        Duration const retention = grain_.type().key_retention;
+        return {.request = call_.reply.reply_slot(),
+                .message = &call_.message,
+                .key = call_.key.is_empty() ? Option<CallKey>() : own_key(),
+                .sequence = call_.sequence,
+                .client_digest = call_.client_digest,
+                .age = call_.age,
+                .retention =
+                    call_.sequence != 0 ? std::min(retention, sequence_retention) : retention,
+                .repeated_since = repeated_since,
+                .is_exposed = true,
+                .ignores_key = bugs::repeats_sequence};
+    }
+
+    Envelope* load() override
+    {
+        if (loaded_) {
+            set_caller(loaded_->envelope(), {});
+        } else {
+            loaded_ = ExposedMessage::load(grain_.runtime(), grain_.type(), call_.message, false);
+            refusal_of_arguments_ =
+                loaded_ ? loaded_->find_refusal(grain_, call_.message, call_.arguments) : none;
+            if (refusal_of_arguments_) {
+                loaded_.reset();
+            }
+        }
+        return loaded_ ? &loaded_->envelope() : nullptr;
+    }
+
+    bool try_admit() override
+    {
+        bool const is_allowed = loaded_->authorize(grain_, call_.caller) ||
+                                grain_.runtime().should_inject(bugs::runs_denied_call);
+        if (!is_allowed) {
+            send_denial(grain_, [this] { reject(ApiOutcome::denied); });
+        }
+        return is_allowed;
+    }
+
     OwnedEnvelope take_message() override { return loaded_->release(); }
-    void store(ReplyState& replies, CallKey const& key, StoredReply entry) override;
+
+    // After an error that is not stored, the client gets status 503 and repeats the call.
+    void store(ReplyState& replies, CallKey const& key, StoredReply entry) override
+    {
+        if (AskError const* const error = entry.outcome->refusal();
+            error == nullptr || error->maybe_executed() || holds<AskError::Unhandled>(*error)) {
+            replies.set(key, std::move(entry));
+        }
+    }
+
     void reply(TurnOutcome outcome) override
     {
         call_.reply.send(ApiReply{ApiOutcome::replied, std::move(outcome)});
     }
-    void refuse(CallRefusal reason) override;
+
+    void refuse(CallRefusal reason) override
+    {
+        switch (reason) {
+        case CallRefusal::key_not_supported:
+            return reject(ApiOutcome::key_not_supported);
+        case CallRefusal::key_reused:
+            return reject(ApiOutcome::key_reused);
+        case CallRefusal::stale_sequence:
+            return reject(ApiOutcome::stale_sequence);
+        case CallRefusal::reply_not_stored:
+            return reject(ApiOutcome::reply_not_stored);
+        case CallRefusal::forgotten:
+            return reject(ApiOutcome::forgotten);
+        case CallRefusal::no_space:
+            return reject(ApiOutcome::over_quota);
+        case CallRefusal::unreadable:
+            return call_.reply.send(
+                refusal_of_arguments_.unwrap_or(ApiReply{ApiOutcome::unknown_case}));
+        case CallRefusal::quarantined:
+            return reject(ApiOutcome::panicked);
+        }
+    }
+
     void fail(AskError const& error) override { call_.reply.fail(error); }
 
     /// Implements `PartKind::try_deny`.
-    bool try_deny();
+    // A call that may have run is not denied, because a denial says that it has had no effect. It
+    // needs no hook either, and its caller may have lost its permission.
+    bool try_deny()
+    {
+        Envelope* const message = load();
+        std::optional<RecalledOutcome> outcome = recall(message);
+        if (!outcome && message != nullptr) {
+            return !try_admit();
+        }
+        send_denial(grain_,
+                    [&] { end_with(std::move(outcome).value_or(CallRefusal::unreadable)); });
+        return true;
+    }
 
 private:
-    std::optional<RecalledOutcome> recall(Envelope* message) const;
+    // Only the queue removes the replies that have expired, so the row may still have them.
+    std::optional<RecalledOutcome> recall(Envelope* message) const
+    {
+        auto const* const stored = grain_.incarnation().state().hidden.find<ReplyState>();
+        if (call_.key.is_empty() || stored == nullptr) {
+            return std::nullopt;
+        }
+        Option<StoredReply> const known = stored->replies().get(own_key());
+        bool const has_expired =
+            known.is_some() && known->expires_at.millis() <= wall_milliseconds(grain_.cell());
+        return has_expired ? std::nullopt : recall_outcome(grain_, *stored, terms(), message);
+    }
+
     CallKey own_key() const
     {
         return with_bounded_caller({call_.key, call_.caller.id, call_.sequence != 0});
@@ -310,110 +411,6 @@ private:
     std::optional<ExposedMessage> loaded_;
     Option<ApiReply> refusal_of_arguments_;
 };
-
-// The front end may have ended together with the grain, so only the client knows of a repetition.
-CallTerms PendingExposedCall::terms() const
-{
-    std::optional<Timestamp> repeated_since;
-    if (call_.is_repeated || call_.sequence == 0) {
-        repeated_since =
-            wall_time(grain_) - (call_.is_repeated ? max_repetition_time : usual_repetition_time);
-    }
-    Duration const retention = grain_.type().key_retention;
-    return {.request = call_.reply.reply_slot(),
-            .message = &call_.message,
-            .key = call_.key.is_empty() ? Option<CallKey>() : own_key(),
-            .sequence = call_.sequence,
-            .client_digest = call_.client_digest,
-            .age = call_.age,
-            .retention = call_.sequence != 0 ? std::min(retention, sequence_retention) : retention,
-            .repeated_since = repeated_since,
-            .is_exposed = true,
-            .ignores_key = bugs::repeats_sequence};
-}
-
-Envelope* PendingExposedCall::load()
-{
-    if (loaded_) {
-        set_caller(loaded_->envelope(), {});
-    } else {
-        loaded_ = ExposedMessage::load(grain_.runtime(), grain_.type(), call_.message, false);
-        refusal_of_arguments_ =
-            loaded_ ? loaded_->find_refusal(grain_, call_.message, call_.arguments) : none;
-        if (refusal_of_arguments_) {
-            loaded_.reset();
-        }
-    }
-    return loaded_ ? &loaded_->envelope() : nullptr;
-}
-
-// Only the queue removes the replies that have expired, so the row may still have them.
-std::optional<RecalledOutcome> PendingExposedCall::recall(Envelope* message) const
-{
-    auto const* const stored = grain_.incarnation().state().hidden.find<ReplyState>();
-    if (call_.key.is_empty() || stored == nullptr) {
-        return std::nullopt;
-    }
-    Option<StoredReply> const known = stored->replies().get(own_key());
-    bool const has_expired =
-        known.is_some() && known->expires_at.millis() <= wall_milliseconds(grain_.cell());
-    return has_expired ? std::nullopt : recall_outcome(grain_, *stored, terms(), message);
-}
-
-// A call that may have run is not denied, because a denial says that it has had no effect. It needs
-// no hook either, and its caller may have lost its permission.
-bool PendingExposedCall::try_deny()
-{
-    Envelope* const message = load();
-    std::optional<RecalledOutcome> outcome = recall(message);
-    if (!outcome && message != nullptr) {
-        return !try_admit();
-    }
-    send_denial(grain_, [&] { end_with(std::move(outcome).value_or(CallRefusal::unreadable)); });
-    return true;
-}
-
-bool PendingExposedCall::try_admit()
-{
-    bool const is_allowed = loaded_->authorize(grain_, call_.caller) ||
-                            grain_.runtime().should_inject(bugs::runs_denied_call);
-    if (!is_allowed) {
-        send_denial(grain_, [this] { reject(ApiOutcome::denied); });
-    }
-    return is_allowed;
-}
-
-// After an error that is not stored, the client gets status 503 and repeats the call.
-void PendingExposedCall::store(ReplyState& replies, CallKey const& key, StoredReply entry)
-{
-    if (AskError const* const error = entry.outcome->refusal();
-        error == nullptr || error->maybe_executed() || holds<AskError::Unhandled>(*error)) {
-        replies.set(key, std::move(entry));
-    }
-}
-
-void PendingExposedCall::refuse(CallRefusal reason)
-{
-    switch (reason) {
-    case CallRefusal::key_not_supported:
-        return reject(ApiOutcome::key_not_supported);
-    case CallRefusal::key_reused:
-        return reject(ApiOutcome::key_reused);
-    case CallRefusal::stale_sequence:
-        return reject(ApiOutcome::stale_sequence);
-    case CallRefusal::reply_not_stored:
-        return reject(ApiOutcome::reply_not_stored);
-    case CallRefusal::forgotten:
-        return reject(ApiOutcome::forgotten);
-    case CallRefusal::no_space:
-        return reject(ApiOutcome::over_quota);
-    case CallRefusal::unreadable:
-        return call_.reply.send(
-            refusal_of_arguments_.unwrap_or(ApiReply{ApiOutcome::unknown_case}));
-    case CallRefusal::quarantined:
-        return reject(ApiOutcome::panicked);
-    }
-}
 
 class ExposedCallKind final : public CallKind {
 public:

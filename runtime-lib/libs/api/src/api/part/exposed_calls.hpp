@@ -1,4 +1,6 @@
 #pragma once
+// The grain's side of `http_api`: it authorises and runs the messages of exposed cases, and limits
+// how many of them each caller has waiting.
 
 #include <array>
 #include <functional>
