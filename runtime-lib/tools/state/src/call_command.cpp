@@ -2,6 +2,7 @@
 // that type, and prints the reply.
 
 #include <algorithm>
+#include <array>
 #include <functional>
 #include <future>
 #include <iostream>
@@ -347,19 +348,6 @@ json::object arguments_by_name(MessageCase const& message, json::value const& gi
     return named;
 }
 
-// Encodes a field whose type is written as in a schema.
-std::string plain_field(std::uint32_t tag, char const* type, json::value const& value)
-{
-    return field_of_json(tag, layout_of(parse(type)), value);
-}
-
-std::string counted_field(std::string_view name, std::string_view bytes)
-{
-    std::string field;
-    detail::append_counted_field(field, detail::field_tag(name), bytes);
-    return field;
-}
-
 std::string encode_argument(MessageCase const& message, Member const& field,
                             json::value const* given, SchemaLookup const& lookup)
 {
@@ -399,7 +387,9 @@ std::string encode_case(MessageCase const& message, json::object const& argument
                 encode_argument(message, field, arguments.if_contains(field.name), call.lookup);
             continue;
         }
-        bytes += plain_field(field.tag, R"("u64")", call.reply ? 0 : 1);
+        StateWriter writer;
+        writer.write_field(field.tag, call.reply ? 0U : 1U);
+        bytes += writer.bytes();
         if (!call.reply) {
             call.reply = *message.fields.layout;
             call.reply->root = field.type;
@@ -446,19 +436,20 @@ CallMessage encode_call(Schema const& grain, std::span<std::string const> words,
                                        : json::object();
     CallMessage call;
     call.lookup = grain.lookup;
-    std::string content = counted_field(field::content, encode_case(message, arguments, call));
-    content += plain_field(detail::field_tag(field::request), R"("u64")", 1);
-    content += plain_field(detail::field_tag(field::acknowledged), R"("bool")", !call.reply);
-    content += plain_field(detail::field_tag(field::time_left), R"("i64")", timeout.millis());
-    content +=
-        plain_field(detail::field_tag(field::calls), R"(["list", "u64"])", json::array(1, 1));
+    StateWriter content;
+    content.write_field(detail::field_tag(field::content),
+                        Bytes(encode_case(message, arguments, call)));
+    content.write_field(detail::field_tag(field::request), 1U);
+    content.write_field(detail::field_tag(field::acknowledged), !call.reply);
+    content.write_field(detail::field_tag(field::time_left), timeout.millis());
+    content.write_field(detail::field_tag(field::calls), std::array{1U});
 
     detail::MessageHead head;
     head.to.type = String(grain.name());
     head.to.key = Bytes(key_of(grain, words.first(case_at)).key);
     head.type = String(message.protocol);
     head.revision = message.revision;
-    detail::append_message(call.frame, encode(head).unwrap(), content);
+    detail::append_message(call.frame, encode(head).unwrap(), content.bytes());
     return call;
 }
 

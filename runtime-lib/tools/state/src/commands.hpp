@@ -1,6 +1,9 @@
 #pragma once
 // The commands of the tool. Each prints its result and returns the exit code, or throws Problem.
 
+#include <span>
+#include <string>
+
 #include "open_store.hpp"
 #include "schema/state_json.hpp"
 
@@ -61,6 +64,11 @@ int make_certificates(std::string const& cluster, std::string const& folder, boo
 
 // Implements `janusc call`. The words are TIMEOUT OPTION... -- TYPE KEY... CASE [JSON].
 int call_grain(std::span<std::string const> words, Secrets secrets);
+
+// Implements `janusc test --upgrade-from`, once janusc has built both versions. The words are
+// FOLDER PROGRAM SCHEMAS for the old and for the new version, then pairs of an option and its
+// value, then `--` and the programs' arguments. JANUS_STORE names the real store to check, if any.
+int rehearse(std::span<std::string const> words);
 
 /// Returns the key that the words TYPE KEY... name. A generic grain has no schema that gives the
 /// types of the parts, so its stored keys are compared with the words.

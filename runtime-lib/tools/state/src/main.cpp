@@ -26,7 +26,6 @@
 #include "cluster_view.hpp"
 #include "commands.hpp"
 #include "platform/platform.hpp"
-#include "rehearsal/rehearse.hpp"
 #include "schema_diff.hpp"
 #include "store/synced_folders.hpp"
 #include "store_census.hpp"

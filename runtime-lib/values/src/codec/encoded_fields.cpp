@@ -220,14 +220,7 @@ bool EnumNames::append(std::string& out, std::uint64_t bits) const
         append_varint(out, tag);
         is_known = tag != unnamed_tag;
     }
-    std::size_t const size = out.size() - start - 1;
-    if (size < 0x80) {
-        out[start] = static_cast<char>(size);
-    } else {
-        std::string length;
-        append_varint(length, size);
-        out.replace(start, 1, length);
-    }
+    fill_in_length(out, start);
     return is_known;
 }
 

@@ -62,6 +62,19 @@ inline void append_counted_field(std::string& record, std::uint32_t tag, std::st
     append_counted(record, content);
 }
 
+/// Replaces the one byte that was reserved at `start` with the length of all that follows it.
+inline void fill_in_length(std::string& out, std::size_t start)
+{
+    std::size_t const size = out.size() - start - 1;
+    if (size < 0x80) {
+        out[start] = static_cast<char>(size);
+    } else {
+        std::string length;
+        append_varint(length, size);
+        out.replace(start, 1, length);
+    }
+}
+
 /// Returns the elements in the content of a collection, up to the first damaged one.
 std::vector<EncodedPart> encoded_elements(std::string_view collection);
 

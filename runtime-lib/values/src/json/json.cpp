@@ -23,6 +23,8 @@
 
 namespace janus::detail {
 
+// -- parsing
+
 namespace {
 
 using JsonText = boost::json::string_view;
@@ -229,6 +231,8 @@ std::shared_ptr<JsonNode const> read_json(std::string_view text, std::size_t& re
 } // namespace janus::detail
 
 namespace janus {
+
+// -- JsonValue
 
 namespace {
 
@@ -462,6 +466,8 @@ bool operator==(JsonValue const& a, JsonValue const& b)
 
 namespace detail {
 
+// -- writing
+
 // JSON cannot represent infinities or NaN, so they become null.
 void write_json_float(std::string& out, double value)
 {
@@ -520,8 +526,6 @@ std::string indented_json(std::string_view compact)
     }
     return out;
 }
-
-// -- the names and the fields of typed values
 
 namespace {
 

@@ -14,6 +14,8 @@
 
 namespace janus::detail {
 
+// -- places and numbers
+
 namespace {
 
 bool is_in_secret(JsonPlace const& place)
@@ -355,7 +357,7 @@ void read_json_integer(void* into, WireType const& type, JsonPlace const& from)
     }
 }
 
-// -- Fields
+// -- fields
 
 /// Applies the rules of `http_api` to the object for a record. This comes before its fields are
 /// read, so that a misspelt member is reported instead of the one that is missing.
@@ -430,7 +432,7 @@ void read_json_record(void* into, WireType const& type, JsonPlace const& from)
     }
 }
 
-// -- Enums and sums
+// -- enums and sums
 
 /// The names in JSON of the cases of an enum or a sum.
 class JsonCases {
@@ -553,7 +555,7 @@ void read_json_choice(void* into, WireType const& type, JsonPlace const& from)
     }
 }
 
-// -- Collections
+// -- collections
 
 /// Fills in an element that `WireType::make` adds to a list, a set or a map.
 class ElementReader final : public PartVisitor {

@@ -1,9 +1,10 @@
-// The storage and the methods of String.
+// The storage and the methods of String and Bytes.
 
 #include <algorithm>
 #include <atomic>
 #include <charconv>
 #include <cstddef>
+#include <cstring>
 #include <new>
 #include <string>
 
@@ -495,6 +496,31 @@ List<String> String::words() const
     return made;
 }
 
+List<char32_t> String::chars() const
+{
+    List<char32_t> made;
+    for (std::string_view rest = view(); !rest.empty();) {
+        auto const next = detail::decode_utf8(rest);
+        made.push(next.character);
+        rest.remove_prefix(next.size);
+    }
+    return made;
+}
+
+std::int64_t String::char_count() const noexcept
+{
+    std::int64_t count = 0;
+    for (std::string_view rest = view(); !rest.empty(); ++count) {
+        rest.remove_prefix(detail::decode_utf8(rest).size);
+    }
+    return count;
+}
+
+bool String::is_valid_utf8() const noexcept
+{
+    return detail::is_utf8(view());
+}
+
 Bytes String::bytes() const
 {
     return Bytes(view());
@@ -566,6 +592,45 @@ Result<std::int64_t, ParseError> String::to_int() const
 Result<double, ParseError> String::to_float() const
 {
     return parse<double>(view());
+}
+
+// -- Bytes
+
+Bytes::Bytes(std::string_view bytes)
+{
+    if (!bytes.empty()) {
+        bytes_ = List<std::uint8_t>::filled(0, std::ssize(bytes));
+        std::memcpy(&bytes_[0], bytes.data(), bytes.size());
+    }
+}
+
+std::int64_t Bytes::bits(std::int64_t first, std::int64_t width) const
+{
+    std::uint64_t value = 0;
+    for (std::int64_t bit = first; bit < first + width;) {
+        std::int64_t const inside = bit % 8;
+        std::int64_t const taken = std::min(8 - inside, first + width - bit);
+        unsigned const rest = bytes_[bit / 8] & (0xffU >> inside);
+        value = value << taken | rest >> (8 - inside - taken);
+        bit += taken;
+    }
+    return static_cast<std::int64_t>(value);
+}
+
+bool Bytes::contains(Bytes const& part) const
+{
+    return view().find(part.view()) != std::string_view::npos;
+}
+
+String Bytes::to_string() const
+{
+    std::string made;
+    for (std::string_view rest = view(); !rest.empty();) {
+        auto const next = detail::decode_utf8(rest);
+        detail::write_char(made, next.character);
+        rest.remove_prefix(next.size);
+    }
+    return String(made);
 }
 
 } // namespace janus

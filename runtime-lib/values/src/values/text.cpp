@@ -31,11 +31,6 @@ void write_unsigned(std::string& out, u128 value)
     out.append(at, static_cast<std::size_t>(digits + sizeof digits - at));
 }
 
-void panic_secret_key(std::source_location where)
-{
-    panic("P001", "key not found: " + std::string(secret_mask), where);
-}
-
 void write_signed(std::string& out, i128 value)
 {
     if (value < 0) {
@@ -155,6 +150,11 @@ void write_bytes(std::string& out, std::string_view bytes)
         }
     }
     out += '"';
+}
+
+void panic_secret_key(std::source_location where)
+{
+    panic("P001", "key not found: " + std::string(secret_mask), where);
 }
 
 // -- format specifiers

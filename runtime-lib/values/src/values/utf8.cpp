@@ -9,18 +9,15 @@
 
 #include <fmt/format.h>
 
-#include <janus/bytes.hpp>
-#include <janus/list.hpp>
-#include <janus/string.hpp>
 #include <janus/values/characters.hpp>
 #include <janus/values/integer_types.hpp>
 #include <janus/values/text.hpp>
 
 #include "values/unicode_tables.hpp"
 
-namespace janus {
+namespace janus::detail {
 
-namespace detail {
+// -- UTF-8
 
 namespace {
 
@@ -91,29 +88,7 @@ void write_char(std::string& out, char32_t value)
     }
 }
 
-} // namespace detail
-
-List<char32_t> String::chars() const
-{
-    List<char32_t> made;
-    for (std::string_view rest = view(); !rest.empty();) {
-        auto const next = detail::decode_utf8(rest);
-        made.push(next.character);
-        rest.remove_prefix(next.size);
-    }
-    return made;
-}
-
-std::int64_t String::char_count() const noexcept
-{
-    std::int64_t count = 0;
-    for (std::string_view rest = view(); !rest.empty(); ++count) {
-        rest.remove_prefix(detail::decode_utf8(rest).size);
-    }
-    return count;
-}
-
-std::string detail::as_utf8(std::string_view text)
+std::string as_utf8(std::string_view text)
 {
     std::string made;
     while (!text.empty()) {
@@ -124,17 +99,12 @@ std::string detail::as_utf8(std::string_view text)
     return made;
 }
 
-bool String::is_valid_utf8() const noexcept
-{
-    return detail::is_utf8(view());
-}
-
-bool detail::is_utf8(std::string_view text) noexcept
+bool is_utf8(std::string_view text) noexcept
 {
     auto const beyond_ascii =
         std::ranges::find_if(text, [](char byte) { return (byte & 0x80) != 0; });
     for (std::string_view rest(beyond_ascii, text.end()); !rest.empty();) {
-        auto const next = detail::decode_utf8(rest);
+        auto const next = decode_utf8(rest);
         if (!next.valid) {
             return false;
         }
@@ -143,46 +113,7 @@ bool detail::is_utf8(std::string_view text) noexcept
     return true;
 }
 
-Bytes::Bytes(std::string_view bytes)
-{
-    if (!bytes.empty()) {
-        bytes_ = List<std::uint8_t>::filled(0, std::ssize(bytes));
-        std::memcpy(&bytes_[0], bytes.data(), bytes.size());
-    }
-}
-
-std::int64_t Bytes::bits(std::int64_t first, std::int64_t width) const
-{
-    std::uint64_t value = 0;
-    for (std::int64_t bit = first; bit < first + width;) {
-        std::int64_t const inside = bit % 8;
-        std::int64_t const taken = std::min(8 - inside, first + width - bit);
-        unsigned const rest = bytes_[bit / 8] & (0xffU >> inside);
-        value = value << taken | rest >> (8 - inside - taken);
-        bit += taken;
-    }
-    return static_cast<std::int64_t>(value);
-}
-
-bool Bytes::contains(Bytes const& part) const
-{
-    return view().find(part.view()) != std::string_view::npos;
-}
-
-String Bytes::to_string() const
-{
-    std::string made;
-    for (std::string_view rest = view(); !rest.empty();) {
-        auto const next = detail::decode_utf8(rest);
-        detail::write_char(made, next.character);
-        rest.remove_prefix(next.size);
-    }
-    return String(made);
-}
-
-} // namespace janus
-
-namespace janus::detail {
+// -- quoting for JSON
 
 namespace {
 
@@ -264,6 +195,8 @@ std::string json_quoted(std::string_view text, ControlEscapes escapes)
 } // namespace janus::detail
 
 namespace janus::characters {
+
+// -- classes and cases
 
 namespace {
 

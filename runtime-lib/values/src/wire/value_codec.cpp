@@ -11,6 +11,7 @@
 #include <janus/values/checked.hpp>
 #include <janus/values/stack.hpp>
 
+#include "codec/encoded_fields.hpp"
 #include "values/assertion.hpp"
 #include "wire/wire_values.hpp"
 
@@ -161,14 +162,7 @@ void ValueWriter::write_counted(void const* value, WireType const& type)
         write_body(value, type);
     }
     depth_ -= levels_of(type);
-    std::size_t const size = bytes_.size() - start - 1;
-    if (size < 0x80) {
-        bytes_[start] = static_cast<char>(size);
-    } else {
-        std::string length;
-        append_varint(length, size);
-        bytes_.replace(start, 1, length);
-    }
+    fill_in_length(bytes_, start);
     if (bytes_.size() > max_message_bytes) {
         fail(too_large);
     }

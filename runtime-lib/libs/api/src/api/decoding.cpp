@@ -17,6 +17,8 @@
 
 namespace janus::detail {
 
+// -- arguments
+
 namespace {
 
 /// Returns whether StateWriter needs more than `levels` levels for the value.
@@ -144,6 +146,8 @@ void read_api_key(void* key, WireType const& type, JsonPlace const& parts, bool 
         reader.read(part, place);
     });
 }
+
+// -- requests and frames
 
 namespace {
 

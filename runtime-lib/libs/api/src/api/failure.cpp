@@ -211,15 +211,10 @@ std::string json_of(ApiValue const& value, ApiCase const& api_case)
     return text;
 }
 
-namespace {
-
-constexpr Duration report_interval = seconds(10);
-
-} // namespace
-
 // The line has neither the caller's id nor the grain's key, because both may be secret.
 void RefusalLog::report(ApiFailure const& failure, String const& client)
 {
+    constexpr Duration report_interval = seconds(10);
     if (failure.status == 409) {
         return;
     }

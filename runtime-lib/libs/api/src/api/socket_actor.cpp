@@ -20,6 +20,8 @@
 
 namespace janus::detail {
 
+// -- the expiry of tokens
+
 PresentedTokens::PresentedTokens(HttpRequest const& request)
 {
     search(request.path);
@@ -60,6 +62,8 @@ Option<Timestamp> PresentedTokens::next_expiry(Timestamp time) const
     }
     return first;
 }
+
+// -- the actor of a socket
 
 namespace {
 
@@ -199,7 +203,33 @@ private:
         }
     }
 
-    Task<> greet(frames::Hello hello);
+    Task<> greet(frames::Hello hello)
+    {
+        constexpr std::size_t max_token_bytes = 16 * 1024;
+        if (hello.token && hello.token->view().size() > max_token_bytes) {
+            throw ApiFailure::bad_request("the token has more than 16 KiB");
+        }
+        if (hello.token) {
+            request_.headers.set("authorization", String("Bearer ") + *hello.token);
+        }
+        tokens_ = PresentedTokens(request_);
+        auto identifying = identify();
+        Caller caller = co_await identifying;
+        String const digest = digest_of(caller);
+        if (hello.caller_digest.unwrap_or(digest) != digest) {
+            throw ApiFailure::caller_changed();
+        }
+        CallerLimits& limits = *own_front_end().limits;
+        limits.admit_request(caller.id, 0, settings_.options, front_end_time());
+        permit_ = limits.acquire(caller.id, CallerLimits::Resource::connection, settings_.options);
+        link_ = std::make_shared<ClientLink>(socket_, std::move(caller), request_.client,
+                                             refusal_log_, current_cell());
+        link_->confirm_until(identified_at_ + confirmation_interval);
+        link_->set_expiry(identity_expires_at_);
+        link_->send(String(fmt::format(R"(["ready","{}"])", digest.view())));
+        next_ping_at_ = identified_at_ + ping_interval;
+        set_timer();
+    }
 
     // Runs the program's `identify`, and records for how long its result holds.
     Task<Caller> identify()
@@ -238,7 +268,29 @@ private:
     }
 
     bool needs_confirmation() const { return link_ != nullptr && link_->needs_confirmation; }
-    Task<> on_timer();
+
+    Task<> on_timer()
+    {
+        if (link_ == nullptr) {
+            throw ApiFailure{408, "Timeout", "hello has not arrived in time"};
+        }
+        Duration const time = front_end_time();
+        if (time >= next_ping_at_) {
+            next_ping_at_ = time + ping_interval;
+            refusals_ = 0;
+            link_->send(String(R"(["ping"])"));
+        }
+        link_->needs_confirmation = false;
+        if (time >= std::min(identified_at_ + identify_interval, identity_expires_at_) ||
+            link_->holds_frames()) {
+            auto identifying = identify_again();
+            if (Option<ApiFailure> const outage = co_await identifying) {
+                refusal_log_.report(*outage, request_.client);
+                link_->report_held(*outage);
+            }
+        }
+        set_timer();
+    }
 
     void set_timer()
     {
@@ -324,7 +376,20 @@ private:
             [this](PendingCall& call) { return call.has_ended() && (send_reply(call), true); });
     }
 
-    void send_reply(PendingCall& call);
+    void send_reply(PendingCall& call)
+    try {
+        if (!call.asking.await_ready()) {
+            throw ApiFailure::of_ask(AskError{AskError::Timeout{}});
+        }
+        Result<ApiReply> const reply = call.asking.await_resume();
+        if (reply.is_error()) {
+            throw ApiFailure::of_ask(reply.error());
+        }
+        std::string const value = json_of(value_in(*reply, call.api_case), call.api_case);
+        link_->send(String(fmt::format(R"(["reply",{},{}])", call.id, value)));
+    } catch (ApiFailure const& failure) {
+        link_->send_error(call.id, failure);
+    }
 
     void leave_feeds()
     {
@@ -335,7 +400,29 @@ private:
         }
     }
 
-    Task<> close(ApiFailure failure);
+    // Each call that has begun gets its outcome first, so the client knows that no other call has
+    // run.
+    Task<> close(ApiFailure failure)
+    {
+        if (link_ != nullptr) {
+            link_->set_expiry({});
+        }
+        leave_feeds();
+        while (!calls_.empty()) {
+            ConditionWait next(current_cell(), plain_wait, [this] { return has_ended_call(); });
+            co_await next;
+            reply_to_ended_calls();
+        }
+        refusal_log_.report(failure, request_.client);
+        socket_.send(
+            String(fmt::format(R"(["error",null,{},{}])", failure.status, failure.json())));
+        bool const refuses_hello =
+            link_ == nullptr && (failure.status == 401 || failure.status == 412);
+        socket_.close(failure.status == 400 ? close_malformed
+                      : refuses_hello       ? close_unauthenticated
+                                            : close_to_reconnect,
+                      failure.name);
+    }
 
     RefusalLog& refusal_log_ = current_runtime().get<RefusalLog>();
     NetSocket const socket_;
@@ -352,93 +439,6 @@ private:
     Duration next_ping_at_;
     int refusals_ = 0; // since the last ping
 };
-
-Task<> SocketActor::greet(frames::Hello hello)
-{
-    constexpr std::size_t max_token_bytes = 16 * 1024;
-    if (hello.token && hello.token->view().size() > max_token_bytes) {
-        throw ApiFailure::bad_request("the token has more than 16 KiB");
-    }
-    if (hello.token) {
-        request_.headers.set("authorization", String("Bearer ") + *hello.token);
-    }
-    tokens_ = PresentedTokens(request_);
-    auto identifying = identify();
-    Caller caller = co_await identifying;
-    String const digest = digest_of(caller);
-    if (hello.caller_digest.unwrap_or(digest) != digest) {
-        throw ApiFailure::caller_changed();
-    }
-    CallerLimits& limits = *own_front_end().limits;
-    limits.admit_request(caller.id, 0, settings_.options, front_end_time());
-    permit_ = limits.acquire(caller.id, CallerLimits::Resource::connection, settings_.options);
-    link_ = std::make_shared<ClientLink>(socket_, std::move(caller), request_.client, refusal_log_,
-                                         current_cell());
-    link_->confirm_until(identified_at_ + confirmation_interval);
-    link_->set_expiry(identity_expires_at_);
-    link_->send(String(fmt::format(R"(["ready","{}"])", digest.view())));
-    next_ping_at_ = identified_at_ + ping_interval;
-    set_timer();
-}
-
-Task<> SocketActor::on_timer()
-{
-    if (link_ == nullptr) {
-        throw ApiFailure{408, "Timeout", "hello has not arrived in time"};
-    }
-    Duration const time = front_end_time();
-    if (time >= next_ping_at_) {
-        next_ping_at_ = time + ping_interval;
-        refusals_ = 0;
-        link_->send(String(R"(["ping"])"));
-    }
-    link_->needs_confirmation = false;
-    if (time >= std::min(identified_at_ + identify_interval, identity_expires_at_) ||
-        link_->holds_frames()) {
-        auto identifying = identify_again();
-        if (Option<ApiFailure> const outage = co_await identifying) {
-            refusal_log_.report(*outage, request_.client);
-            link_->report_held(*outage);
-        }
-    }
-    set_timer();
-}
-
-// Each call that has begun gets its outcome first, so the client knows that no other call has run.
-Task<> SocketActor::close(ApiFailure failure)
-{
-    if (link_ != nullptr) {
-        link_->set_expiry({});
-    }
-    leave_feeds();
-    while (!calls_.empty()) {
-        ConditionWait next(current_cell(), plain_wait, [this] { return has_ended_call(); });
-        co_await next;
-        reply_to_ended_calls();
-    }
-    refusal_log_.report(failure, request_.client);
-    socket_.send(String(fmt::format(R"(["error",null,{},{}])", failure.status, failure.json())));
-    bool const refuses_hello = link_ == nullptr && (failure.status == 401 || failure.status == 412);
-    socket_.close(failure.status == 400 ? close_malformed
-                  : refuses_hello       ? close_unauthenticated
-                                        : close_to_reconnect,
-                  failure.name);
-}
-
-void SocketActor::send_reply(PendingCall& call)
-try {
-    if (!call.asking.await_ready()) {
-        throw ApiFailure::of_ask(AskError{AskError::Timeout{}});
-    }
-    Result<ApiReply> const reply = call.asking.await_resume();
-    if (reply.is_error()) {
-        throw ApiFailure::of_ask(reply.error());
-    }
-    std::string const value = json_of(value_in(*reply, call.api_case), call.api_case);
-    link_->send(String(fmt::format(R"(["reply",{},{}])", call.id, value)));
-} catch (ApiFailure const& failure) {
-    link_->send_error(call.id, failure);
-}
 
 } // namespace
 

@@ -1,4 +1,5 @@
-#include "rehearse.hpp"
+// Conducts `janusc test --upgrade-from`: it runs the two versions, and prints the progress and the
+// report.
 
 #include <algorithm>
 #include <array>
@@ -18,6 +19,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "../commands.hpp"
 #include "../schema_diff.hpp"
 #include "../store_census.hpp"
 #include "activation/types/schemas.hpp"
@@ -30,6 +32,8 @@
 #include "store/store_address.hpp"
 
 namespace janus::tool {
+
+// -- running a version
 
 /// A process of one version that forks itself for each step, because loading a program takes longer
 /// than most steps. It ends when its socket is closed.

@@ -14,7 +14,14 @@
 #include "net/network.hpp"
 #include "parts/keys/call_queue.hpp"
 
+janus::WireMessage const janus::type_info<janus::detail::ApiCall>::wire =
+    janus::wire_message<janus::detail::ApiCall>();
+janus::WireMessage const janus::type_info<janus::detail::ApiPoll>::wire =
+    janus::wire_message<janus::detail::ApiPoll>();
+
 namespace janus::detail {
+
+// -- running an exposed message
 
 namespace {
 
@@ -156,14 +163,7 @@ void send_denial(GrainActivation& grain, std::function<void()> const& send)
     current().effects = effects;
 }
 
-} // namespace janus::detail
-
-janus::WireMessage const janus::type_info<janus::detail::ApiCall>::wire =
-    janus::wire_message<janus::detail::ApiCall>();
-janus::WireMessage const janus::type_info<janus::detail::ApiPoll>::wire =
-    janus::wire_message<janus::detail::ApiPoll>();
-
-namespace janus::detail {
+// -- the requests that wait in mailboxes
 
 namespace {
 
@@ -371,9 +371,9 @@ public:
 
     void fail(AskError const& error) override { call_.reply.fail(error); }
 
-    /// Implements `PartKind::try_deny`.
-    // A call that may have run is not denied, because a denial says that it has had no effect. It
-    // needs no hook either, and its caller may have lost its permission.
+    // Implements `PartKind::try_deny`. A call that may have run is not denied, because a denial
+    // says that it has had no effect. It needs no hook either, and its caller may have lost its
+    // permission.
     bool try_deny()
     {
         Envelope* const message = load();

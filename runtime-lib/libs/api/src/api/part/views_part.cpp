@@ -69,11 +69,82 @@ public:
 
     explicit ViewsPart(GrainActivation& grain) : grain_(grain) {}
 
-    bool accept(Envelope& request, bool) override;
-    void before_commit() override;
-    void add_to_commit(Commit& commit) override;
-    std::optional<Duration> on_end(IncarnationEnd const& end) override;
-    bool needs(PartNeed what) const override;
+    bool accept(Envelope& request, bool) override
+    {
+        AcceptedPoll poll{std::move(*static_cast<ApiPoll*>(request.payload()))};
+        if (poll.reply) {
+            due_.push_back(std::move(poll));
+        }
+        return true;
+    }
+
+    void before_commit() override
+    {
+        TurnScheduler const& scheduler = grain_.incarnation().scheduler();
+        changes_.is_counted = false;
+        if (grain_.phase() != Phase::running || !grain_.is_in_use() ||
+            !scheduler.is_between_handlers()) {
+            return;
+        }
+        has_message(grain_.cell()); // passes the polls at the front of the mailbox to `accept`
+        while (changes_.version.activation == 0) {
+            changes_.version.activation = grain_.runtime().random().next();
+        }
+        if (may_have_changed()) {
+            ++changes_.version.changes;
+            changes_.is_counted = true;
+            due_.splice(due_.end(), kept_);
+        }
+        if (has_running_tasks() && !task_check_) {
+            if (needs(PartNeed::cell)) {
+                task_check_.emplace(grain_.cell(), task_check_interval);
+            } else {
+                changes_.is_expected = true; // a grain without polls needs no timer
+            }
+        }
+        keep_current_polls();
+        reply_to_due_polls();
+    }
+
+    // A part can change the state without a turn, as when a workflow gets stuck.
+    void add_to_commit(Commit& commit) override
+    {
+        if (!std::exchange(changes_.is_counted, false) && commit.row) {
+            changes_.is_expected = true;
+            if (!kept_.empty()) {
+                wake(grain_.cell());
+            }
+        }
+    }
+
+    std::optional<Duration> on_end(IncarnationEnd const&) override
+    {
+        due_.splice(due_.end(), kept_);
+        due_.splice(due_.end(), parked_);
+        for (AcceptedPoll& poll : std::exchange(due_, {})) {
+            poll.reply.fail(AskError{AskError::Restarting{}});
+        }
+        changes_ = {};
+        expiry_.reset();
+        rest_.reset();
+        task_check_.reset();
+        return std::nullopt;
+    }
+
+    bool needs(PartNeed what) const override
+    {
+        switch (what) {
+        case PartNeed::to_reply:
+            return !due_.empty() && !rest_;
+        case PartNeed::to_stay_active:
+            return !parked_.empty() || (rest_ && !due_.empty()) ||
+                   !std::ranges::all_of(kept_, &AcceptedPoll::is_abandoned);
+        case PartNeed::cell:
+            return !due_.empty() || !kept_.empty() || !parked_.empty();
+        default:
+            return false;
+        }
+    }
 
 private:
     // What the part knows of the present activation.
@@ -84,13 +155,149 @@ private:
         bool is_counted = false;  // the version covers the changes in the next commit
     };
 
-    bool has_running_tasks() const;
-    bool may_have_changed();
-    void keep_current_polls();
-    void reply_to_due_polls();
-    bool try_reply(AcceptedPoll& poll);
-    AttemptVerdict request_attempt(AcceptedPoll& poll);
-    Task<> read_into(PollReply& reply, ExposedMessage& message, bool is_local);
+    // A task in the grain's strand may change transient fields. Between handlers, no nursery is
+    // open.
+    bool has_running_tasks() const
+    {
+        auto const* const tasks =
+            static_cast<TaskGroup*>(grain_.cell().cold_state->loose_tasks.get());
+        return tasks != nullptr && !tasks->is_empty() && grain_.cell().cold_state->strand;
+    }
+
+    bool may_have_changed()
+    {
+        GrainState const& state = grain_.incarnation().state();
+        GrainType const& type = grain_.type();
+        // A turn's promise to change nothing covers only the stored fields.
+        bool const is_untouched = state.is_untouched() && type.persist == Persist::turn &&
+                                  !type.has_transient_state && !type.has_session;
+        bool const has_had_turn =
+            std::exchange(changes_.turns_seen, state.turns_begun) != state.turns_begun;
+        ColdState const& cold_state = *grain_.cell().cold_state;
+        bool const has_notices =
+            !cold_state.postponed.empty() || !cold_state.pending_callbacks.empty();
+        bool const was_expected = std::exchange(changes_.is_expected, has_notices);
+        bool const has_checked_tasks = task_check_ && task_check_->has_ended();
+        if (has_checked_tasks) {
+            task_check_.reset();
+        }
+        return (has_had_turn && !is_untouched) || was_expected || has_checked_tasks;
+    }
+
+    // Leaves in `due_` the polls that need a reply now.
+    void keep_current_polls()
+    {
+        Duration const now = grain_.now();
+        for (auto next = due_.begin(); next != due_.end();) {
+            auto const poll = next++;
+            bool const is_missed = poll->version.activation == changes_.version.activation &&
+                                   poll->kept_until == Duration() &&
+                                   grain_.runtime().should_inject(bugs::misses_view_change);
+            if (poll->version == changes_.version || is_missed) {
+                poll->kept_until = now + ApiPoll::max_wait;
+                kept_.splice(kept_.end(), due_, poll);
+            }
+        }
+        if (kept_.size() > next_sweep_) {
+            kept_.remove_if(std::mem_fn(&AcceptedPoll::is_abandoned));
+            next_sweep_ = 2 * kept_.size() + 16;
+        }
+        while (!kept_.empty() && kept_.front().kept_until <= now) {
+            due_.splice(due_.end(), kept_, kept_.begin());
+        }
+        if (expiry_ && expiry_->has_ended()) {
+            expiry_.reset();
+        }
+        if (!expiry_ && !kept_.empty()) {
+            expiry_.emplace(grain_.cell(), kept_.front().kept_until - now);
+        }
+    }
+
+    void reply_to_due_polls()
+    {
+        if (rest_ && !rest_->has_ended()) {
+            return;
+        }
+        rest_.reset();
+        due_.splice(due_.end(), parked_);
+        auto const now = [this] { return nanoseconds(grain_.runtime().elapsed_nanoseconds()); };
+        for (Duration const start = due_.empty() ? Duration() : now(); !due_.empty() && !rest_;) {
+            if (try_reply(due_.front())) {
+                due_.pop_front();
+            } else {
+                parked_.splice(parked_.end(), due_, due_.begin());
+            }
+            if (Duration const taken = now() - start; taken > max_view_time) {
+                rest_.emplace(grain_.cell(), taken);
+            }
+        }
+    }
+
+    // Returns false if the poll must wait for its Attempt.
+    bool try_reply(AcceptedPoll& poll)
+    {
+        Runtime& runtime = grain_.runtime();
+        if (poll.attempt.is_waiting() || poll.is_abandoned()) {
+            return poll.is_abandoned();
+        }
+        PollReply reply{.version = changes_.version};
+        std::optional<ExposedMessage> message = authorize_poll(grain_, poll, reply);
+        if (!message) {
+            return true;
+        }
+        if (AttemptVerdict const verdict = request_attempt(poll); verdict < AttemptVerdict::run) {
+            return false;
+        } else if (verdict != AttemptVerdict::run) {
+            reply.result.outcome = ApiOutcome::panicked;
+        } else {
+            auto const record = [&](TurnResult result) {
+                if (result.panic) {
+                    message->report_panic("the live view", result.panic);
+                    reply.result.outcome = ApiOutcome::panicked;
+                }
+            };
+            run_read_only_turn(grain_, {TurnCause::view, read_into(reply, *message, poll.is_local),
+                                        record, &poll.attempt});
+        }
+        EffectBuffer* const effects = current().effects;
+        current().effects = runtime.should_inject(bugs::shows_uncommitted_view) ? nullptr : effects;
+        poll.reply.send(std::move(reply));
+        current().effects = effects;
+        return true;
+    }
+
+    // A feed repeats its poll on one node after another, so a view that ends them must be stopped.
+    AttemptVerdict request_attempt(AcceptedPoll& poll)
+    {
+        if (!poll.attempt.is_empty() || poll.version.activation == changes_.version.activation) {
+            return poll.attempt.verdict();
+        }
+        std::string const name = fmt::format("view {} {:x}", poll.message.case_name.view(),
+                                             checksum_of(poll.message.bytes.view()));
+        TurnWork work{TurnCause::view, name, std::nullopt};
+        if (poll.is_subscription) {
+            work.due = wall_time(grain_) - resubscription_time;
+        }
+        return ask_quarantine(grain_, poll.attempt, work, [&] {
+            return fmt::format("the live view {} of", text_of_message(poll.message));
+        });
+    }
+
+    Task<> read_into(PollReply& reply, ExposedMessage& message, bool is_local)
+    {
+        Result<ApiValue> value = message.read(grain_);
+        if (value.is_error()) {
+            reply.result.reply = TurnOutcome::refused(value.error());
+        } else if (is_local) {
+            reply.value = *std::move(value);
+        } else if (Option<Bytes> bytes =
+                       try_store_reply(value->get(), message.api_case().reply->wire)) {
+            reply.result.reply = TurnOutcome::replied(*std::move(bytes));
+        } else {
+            reply.result.outcome = ApiOutcome::too_large;
+        }
+        co_return;
+    }
 
     GrainActivation& grain_;
     std::list<AcceptedPoll> due_;
@@ -102,224 +309,6 @@ private:
     std::optional<Countdown> task_check_;
     std::optional<Countdown> rest_; // while it runs, the due polls wait
 };
-
-bool ViewsPart::needs(PartNeed what) const
-{
-    switch (what) {
-    case PartNeed::to_reply:
-        return !due_.empty() && !rest_;
-    case PartNeed::to_stay_active:
-        return !parked_.empty() || (rest_ && !due_.empty()) ||
-               !std::ranges::all_of(kept_, &AcceptedPoll::is_abandoned);
-    case PartNeed::cell:
-        return !due_.empty() || !kept_.empty() || !parked_.empty();
-    default:
-        return false;
-    }
-}
-
-bool ViewsPart::accept(Envelope& request, bool)
-{
-    AcceptedPoll poll{std::move(*static_cast<ApiPoll*>(request.payload()))};
-    if (poll.reply) {
-        due_.push_back(std::move(poll));
-    }
-    return true;
-}
-
-// A task in the grain's strand may change transient fields. Between handlers, no nursery is open.
-bool ViewsPart::has_running_tasks() const
-{
-    auto const* const tasks = static_cast<TaskGroup*>(grain_.cell().cold_state->loose_tasks.get());
-    return tasks != nullptr && !tasks->is_empty() && grain_.cell().cold_state->strand;
-}
-
-bool ViewsPart::may_have_changed()
-{
-    GrainState const& state = grain_.incarnation().state();
-    GrainType const& type = grain_.type();
-    // A turn's promise to change nothing covers only the stored fields.
-    bool const is_untouched = state.is_untouched() && type.persist == Persist::turn &&
-                              !type.has_transient_state && !type.has_session;
-    bool const has_had_turn =
-        std::exchange(changes_.turns_seen, state.turns_begun) != state.turns_begun;
-    ColdState const& cold_state = *grain_.cell().cold_state;
-    bool const has_notices = !cold_state.postponed.empty() || !cold_state.pending_callbacks.empty();
-    bool const was_expected = std::exchange(changes_.is_expected, has_notices);
-    bool const has_checked_tasks = task_check_ && task_check_->has_ended();
-    if (has_checked_tasks) {
-        task_check_.reset();
-    }
-    return (has_had_turn && !is_untouched) || was_expected || has_checked_tasks;
-}
-
-void ViewsPart::before_commit()
-{
-    TurnScheduler const& scheduler = grain_.incarnation().scheduler();
-    changes_.is_counted = false;
-    if (grain_.phase() != Phase::running || !grain_.is_in_use() ||
-        !scheduler.is_between_handlers()) {
-        return;
-    }
-    has_message(grain_.cell()); // passes the polls at the front of the mailbox to `accept`
-    while (changes_.version.activation == 0) {
-        changes_.version.activation = grain_.runtime().random().next();
-    }
-    if (may_have_changed()) {
-        ++changes_.version.changes;
-        changes_.is_counted = true;
-        due_.splice(due_.end(), kept_);
-    }
-    if (has_running_tasks() && !task_check_) {
-        if (needs(PartNeed::cell)) {
-            task_check_.emplace(grain_.cell(), task_check_interval);
-        } else {
-            changes_.is_expected = true; // a grain without polls needs no timer
-        }
-    }
-    keep_current_polls();
-    reply_to_due_polls();
-}
-
-void ViewsPart::reply_to_due_polls()
-{
-    if (rest_ && !rest_->has_ended()) {
-        return;
-    }
-    rest_.reset();
-    due_.splice(due_.end(), parked_);
-    auto const now = [this] { return nanoseconds(grain_.runtime().elapsed_nanoseconds()); };
-    for (Duration const start = due_.empty() ? Duration() : now(); !due_.empty() && !rest_;) {
-        if (try_reply(due_.front())) {
-            due_.pop_front();
-        } else {
-            parked_.splice(parked_.end(), due_, due_.begin());
-        }
-        if (Duration const taken = now() - start; taken > max_view_time) {
-            rest_.emplace(grain_.cell(), taken);
-        }
-    }
-}
-
-// Leaves in `due_` the polls that need a reply now.
-void ViewsPart::keep_current_polls()
-{
-    Duration const now = grain_.now();
-    for (auto next = due_.begin(); next != due_.end();) {
-        auto const poll = next++;
-        bool const is_missed = poll->version.activation == changes_.version.activation &&
-                               poll->kept_until == Duration() &&
-                               grain_.runtime().should_inject(bugs::misses_view_change);
-        if (poll->version == changes_.version || is_missed) {
-            poll->kept_until = now + ApiPoll::max_wait;
-            kept_.splice(kept_.end(), due_, poll);
-        }
-    }
-    if (kept_.size() > next_sweep_) {
-        kept_.remove_if(std::mem_fn(&AcceptedPoll::is_abandoned));
-        next_sweep_ = 2 * kept_.size() + 16;
-    }
-    while (!kept_.empty() && kept_.front().kept_until <= now) {
-        due_.splice(due_.end(), kept_, kept_.begin());
-    }
-    if (expiry_ && expiry_->has_ended()) {
-        expiry_.reset();
-    }
-    if (!expiry_ && !kept_.empty()) {
-        expiry_.emplace(grain_.cell(), kept_.front().kept_until - now);
-    }
-}
-
-// Returns false if the poll must wait for its Attempt.
-bool ViewsPart::try_reply(AcceptedPoll& poll)
-{
-    Runtime& runtime = grain_.runtime();
-    if (poll.attempt.is_waiting() || poll.is_abandoned()) {
-        return poll.is_abandoned();
-    }
-    PollReply reply{.version = changes_.version};
-    std::optional<ExposedMessage> message = authorize_poll(grain_, poll, reply);
-    if (!message) {
-        return true;
-    }
-    if (AttemptVerdict const verdict = request_attempt(poll); verdict < AttemptVerdict::run) {
-        return false;
-    } else if (verdict != AttemptVerdict::run) {
-        reply.result.outcome = ApiOutcome::panicked;
-    } else {
-        auto const record = [&](TurnResult result) {
-            if (result.panic) {
-                message->report_panic("the live view", result.panic);
-                reply.result.outcome = ApiOutcome::panicked;
-            }
-        };
-        run_read_only_turn(grain_, {TurnCause::view, read_into(reply, *message, poll.is_local),
-                                    record, &poll.attempt});
-    }
-    EffectBuffer* const effects = current().effects;
-    current().effects = runtime.should_inject(bugs::shows_uncommitted_view) ? nullptr : effects;
-    poll.reply.send(std::move(reply));
-    current().effects = effects;
-    return true;
-}
-
-// A feed repeats its poll on one node after another, so a view that ends them must be stopped.
-AttemptVerdict ViewsPart::request_attempt(AcceptedPoll& poll)
-{
-    if (!poll.attempt.is_empty() || poll.version.activation == changes_.version.activation) {
-        return poll.attempt.verdict();
-    }
-    std::string const name = fmt::format("view {} {:x}", poll.message.case_name.view(),
-                                         checksum_of(poll.message.bytes.view()));
-    TurnWork work{TurnCause::view, name, std::nullopt};
-    if (poll.is_subscription) {
-        work.due = wall_time(grain_) - resubscription_time;
-    }
-    return ask_quarantine(grain_, poll.attempt, work, [&] {
-        return fmt::format("the live view {} of", text_of_message(poll.message));
-    });
-}
-
-Task<> ViewsPart::read_into(PollReply& reply, ExposedMessage& message, bool is_local)
-{
-    Result<ApiValue> value = message.read(grain_);
-    if (value.is_error()) {
-        reply.result.reply = TurnOutcome::refused(value.error());
-    } else if (is_local) {
-        reply.value = *std::move(value);
-    } else if (Option<Bytes> bytes =
-                   try_store_reply(value->get(), message.api_case().reply->wire)) {
-        reply.result.reply = TurnOutcome::replied(*std::move(bytes));
-    } else {
-        reply.result.outcome = ApiOutcome::too_large;
-    }
-    co_return;
-}
-
-// A part can change the state without a turn, as when a workflow gets stuck.
-void ViewsPart::add_to_commit(Commit& commit)
-{
-    if (!std::exchange(changes_.is_counted, false) && commit.row) {
-        changes_.is_expected = true;
-        if (!kept_.empty()) {
-            wake(grain_.cell());
-        }
-    }
-}
-
-std::optional<Duration> ViewsPart::on_end(IncarnationEnd const&)
-{
-    due_.splice(due_.end(), kept_);
-    due_.splice(due_.end(), parked_);
-    for (AcceptedPoll& poll : std::exchange(due_, {})) {
-        poll.reply.fail(AskError{AskError::Restarting{}});
-    }
-    changes_ = {};
-    expiry_.reset();
-    rest_.reset();
-    task_check_.reset();
-    return std::nullopt;
-}
 
 class ViewsKind final : public PartKind {
 public:
