@@ -6,8 +6,7 @@
 
 #include <janus/keyed_ask.hpp>
 
-#include "../../../../runtime-lib/tool/message_diff.hpp"
-#include "../../../../runtime-lib/tool/state_diff.hpp"
+#include "../../../../runtime-lib/tools/state/src/schema_diff.hpp"
 #include "activation/rows/row_decoder.hpp"
 #include "codec/change_log.hpp"
 #include "codec/encoded_fields.hpp"
