@@ -69,7 +69,6 @@ PartKind const& views_kind();
 
 // WaitingRequests counts the calls and polls of each caller in the mailboxes of one node's grains.
 // Any thread may use it.
-
 class WaitingRequests final : public ExposedRequests,
                               public std::enable_shared_from_this<WaitingRequests> {
 public:
