@@ -344,6 +344,14 @@ std::string word_at(std::string const& line, std::size_t start)
     return line.substr(start, line.find_first_of(" ;\"", start) - start);
 }
 
+// A line that ends with a backslash belongs to the definition of a macro.
+bool declares_fields(std::string const& line)
+{
+    return (line.find("void serialize(") != line.npos && !line.ends_with('\\')) ||
+           line.starts_with("JANUS_FRAME(") ||
+           (line.starts_with("JANUS_FIELDS(") && line != "JANUS_FIELDS(__VA_ARGS__)");
+}
+
 // Relies on the formatting of the sources, in which each level of nesting has four spaces.
 void scan_source(fs::path const& path, Declarations& found)
 {
@@ -361,7 +369,7 @@ void scan_source(fs::path const& path, Declarations& found)
             outer[level] = prefix + word_at(line, line.find(' ') + 1);
         } else if (line.starts_with("enum ") && !line.starts_with("enum class Case ")) {
             enums.insert(prefix + word_at(line, line.starts_with("enum class ") ? 11 : 5));
-        } else if (level > 0 && line.find("void serialize(") != line.npos) {
+        } else if (level > 0 && declares_fields(line)) {
             found.types.insert(outer[level - 1]);
             has_records = true;
         } else if (std::size_t const at = line.find("\"@");

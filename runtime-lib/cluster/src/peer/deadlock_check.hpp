@@ -15,8 +15,6 @@ class Peer;
 class Peers;
 
 struct CallCheckFrame {
-    static constexpr FrameKind kind = FrameKind::call_check;
-
     std::uint64_t number = 0;
     std::uint64_t call = 0;
     // If true, the receiver has made the call, and also checks its callers up to `waiting`.
@@ -26,15 +24,7 @@ struct CallCheckFrame {
     bool is_confirmed = false;
 
     std::uint64_t call_number() const noexcept { return number; }
-    template <class Archive> void serialize(Archive& archive, unsigned)
-    {
-        archive& boost::serialization::make_nvp("number", number);
-        archive& boost::serialization::make_nvp("call", call);
-        archive& boost::serialization::make_nvp("is_to_caller", is_to_caller);
-        archive& boost::serialization::make_nvp("waiting", waiting);
-        archive& boost::serialization::make_nvp("is_reply", is_reply);
-        archive& boost::serialization::make_nvp("is_confirmed", is_confirmed);
-    }
+    JANUS_FRAME(call_check, number, call, is_to_caller, waiting, is_reply, is_confirmed)
 };
 
 /// See `RemoteActors::try_begin_deadlock_check`.

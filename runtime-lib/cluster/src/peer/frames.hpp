@@ -22,6 +22,7 @@
 
 #include "codec/encoded_fields.hpp"
 #include "message/grain_directory.hpp"
+#include "peer/record_fields.hpp"
 #include "wire/references.hpp"
 
 namespace janus::detail {
@@ -74,8 +75,6 @@ constexpr bool is_counted(FrameKind kind) noexcept
 }
 
 struct Hello {
-    static constexpr FrameKind kind = FrameKind::hello;
-
     // The range of wire versions that the node supports. Two nodes use the newest version that they
     // share. A release that raises `version` must keep supporting the previous version, so that
     // nodes can be upgraded one by one.
@@ -96,50 +95,22 @@ struct Hello {
     // Only the reply to a client sets these two.
     bool has_expired = false; // this node does not have the link
     String refusal = {};      // why the node does not accept the client
-
-    template <class Archive> void serialize(Archive& archive, unsigned)
-    {
-        archive& boost::serialization::make_nvp("version", version);
-        archive& boost::serialization::make_nvp("oldest_version", oldest_version);
-        archive& boost::serialization::make_nvp("cluster", cluster);
-        archive& boost::serialization::make_nvp("node", node);
-        archive& boost::serialization::make_nvp("to", to);
-        archive& boost::serialization::make_nvp("attempt", attempt);
-        archive& boost::serialization::make_nvp("probes", probes);
-        archive& boost::serialization::make_nvp("received", received);
-        archive& boost::serialization::make_nvp("types", types);
-        archive& boost::serialization::make_nvp("link", link);
-        archive& boost::serialization::make_nvp("resumes", resumes);
-        archive& boost::serialization::make_nvp("has_expired", has_expired);
-        archive& boost::serialization::make_nvp("refusal", refusal);
-    }
+    JANUS_FRAME(hello, version, oldest_version, cluster, node, to, attempt, probes, received, types, link, resumes, has_expired, refusal)
 };
 
 // Returns a reason and a hint if the nodes have no version in common, and else an empty string.
 std::string version_conflict(Hello const& other);
 
 struct Received {
-    static constexpr FrameKind kind = FrameKind::received;
-
     std::uint64_t count = 0;
-
-    template <class Archive> void serialize(Archive& archive, unsigned)
-    {
-        archive& boost::serialization::make_nvp("count", count);
-    }
+    JANUS_FRAME(received, count)
 };
 
 // Each side sends this once if the digests in the handshakes differ.
 struct TypesFrame {
-    static constexpr FrameKind kind = FrameKind::types;
-
     // Name, revision, and a hash of the fields.
     List<std::tuple<String, std::uint32_t, std::uint64_t>> types;
-
-    template <class Archive> void serialize(Archive& archive, unsigned)
-    {
-        archive& boost::serialization::make_nvp("types", types);
-    }
+    JANUS_FRAME(types, types)
 };
 
 // One link in the chain of a request's callers; see remote_chain.hpp.
@@ -185,47 +156,26 @@ struct MessageHead {
 };
 
 struct ReplyFrame {
-    static constexpr FrameKind kind = FrameKind::reply;
-
     std::uint64_t call = 0;
     Bytes content;
-
-    template <class Archive> void serialize(Archive& archive, unsigned)
-    {
-        archive& boost::serialization::make_nvp("call", call);
-        archive& boost::serialization::make_nvp("content", content);
-    }
+    JANUS_FRAME(reply, call, content)
 };
 
 // Reports that the caller has stopped waiting. The reply is still sent.
 struct CancelFrame {
-    static constexpr FrameKind kind = FrameKind::cancel;
-
     std::uint64_t call = 0;
-
-    template <class Archive> void serialize(Archive& archive, unsigned)
-    {
-        archive& boost::serialization::make_nvp("call", call);
-    }
+    JANUS_FRAME(cancel, call)
 };
 
 // Reports that a timer's message has been withdrawn, or that it no longer can be.
 struct WithdrawalFrame {
-    static constexpr FrameKind kind = FrameKind::withdrawal;
-
     std::uint64_t message = 0; // see `MessageHead::withdrawal`
     bool is_withdrawn = false;
-
-    template <class Archive> void serialize(Archive& archive, unsigned)
-    {
-        archive& boost::serialization::make_nvp("message", message);
-        archive& boost::serialization::make_nvp("is_withdrawn", is_withdrawn);
-    }
+    JANUS_FRAME(withdrawal, message, is_withdrawn)
 };
 
 // A signal between actors, see Signal.
 struct SignalFrame {
-    static constexpr FrameKind kind = FrameKind::signal;
     enum class What : std::uint8_t { monitor = 1, demonitor, link, unlink, down, exit, stop, kill };
 
     std::uint8_t what = 0;
@@ -233,15 +183,7 @@ struct SignalFrame {
     ActorName from;
     std::uint64_t monitor = 0; // the number that the watcher's node assigned
     ExitReason reason;
-
-    template <class Archive> void serialize(Archive& archive, unsigned)
-    {
-        archive& boost::serialization::make_nvp("what", what);
-        archive& boost::serialization::make_nvp("to", to);
-        archive& boost::serialization::make_nvp("from", from);
-        archive& boost::serialization::make_nvp("monitor", monitor);
-        archive& boost::serialization::make_nvp("reason", reason);
-    }
+    JANUS_FRAME(signal, what, to, from, monitor, reason)
 };
 
 struct ControlFrame {
@@ -274,7 +216,6 @@ struct ControlFrame {
 
 // Reports the state of a mailbox to a node that sends to it.
 struct MailboxFrame {
-    static constexpr FrameKind kind = FrameKind::mailbox;
     enum State : std::uint8_t {
         not_full,
         overfilled, // `try_send` is refused, and senders pause
@@ -284,40 +225,23 @@ struct MailboxFrame {
     ActorName actor;
     std::uint8_t state = not_full;
     List<ActorName> stages = {}; // see `stages_after`
-
-    template <class Archive> void serialize(Archive& archive, unsigned)
-    {
-        archive& boost::serialization::make_nvp("actor", actor);
-        archive& boost::serialization::make_nvp("state", state);
-        archive& boost::serialization::make_nvp("stages", stages);
-    }
+    JANUS_FRAME(mailbox, actor, state, stages)
 };
 
 // Asks the actor's node to send an EndedFrame as soon as the actor has ended.
 struct WatchFrame {
-    static constexpr FrameKind kind = FrameKind::watch;
     ActorName actor;
-
-    template <class Archive> void serialize(Archive& archive, unsigned)
-    {
-        archive& boost::serialization::make_nvp("actor", actor);
-    }
+    JANUS_FRAME(watch, actor)
 };
 
 // Reports that an actor of the sending node has ended for good.
 struct EndedFrame {
-    static constexpr FrameKind kind = FrameKind::ended;
     ActorName actor;
-
-    template <class Archive> void serialize(Archive& archive, unsigned)
-    {
-        archive& boost::serialization::make_nvp("actor", actor);
-    }
+    JANUS_FRAME(ended, actor)
 };
 
 // A probe or its reply; see FailureDetector.
 struct ProbeFrame {
-    static constexpr FrameKind kind = FrameKind::probe;
     std::uint64_t view = 0;
     Bytes membership;      // included if the other node may have an older view
     std::int64_t sent = 0; // nanoseconds on the prober's clock
@@ -326,18 +250,7 @@ struct ProbeFrame {
     std::uint64_t view_digest = 0;
     std::uint64_t timeline = 0; // the store timeline that the view belongs to
     bool reaches_store = false;
-
-    template <class Archive> void serialize(Archive& archive, unsigned)
-    {
-        archive& boost::serialization::make_nvp("view", view);
-        archive& boost::serialization::make_nvp("membership", membership);
-        archive& boost::serialization::make_nvp("sent", sent);
-        archive& boost::serialization::make_nvp("grants_lease", grants_lease);
-        archive& boost::serialization::make_nvp("confirms", confirms);
-        archive& boost::serialization::make_nvp("view_digest", view_digest);
-        archive& boost::serialization::make_nvp("timeline", timeline);
-        archive& boost::serialization::make_nvp("reaches_store", reaches_store);
-    }
+    JANUS_FRAME(probe, view, membership, sent, grants_lease, confirms, view_digest, timeline, reaches_store)
 };
 
 // Cuts off the text of an exit reason that would make its frame too large.

@@ -15,14 +15,8 @@ struct RevokeCachedFrame {
 
 // Stands for one `release` for each subscription.
 struct ReleaseCachedFrame {
-    static constexpr FrameKind kind = FrameKind::release_cached;
-
     List<std::uint64_t> subscriptions;
-
-    template <class Archive> void serialize(Archive& archive, unsigned)
-    {
-        archive& boost::serialization::make_nvp("subscriptions", subscriptions);
-    }
+    JANUS_FRAME(release_cached, subscriptions)
 };
 
 class CachedSubscriptions {

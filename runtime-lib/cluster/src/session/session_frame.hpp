@@ -12,7 +12,6 @@ using SessionKey = std::string;
 using CopyId = std::uint64_t;
 
 struct SessionFrame {
-    static constexpr FrameKind kind = FrameKind::session;
     enum Operation : std::uint8_t {
         install = 1, ///< Creates a copy.
         update,      ///< Replaces the bytes of a copy, unless the copy is sealed.
@@ -31,17 +30,7 @@ struct SessionFrame {
     // For `install`, the version of the row that the write which names the copy will expect.
     std::uint64_t epoch = 0;
     std::uint64_t etag = 0;
-
-    template <class Archive> void serialize(Archive& archive, unsigned)
-    {
-        archive& boost::serialization::make_nvp("operation", operation);
-        archive& boost::serialization::make_nvp("key", key);
-        archive& boost::serialization::make_nvp("copy", copy);
-        archive& boost::serialization::make_nvp("bytes", bytes);
-        archive& boost::serialization::make_nvp("request", request);
-        archive& boost::serialization::make_nvp("epoch", epoch);
-        archive& boost::serialization::make_nvp("etag", etag);
-    }
+    JANUS_FRAME(session, operation, key, copy, bytes, request, epoch, etag)
 };
 
 } // namespace janus::detail

@@ -10,25 +10,15 @@ namespace janus::detail {
 
 // Asks the receiving node, which becomes the host, to start an actor.
 struct StartActorFrame {
-    static constexpr FrameKind kind = FrameKind::start_actor;
-
     std::uint64_t start = 0; // identifies this incarnation in commands and reports
     std::uint32_t child = 0; // identifies a supervised child over all its restarts; 0 for `spawn`
     String signature;        // see ActorType
     Bytes arguments;
-
-    template <class Archive> void serialize(Archive& archive, unsigned)
-    {
-        archive& boost::serialization::make_nvp("start", start);
-        archive& boost::serialization::make_nvp("child", child);
-        archive& boost::serialization::make_nvp("signature", signature);
-        archive& boost::serialization::make_nvp("arguments", arguments);
-    }
+    JANUS_FRAME(start_actor, start, child, signature, arguments)
 };
 
 // Carries a command for a supervised child to its host.
 struct ChildCommandFrame {
-    static constexpr FrameKind kind = FrameKind::child_command;
     enum What : std::uint8_t {
         stop = 1, // end after the queued messages
         halt,     // end after the running message, and keep the mailbox
@@ -43,20 +33,11 @@ struct ChildCommandFrame {
     std::uint32_t child = 0;
     ExitReason reason{};
     Duration time_left{}; // for `halt`: the time until the supervisor kills the child
-
-    template <class Archive> void serialize(Archive& archive, unsigned)
-    {
-        archive& boost::serialization::make_nvp("what", what);
-        archive& boost::serialization::make_nvp("start", start);
-        archive& boost::serialization::make_nvp("child", child);
-        archive& boost::serialization::make_nvp("reason", reason);
-        archive& boost::serialization::make_nvp("time_left", time_left);
-    }
+    JANUS_FRAME(child_command, what, start, child, reason, time_left)
 };
 
 // Reports what has become of a start.
 struct ActorReportFrame {
-    static constexpr FrameKind kind = FrameKind::actor_report;
     enum What : std::uint8_t {
         spawned = 1, // the actor of a `spawn` exists; no further report follows
         accepted,    // the child is about to start
@@ -70,31 +51,17 @@ struct ActorReportFrame {
     std::uint64_t start = 0;
     ActorName actor{};   // for `spawned` and `started`
     ExitReason reason{}; // for `exited`
-
-    template <class Archive> void serialize(Archive& archive, unsigned)
-    {
-        archive& boost::serialization::make_nvp("what", what);
-        archive& boost::serialization::make_nvp("start", start);
-        archive& boost::serialization::make_nvp("actor", actor);
-        archive& boost::serialization::make_nvp("reason", reason);
-    }
+    JANUS_FRAME(actor_report, what, start, actor, reason)
 };
 
 // Asks a node to reply once the messages that it has sent to `receiver` are in that mailbox.
 struct ArrivalFrame {
-    static constexpr FrameKind kind = FrameKind::arrival;
-
     std::uint64_t number = 0;
     ActorName receiver = {};
     bool is_reply = false;
 
     std::uint64_t& call_number() noexcept { return number; }
-    template <class Archive> void serialize(Archive& archive, unsigned)
-    {
-        archive& boost::serialization::make_nvp("number", number);
-        archive& boost::serialization::make_nvp("receiver", receiver);
-        archive& boost::serialization::make_nvp("is_reply", is_reply);
-    }
+    JANUS_FRAME(arrival, number, receiver, is_reply)
 };
 
 // The exit reason of an actor whose arguments could not be encoded or decoded.

@@ -6,7 +6,6 @@
 namespace janus::detail {
 
 struct InspectionFrame {
-    static constexpr FrameKind kind = FrameKind::inspection;
     enum Step : std::uint8_t {
         reply = 1,
         report_counts,     // see NodeReporter
@@ -24,15 +23,7 @@ struct InspectionFrame {
     String json = {}; // in a reply
 
     std::uint64_t& call_number() { return request; }
-    template <class Archive> void serialize(Archive& archive, unsigned)
-    {
-        archive& boost::serialization::make_nvp("step", step);
-        archive& boost::serialization::make_nvp("request", request);
-        archive& boost::serialization::make_nvp("grain_type", grain_type);
-        archive& boost::serialization::make_nvp("grain_key", grain_key);
-        archive& boost::serialization::make_nvp("post", post);
-        archive& boost::serialization::make_nvp("json", json);
-    }
+    JANUS_FRAME(inspection, step, request, grain_type, grain_key, post, json)
 };
 
 } // namespace janus::detail
