@@ -7,11 +7,11 @@
 
 #include "activation/grain_host.hpp"
 #include "client/client_frames.hpp"
-#include "client/cluster_client.hpp"
 #include "peer/client_rules.hpp"
 #include "peer/deadlock_check.hpp"
 #include "peer/peer.hpp"
 #include "raw_client.hpp"
+#include "roles/cluster_member.hpp"
 #include "sample_grains.hpp"
 
 namespace client_test {
@@ -487,9 +487,8 @@ TEST_CASE("a node drops a client that ignores a full mailbox", "[cluster]")
     std::size_t const client = sim.connect({0});
     sim.world.run_for(seconds(2));
     Address there = sim.world.node(client).grain<Tally>(1).address();
-    there.cell = &client_of(sim.world.node(client).runtime())
-                      ->gateways()
-                      .peers.cell_for(sim.world.peers(0).self());
+    there.cell =
+        &client_of(sim.world.node(client).runtime())->peers().cell_for(sim.world.peers(0).self());
 
     PortMsg::Load large;
     large.cargo.raw = janus::Bytes(std::string(std::size_t{8} << 20, 'x'));

@@ -7,7 +7,6 @@
 #include <functional>
 #include <numeric>
 
-#include "group/group_service.hpp"
 #include "group/groups.hpp"
 #include "group_members.hpp"
 #include "group_workload.hpp"
@@ -326,9 +325,8 @@ TEST_CASE("an overloaded node queues one marker for any number of dropped messag
             for (std::int64_t serial = 1; serial <= 1'000; ++serial) {
                 room.group.publish(NewsMsg::Item{0, serial, text});
             }
-            auto& sender =
-                room.world.node(0).runtime().get<janus::detail::Groups>().service().sender();
-            queued = janus::detail::messages_of(sender.queue_for("any").cell->backlog);
+            auto& groups = room.world.node(0).runtime().get<janus::detail::Groups>();
+            queued = janus::detail::messages_of(groups.queue_for("any").cell->backlog);
             co_return;
         });
         CHECK(queued == 65);
@@ -363,7 +361,7 @@ TEST_CASE("a message that a node cannot read becomes a gap, and is logged", "[wo
     Newsroom room(2, 0);
     Inbox const& member = room.join(1);
     room.publish(0);
-    room.world.node(0).runtime().get<janus::detail::Groups>().service().sender().publish(
+    room.world.node(0).runtime().get<janus::detail::Groups>().publish(
         {"group_test.NewsMsg\n" + room.group.name().to_std(), {.revision = 2}});
     room.publish(0);
     room.settle();

@@ -3,6 +3,7 @@
 #include <catch2.hpp>
 
 #include "activation/grain_host.hpp"
+#include "client/gateway.hpp"
 #include "peer/cluster_bugs.hpp"
 #include "store_cluster.hpp"
 
@@ -158,7 +159,7 @@ TEST_CASE("a node that loses a worker gives its grains up, and only once", "[clu
     CHECK(!sim.is_ready(1));
     sim.world.run_for(janus::seconds(45));
     CHECK((sim.count(Member::left) == 1 && sim.count(Member::active) == 3));
-    CHECK(sim.world.member(0).status_for_clients().dead.len() == 1);
+    CHECK(status_for_clients(sim.world.member(0)).dead.len() == 1);
     CHECK(sim.finish() == "");
 }
 

@@ -11,12 +11,15 @@
 #include <janus/detail/scheduler/current.hpp>
 #include <janus/detail/values/components.hpp>
 #include <janus/error.hpp>
-#include <janus/group.hpp>
 #include <janus/list.hpp>
 #include <janus/result.hpp>
 #include <janus/string.hpp>
 #include <janus/task.hpp>
 #include <janus/values/time_values.hpp>
+
+#if __has_include(<janus/group.hpp>)
+#include <janus/group.hpp>
+#endif
 
 namespace janus {
 

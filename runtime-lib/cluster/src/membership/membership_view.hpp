@@ -21,7 +21,9 @@ namespace janus::detail {
 // What the program of a member can run.
 struct MemberProgram {
     List<std::tuple<String, std::uint32_t>> types; // hostable grain types and their revisions
-    List<String> actors; // the signatures of the actor types that it can start
+    // The signatures of the actor types that it can start, and the names of the services that its
+    // optional libraries run.
+    List<String> actors;
     NewerFields newer = {};
 
     friend bool operator==(MemberProgram const&, MemberProgram const&) = default;

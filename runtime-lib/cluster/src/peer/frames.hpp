@@ -95,7 +95,8 @@ struct Hello {
     // Only the reply to a client sets these two.
     bool has_expired = false; // this node does not have the link
     String refusal = {};      // why the node does not accept the client
-    JANUS_FRAME(hello, version, oldest_version, cluster, node, to, attempt, probes, received, types, link, resumes, has_expired, refusal)
+    JANUS_FRAME(hello, version, oldest_version, cluster, node, to, attempt, probes, received, types,
+                link, resumes, has_expired, refusal)
 };
 
 // Returns a reason and a hint if the nodes have no version in common, and else an empty string.
@@ -250,7 +251,8 @@ struct ProbeFrame {
     std::uint64_t view_digest = 0;
     std::uint64_t timeline = 0; // the store timeline that the view belongs to
     bool reaches_store = false;
-    JANUS_FRAME(probe, view, membership, sent, grants_lease, confirms, view_digest, timeline, reaches_store)
+    JANUS_FRAME(probe, view, membership, sent, grants_lease, confirms, view_digest, timeline,
+                reaches_store)
 };
 
 // Cuts off the text of an exit reason that would make its frame too large.

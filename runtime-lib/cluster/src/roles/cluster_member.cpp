@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 
-#include "group/groups.hpp"
 #include "peer/cluster_bugs.hpp"
 #include "peer/peer.hpp"
 #include "placement/activation_trials.hpp"
@@ -27,7 +26,7 @@ ClusterMember::ClusterMember(Options const& options, Net* net, Clock& clock, Gra
 
 ClusterMember::~ClusterMember() = default;
 
-void ClusterMember::start()
+void ClusterMember::start(std::vector<MemberExtension*> extensions)
 {
     // This node may be given a dead member's grain before its own view shows the death.
     peers_.on_disconnected = [this](NodeId node) {
@@ -36,9 +35,16 @@ void ClusterMember::start()
             note_process_loss(runtime_);
         }
     };
-    runtime_.get<Groups>().connect(peers_);
+    extensions_ = std::move(extensions);
+    for (MemberExtension* const extension : extensions_) {
+        extension->attach(*this);
+    }
     FencedStore& store = placement_.host.shared_store();
-    Identity identity(network_.listen(peers_, placement_.host), options_.cluster.node.empty());
+    Member self = network_.listen(peers_, placement_.host);
+    for (MemberExtension const* const extension : extensions_) {
+        extension->add_services(self.program);
+    }
+    Identity identity(std::move(self), options_.cluster.node.empty());
     reach_.monitor.start(identity.description.program);
     membership_ = std::make_unique<Membership>(
         Membership::Settings{
@@ -50,7 +56,9 @@ void ClusterMember::start()
     membership_->add_listener(*this);
     membership_->add_listener(sessions_);
     membership_->add_listener(watchers_);
-    membership_->add_listener(runtime_.get<Groups>());
+    for (MemberExtension* const extension : extensions_) {
+        membership_->add_listener(*extension);
+    }
     network_.net().after(0, [this] {
         membership_->start();
         balancer_.start();
@@ -77,7 +85,7 @@ void ClusterMember::begin_serving()
 {
     network_.net().after(0, [this] {
         membership_->begin_serving();
-        gateway_.publish_status();
+        std::ranges::for_each(extensions_, &MemberExtension::on_serving);
     });
 }
 
@@ -133,11 +141,17 @@ void ClusterMember::begin_draining()
     life_.is_ending = true;
     placement_.is_draining = true;
     peers_.begin_draining();
-    gateway_.begin_draining();
+    std::ranges::for_each(extensions_, &MemberExtension::on_draining);
     network_.net().after(0, [this] {
         membership_->begin_draining();
         drain_.start();
     });
+}
+
+bool ClusterMember::has_drained() const
+{
+    return std::ranges::all_of(extensions_, &MemberExtension::may_leave) && drain_.is_complete() &&
+           !peers_.has_hosted_children() && sessions_.may_leave();
 }
 
 // A message passes from its route to a peer, so the routes are checked first.
@@ -222,7 +236,6 @@ void ClusterMember::on_view_changed(ViewChange const& change)
     }
     update_peers(change);
     placement_.set_membership(change.after);
-    gateway_.publish_status();
     notify_service_manager_if_ready();
     hand_over_if_starting();
     operator_commands_.on_settings(change.after.settings);
@@ -282,20 +295,6 @@ void ClusterMember::on_reports(Heartbeats const& heartbeats)
     runtime_.get<ActivationTrials>().advance(placement_);
     notify_service_manager_if_ready();
     hand_over_if_starting();
-}
-
-StatusFrame ClusterMember::status_for_clients()
-{
-    StatusFrame status{.is_serving = lease_.is_held() && !runtime_.is_starting};
-    auto const membership = placement_.membership();
-    for (Member const& member : membership->members) {
-        if (member.status == Member::active) {
-            status.nodes.push({member.id, member.name, member.address, member.is_draining});
-        } else if (member.status == Member::dead || member.has_evacuated()) {
-            status.dead.push(member.id);
-        }
-    }
-    return status;
 }
 
 NodeReport ClusterMember::report()

@@ -6,7 +6,6 @@
 #include <janus/cluster.hpp>
 #include <janus/options.hpp>
 
-#include "client/gateway.hpp"
 #include "membership/membership.hpp"
 #include "placement/drain.hpp"
 #include "placement/evacuation.hpp"
@@ -14,6 +13,7 @@
 #include "rebalancing/leveller.hpp"
 #include "roles/cluster_network.hpp"
 #include "roles/cluster_watchers.hpp"
+#include "roles/member_extension.hpp"
 #include "roles/membership_log.hpp"
 #include "session/sessions.hpp"
 
@@ -25,8 +25,9 @@ public:
     ClusterMember(Options const& options, Net* net, Clock& clock, GrainHost& host);
     ~ClusterMember();
 
-    // Starts listening and asks to join the cluster. Throws ClusterError and StoreError.
-    void start();
+    // Attaches the extensions, starts listening and asks to join the cluster. Throws ClusterError
+    // and StoreError.
+    void start(std::vector<MemberExtension*> extensions);
     // Blocks until the node holds a lease. Throws ClusterError if the node conflicts with the
     // cluster's settings or members, or is asked to end before it has joined.
     void wait_until_joined();
@@ -39,11 +40,7 @@ public:
     void request_end();
     // Starts migrating this node's grains to other nodes.
     void begin_draining();
-    bool has_drained() const
-    {
-        return gateway_.has_drained() && drain_.is_complete() && !peers_.has_hosted_children() &&
-               sessions_.may_leave();
-    }
+    bool has_drained() const;
     // Returns whether a message for another member would be lost if this node ended now.
     bool has_undelivered_messages();
     void begin_leaving();
@@ -56,8 +53,6 @@ public:
     bool has_grains_without_lease() { return !lease_.is_held() && has_grains(); }
     // Returns why the node is not ready, or an empty string if it is ready.
     std::string readiness_problem();
-    // Returns what the gateway tells its clients about the members.
-    StatusFrame status_for_clients();
     String name() { return log_.own_name(); }
     void add_watcher(ActorRef<ClusterEvent> const& actor);
     void remove_watcher(ActorRef<ClusterEvent> const& actor);
@@ -106,7 +101,7 @@ private:
     Peers peers_;
     Placement placement_;
     Sessions sessions_{placement_};
-    Gateway gateway_{peers_, placement_.host, [this] { return status_for_clients(); }};
+    std::vector<MemberExtension*> extensions_;
     Drain drain_;
     Reach reach_{placement_, [this] { membership_->give_up_rows(); }};
     LoadBalancer balancer_{placement_};

@@ -11,29 +11,24 @@
 
 #include "activation/due/due_scan.hpp"
 #include "activation/shutdown.hpp"
-#include "client/cluster_client.hpp"
-#include "client/gateway.hpp"
-#include "group/groups.hpp"
+#include "node/component.hpp"
 #include "node/node.hpp"
 #include "peer/cluster_metrics.hpp"
 #include "placement/activation_trials.hpp"
 #include "queries/backfill.hpp"
 #include "roles/cluster_member.hpp"
-#include "roles/cluster_network.hpp"
 
 namespace janus::detail {
 
 namespace {
 
-// A member gets these times even when --drain is used up, to deliver its last messages and to
-// record that it has left.
-constexpr Duration last_messages_time = seconds(1);
+// A member gets this time even when --drain is used up, to record that it has left.
 constexpr Duration min_leaving_time = seconds(2);
 
 class MemberRole final : public NodeModule {
 public:
-    MemberRole(Node& node, Clock& clock)
-        : node_(node), runtime_(node.runtime()),
+    MemberRole(Node& node, Clock& clock, std::vector<MemberExtension*> const& extensions)
+        : node_(node), runtime_(node.runtime()), extensions_(extensions),
           member_(node.options(), node.seams().net, clock, host_of(runtime_))
     {
         node.set_end_request([this] { member_.request_end(); });
@@ -45,7 +40,7 @@ public:
     void start(NodeStage stage) override
     {
         if (stage == NodeStage::links) {
-            member_.start();
+            member_.start(extensions_);
         } else if (stage == NodeStage::ready) {
             member_.wait_until_joined();
         }
@@ -189,145 +184,11 @@ private:
 
     Node& node_;
     Runtime& runtime_;
+    std::vector<MemberExtension*> const& extensions_;
     ClusterMember member_;
     std::optional<NodeId> draining_id_; // empty unless the node was a member when it began to stop
     Duration drain_began_at_;
     bool was_empty_ = false; // whether the node had drained before its actors stopped
-};
-
-class ClientRole final : public NodeModule {
-public:
-    explicit ClientRole(Node& node)
-        : node_(node), runtime_(node.runtime()),
-          client_(node.options(), node.seams().net, host_of(runtime_))
-    {}
-
-    void start(NodeStage stage) override
-    {
-        if (stage == NodeStage::ready) {
-            client_.wait_until_connected();
-        }
-    }
-
-    void stop(NodeStage stage) override
-    {
-        if (stage != NodeStage::links) {
-            return;
-        }
-        // The runtime is idle once the nodes have acknowledged all messages.
-        bool is_idle = false;
-        node_.wait_until([&] { return is_idle = runtime_.is_idle(); },
-                         std::min(node_.options().shutdown, node_.time_for_stop_step()));
-        if (!is_idle) {
-            node_.record_lost_work();
-            runtime_.log().write(LogLevel::error,
-                                 "client: --shutdown is over, and some messages have "
-                                 "not reached a node; they are lost");
-        }
-        client_.connector().close();
-        node_.wait_until([&] { return client_.connector().is_closed(); }, last_messages_time);
-        client_.disconnect();
-    }
-
-private:
-    Node& node_;
-    Runtime& runtime_;
-    ClusterClient client_;
-};
-
-// SingleGateway lets clients reach a node that has `--listen` but belongs to no cluster. It
-// outlives the runtime. Its members may be called on any thread except the network thread.
-class SingleGateway final : public NodeDirectory {
-public:
-    /// Throws ClusterError.
-    SingleGateway(Options const& options, GrainHost& host);
-
-    /// Starts accepting clients, and logs the address. Throws ClusterError.
-    void listen();
-    /// Stops the network. Call it before the runtime's threads end.
-    void disconnect() { network_.net().stop(); }
-
-    Gateway& gateway() noexcept { return gateway_; }
-
-    NodeId home_of(Address actor) noexcept override { return peers_.home_of(actor); }
-    std::string describe(NodeId) override { return "a node"; }
-
-private:
-    StatusFrame status() const;
-
-    GrainHost& host_;
-    ClusterNetwork network_;
-    Peers peers_;
-    Gateway gateway_;
-};
-
-SingleGateway::SingleGateway(Options const& options, GrainHost& host)
-    : host_(host),
-      network_(
-          options, nullptr,
-          [this](auto line) { peers_.rejections().add(Rejected::unauthenticated, line); },
-          &host.runtime()),
-      peers_(host.runtime(), network_.net(), ""),
-      gateway_(peers_, host, [this] { return status(); })
-{
-    // The id is random, so that a client can tell this process from an earlier one.
-    peers_.begin_as((host.runtime().random().next() & ~client_id_bit) | 1);
-    host.runtime().nodes = this;
-}
-
-void SingleGateway::listen()
-{
-    Member const self = network_.listen(peers_, host_);
-    host_.runtime().log().write(LogLevel::info,
-                                fmt::format("clients can connect to {}", self.address.view()));
-}
-
-// The node lists no address, because a client that has reached it knows one that works.
-StatusFrame SingleGateway::status() const
-{
-    return {.is_serving = !host_.runtime().is_starting,
-            .nodes = {ListedNode{peers_.self(), "local", ""}}};
-}
-
-class GatewayRole final : public NodeModule {
-public:
-    explicit GatewayRole(Node& node) : node_(node) {}
-
-    void start(NodeStage stage) override
-    {
-        if (stage == NodeStage::links) {
-            listener_.emplace(node_.options(), host_of(node_.runtime())).listen();
-        }
-    }
-
-    void stop(NodeStage stage) override
-    {
-        if (stage == NodeStage::links && listener_) {
-            node_.wait_until([this] { return node_.runtime().is_idle(); }, last_messages_time);
-            listener_->disconnect();
-        }
-    }
-
-    void begin_serving() override
-    {
-        if (listener_) {
-            listener_->gateway().publish_status();
-        }
-    }
-
-    Duration begin_draining() override
-    {
-        if (listener_) {
-            listener_->gateway().begin_draining();
-        }
-        return std::min(node_.options().shutdown, node_.time_for_stop_step());
-    }
-
-    bool has_drained() override { return !listener_ || listener_->gateway().has_drained(); }
-
-private:
-    Node& node_;
-    std::optional<SingleGateway> listener_;
 };
 
 } // namespace
@@ -342,8 +203,6 @@ void ClusterModule::start(NodeStage stage)
         Runtime& runtime = node_.runtime();
         runtime.slots.emplace<ClusterMetrics>(runtime.metrics.registry());
         runtime.slots.emplace<ActivationTrials>();
-        groups_ = std::make_unique<Groups>(runtime);
-        runtime.slots.set(groups_.get());
         runtime.slots.set(this);
     } else if (stage == NodeStage::role && !node_.is_simulated()) {
         take_role();
@@ -354,15 +213,16 @@ void ClusterModule::start(NodeStage stage)
 void ClusterModule::take_role()
 {
     ClusterOptions const& cluster = node_.options().cluster;
-    if (!cluster.connect.is_empty()) {
-        if (node_.options().ends_on_signals) {
-            node_.end_on_signals(); // a client begins to connect at once
+    bool const is_client = !cluster.connect.is_empty();
+    if (!is_client && !cluster.name.empty()) {
+        role_ = std::make_unique<MemberRole>(node_, node_.runtime().clock(), extensions_);
+    } else if (is_client || !cluster.listen.empty()) {
+        if (!make_other_role) {
+            throw ClusterError(fmt::format("{} {}",
+                                           is_client ? "--connect" : "--listen without --cluster",
+                                           absent_component_message("clients")));
         }
-        connect();
-    } else if (!cluster.name.empty()) {
-        role_ = std::make_unique<MemberRole>(node_, node_.runtime().clock());
-    } else if (!cluster.listen.empty()) {
-        role_ = std::make_unique<GatewayRole>(node_);
+        role_ = make_other_role(node_);
     }
 }
 
@@ -370,7 +230,7 @@ ClusterMember& ClusterModule::join(Clock& clock)
 {
     Runtime& runtime = node_.runtime();
     JANUS_ASSERT(node_.is_simulated() && runtime.nodes == nullptr);
-    role_ = std::make_unique<MemberRole>(node_, clock);
+    role_ = std::make_unique<MemberRole>(node_, clock, extensions_);
     role_->start(NodeStage::links);
     if (needs_scan(host_of(runtime))) {
         start_due_scan(host_of(runtime));
@@ -381,8 +241,13 @@ ClusterMember& ClusterModule::join(Clock& clock)
 
 void ClusterModule::connect()
 {
-    JANUS_ASSERT(node_.runtime().nodes == nullptr);
-    role_ = std::make_unique<ClientRole>(node_);
+    JANUS_ASSERT(node_.runtime().nodes == nullptr && make_other_role != nullptr);
+    role_ = make_other_role(node_);
+}
+
+ClientDirectory* client_of(Runtime& runtime) noexcept
+{
+    return is_client(runtime) ? static_cast<ClientDirectory*>(runtime.nodes) : nullptr;
 }
 
 } // namespace janus::detail

@@ -1,5 +1,5 @@
 #pragma once
-// ClusterModule gives a node its groups and its role. A node is alone, a member (--cluster), a
+// ClusterModule gives a node its role. A node is alone, a member (--cluster), a
 // client (--connect), or alone with clients (--listen).
 
 #include <memory>
@@ -9,13 +9,23 @@
 namespace janus::detail {
 
 class ClusterMember;
-class Groups;
+class MemberExtension;
 class Node;
+
+/// A node gets this time to deliver its last messages, even when --drain is used up.
+inline constexpr Duration last_messages_time = seconds(1);
 
 class ClusterModule final : public NodeModule {
 public:
     explicit ClusterModule(Node& node);
     ~ClusterModule() override;
+
+    // A library sets these two in the stage `objects`.
+
+    /// Adds a part to the member, if this node becomes one.
+    void add_extension(MemberExtension& extension) { extensions_.push_back(&extension); }
+    /// Returns the role for --connect, or for --listen without --cluster.
+    std::unique_ptr<NodeModule> (*make_other_role)(Node& node) = nullptr;
 
     /// Makes a simulated node start to join its cluster, and measures leases on `clock`. Such a
     /// node takes no role by itself, because a simulation starts all its nodes before it waits for
@@ -36,7 +46,7 @@ private:
     void take_role();
 
     Node& node_;
-    std::unique_ptr<Groups> groups_;
+    std::vector<MemberExtension*> extensions_;
     std::unique_ptr<NodeModule> role_; // never null; it does nothing while the node is alone
 };
 

@@ -5,8 +5,6 @@
 
 #include "actor/cold_state.hpp"
 #include "actor/incarnation_resources.hpp"
-#include "client/client_route.hpp"
-#include "client/cluster_client.hpp"
 #include "placement/route.hpp"
 #include "roles/cluster_member.hpp"
 
@@ -26,13 +24,7 @@ ClusterMember* own_member()
 Task<NodeId> host_of_grain(Address grain)
 {
     Reply<NodeId> const reply = Reply<NodeId>::create();
-    if (is_client(current_runtime())) {
-        post_call(grain, make_call([reply](Cell& cell) {
-                      static_cast<ClientRoute&>(*activation_of(cell).route()).find_host(reply);
-                  }));
-    } else {
-        post_to_route(grain, [reply](Route& route) { route.find_host(reply); });
-    }
+    post_to_route(grain, [reply](Route& route) { route.find_host(reply); });
     auto waiting = reply.wait();
     Result<NodeId> const host = co_await waiting;
     co_return host.is_ok() ? *host : 0;
@@ -49,16 +41,6 @@ Task<NodeId> host_of_child(Address child, NodeId here)
     auto waiting = reply.wait();
     Result<NodeId> const host = co_await waiting;
     co_return host.is_ok() ? *host : here;
-}
-
-Task<Option<String>> node_of_on_client(ClusterClient& client, Address actor)
-{
-    NodeId node = client.home_of(actor);
-    if (actor.is_grain()) {
-        auto finding = host_of_grain(actor);
-        node = co_await finding;
-    }
-    co_return node == client.home_of({}) ? Option<String>(cluster::here()) : client.name_of(node);
 }
 
 // Returns the name of the error that prevents the migration, or null if it may proceed.
@@ -95,8 +77,8 @@ private:
 
 Task<Option<String>> node_of(Address actor)
 {
-    if (ClusterClient* const client = client_of(current_runtime())) {
-        auto finding = node_of_on_client(*client, actor);
+    if (ClientDirectory* const client = client_of(current_runtime())) {
+        auto finding = client->node_of(actor);
         Option<String> name = co_await finding;
         co_return name;
     }
@@ -178,18 +160,15 @@ void cluster::watch(ActorRef<ClusterEvent> const& actor)
 
 List<String> cluster::nodes()
 {
-    List<String> names;
-    if (detail::ClusterClient* const client = detail::client_of(detail::current_runtime())) {
-        detail::StatusFrame const status = client->gateways().status();
-        for (detail::ListedNode const& node : status.nodes) {
-            names.push(node.name);
-        }
-        return names;
+    if (detail::ClientDirectory const* const client =
+            detail::client_of(detail::current_runtime())) {
+        return client->node_names();
     }
     if (detail::own_member() == nullptr) {
         return {here()};
     }
     auto const membership = detail::own_member()->placement().membership();
+    List<String> names;
     for (detail::Member const& member : membership->members) {
         if (member.status == detail::Member::active) {
             names.push(member.name);

@@ -9,10 +9,11 @@
 #include "client/connector.hpp"
 #include "client/gateways.hpp"
 #include "roles/cluster_network.hpp"
+#include "roles/member_extension.hpp"
 
 namespace janus::detail {
 
-class ClusterClient final : public NodeDirectory {
+class ClusterClient final : public ClientDirectory {
 public:
     /// Starts connecting. Uses real TCP if `net` is null. Throws ClusterError.
     ClusterClient(Options const& options, Net* net, GrainHost& host);
@@ -23,13 +24,16 @@ public:
     /// Stops the network. Call it before the runtime's threads end.
     void disconnect() { network_.net().stop(); }
 
-    Gateways& gateways() noexcept { return gateways_; }
     Connector& connector() noexcept { return connector_; }
     /// Returns the name of an active member, or nothing if there is no such member.
     Option<String> name_of(NodeId node) const;
 
     NodeId home_of(Address actor) noexcept override { return peers_.home_of(actor); }
     std::string describe(NodeId node) override;
+    Peers& peers() noexcept override { return peers_; }
+    bool is_connected() const override { return gateways_.has_usable_link(); }
+    List<String> node_names() const override;
+    Task<Option<String>> node_of(Address actor) override;
 
 private:
     Runtime& runtime_;
@@ -38,8 +42,5 @@ private:
     Gateways gateways_{peers_};
     Connector connector_;
 };
-
-/// Returns null unless the runtime is that of a client.
-ClusterClient* client_of(Runtime& runtime) noexcept;
 
 } // namespace janus::detail

@@ -10,6 +10,7 @@
 #include "peer/cluster_metrics.hpp"
 #include "peer/peer.hpp"
 #include "placement/route.hpp"
+#include "roles/cluster_member.hpp"
 
 namespace janus::detail {
 
@@ -172,6 +173,22 @@ void Gateway::on_describe(Peer& peer, DescribeFrame const& frame)
         }
     }
     peer.send_frame(BulkLane::features, to_frame(description));
+}
+
+StatusFrame status_for_clients(ClusterMember& self)
+{
+    Placement& placement = self.placement();
+    StatusFrame status{.is_serving =
+                           placement.lease.is_held() && !placement.host.runtime().is_starting};
+    auto const membership = placement.membership();
+    for (Member const& member : membership->members) {
+        if (member.status == Member::active) {
+            status.nodes.push({member.id, member.name, member.address, member.is_draining});
+        } else if (member.status == Member::dead || member.has_evacuated()) {
+            status.dead.push(member.id);
+        }
+    }
+    return status;
 }
 
 } // namespace janus::detail

@@ -14,6 +14,8 @@
 
 namespace janus::detail {
 
+class ClusterMember;
+
 class Gateway {
 public:
     /// Returns what clients need to know now. Gateway sets `is_draining`. Any thread may call it.
@@ -54,5 +56,8 @@ private:
     std::size_t connected_count_ = 0;
     std::optional<Duration> draining_since_;
 };
+
+/// Returns what a member tells its clients about the cluster.
+StatusFrame status_for_clients(ClusterMember& member);
 
 } // namespace janus::detail

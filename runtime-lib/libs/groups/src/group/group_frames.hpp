@@ -1,9 +1,7 @@
 #pragma once
-// The frames between the relays of a group and its home, which docs/internals/groups.md describes.
-// A node sends the same frames to itself, without encoding them. In every frame, `group` consists
-// of the name of the message type and the name of the group.
+// The frames of groups, and the encoding of the published messages in them.
+// docs/internals/groups.md describes the protocol.
 
-#include <cstdint>
 #include <memory>
 #include <variant>
 
@@ -14,162 +12,101 @@
 
 namespace janus::detail {
 
+class Peers;
+class Runtime;
+
 /// A published message, or a marker for one that has been dropped.
 struct Publication {
-    bool is_dropped = false;
+    bool dropped = false;
     std::uint32_t revision = 0;           // of the message type
     Bytes content{};                      // the encoded message, in a cluster
     std::shared_ptr<Envelope> original{}; // the message itself, outside of a cluster
+    JANUS_FIELDS(dropped, revision, content)
 
-    static Publication dropped() { return {.is_dropped = true}; }
     /// Returns roughly how many bytes of memory the publication holds.
     std::size_t size() const
     {
         return sizeof(Envelope) +
-               (original != nullptr ? original->weight * weight_unit : content.view().size());
-    }
-    template <class Archive> void serialize(Archive& archive, unsigned)
-    {
-        archive& boost::serialization::make_nvp("dropped", is_dropped);
-        archive& boost::serialization::make_nvp("revision", revision);
-        archive& boost::serialization::make_nvp("content", content);
+               (original ? original->weight * weight_unit : content.view().size());
     }
 };
 
-// -- to every node
+/// Takes over the envelope. A message is encoded once, and its home forwards the bytes. `peers` is
+/// null outside of a cluster.
+Publication to_publication(Envelope* message, Runtime& runtime, Peers* peers);
 
-/// Announces the nodes among which the sender chooses homes from now on.
+/// Returns null for a marker, and for a message that cannot be read as this type.
+std::shared_ptr<Envelope> from_publication(Publication const& publication,
+                                           PayloadOperations const& type, Runtime& runtime,
+                                           Peers* peers);
+
+// In every frame, `group` consists of the name of the message type and the name of the group. A
+// node sends the same frames to itself, without encoding them.
+
+/// Announces to every node among which nodes the sender chooses homes from now on.
 struct GroupCandidates {
-    static constexpr FrameKind kind = FrameKind::group_candidates;
     List<NodeId> nodes{};
-    std::uint64_t version = 0; ///< of the sender's membership view
-    /// Whether the sender has published under a former member id. It may have gone on doing so
-    /// after the others had declared it down.
-    bool may_have_lost_publications = false;
-
-    template <class Archive> void serialize(Archive& archive, unsigned)
-    {
-        archive& boost::serialization::make_nvp("nodes", nodes);
-        archive& boost::serialization::make_nvp("version", version);
-        archive& boost::serialization::make_nvp("lost", may_have_lost_publications);
-    }
+    std::uint64_t version = 0; // of the sender's membership view
+    bool lost = false; // the sender has published under a former id, perhaps after its eviction
+    JANUS_FRAME(group_candidates, nodes, version, lost)
 };
 
-// -- to the home
-
-/// Reports the members on the sender's node.
+/// Reports the members on the sender's node to the home.
 struct GroupMembers {
-    static constexpr FrameKind kind = FrameKind::group_members;
     String group{};
     std::uint64_t version = 0; // increases with every such frame of a node
-    bool is_complete = false;  // `added` lists all keys of the node
+    bool complete = false;     // `added` lists all keys of the node
     std::int64_t count = 0;    // the number of members on the node; 0 removes its relay
-    List<String> added{};
-    List<String> removed{};
+    List<String> added{}, removed{};
     bool wants_keys = false;
-
-    template <class Archive> void serialize(Archive& archive, unsigned)
-    {
-        archive& boost::serialization::make_nvp("group", group);
-        archive& boost::serialization::make_nvp("version", version);
-        archive& boost::serialization::make_nvp("complete", is_complete);
-        archive& boost::serialization::make_nvp("count", count);
-        archive& boost::serialization::make_nvp("added", added);
-        archive& boost::serialization::make_nvp("removed", removed);
-        archive& boost::serialization::make_nvp("wants_keys", wants_keys);
-    }
+    JANUS_FRAME(group_members, group, version, complete, count, added, removed, wants_keys)
 };
 
 struct GroupPublish {
-    static constexpr FrameKind kind = FrameKind::group_publish;
     String group{};
     Publication publication;
-
-    template <class Archive> void serialize(Archive& archive, unsigned)
-    {
-        archive& boost::serialization::make_nvp("group", group);
-        archive& boost::serialization::make_nvp("publication", publication);
-    }
+    JANUS_FRAME(group_publish, group, publication)
 };
 
-/// Asks for a GroupList.
+/// Asks the home for a GroupList.
 struct GroupQuery {
-    static constexpr FrameKind kind = FrameKind::group_query;
     String group{};
     std::uint64_t number = 0;
     bool wants_keys = false;
-
-    template <class Archive> void serialize(Archive& archive, unsigned)
-    {
-        archive& boost::serialization::make_nvp("group", group);
-        archive& boost::serialization::make_nvp("number", number);
-        archive& boost::serialization::make_nvp("wants_keys", wants_keys);
-    }
+    JANUS_FRAME(group_query, group, number, wants_keys)
 };
-
-// -- from the home
 
 /// Acknowledges the GroupMembers up to `version`.
 struct GroupAck {
-    static constexpr FrameKind kind = FrameKind::group_ack;
     String group{};
     std::uint64_t version = 0;
-    bool has_gap = false; // the relay may have missed messages before this frame
-
-    template <class Archive> void serialize(Archive& archive, unsigned)
-    {
-        archive& boost::serialization::make_nvp("group", group);
-        archive& boost::serialization::make_nvp("version", version);
-        archive& boost::serialization::make_nvp("gap", has_gap);
-    }
+    bool gap = false; // the relay may have missed messages before this frame
+    JANUS_FRAME(group_ack, group, version, gap)
 };
 
 /// Carries the next message of the group's sequence.
 struct GroupMessage {
-    static constexpr FrameKind kind = FrameKind::group_message;
     String group{};
     Publication publication;
     std::uint64_t stamp = 0; // set only in a simulation; see SimulationObserver
-
-    template <class Archive> void serialize(Archive& archive, unsigned)
-    {
-        archive& boost::serialization::make_nvp("group", group);
-        archive& boost::serialization::make_nvp("publication", publication);
-        archive& boost::serialization::make_nvp("stamp", stamp);
-    }
+    JANUS_FRAME(group_message, group, publication, stamp)
 };
 
 /// Reports a change of the keys that are present in the whole cluster.
 struct GroupKeys {
-    static constexpr FrameKind kind = FrameKind::group_keys;
     String group{};
-    bool is_complete = false; // `added` lists all keys
-    List<String> added{};
-    List<String> removed{};
-
-    template <class Archive> void serialize(Archive& archive, unsigned)
-    {
-        archive& boost::serialization::make_nvp("group", group);
-        archive& boost::serialization::make_nvp("complete", is_complete);
-        archive& boost::serialization::make_nvp("added", added);
-        archive& boost::serialization::make_nvp("removed", removed);
-    }
+    bool complete = false; // `added` lists all keys
+    List<String> added{}, removed{};
+    JANUS_FRAME(group_keys, group, complete, added, removed)
 };
 
 /// Replies to the GroupQuery with the same number.
 struct GroupList {
-    static constexpr FrameKind kind = FrameKind::group_list;
     std::uint64_t number = 0;
     std::int64_t count = 0;
     List<String> keys{};
-
+    JANUS_FRAME(group_list, number, count, keys)
     std::uint64_t& call_number() { return number; }
-    template <class Archive> void serialize(Archive& archive, unsigned)
-    {
-        archive& boost::serialization::make_nvp("number", number);
-        archive& boost::serialization::make_nvp("count", count);
-        archive& boost::serialization::make_nvp("keys", keys);
-    }
 };
 
 using GroupFrame = std::variant<GroupCandidates, GroupMembers, GroupPublish, GroupQuery, GroupAck,

@@ -10,7 +10,6 @@
 
 #include "admin/dashboard.hpp"
 #include "admin/metrics_scrape.hpp"
-#include "client/cluster_client.hpp"
 #include "message/observation/debugger.hpp"
 #include "node/node.hpp"
 #include "node/private_node.hpp"
@@ -76,7 +75,7 @@ std::string readiness_problem_of(ObservedNode const& node)
     if (node.member != nullptr) {
         return node.member->readiness_problem();
     }
-    if (node.client != nullptr && !node.client->gateways().has_usable_link()) {
+    if (node.client != nullptr && !node.client->is_connected()) {
         return "cannot reach a node";
     }
     if (node.runtime.is_ending() || node.runtime.is_stopping()) {

@@ -7,10 +7,10 @@
 #include "admin/admin_server.hpp"
 #include "admin/inspector.hpp"
 #include "admin/span_export.hpp"
-#include "client/cluster_client.hpp"
 #include "node/component.hpp"
 #include "node/node.hpp"
 #include "observe/process_output.hpp"
+#include "roles/cluster_member.hpp"
 #include "transport/address_option.hpp"
 
 namespace janus::detail {

@@ -9,8 +9,7 @@
 
 #include "admin/grain_json.hpp"
 #include "commit/grain_metrics.hpp"
-#include "group/group_survey.hpp"
-#include "group/groups.hpp"
+#include "group/group_overview.hpp"
 #include "message/runtime.hpp"
 #include "net/net_metrics.hpp"
 #include "observe/metric_values.hpp"
@@ -87,12 +86,12 @@ json::value total_latency_counts(MetricFamily const& histogram)
     return json::value_from(totals);
 }
 
-json::object groups_json(Groups& groups)
+json::object groups_json(GroupSurvey* groups)
 {
     constexpr std::size_t max_name_bytes = 200;
-    GroupOverview const overview = groups.survey();
+    GroupOverview const overview = groups != nullptr ? groups->survey() : GroupOverview();
     json::array largest;
-    for (GroupHome::Summary const& group : overview.largest) {
+    for (GroupOverview::Summary const& group : overview.largest) {
         std::string_view const full_name = group.group.view(); // the type, a line break, the name
         std::size_t const line_break = full_name.find('\n');
         largest.push_back({{"type", shown_name(full_name.substr(0, line_break))},
@@ -210,7 +209,7 @@ json::object NodeReporter::everything()
     add_actors(details);
     add_events(details);
     details["supervisors"] = supervisors_json(node_.runtime);
-    details["groups"] = groups_json(node_.runtime.get<Groups>());
+    details["groups"] = groups_json(node_.runtime.find<GroupSurvey>());
     json::object report = counts();
     report["version"] = {{"janus", version}, {"build", schema::hexadecimal(platform::build_id())}};
     report["details"] = std::move(details);

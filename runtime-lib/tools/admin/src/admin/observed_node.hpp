@@ -12,7 +12,7 @@
 
 namespace janus::detail {
 
-class ClusterClient;
+class ClientDirectory;
 class ClusterMember;
 
 struct ObservedNode {
@@ -27,8 +27,8 @@ struct ObservedNode {
 
     Runtime& runtime;
     GrainHost& grains;
-    ClusterMember* member; ///< Null outside a cluster.
-    ClusterClient* client; ///< Null without `--connect`.
+    ClusterMember* member;   ///< Null outside a cluster.
+    ClientDirectory* client; ///< Null without `--connect`.
 };
 
 } // namespace janus::detail

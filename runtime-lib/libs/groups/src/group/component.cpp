@@ -1,0 +1,12 @@
+#include "node/component.hpp"
+
+#include "group/groups.hpp"
+
+namespace janus::detail {
+
+JANUS_COMPONENT(groups)
+{
+    add_component({.name = "groups", .level = 4, .make_module = &construct_module<Groups>});
+}
+
+} // namespace janus::detail
