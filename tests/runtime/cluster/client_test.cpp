@@ -7,7 +7,7 @@
 
 #include "activation/grain_host.hpp"
 #include "client/client_frames.hpp"
-#include "peer/client_rules.hpp"
+#include "peer/client_peers.hpp"
 #include "peer/deadlock_check.hpp"
 #include "peer/peer.hpp"
 #include "raw_client.hpp"

@@ -7,7 +7,7 @@
 #include <janus/system.hpp>
 
 #include "actor/service.hpp"
-#include "peer/link/pacing.hpp"
+#include "peer/link/link.hpp"
 
 namespace pacing_test {
 

@@ -1,18 +1,50 @@
 #pragma once
+// Detects the deadlocks whose cycle of requests spans several nodes.
+
+#include <cstdint>
+#include <span>
+
+#include <janus/detail/message/reply_slot.hpp>
+#include <janus/list.hpp>
+
+#include "peer/frames.hpp"
+#include "peer/peer_context.hpp"
+#include "wire/message_codec.hpp"
+
+namespace janus::detail {
+
+// Sends the chain of waiting callers along with a request, so that deadlocks are detected across
+// nodes too; see call_chain.hpp. A received chain is only a copy, whose callers may have got their
+// replies since. It is therefore joined to the real slots of this node's own callers, and it proves
+// no deadlock without the check of deadlock_check.hpp.
+
+/// The call with which a request has reached this node.
+struct CallOrigin {
+    PeerHandle const* peer = nullptr;
+    std::uint64_t call = 0;
+};
+
+/// Returns the origin of a request, if `link` is its parent and stands for a remote caller.
+/// Returns null for a link of this node.
+CallOrigin const* origin_in(ReplySlot const& link) noexcept;
+/// Returns the waiting callers that can receive requests, each with its node, most recent first.
+/// Call it in the peer's turn.
+List<ChainedCaller> export_callers(ReplySlot const& request, PeerReferences& table);
+/// Attaches the chain to the request of a message that has just been decoded. Call it in the peer's
+/// turn.
+void import_callers(ReplySlot& request, List<ChainedCaller> const& callers,
+                    std::span<ValueReader::Call const> calls, PeerContext const& context);
+/// See `RemoteActors::waits_for`.
+bool is_remote_caller(Address actor, ReplySlot const& request, Peers const& peers);
+
+class Peer;
+class Peers;
+
 // A request that returns to its call chain is a deadlock only if no request of the cycle has a
 // reply. If the chain or one of its `Reply` values has left this node, a reply may exist elsewhere
 // or be in transit. The check therefore follows the chain back to the waiting actor, and every copy
 // of a `Reply` forward to its holders. A reply is final, so requests that have none during the
 // check had none when the cycle was closed.
-
-#include <cstdint>
-
-#include "peer/frames.hpp"
-
-namespace janus::detail {
-
-class Peer;
-class Peers;
 
 struct CallCheckFrame {
     std::uint64_t number = 0;

@@ -12,7 +12,7 @@
 #include "message/dead_letter.hpp"
 #include "message/mailbox/inbox_level.hpp"
 #include "message/mailbox/receiving.hpp"
-#include "peer/client_rules.hpp"
+#include "peer/client_peers.hpp"
 #include "peer/peers.hpp"
 
 namespace janus::detail {

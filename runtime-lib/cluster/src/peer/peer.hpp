@@ -10,16 +10,13 @@
 #include <string>
 
 #include "actor/signal_body.hpp"
-#include "peer/actors/hosted_actors.hpp"
-#include "peer/actors/remote_liveness.hpp"
+#include "peer/actors/liveness.hpp"
 #include "peer/actors/remote_monitors.hpp"
 #include "peer/actors/remote_starts.hpp"
-#include "peer/flow_control/backpressure.hpp"
-#include "peer/frame_table.hpp"
+#include "peer/flow_control.hpp"
+#include "peer/frame_dispatch.hpp"
 #include "peer/link/link.hpp"
-#include "peer/link/pacing.hpp"
-#include "peer/message_receiver.hpp"
-#include "peer/message_sender.hpp"
+#include "peer/messages.hpp"
 
 namespace janus::detail {
 

@@ -1,12 +1,146 @@
 #include "peer/peer_directory.hpp"
 
-#include <utility>
+#include <fmt/format.h>
 
 #include "actor/lifecycle.hpp"
+#include "message/grain_directory.hpp"
 #include "peer/peer.hpp"
 #include "peer/peers.hpp"
 
 namespace janus::detail {
+
+namespace {
+
+bool is_local_plain_actor(Address actor) noexcept
+{
+    return !actor.is_grain() && !is_elsewhere(actor);
+}
+
+} // namespace
+
+std::uint64_t PeerReferences::this_node() const noexcept
+{
+    return peers_.self();
+}
+
+ActorName PeerReferences::identify(Address actor) const
+{
+    ActorName name;
+    GrainDirectory* const grains = peers_.runtime().grains; // null late in the shutdown
+    if (actor.is_grain() && grains != nullptr) {
+        GrainName const grain = grains->name_of(actor.generation);
+        name.type = String(grain.type);
+        name.key = Bytes(std::string_view(grain.key));
+    } else if (!actor.is_grain()) {
+        name.number = actor.number;
+        name.generation = actor.generation;
+        name.node = peers_.home_of(actor);
+    }
+    // The generation in the address of a client's actor has a meaning only on this node.
+    if (is_client_id(name.node) && is_elsewhere(actor)) {
+        name.generation = 1;
+        if (peers_.directory().of(*actor.cell).handle.peer->context().is_of_former_client(actor)) {
+            return {};
+        }
+    }
+    return name;
+}
+
+ActorName PeerReferences::name_of(Address actor)
+{
+    if (is_local_plain_actor(actor)) {
+        peers_.exported().add(actor);
+    }
+    return identify(actor);
+}
+
+ActorName PeerReferences::export_actor(Address actor)
+{
+    report_end_of(actor);
+    return identify(actor);
+}
+
+void PeerReferences::report_end_of(Address actor)
+{
+    if (is_local_plain_actor(actor) && !peers_.exported().add_for(actor, node_)) {
+        send_ended(actor);
+    }
+}
+
+void PeerReferences::send_ended(Address actor) const
+{
+    EndedFrame const frame{{peers_.self(), actor.number, actor.generation, {}, {}}};
+    handle_.post([frame](Peer& peer) {
+        if (peer.is_member()) {
+            peer.queue().send_after_all(BulkLane::unordered, to_frame(frame));
+        }
+    });
+}
+
+void PeerReferences::report_unsent_reply(std::string_view reason)
+{
+    peers_.runtime().warn(fmt::format("a reply cannot leave this node: {}", reason));
+}
+
+Address PeerReferences::import_actor(ActorName const& name, Protocols const& protocols)
+{
+    if (!name.type.is_empty()) {
+        return peers_.runtime().grains->find(name.type.view(), std::string(name.key.view()),
+                                             protocols);
+    }
+    // No actor has such a generation, and it would be mistaken for a local grain or a peer.
+    if (name.number == 0 || name.generation == peer_generation ||
+        (name.generation & grain_generation) != 0) {
+        return {};
+    }
+    return import_plain_actor(name, protocols);
+}
+
+// A client cannot make this node create a peer by naming an unknown node or client.
+Address PeerReferences::import_plain_actor(ActorName const& name, Protocols const& protocols)
+{
+    bool const is_on_client = is_client_id(peers_.self());
+    bool const is_from_client = is_client_id(node_);
+    if (name.node == peers_.self()) {
+        return peers_.exported().find(
+            name.number, is_on_client ? ExportedActors::any_generation : name.generation,
+            protocols);
+    }
+    if (is_client_id(name.node) && !is_on_client) {
+        return peers_.clients().find_actor(name.node, name.number, !is_from_client);
+    }
+    PeerDirectory::Entry const* const home = is_from_client
+                                                 ? peers_.directory().find(name.node)
+                                                 : peers_.directory().of_named(name.node);
+    return home != nullptr ? Address{home->handle.cell, name.generation, name.number} : Address{};
+}
+
+void PeerReferences::call_opened(std::uint64_t call, ReplySlot& slot)
+{
+    handle_.peer->calls().incoming().open(call, slot);
+    if (is_client_id(node_)) {
+        request_opened();
+    }
+}
+
+void PeerReferences::call_closed() noexcept
+{
+    if (is_client_id(node_)) {
+        request_closed();
+    }
+}
+
+void PeerReferences::send_reply(std::uint64_t call, EncodedReply reply) noexcept
+{
+    handle_.post([call, reply = std::move(reply)](Peer& peer) mutable {
+        peer.send_reply(call, std::move(reply));
+    });
+}
+
+std::int64_t PeerReferences::elapsed_milliseconds() noexcept
+{
+    return peers_.runtime().elapsed_milliseconds();
+}
 
 std::vector<PeerDirectory::Entry const*> PeerDirectory::begin_as(NodeId self)
 {

@@ -1,20 +1,90 @@
 #pragma once
-// PeerDirectory creates the peers of this node, and finds them by their node or by their cell. A
-// peer is never removed, because references to remote actors may point to its cell forever. It is
-// thread-safe.
+// Finds the peer of a node or of a cell, and names the actors that are reached through it.
 
 #include <array>
 #include <atomic>
+#include <cstdint>
 #include <deque>
 #include <map>
+#include <utility>
 #include <vector>
 
 #include "message/node_directory.hpp"
-#include "peer/peer_references.hpp"
+#include "message/signal.hpp"
 #include "seams/lock.hpp"
+#include "wire/references.hpp"
 
 namespace janus::detail {
 
+class Peer;
+
+/// The generation of a peer's own cell. No actor has this generation, so a reference to a remote
+/// actor never matches the peer itself.
+inline constexpr std::uint32_t peer_generation = 0;
+
+// PeerHandle lets any thread run code in a peer's turn. It is small and copyable, and is safe to
+// use after the peer has been destroyed, in which case the code does not run.
+struct PeerHandle {
+    Cell* cell = nullptr;
+    Peer* peer = nullptr;
+
+    /// Runs `work(peer)` in the peer's turn, after everything that was sent to the peer before.
+    template <class F> void post(F work) const
+    {
+        auto call = make_call([to = peer, work = std::move(work)](Cell&) mutable { work(*to); });
+        post_call(Address{cell, peer_generation, 0}, std::move(call));
+    }
+};
+
+class Peers;
+
+// PeerReferences names actors and calls in the messages to and from one other node. It outlives the
+// local actors, because any of them may hold a `Reply` to a remote caller until it ends.
+class PeerReferences final : public ReferenceTable {
+public:
+    /// `handle` leads to the peer for `node`, and must outlive this object.
+    PeerReferences(Peers& peers, NodeId node, PeerHandle const& handle)
+        : peers_(peers), node_(node), handle_(handle)
+    {}
+
+    /// Returns the actor's name, and allows the other node to send to it. Unlike `export_actor`, it
+    /// is for names that do not reach the program, so the actor's end is not reported.
+    ActorName name_of(Address actor);
+    /// Ensures that the other node is notified when the actor ends, if it is a local plain actor.
+    void report_end_of(Address actor);
+    /// Notifies the other node that a local actor has ended.
+    void send_ended(Address actor) const;
+
+    /// Counts the requests of a client whose reply has yet to be sent through this table. A large
+    /// request counts as several; see `weight_of_request`.
+    void request_opened(std::size_t weight = 1) noexcept { open_requests_ += weight; }
+    void request_closed(std::size_t weight = 1) noexcept { open_requests_ -= weight; }
+    std::size_t open_requests() const noexcept { return open_requests_.load(); }
+
+    std::uint64_t this_node() const noexcept override;
+    ActorName export_actor(Address actor) override;
+    std::uint64_t new_call() override { return next_call_.fetch_add(1, std::memory_order_relaxed); }
+    void report_unsent_reply(std::string_view reason) override;
+    Address import_actor(ActorName const& name, Protocols const& protocols) override;
+    void call_opened(std::uint64_t call, ReplySlot& slot) override;
+    void call_closed() noexcept override;
+    void send_reply(std::uint64_t call, EncodedReply reply) noexcept override;
+    std::int64_t elapsed_milliseconds() noexcept override;
+
+private:
+    ActorName identify(Address actor) const;
+    Address import_plain_actor(ActorName const& name, Protocols const& protocols);
+
+    Peers& peers_;
+    NodeId const node_;
+    PeerHandle const& handle_;
+    std::atomic<std::uint64_t> next_call_{1};
+    std::atomic<std::size_t> open_requests_{0};
+};
+
+// PeerDirectory creates the peers of this node, and finds them by their node or by their cell. A
+// peer is never removed, because references to remote actors may point to its cell forever. It is
+// thread-safe.
 class PeerDirectory {
 public:
     struct Entry {

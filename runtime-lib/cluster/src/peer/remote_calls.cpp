@@ -3,10 +3,164 @@
 #include <algorithm>
 #include <utility>
 
+#include "message/mailbox/admitted_mark.hpp"
 #include "peer/cluster_bugs.hpp"
 #include "peer/peers.hpp"
+#include "values/assertion.hpp"
 
 namespace janus::detail {
+
+namespace {
+
+// Only a request carries its deadline. A `Reply` that is merely part of a message has none here.
+Duration deadline_of_call(ReplySlot const& slot)
+{
+    constexpr Duration no_deadline = nanoseconds(INT64_MAX);
+    bool const has_deadline = slot.deadline != 0 && slot.deadline < no_deadline.millis();
+    return has_deadline ? milliseconds(slot.deadline) : no_deadline;
+}
+
+} // namespace
+
+void IncomingCalls::open(std::uint64_t number, ReplySlot& slot)
+{
+    calls_.emplace(number, Call{share(slot)});
+    pending_replies_.fetch_add(1);
+}
+
+SharedRequest IncomingCalls::find(std::uint64_t number) const
+{
+    auto const call = calls_.find(number);
+    return call != calls_.end() ? share(*call->second.slot) : SharedRequest();
+}
+
+void IncomingCalls::cancel(std::uint64_t number)
+{
+    if (auto const call = calls_.find(number); call != calls_.end()) {
+        stop_counting(call->second);
+        abandon(*call->second.slot);
+    }
+}
+
+void IncomingCalls::close(std::uint64_t number)
+{
+    auto const call = calls_.extract(number);
+    if (!call.empty() && call.mapped().is_counted) {
+        ++newer_.count;
+        newer_.latest_deadline =
+            std::max(newer_.latest_deadline, deadline_of_call(*call.mapped().slot));
+    }
+}
+
+void IncomingCalls::expire(Duration now)
+{
+    for (auto& [number, call] : calls_) {
+        if (call.is_counted && deadline_of_call(*call.slot) < now) {
+            stop_counting(call);
+            abandon(*call.slot);
+        }
+    }
+    for (Batch* const batch : {&older_, &newer_}) {
+        if (batch->latest_deadline < now) {
+            release(*batch);
+        }
+    }
+}
+
+void IncomingCalls::clear()
+{
+    for (auto& [number, call] : std::exchange(calls_, {})) {
+        stop_counting(call);
+        abandon(*call.slot);
+    }
+    release(older_);
+    release(newer_);
+}
+
+void IncomingCalls::stop_counting(Call& call)
+{
+    if (std::exchange(call.is_counted, false)) {
+        pending_replies_.fetch_sub(1);
+    }
+}
+
+void IncomingCalls::release(Batch& batch)
+{
+    std::size_t const count = std::exchange(batch, {}).count;
+    std::size_t const before = pending_replies_.fetch_sub(count);
+    JANUS_ASSERT(before >= count);
+}
+
+// `abandon` sets its flag and then reads `handler`. The opposite order here ensures that at least
+// one side notices.
+void Withdrawals::add_sent(std::uint64_t number, Address receiver, ReplySlot& slot)
+{
+    sent_.emplace(number, Sent{receiver, share(slot)});
+    slot.handler.store(&context_.cell);
+    if (slot.is_abandoned()) {
+        request_scan();
+    }
+}
+
+void Withdrawals::request_scan()
+{
+    // Scanning this many entries costs about as much as sending a message.
+    constexpr std::size_t max_scanned_at_once = 64;
+    if (sent_.size() <= max_scanned_at_once) {
+        scan();
+    } else {
+        scan_.start(scan_delay(sent_.size()));
+    }
+}
+
+void Withdrawals::scan_if_due()
+{
+    if (scan_.take_fired()) {
+        scan();
+    }
+}
+
+// The owners are read first, because the last handle may cancel the message just before it ends.
+void Withdrawals::scan()
+{
+    for (auto entry = sent_.begin(); entry != sent_.end();) {
+        auto const& [receiver, slot] = entry->second;
+        bool const has_handles = slot->owners.load() > 1;
+        bool const is_withdrawn = slot->is_abandoned();
+        if (has_handles && !is_withdrawn) {
+            ++entry;
+            continue;
+        }
+        queue_.send_to(receiver, to_frame(WithdrawalFrame{entry->first, is_withdrawn}));
+        entry = sent_.erase(entry);
+    }
+}
+
+void Withdrawals::add_received(std::uint64_t number, Envelope& envelope)
+{
+    received_.emplace(number, share(add_withdrawal_mark(envelope)));
+}
+
+void Withdrawals::on_frame(WithdrawalFrame const& frame)
+{
+    auto const found = received_.extract(frame.message);
+    if (!found.empty() && frame.is_withdrawn) {
+        abandon(*found.mapped());
+    }
+}
+
+void Withdrawals::sweep()
+{
+    scan();
+    std::erase_if(received_, [](auto const& entry) { return entry.second->owners.load() == 1; });
+}
+
+void Withdrawals::on_node_lost()
+{
+    scan_.stop();
+    sent_.clear();
+    received_.clear();
+}
 
 RemoteCalls::RemoteCalls(PeerContext const& context, SendQueue& queue)
     : context_(context), queue_(queue), incoming_(context.peers.totals().pending_replies),

@@ -1,24 +1,143 @@
 #pragma once
-// RemoteCalls handles the calls between this node and one other node. A call is a `Reply` that has
-// crossed the link, as a request or inside any message or reply. The node that sent the `Reply`
-// numbers the call, and the other node sends exactly one reply for that number. Use it only in the
-// peer's turn.
+// The calls between this node and one other node, and the messages that can be withdrawn.
 
+#include <atomic>
 #include <cstdint>
 #include <map>
 #include <vector>
 
-#include "peer/frame_calls.hpp"
-#include "peer/incoming_calls.hpp"
+#include <janus/values/time_values.hpp>
+
+#include "message/shared_request.hpp"
+#include "peer/frame_dispatch.hpp"
 #include "peer/link/send_queue.hpp"
 #include "peer/peer_context.hpp"
 #include "peer/peer_timer.hpp"
-#include "peer/withdrawals.hpp"
 #include "seams/lock.hpp"
 #include "wire/references.hpp"
 
 namespace janus::detail {
 
+// IncomingCalls tracks the calls that one other node has made to this node. Every request and every
+// `Reply` inside a message is such a call, and its reply must return over the same link, wherever
+// the `Reply` is forwarded in the meantime. A call therefore counts as a pending reply, for which a
+// drain waits, until the other node has acknowledged the reply or the caller no longer wants it.
+// Use it only in the peer's turn.
+class IncomingCalls {
+public:
+    /// `pending_replies` is the sum over all peers of this node, and must outlive this object.
+    explicit IncomingCalls(std::atomic<std::size_t>& pending_replies)
+        : pending_replies_(pending_replies)
+    {}
+
+    /// Records a call that has just been decoded.
+    void open(std::uint64_t number, ReplySlot& slot);
+    /// Returns the slot of a call whose reply has not been queued, or null.
+    SharedRequest find(std::uint64_t number) const;
+    /// Abandons a call, because its caller has stopped waiting. The reply is still sent.
+    void cancel(std::uint64_t number);
+    /// Closes a call whose reply has been queued on the link.
+    void close(std::uint64_t number);
+    /// Stops counting the replies that the other node has acknowledged. `end` is the position after
+    /// everything that has been queued.
+    template <class IsAcked> void release_acked(SendPosition end, IsAcked is_acked)
+    {
+        while (older_.count != 0 ? is_acked(older_end_) : newer_.count != 0) {
+            release(older_);
+            older_ = std::exchange(newer_, {});
+            older_end_ = end;
+        }
+    }
+    /// Abandons the calls and stops counting the replies whose deadline has passed, because no
+    /// cancellation or acknowledgement arrives while the link is down. `now` is on the runtime's
+    /// clock.
+    void expire(Duration now);
+    /// Abandons and forgets all calls, because the other node is lost. A request that was still
+    /// waiting could otherwise be forwarded to a grain's next host after its caller's later
+    /// messages.
+    void clear();
+
+    /// Returns the number of calls whose reply has not been queued.
+    std::size_t size() const noexcept { return calls_.size(); }
+
+private:
+    struct Call {
+        SharedRequest slot;
+        bool is_counted = true;
+    };
+    // Replies that are queued or in transit.
+    struct Batch {
+        std::size_t count = 0;
+        Duration latest_deadline;
+    };
+
+    void stop_counting(Call& call);
+    void release(Batch& batch);
+
+    std::atomic<std::size_t>& pending_replies_;
+    // By the number that the other node has assigned. The decoder relies on every slot being kept
+    // here, even if a hostile client repeats a number.
+    std::multimap<std::uint64_t, Call> calls_;
+    // Two batches take the place of a queue, so that a reply needs no allocation. `newer_` collects
+    // replies while `older_` waits for the acknowledgement of `older_end_`.
+    Batch older_;
+    Batch newer_;
+    SendPosition older_end_;
+};
+
+// Withdrawals lets `timer.cancel()` reach a message that has left for another node. The sender
+// numbers such a message and keeps its slot, until the program has cancelled it or has dropped its
+// handles. The receiver gives the message a slot of its own, which a mailbox treats like that of a
+// local timer, and which is followed in the same way if the message is forwarded. Use it only in
+// the peer's turn.
+class Withdrawals {
+public:
+    Withdrawals(PeerContext const& context, SendQueue& queue) : context_(context), queue_(queue) {}
+
+    /// Returns whether the slot belongs to a one-way message that can still be withdrawn.
+    static bool is_withdrawable(ReplySlot const& slot) noexcept
+    {
+        return !slot.operations->is_request && slot.owners.load() > 1;
+    }
+
+    // -- messages from this node
+    /// Watches the slot of a message that has been queued for `receiver`.
+    void add_sent(std::uint64_t number, Address receiver, ReplySlot& slot);
+    /// Looks for withdrawn messages at once, or after a short time if there are many to look at.
+    void request_scan();
+
+    // -- messages from the other node
+    /// Makes a one-way message that has just been decoded withdrawable.
+    void add_received(std::uint64_t number, Envelope& envelope);
+    void on_frame(WithdrawalFrame const& frame);
+    std::size_t received_count() const noexcept { return received_.size(); }
+
+    bool has_work() const noexcept { return scan_.has_fired(); }
+    void scan_if_due();
+    /// Forgets the messages that have been handled or can no longer be withdrawn. Call it about
+    /// once a second.
+    void sweep();
+    void on_node_lost();
+
+private:
+    struct Sent {
+        Address receiver;
+        SharedRequest slot;
+    };
+
+    void scan();
+
+    PeerContext const& context_;
+    SendQueue& queue_;
+    std::map<std::uint64_t, Sent> sent_;              // by number
+    std::map<std::uint64_t, SharedRequest> received_; // by number
+    PeerTimer scan_{context_.cell};
+};
+
+// RemoteCalls handles the calls between this node and one other node. A call is a `Reply` that has
+// crossed the link, as a request or inside any message or reply. The node that sent the `Reply`
+// numbers the call, and the other node sends exactly one reply for that number. Use it only in the
+// peer's turn.
 class RemoteCalls {
 public:
     RemoteCalls(PeerContext const& context, SendQueue& queue);

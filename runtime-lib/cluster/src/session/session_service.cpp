@@ -4,7 +4,7 @@
 
 #include "peer/cluster_metrics.hpp"
 #include "peer/cluster_thresholds.hpp"
-#include "peer/link/pacing.hpp"
+#include "peer/link/link.hpp"
 
 namespace janus::detail {
 

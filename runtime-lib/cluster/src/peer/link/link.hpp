@@ -1,8 +1,6 @@
 #pragma once
-// Link keeps one connection to another node open for as long as both are members. It dials or
-// accepts, exchanges the handshake, sends heartbeats, replaces a connection that has failed or
-// fallen silent, and resumes the ReliableLink on the next connection. The protocol is described in
-// docs/internals/links.md. Use it only in the peer's turn, except where noted.
+// The connection to another node, and the decision when to write to it. docs/internals/links.md
+// describes the protocol.
 
 #include <atomic>
 #include <cstdint>
@@ -11,8 +9,9 @@
 #include <string>
 #include <variant>
 
+#include "message/runtime.hpp"
 #include "peer/cluster_thresholds.hpp"
-#include "peer/link/reliable_link.hpp"
+#include "peer/link/send_queue.hpp"
 #include "peer/peer_context.hpp"
 #include "peer/peer_timer.hpp"
 #include "task/polled_task.hpp"
@@ -29,6 +28,10 @@ struct LinkConnection {
     bool skips_heartbeat = false; // in the present interval
 };
 
+// Link keeps one connection to another node open for as long as both are members. It dials or
+// accepts, exchanges the handshake, sends heartbeats, replaces a connection that has failed or
+// fallen silent, and resumes the ReliableLink on the next connection. The protocol is described in
+// docs/internals/links.md. Use it only in the peer's turn, except where noted.
 class Link {
 public:
     /// A link between members sends a heartbeat only in every other interval. That allows a delay
@@ -158,6 +161,26 @@ private:
     PeerTimer redial_;
     PeerTimer ack_timer_;
     std::optional<PolledTask<>> task_; // runs `keep_connected` while the link is open
+};
+
+// Pacing decides when a peer trades a few microseconds of latency for fewer system calls and thread
+// wake-ups. It does nothing in simulations, which have no workers. Use it only in the peer's turn.
+class Pacing {
+public:
+    // Queues the cell after the other work of its worker. If it returns true, the turn must end.
+    static bool try_yield(Cell& cell);
+    // Yields like `try_yield` while the worker's other actors may add messages, so that more of
+    // them share one write. It yields only for as long as the number of `unwritten` bytes grows,
+    // and gives up sooner if a caller waits for one of them.
+    bool waits_for_more(Cell& cell, std::size_t unwritten, bool is_awaited);
+    // Makes the worker spin briefly before it sleeps. Call it after sending a request or a reply,
+    // because the next frame often arrives sooner than a thread could wake up.
+    static void expect_input();
+
+private:
+    Duration waiting_since_;
+    std::size_t last_unwritten_ = 0; // at the last yield, or 0 after a write
+    int idle_yields_ = 0;            // the consecutive yields during which nothing was added
 };
 
 } // namespace janus::detail

@@ -1,18 +1,121 @@
 #pragma once
-// SendQueue holds the frames for another node until that node has acknowledged them. It chooses
-// between two lanes: most frames go straight to the ReliableLink, while large frames, and those
-// that must not overtake them, pass through the BulkLane. Use it only in the peer's turn.
+// The two lanes in which frames wait until the other node has acknowledged them. Most frames go
+// straight to the ReliableLink, while large frames, and those that must not overtake them, pass
+// through the BulkLane.
 
 #include <deque>
+#include <map>
 #include <memory>
 #include <string>
 #include <utility>
 
-#include "peer/link/bulk_lane.hpp"
-#include "peer/link/reliable_link.hpp"
+#include <janus/detail/seams/net.hpp>
+
+#include "peer/cluster_thresholds.hpp"
+#include "peer/frames.hpp"
+#include "peer/peer_context.hpp"
 
 namespace janus::detail {
 
+// ReliableLink delivers frames to another node in order and exactly once, over any number of
+// successive streams. Unacknowledged bytes are kept and sent again after a reconnect. Both sides
+// count in bytes. It is not thread-safe.
+class ReliableLink {
+public:
+    // -- sending. Frames are buffered until `flush`, because sharing one write is what makes
+    // messages cheap.
+    template <class F> void send(F const& frame) { bytes_ += to_frame(frame); }
+    void send_framed(std::string_view frame) { bytes_ += frame; }
+    void send_message(std::string_view head, std::string_view content)
+    {
+        append_message(bytes_, head, content);
+    }
+    std::size_t unwritten() const noexcept { return bytes_.size() - written_; }
+    /// Writes the buffered frames, and acknowledges the bytes that have been received.
+    void flush(Stream& stream);
+
+    /// Handles an acknowledgement of `count` bytes in total. Returns false if `count` is less than
+    /// an earlier acknowledgement or more than was queued.
+    bool on_ack(std::uint64_t count);
+    /// Prepares to continue on a new stream after the handshake, in which the other node reported
+    /// that it has received `count` bytes. Returns false if that count is impossible.
+    bool resume(std::uint64_t count);
+    std::size_t unacked_bytes() const noexcept { return bytes_.size() - acked_bytes_; }
+    /// Returns the total number of bytes that have been queued on this link.
+    std::uint64_t end() const noexcept { return dropped_ + bytes_.size(); }
+
+    // -- receiving
+    /// Counts a received frame towards the next acknowledgement.
+    void count_received(Frame const& frame) noexcept { received_ += frame.size(); }
+    std::uint64_t received() const noexcept { return received_; }
+    std::uint64_t bytes_to_ack() const noexcept { return received_ - ack_sent_; }
+
+private:
+    std::string bytes_;
+    std::uint64_t dropped_ = 0;   // acknowledged bytes already removed from `bytes_`
+    std::size_t acked_bytes_ = 0; // length of the acknowledged prefix of `bytes_`
+    std::size_t written_ = 0;     // length of the prefix that was written to the current stream
+    std::uint64_t received_ = 0;
+    std::uint64_t ack_sent_ = 0;
+};
+
+/// A position in what has been queued for another node, in bytes for each of the two lanes.
+struct SendPosition {
+    std::uint64_t reliable = 0;
+    std::uint64_t bulk = 0;
+};
+
+// BulkLane queues large frames, and the frames that must not overtake them. It feeds them to the
+// ReliableLink in pieces, as fast as the other node acknowledges them, so that frames for other
+// receivers can pass in between. It is not thread-safe.
+class BulkLane {
+public:
+    // The receiver under which replies are queued, and other frames that any frame may overtake.
+    static constexpr Address unordered{};
+    // The receiver under which the frames of `Peers::send` are queued. No actor has generation 0.
+    static constexpr Address features{nullptr, 0, 1};
+
+    bool holds(Address to) const
+    {
+        return !waiting_.empty() && receivers_.contains(receiver_key(to));
+    }
+    bool takes(Address to, std::size_t size) const
+    {
+        return size > ClusterThresholds::bulk_piece_bytes() || holds(to);
+    }
+    std::size_t size() const noexcept { return size_; }
+    void add(Address to, std::string frame);
+
+    bool can_feed(ReliableLink const& link) const noexcept
+    {
+        return size_ != 0 && link.unacked_bytes() < max_unacked_bytes;
+    }
+    // Sends the next piece.
+    void feed(ReliableLink& link);
+
+    /// Returns the position after everything that has been queued here or on `link`.
+    SendPosition end(ReliableLink const& link) const noexcept
+    {
+        return {link.end(), total_fed_ + size_};
+    }
+    /// Returns whether the other node has acknowledged everything before `position`. While pieces
+    /// are in transit, it may return false for a little longer than necessary.
+    bool is_acked(SendPosition position, ReliableLink const& link) const noexcept;
+
+private:
+    static constexpr std::size_t max_unacked_bytes = std::size_t{1} << 20; // 16 pieces
+
+    std::deque<std::pair<std::uint64_t, std::string>> waiting_;
+    std::map<std::uint64_t, std::size_t> receivers_; // number of queued frames for each receiver
+    std::size_t fed_ = 0;                            // bytes of the first frame that have been sent
+    std::size_t size_ = 0;
+    std::uint64_t total_fed_ = 0;
+    std::uint64_t last_piece_end_ = 0; // the link's position after the last piece
+};
+
+// SendQueue holds the frames for another node until that node has acknowledged them. It chooses
+// between two lanes: most frames go straight to the ReliableLink, while large frames, and those
+// that must not overtake them, pass through the BulkLane. Use it only in the peer's turn.
 class SendQueue {
 public:
     /// Queues a small frame, which may overtake the frames in the bulk lane.

@@ -9,7 +9,7 @@
 #include "activation/grain_host.hpp"
 #include "actor/cold_state.hpp"
 #include "actor/lifecycle.hpp"
-#include "peer/client_rules.hpp"
+#include "peer/client_peers.hpp"
 #include "peer/cluster_thresholds.hpp"
 #include "peer/peer.hpp"
 #include "placement/route_context.hpp"

@@ -6,7 +6,7 @@
 
 #include "activation/grain_presence.hpp"
 #include "client/grain_description.hpp"
-#include "peer/client_rules.hpp"
+#include "peer/client_peers.hpp"
 #include "peer/cluster_metrics.hpp"
 #include "peer/peer.hpp"
 #include "placement/route.hpp"

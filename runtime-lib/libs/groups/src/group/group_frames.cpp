@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 
 #include "message/dead_letter.hpp"
-#include "peer/peer_references.hpp"
+#include "peer/peer_directory.hpp"
 #include "peer/peers.hpp"
 #include "wire/message_codec.hpp"
 

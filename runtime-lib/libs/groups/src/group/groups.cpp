@@ -26,7 +26,7 @@
 #include "node/node.hpp"
 #include "peer/cluster_bugs.hpp"
 #include "peer/cluster_thresholds.hpp"
-#include "peer/link/pacing.hpp"
+#include "peer/link/link.hpp"
 #include "peer/peer.hpp"
 #include "peer/peers.hpp"
 #include "roles/cluster_member.hpp"

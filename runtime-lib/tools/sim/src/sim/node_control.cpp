@@ -8,7 +8,7 @@
 #include <janus/spawn.hpp>
 
 #include "message/runtime.hpp"
-#include "peer/peer_references.hpp"
+#include "peer/peer_directory.hpp"
 #include "peer/peers.hpp"
 #include "sim/world.hpp"
 #include "wire/value_codec.hpp"

@@ -1,11 +1,11 @@
 #pragma once
-// ExportedActors lists the local actors that other nodes may send to, because a reference to them
-// has been sent, and the nodes that are notified when such an actor ends. Entries are removed some
-// time after their actors have ended. It is thread-safe.
+// Tracks the ends of actors across nodes: whom this node must notify about its own actors, and
+// what it has been told about those of another node.
 
 #include <array>
 #include <atomic>
 #include <cstdint>
+#include <deque>
 #include <unordered_map>
 
 #include <janus/detail/message/actor_kind.hpp>
@@ -34,6 +34,9 @@ private:
 /// is also false for a moment while a supervised actor stops. A null address counts as ended.
 bool has_ended_for_good(Address actor) noexcept;
 
+// ExportedActors lists the local actors that other nodes may send to, because a reference to them
+// has been sent, and the nodes that are notified when such an actor ends. Entries are removed some
+// time after their actors have ended. It is thread-safe.
 class ExportedActors {
 public:
     /// Makes `find` compare only the number, which is unique in a process. No actor has it.
@@ -69,6 +72,35 @@ private:
     Lock lock_;
     std::unordered_map<std::uint32_t, Entry> actors_; // by number
     std::size_t next_sweep_ = 64;
+};
+
+// RemoteLiveness remembers which actors of one other node have ended, for `is_alive` and
+// `try_send`. References are not counted, so it cannot know which entries are still needed. It
+// keeps the most recent entries, and asks the other node again about any other actor. It is
+// thread-safe.
+class RemoteLiveness {
+public:
+    enum class Status : std::uint8_t {
+        unknown, // the other node may not report the actor's end unless it is asked to
+        watched, // the other node will report the actor's end
+        ended
+    };
+
+    /// Returns the actor's status. An `unknown` actor becomes `watched`, so the caller must ask the
+    /// other node to report its end.
+    Status watch(Address actor);
+    bool has_ended(Address actor) const;
+    void set_ended(Address actor);
+    void clear();
+
+private:
+    // Requires the lock.
+    Status& entry_for(Address actor);
+
+    std::atomic<bool> has_any_ended_{false};
+    mutable Lock lock_;
+    std::unordered_map<std::uint64_t, Status> statuses_; // by `receiver_key`
+    std::deque<std::uint64_t> keys_;                     // the oldest first
 };
 
 } // namespace janus::detail

@@ -1,7 +1,6 @@
-#include "peer/frame_calls.hpp"
+#include "peer/frame_dispatch.hpp"
 
 #include "message/runtime.hpp"
-#include "values/assertion.hpp"
 
 namespace janus::detail {
 
