@@ -7,7 +7,6 @@
 #include <atomic>
 #include <variant>
 
-#include "membership/grace_period.hpp"
 #include "membership/lease.hpp"
 #include "membership/membership_listener.hpp"
 #include "membership/proposal.hpp"

@@ -1,22 +1,149 @@
 #pragma once
-// MembershipView lists the current and recent members of a cluster. It is the document in the
-// cluster's MemberTable. Each start of a node creates a new member, whose status only moves
-// forward. Decoding untrusted bytes is safe.
+// The records of the membership table: the view, which lists the current and recent members of a
+// cluster, and the report that each member writes with its heartbeat. Decoding untrusted bytes is
+// safe.
 
+#include <algorithm>
 #include <optional>
+#include <string_view>
 #include <tuple>
 #include <vector>
 
 #include <janus/bytes.hpp>
+#include <janus/detail/codec/newer_fields.hpp>
+#include <janus/detail/codec/stored_field.hpp>
 #include <janus/list.hpp>
+#include <janus/option.hpp>
 #include <janus/string.hpp>
 #include <janus/values/time_values.hpp>
 
-#include "membership/operator_request.hpp"
-#include "membership/reach_report.hpp"
 #include "message/node_directory.hpp"
 
 namespace janus::detail {
+
+/// Asks the member `target` to take a grain over.
+struct MigrationRequest {
+    String type;
+    Bytes key;
+    NodeId target = 0;
+    NewerFields newer = {};
+
+    friend bool operator==(MigrationRequest const&, MigrationRequest const&) = default;
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& stored_field("type", type, "#1");
+        archive& stored_field("key", key, "#2");
+        archive& stored_field("target", target, "#3");
+        newer.serialize_with(archive);
+    }
+};
+
+/// Asks the member `owner` to give a row to `janusc state`.
+struct HandoverRequest {
+    String type;
+    Bytes key;
+    NodeId owner = 0;
+    bool deactivates = false; ///< Without it, a grain that is active keeps its row.
+    NewerFields newer = {};
+
+    friend bool operator==(HandoverRequest const&, HandoverRequest const&) = default;
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& stored_field("type", type, "#1");
+        archive& stored_field("key", key, "#2");
+        archive& stored_field("owner", owner, "#3");
+        archive& stored_field("deactivates", deactivates, "#4");
+        newer.serialize_with(archive);
+    }
+};
+
+// OperatorRequest is what `janusc` asks of the members through the membership view, which they read
+// every second. OperatorCommands carries it out.
+struct OperatorRequest {
+    std::uint64_t number = 0; ///< Tells the request from the previous one. It is 0 for no request.
+    Option<MigrationRequest> migration = {};
+    List<HandoverRequest> handovers = {};
+    std::uint64_t tool = 0; ///< The owner number that gets the rows of `handovers`.
+    NewerFields newer = {};
+
+    friend bool operator==(OperatorRequest const&, OperatorRequest const&) = default;
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& stored_field("number", number, "#1");
+        archive& stored_field("migration", migration, "#2");
+        archive& stored_field("handovers", handovers, "#3");
+        archive& stored_field("tool", tool, "#4");
+        newer.serialize_with(archive);
+    }
+};
+
+/// Names the grains of one shard for which a member has no proof.
+struct ReachGap {
+    std::uint64_t shard = 0;
+    List<String> types = {}; ///< Is empty if the gap covers all types.
+
+    bool covers(std::string_view type) const
+    {
+        return types.is_empty() ||
+               std::any_of(types.begin(), types.end(),
+                           [type](String const& one) { return one.view() == type; });
+    }
+
+    friend bool operator==(ReachGap const&, ReachGap const&) = default;
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& stored_field("shard", shard, "#1");
+        archive& stored_field("types", types, "#2");
+    }
+};
+
+// ReachReport is the part of a heartbeat that says which grains a member has not proved that it can
+// activate. docs/internals/reach.md describes how it is used.
+struct ReachReport {
+    List<ReachGap> gaps; ///< In ascending order of their shards.
+    /// The shards in which other members have gaps, and for which `gaps` rests on recent proofs.
+    List<std::uint64_t> confirmed;
+    /// The member can activate grains, but should get them only if no other member can.
+    bool is_unfit = false;
+    String failure; ///< Why the proof for one of the gaps has failed.
+
+    /// Returns the gap in the shard, or null.
+    ReachGap const* gap_in(std::uint64_t shard) const
+    {
+        auto const found = std::partition_point(
+            gaps.begin(), gaps.end(), [shard](ReachGap const& gap) { return gap.shard < shard; });
+        return found != gaps.end() && found->shard == shard ? &*found : nullptr;
+    }
+    bool lacks(std::string_view type, std::uint64_t shard) const
+    {
+        ReachGap const* const gap = gap_in(shard);
+        return gap != nullptr && gap->covers(type);
+    }
+    /// Returns whether this report has a gap that `other` does not have.
+    bool lacks_more_than(ReachReport const& other) const
+    {
+        return std::any_of(gaps.begin(), gaps.end(), [&other](ReachGap const& gap) {
+            auto const is_served = [&](String const& type) {
+                return !other.lacks(type.view(), gap.shard);
+            };
+            return gap.types.is_empty()
+                       ? is_served(String())
+                       : std::any_of(gap.types.begin(), gap.types.end(), is_served);
+        });
+    }
+
+    friend bool operator==(ReachReport const&, ReachReport const&) = default;
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& stored_field("gaps", gaps, "#1");
+        archive& stored_field("confirmed", confirmed, "#2");
+        archive& stored_field("is_unfit", is_unfit, "#3");
+        archive& stored_field("failure", failure, "#4");
+    }
+};
+
+/// Returns a phrase such as `the grains in the shards 1, 3`, for a report that has gaps.
+std::string describe_gaps(ReachReport const& report);
 
 // What the program of a member can run.
 struct MemberProgram {
@@ -125,6 +252,9 @@ struct ClusterSettings {
     }
 };
 
+// MembershipView lists the current and recent members of a cluster. It is the document in the
+// cluster's MemberTable. Each start of a node creates a new member, whose status only moves
+// forward. Decoding untrusted bytes is safe.
 struct MembershipView {
     static constexpr std::size_t max_members = 256;
 

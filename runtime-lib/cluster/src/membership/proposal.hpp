@@ -7,7 +7,7 @@
 
 #include "membership/failover.hpp"
 #include "membership/failure_detector.hpp"
-#include "membership/identity.hpp"
+#include "membership/membership_context.hpp"
 
 namespace janus::detail {
 

@@ -2,7 +2,7 @@
 // OperatorCommands carries out the requests that `janusc cluster migrate` and `janusc state` write
 // into the cluster's settings. It runs on the network thread.
 
-#include "membership/operator_request.hpp"
+#include "membership/membership_view.hpp"
 #include "placement/placement.hpp"
 
 namespace janus::detail {

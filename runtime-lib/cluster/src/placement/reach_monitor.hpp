@@ -5,7 +5,7 @@
 
 #include <optional>
 
-#include "membership/heartbeats.hpp"
+#include "membership/table_client.hpp"
 #include "placement/placement.hpp"
 
 namespace janus::detail {

@@ -5,7 +5,7 @@
 #include <map>
 #include <set>
 
-#include "membership/reach_report.hpp"
+#include "membership/membership_view.hpp"
 #include "message/node_directory.hpp"
 
 namespace janus::detail {

@@ -1,4 +1,4 @@
-#include "membership/grace_period.hpp"
+#include "membership/lease.hpp"
 
 #include <algorithm>
 
