@@ -26,7 +26,7 @@
 #include "parts/reminders/reminder_list.hpp"
 #include "peer/actors/actor_frames.hpp"
 #include "peer/deadlock_check.hpp"
-#include "placement/cached_subscriptions.hpp"
+#include "placement/drain.hpp"
 #include "posts/dead_letter_command.hpp"
 #include "posts/post_messages.hpp"
 #include "quarantine/attempt_ledger.hpp"

@@ -3,7 +3,7 @@
 
 #include <catch2.hpp>
 
-#include "placement/ownership.hpp"
+#include "placement/hosting.hpp"
 #include "sample_grains.hpp"
 
 namespace world_test {

@@ -1,20 +1,61 @@
 #pragma once
-// HostChooser decides which member hosts a grain. Every assignment of a row goes through it, so
-// that all of them obey the same rules. It is thread-safe.
+// The choice of a grain's host, and the knowledge about the members on which it rests.
 
 #include <map>
 #include <optional>
 #include <set>
+#include <utility>
 #include <vector>
 
 #include "activation/grain_route.hpp"
 #include "membership/lease.hpp"
 #include "membership/membership_view.hpp"
-#include "membership/overdue_members.hpp"
-#include "placement/reach_table.hpp"
+#include "message/node_directory.hpp"
 #include "seams/lock.hpp"
 
 namespace janus::detail {
+
+// OverdueMembers lists the members whose heartbeat is more than 3 s overdue. Such a member probably
+// cannot reach the store, so it should get no new grains. It is thread-safe.
+class OverdueMembers {
+public:
+    bool contains(NodeId member) const
+    {
+        LockGuard const guard(lock_);
+        return members_.contains(member);
+    }
+
+    void assign(std::set<NodeId> members)
+    {
+        LockGuard const guard(lock_);
+        members_ = std::move(members);
+    }
+
+private:
+    mutable Lock lock_;
+    std::set<NodeId> members_;
+};
+
+// ReachTable says which grains each member has proved that it can activate, as one node knows it at
+// one moment. ReachMonitor makes it, and it does not change afterwards.
+struct ReachTable {
+    /// Returns false for a member whose report this node has not read yet.
+    bool serves(NodeId member, std::string_view type, std::size_t shard) const
+    {
+        auto const found = reports.find(member);
+        return found != reports.end() && !found->second.lacks(type, shard);
+    }
+    bool is_unfit(NodeId member) const
+    {
+        auto const found = reports.find(member);
+        return found != reports.end() && found->second.is_unfit;
+    }
+
+    std::map<NodeId, ReachReport> reports; ///< Includes that of this node.
+    /// The members that are unfit, or have a gap that this node does not have. They should get no
+    /// work that concerns all shards. It includes this node if another member is better.
+    std::set<NodeId> lagging;
+};
 
 /// Says why a grain needs a host. Every reason but the first is a migration.
 enum class PlacementReason : std::uint8_t {
@@ -38,6 +79,8 @@ struct HostQuery {
 /// Returns whether the member is active, knows the type and meets its `@requires`.
 bool can_host_type(Member const& member, GrainType const& type);
 
+// HostChooser decides which member hosts a grain. Every assignment of a row goes through it, so
+// that all of them obey the same rules. It is thread-safe.
 class HostChooser {
 public:
     HostChooser(Runtime& runtime, Lease const& lease, OverdueMembers const& overdue)

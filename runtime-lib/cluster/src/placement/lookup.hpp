@@ -1,13 +1,26 @@
 #pragma once
-// Lookup finds a grain's host and subscribes to it, and assigns a host if there is none. The row is
-// the only directory. Its owner changes only through that owner's own write or after its death, so
-// a node that reads its own id there may activate the grain. Use it only in the grain's turns.
+// Finds a grain's host, and assigns one if there is none.
 
-#include "placement/location.hpp"
+#include <variant>
+
+#include "placement/hosting.hpp"
+#include "placement/subscription.hpp"
 #include "store/store_permit.hpp"
 
 namespace janus::detail {
 
+// A Location is what a route knows about its grain when no protocol is running. Every protocol of a
+// route ends with one.
+
+struct Unlocated {
+    NodeId hint = 0; // a node that probably knows the host; it is asked before the store
+};
+
+using Location = std::variant<Unlocated, Subscription, std::unique_ptr<Hosting>>;
+
+// Lookup finds a grain's host and subscribes to it, and assigns a host if there is none. The row is
+// the only directory. Its owner changes only through that owner's own write or after its death, so
+// a node that reads its own id there may activate the grain. Use it only in the grain's turns.
 class Lookup {
 public:
     /// `hint` is a node that probably knows the host, or 0.

@@ -1,8 +1,56 @@
 #include "placement/placement.hpp"
 
 #include "placement/route.hpp"
+#include "values/assertion.hpp"
 
 namespace janus::detail {
+
+void HostedGrains::add(std::uint32_t generation, GrainType const& type)
+{
+    LockGuard const guard(lock_);
+    auto& block = blocks_[generation / block_size];
+    JANUS_ASSERT(!block.test(generation % block_size));
+    block.set(generation % block_size);
+    ++counts_[type.name];
+}
+
+void HostedGrains::remove(std::uint32_t generation, GrainType const& type)
+{
+    LockGuard const guard(lock_);
+    auto const block = blocks_.find(generation / block_size);
+    JANUS_ASSERT(block != blocks_.end() && block->second.test(generation % block_size));
+    if (block->second.reset(generation % block_size).none()) {
+        blocks_.erase(block);
+    }
+    --counts_[type.name];
+}
+
+std::vector<std::uint32_t> HostedGrains::next(std::uint32_t& cursor, std::size_t limit)
+{
+    LockGuard const guard(lock_);
+    std::vector<std::uint32_t> found;
+    for (auto block = blocks_.lower_bound(cursor / block_size); block != blocks_.end(); ++block) {
+        for (std::uint32_t bit = 0; bit < block_size; ++bit) {
+            std::uint32_t const generation = block->first * block_size + bit;
+            if (generation <= cursor || !block->second.test(bit)) {
+                continue;
+            }
+            if (found.size() == limit) {
+                return found;
+            }
+            found.push_back(generation);
+            cursor = generation;
+        }
+    }
+    cursor = 0;
+    return found;
+}
+
+std::map<std::string_view, std::int64_t> HostedGrains::counts()
+{
+    LockGuard const guard(lock_);
+    return counts_;
+}
 
 namespace {
 
@@ -166,6 +214,38 @@ std::vector<Address> Placement::next_hosted(std::uint32_t& cursor, std::size_t l
         grains.push_back(host.find(generation, false));
     }
     return grains;
+}
+
+void OperatorCommands::on_settings(ClusterSettings const& settings)
+{
+    OperatorRequest const& request = settings.request;
+    if (std::exchange(last_request_, request.number) == request.number) {
+        return;
+    }
+    if (auto const& migration = request.migration;
+        migration.is_some() && placement_.lease.is_held_by(migration->target)) {
+        Address const grain =
+            placement_.host.find(migration->type.view(), std::string(migration->key.view()), {});
+        placement_.host.tell(grain, {.kind = GrainControl::migrate, .node = migration->target});
+    }
+    for (HandoverRequest const& handover : request.handovers) {
+        if (placement_.lease.is_held_by(handover.owner)) {
+            hand_over(handover, request.tool);
+        }
+    }
+}
+
+void OperatorCommands::hand_over(HandoverRequest const& request, std::uint64_t tool)
+{
+    GrainHost& host = placement_.host;
+    std::string const key(request.key.view());
+    GrainType const* const type = find_grain_type(host, request.type.view());
+    if (type == nullptr || type->key_text(key).empty()) {
+        return;
+    }
+    auto const kind =
+        request.deactivates ? GrainControl::deactivate_and_hand_over : GrainControl::hand_over;
+    host.tell(host.find(*type, key), {.kind = kind, .node = tool});
 }
 
 } // namespace janus::detail

@@ -1,18 +1,43 @@
 #pragma once
-// Placement opens the routes of one node's grains, and holds what these routes share. It is
-// thread-safe. docs/internals/migration.md describes the protocols of this folder.
+// What the routes of one node's grains share. docs/internals/migration.md describes the protocols
+// of this folder.
 
+#include <bitset>
 #include <map>
 #include <set>
+#include <string_view>
+#include <vector>
 
 #include "activation/grain_host.hpp"
 #include "activation/grain_route.hpp"
+#include "membership/membership_view.hpp"
 #include "peer/peers.hpp"
 #include "placement/host_chooser.hpp"
-#include "placement/hosted_grains.hpp"
 #include "placement/work_counter.hpp"
+#include "seams/lock.hpp"
 
 namespace janus::detail {
+
+// HostedGrains lists the grains whose row this node owns and that have a cell or hibernate here,
+// whether they are active or not. It identifies them by their generations. It is thread-safe.
+class HostedGrains {
+public:
+    void add(std::uint32_t generation, GrainType const& type);
+    void remove(std::uint32_t generation, GrainType const& type);
+    /// Returns up to `limit` generations after `cursor`, and advances the cursor. A cursor starts
+    /// at 0, and returns to 0 after the last grain.
+    std::vector<std::uint32_t> next(std::uint32_t& cursor, std::size_t limit);
+    /// Returns the number of grains for each type name.
+    std::map<std::string_view, std::int64_t> counts();
+
+private:
+    // A node assigns generations consecutively, so a bitmap takes only a few bits for each grain.
+    static constexpr std::uint32_t block_size = 128;
+
+    Lock lock_;
+    std::map<std::uint32_t, std::bitset<block_size>> blocks_; // by generation / block_size
+    std::map<std::string_view, std::int64_t> counts_;
+};
 
 /// Returns the members that scan the store for overdue rows of the type, each for a part of the
 /// keys. The `lagging` members come last; see ReachTable.
@@ -20,6 +45,8 @@ std::vector<NodeId> choose_scanners(MembershipView const& view, std::string_view
                                     std::set<NodeId> const& lagging = {},
                                     bool includes_starting = false);
 
+// Placement opens the routes of one node's grains, and holds what these routes share. It is
+// thread-safe. docs/internals/migration.md describes the protocols of this folder.
 class Placement final : public GrainRoutes {
 public:
     Placement(GrainHost& its_host, Peers& its_peers, Lease const& its_lease);
@@ -76,6 +103,22 @@ private:
     std::map<GrainType const*, std::vector<NodeId>> scanners_; // as chosen for `membership_`
     std::set<std::tuple<std::string, std::size_t, NodeId>> unproven_claims_;
     std::set<NodeId> active_ids_; // one for each time that this node has joined
+};
+
+// OperatorCommands carries out the requests that `janusc cluster migrate` and `janusc state` write
+// into the cluster's settings. It runs on the network thread.
+class OperatorCommands {
+public:
+    explicit OperatorCommands(Placement& placement) : placement_(placement) {}
+
+    /// Starts the migration and the handovers that are new and are meant for this node.
+    void on_settings(ClusterSettings const& settings);
+
+private:
+    void hand_over(HandoverRequest const& request, std::uint64_t tool);
+
+    Placement& placement_;
+    std::uint64_t last_request_ = 0;
 };
 
 } // namespace janus::detail

@@ -6,8 +6,7 @@
 #include <variant>
 
 #include "placement/lookup.hpp"
-#include "placement/migration_source.hpp"
-#include "placement/migration_target.hpp"
+#include "placement/migration.hpp"
 
 namespace janus::detail {
 

@@ -5,7 +5,7 @@
 
 #include <optional>
 
-#include "placement/pending_work.hpp"
+#include "placement/route_context.hpp"
 #include "rebalancing/exchange_frame.hpp"
 #include "rebalancing/load_meter.hpp"
 #include "rebalancing/migration_backoff.hpp"

@@ -8,8 +8,8 @@
 
 #include "membership/membership.hpp"
 #include "placement/drain.hpp"
-#include "placement/evacuation.hpp"
-#include "placement/operator_commands.hpp"
+#include "placement/placement.hpp"
+#include "placement/reach.hpp"
 #include "rebalancing/leveller.hpp"
 #include "roles/cluster_network.hpp"
 #include "roles/cluster_watchers.hpp"

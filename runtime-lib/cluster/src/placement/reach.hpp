@@ -1,8 +1,8 @@
 #pragma once
-// ReachMonitor proves for each grain type and each shard of the store that this node can activate
-// those grains, and compares the results with those of the other members. docs/internals/reach.md
-// gives the rules. It runs on the network thread, unless a method says otherwise.
+// Proves which grains this node can activate, and frees the rows of the others.
+// docs/internals/reach.md gives the rules.
 
+#include <functional>
 #include <optional>
 
 #include "membership/table_client.hpp"
@@ -10,6 +10,9 @@
 
 namespace janus::detail {
 
+// ReachMonitor proves for each grain type and each shard of the store that this node can activate
+// those grains, and compares the results with those of the other members. docs/internals/reach.md
+// gives the rules. It runs on the network thread, unless a method says otherwise.
 class ReachMonitor {
 public:
     explicit ReachMonitor(Placement& placement) : placement_(placement) {}
@@ -79,6 +82,38 @@ private:
     bool is_table_outdated_ = true; // `others_` has changed since the last ReachTable
     bool has_logged_gaps_ = false;
     std::string readiness_problem_;
+};
+
+// Evacuation frees the rows that this member owns but cannot use. Only the end of its membership
+// can do that, which ends all its grains, so it first migrates those whose rows it can still give
+// away. It runs on the network thread.
+class Evacuation {
+public:
+    /// `end_membership` is called at the end of each evacuation that is still needed by then.
+    Evacuation(Placement& placement, ReachMonitor& reach, std::function<void()> end_membership)
+        : placement_(placement), reach_(reach), end_membership_(std::move(end_membership))
+    {}
+
+    /// Begins an evacuation if this member blocks grains, unless one is running.
+    void start_if_needed();
+    bool is_running() const { return progress_.has_value(); }
+
+private:
+    struct Progress {
+        Duration started_at;
+        Duration advanced_at; // when `min_hosted` last fell
+        std::int64_t min_hosted = INT64_MAX;
+        std::uint32_t cursor = 0;
+    };
+
+    Duration now() const { return milliseconds(placement_.host.runtime().elapsed_milliseconds()); }
+    void advance();
+    void request_migrations();
+
+    Placement& placement_;
+    ReachMonitor& reach_;
+    std::function<void()> const end_membership_;
+    std::optional<Progress> progress_;
 };
 
 } // namespace janus::detail

@@ -1,0 +1,84 @@
+#pragma once
+// Both sides of a grain's migration. docs/internals/migration.md describes the protocol.
+
+#include "placement/lookup.hpp"
+
+namespace janus::detail {
+
+// MigrationSource is the part of a migration that runs on the node which the grain leaves. It
+// starts after the grain has been deactivated, so no handler can wait for a message that the
+// migration holds back. Use it only in the grain's turns.
+class MigrationSource {
+public:
+    /// The migration of `hosting` must have begun, and the grain must be inactive.
+    MigrationSource(RouteContext& context, std::unique_ptr<Hosting> hosting);
+    MigrationSource(MigrationSource const&) = delete;
+    MigrationSource& operator=(MigrationSource const&) = delete;
+
+    /// Returns the protocol. It yields the same Hosting again if the migration is aborted.
+    PolledTask<Location>& task() { return task_; }
+    /// Returns null from the moment when the row may belong to the target.
+    Hosting* hosting() const { return hosting_.get(); }
+    /// Handles `reply`.
+    void on_control(GrainControl const& control);
+
+private:
+    PolledTask<Location> run();
+    void transfer_state();
+    void transfer_mailbox();
+    PolledTask<NodeId> give_row_away(std::uint64_t epoch);
+    Location abort(std::string_view outcome);
+    void finish(std::string_view outcome, NodeId host);
+
+    bool has_target_replied() const { return reply_ || context_.is_lost(offer_.node); }
+    bool has_target_agreed() const { return reply_ == offer_.node; }
+
+    RouteContext& context_;
+    std::unique_ptr<Hosting> hosting_;
+    std::unique_ptr<Migration> const migration_;
+    ExchangeId const offer_;
+    Duration const started_;
+    std::optional<NodeId> reply_; // the node that the target's reply names
+    PolledTask<Location> task_;
+};
+
+// MigrationTarget is the part of a migration that runs on the grain's next host. A drain of this
+// node waits while it exists. Use it only in the grain's turns.
+class MigrationTarget {
+public:
+    /// Accepts the `offer`. `in_flight` must count in `Placement::migrations`.
+    MigrationTarget(RouteContext& context, GrainControl const& offer,
+                    WorkCounter::Token const& in_flight);
+    MigrationTarget(MigrationTarget const&) = delete;
+    MigrationTarget& operator=(MigrationTarget const&) = delete;
+
+    /// Returns the protocol. It yields Unlocated if the source has aborted the migration.
+    PolledTask<Location>& task() { return task_; }
+    /// Returns null until this node owns the row.
+    Hosting* hosting() const { return hosting_.get(); }
+    ExchangeId offer() const { return offer_; }
+    /// Returns the row's epoch under the source.
+    std::uint64_t source_epoch() const { return source_epoch_; }
+
+    void add_transferred(OwnedEnvelope message) { transferred_.push_back(std::move(message)); }
+    /// Handles `state` and `proceed`.
+    void on_control(GrainControl const& control);
+
+private:
+    PolledTask<Location> run(bool activates, bool is_requested);
+    void prepend_transferred_messages();
+    void discard_transferred_messages();
+
+    RouteContext& context_;
+    WorkCounter::Token const in_flight_;
+    ExchangeId const offer_;
+    std::uint64_t const source_epoch_;
+    List<NodeId> const failed_on_; // see Migration
+    std::vector<OwnedEnvelope> transferred_;
+    std::unique_ptr<TransferredState> state_;
+    bool may_proceed_ = false;
+    std::unique_ptr<Hosting> hosting_;
+    PolledTask<Location> task_;
+};
+
+} // namespace janus::detail
