@@ -30,7 +30,7 @@
 #include "posts/dead_letter_command.hpp"
 #include "posts/post_messages.hpp"
 #include "quarantine/attempt_ledger.hpp"
-#include "rebalancing/exchange_frame.hpp"
+#include "rebalancing/load_balancer.hpp"
 #include "session/session_frame.hpp"
 #include "store/copy_location.hpp"
 #include "wire/value_codec.hpp"

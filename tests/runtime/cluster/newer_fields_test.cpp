@@ -12,7 +12,7 @@
 #include "quarantine/attempt_ledger.hpp"
 #include "remote_workers.hpp"
 #include "sample_grains.hpp"
-#include "session/session_row.hpp"
+#include "session/session_primary.hpp"
 #include "session_workload.hpp"
 #include "store/checksum.hpp"
 #include "workflows/stored_workflow.hpp"

@@ -8,7 +8,7 @@
 #include "commit/two_phase_replica.hpp"
 #include "peer/cluster_bugs.hpp"
 #include "roles/cluster_member.hpp"
-#include "session/session_service.hpp"
+#include "session/sessions.hpp"
 #include "session_workload.hpp"
 
 namespace world_test {

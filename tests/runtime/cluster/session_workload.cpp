@@ -9,7 +9,7 @@
 #include "evacuations.hpp"
 #include "message/program_types.hpp"
 #include "roles/cluster_member.hpp"
-#include "session/session_service.hpp"
+#include "session/sessions.hpp"
 #include "sim/faults/fault_plan.hpp"
 #include "sim/faults/fault_table.hpp"
 #include "sim/seeded_random.hpp"

@@ -1,15 +1,157 @@
 #include "rebalancing/load_balancer.hpp"
 
 #include <algorithm>
+#include <cmath>
+
+#include <fmt/format.h>
 
 #include "peer/cluster_bugs.hpp"
+#include "peer/cluster_metrics.hpp"
 #include "peer/peer.hpp"
 #include "placement/route.hpp"
-#include "rebalancing/conditions.hpp"
-#include "rebalancing/load_estimate.hpp"
 #include "task/completion.hpp"
 
 namespace janus::detail {
+
+// The conditions under which a node rebalances. Any thread may call these functions.
+
+/// Returns whether this node serves, reaches the store, and has not been told to pause rebalancing.
+bool may_rebalance(Placement& placement);
+
+/// Returns whether a member drains or two members have different revisions of a grain type. Loads
+/// that are measured then say little about the time after the upgrade.
+bool is_being_upgraded(MembershipView const& membership);
+
+bool may_rebalance(Placement& placement)
+{
+    return placement.lease.is_held() && !placement.is_draining && !placement.host.is_stopping() &&
+           !placement.host.outage().is_any_shard_away(StoreAccess::read) &&
+           !placement.membership()->settings.is_rebalancing_paused;
+}
+
+bool is_being_upgraded(MembershipView const& membership)
+{
+    std::map<std::string_view, std::uint32_t> revisions;
+    for (Member const& member : membership.members) {
+        if (member.status != Member::active) {
+            continue;
+        }
+        if (member.is_draining) {
+            return true;
+        }
+        for (auto const& [type, revision] : member.program.types) {
+            if (revisions.try_emplace(type.view(), revision).first->second != revision) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+namespace {
+
+// The first delay is short, because a grain may also return while a cluster finds its balance.
+constexpr Duration min_departure_delay = seconds(30);
+constexpr Duration max_departure_delay = minutes(60);
+constexpr std::int64_t departure_delay_factor = 4;
+// A grain that is passed around the nodes returns within this time, plus the delays on its way.
+constexpr Duration max_return_time = minutes(5);
+
+} // namespace
+
+bool MigrationBackoff::allows(std::uint32_t grain, Duration now) const
+{
+    auto const found = last_departures_.find(grain);
+    return found == last_departures_.end() || now >= found->second.time + found->second.delay;
+}
+
+void MigrationBackoff::record(std::uint32_t grain, Duration now)
+{
+    auto const [entry, is_first] = last_departures_.try_emplace(grain);
+    Departure& last = entry->second;
+    last.time = now;
+    if (!is_first) {
+        last.delay = std::clamp(last.delay * departure_delay_factor, min_departure_delay,
+                                max_departure_delay);
+    }
+}
+
+void MigrationBackoff::forget_settled(Duration now)
+{
+    std::erase_if(last_departures_, [now](auto const& entry) {
+        Departure const& last = entry.second;
+        return now >= last.time + last.delay * departure_delay_factor + max_return_time;
+    });
+}
+
+Duration LoadMeter::now() const
+{
+    return nanoseconds(placement_.host.runtime().elapsed_nanoseconds());
+}
+
+void LoadMeter::update()
+{
+    Runtime& runtime = placement_.host.runtime();
+    auto const membership = placement_.membership();
+    bool const is_needed =
+        membership->count(Member::active) > 1 && !membership->settings.is_rebalancing_paused;
+    bool const was_sampling = runtime.turn_samples.exchange(is_needed ? &samples_ : nullptr);
+    if (is_needed && was_sampling) {
+        std::vector<TurnSample> samples = samples_.take();
+        Duration const time = now();
+        history_.add(samples, time - std::exchange(updated_at_, time));
+        report_saturated_grains();
+    } else {
+        restart();
+    }
+    runtime.get<ClusterMetrics>().load.set(history_.load());
+}
+
+void LoadMeter::restart()
+{
+    samples_.take();
+    history_ = {};
+    updated_at_ = now();
+}
+
+NodeLoad LoadMeter::node_load() const
+{
+    // A simulated node has no workers.
+    std::size_t const workers = placement_.host.runtime().worker_count();
+    return {history_.load(), static_cast<double>(std::max<std::size_t>(workers, 1))};
+}
+
+bool LoadMeter::is_heavy(Address grain) const
+{
+    constexpr double min_samples = 8; // fewer can be chance
+    auto const found = history_.grains().find(grain.generation);
+    if (found == history_.grains().end() || found->second.samples < min_samples) {
+        return false;
+    }
+    double const total = found->second.cpu_seconds + found->second.taken.sum * remote_message_cost;
+    return total * history_.per_second() > migration_load;
+}
+
+// A grain runs on one core at a time, so no placement can give it more.
+void LoadMeter::report_saturated_grains()
+{
+    constexpr double saturated_load = 0.9;
+    constexpr Duration min_age = seconds(10); // a shorter peak is not worth a warning
+    if (history_.age() < min_age || history_.load() < saturated_load) {
+        return;
+    }
+    for (auto const& [generation, grain] : history_.grains()) {
+        if (grain.host == 0 && grain.type != nullptr &&
+            grain.cpu_seconds * history_.per_second() >= saturated_load) {
+            placement_.host.report_once(
+                LogLevel::warning,
+                fmt::format("{}{} keeps a core busy, and rebalancing cannot give a grain more than "
+                            "that; divide its work among several grains",
+                            shown_name(grain.type->name),
+                            grain.type->key_text(placement_.host.name_of(generation).key)));
+        }
+    }
+}
 
 namespace {
 
@@ -261,6 +403,87 @@ void LoadBalancer::end_as_source()
         if (member.status == Member::active && member.id != placement_.peers.self()) {
             send({member.id, member.id == exchange_.node ? exchange_.number : 0},
                  {.step = ExchangeFrame::end, .has_shifted_load = true});
+        }
+    }
+}
+
+namespace {
+
+// The counts that the members report mostly reflect one iteration before the next begins.
+constexpr Duration levelling_interval = seconds(2);
+// A node receives grains while it has less than this share of the mean.
+constexpr double underfilled_share = 0.9;
+// A node gives away only this share of its excess at a time, because the counts may be outdated.
+constexpr double migrated_share = 0.5;
+// A smaller difference between two nodes is not worth a migration.
+constexpr std::int64_t min_count_difference = 10;
+// An iteration migrates about one batch of the store, or 1 % of the grains of a large node.
+constexpr double max_levelled_grains = 256;
+constexpr double max_levelled_share = 0.01;
+
+} // namespace
+
+std::map<NodeId, std::int64_t> plan_levelling(std::map<NodeId, std::int64_t> const& counts,
+                                              NodeId self, std::int64_t own)
+{
+    double mean = 0;
+    for (auto const& [node, count] : counts) {
+        mean += static_cast<double>(count) / static_cast<double>(counts.size());
+    }
+    double total_deficit = 0;
+    for (auto const& [node, count] : counts) {
+        total_deficit += std::max(mean - static_cast<double>(count), 0.0);
+    }
+    double const given =
+        std::min((static_cast<double>(own) - mean) * migrated_share,
+                 std::max(max_levelled_grains, static_cast<double>(own) * max_levelled_share));
+    std::map<NodeId, std::int64_t> plan;
+    for (auto const& [node, count] : counts) {
+        if (given > 0 && node != self && static_cast<double>(count) < mean * underfilled_share &&
+            own - count >= min_count_difference) {
+            double const share = (mean - static_cast<double>(count)) / total_deficit;
+            plan[node] = static_cast<std::int64_t>(std::ceil(given * share));
+        }
+    }
+    return plan;
+}
+
+void Leveller::start()
+{
+    placement_.peers.net().after(levelling_interval.millis(), [this] {
+        level();
+        start();
+    });
+}
+
+void Leveller::level()
+{
+    if (!may_rebalance(placement_)) {
+        return;
+    }
+    auto const membership = placement_.membership();
+    auto counts = placement_.chooser.loads();
+    NodeId const self = placement_.lease.holder();
+    auto const reach = placement_.chooser.reach();
+    std::erase_if(counts, [&](auto const& count) {
+        return !membership->is_active(count.first) ||
+               !membership->find(count.first)->is_serving() ||
+               (count.first != self && reach->lagging.contains(count.first));
+    });
+    std::int64_t own = 0;
+    for (auto const& [type, count] : placement_.hosted.counts()) {
+        own += count;
+    }
+    // Grains that are new since the last report do not count, because the others' do not either.
+    own = std::min(own, counts[self]);
+    for (auto const& [node, count] : plan_levelling(counts, self, own)) {
+        for (Address const grain :
+             placement_.next_hosted(cursor_, static_cast<std::size_t>(count))) {
+            if (!balancer_.is_responsible_for(grain)) {
+                post_to_route(grain, [target = node](Route& route) {
+                    route.request_migration(PlacementReason::rebalance, target);
+                });
+            }
         }
     }
 }

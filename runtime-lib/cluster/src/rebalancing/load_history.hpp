@@ -1,7 +1,7 @@
 #pragma once
-// LoadHistory turns the samples of one node's turns into decaying totals: for the node, for its
-// heaviest grains, and for the messages between them and others. It is not thread-safe.
+// Turns the samples of a node's turns into decaying totals, and those into the input of the policy.
 
+#include <functional>
 #include <map>
 #include <span>
 #include <utility>
@@ -30,6 +30,8 @@ struct MessageCount {
     double variance = 0; // of the sampling error
 };
 
+// LoadHistory turns the samples of one node's turns into decaying totals: for the node, for its
+// heaviest grains, and for the messages between them and others. It is not thread-safe.
 class LoadHistory {
 public:
     struct GrainTotals {
@@ -84,5 +86,19 @@ private:
     Grains grains_;
     Edges edges_;
 };
+
+// Turns a node's LoadHistory into the input of the policy. The history has sampling errors, so the
+// estimate leaves out what could be noise. Otherwise a grain that all nodes call equally often
+// would follow whichever node happened to get the most samples.
+
+struct LoadEstimate {
+    LoadGraph graph;
+    std::vector<Address> addresses; // of the grains in the graph, in the same order
+};
+
+/// Describes the sampled grains of this node for a migration to `target`. A grain is movable only
+/// if `can_host` returns true for its type.
+LoadEstimate estimate_load(LoadHistory const& history, NodeId target,
+                           std::function<bool(GrainType const&)> const& can_host);
 
 } // namespace janus::detail

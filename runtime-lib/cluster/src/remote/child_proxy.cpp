@@ -18,7 +18,6 @@
 #include "message/delivery.hpp"
 #include "message/mailbox/backpressure.hpp"
 #include "peer/cluster_bugs.hpp"
-#include "remote/node_chooser.hpp"
 #include "remote/remote_start.hpp"
 
 namespace janus::detail {

@@ -1,19 +1,47 @@
 #pragma once
-// RemoteStart is a cell's handle on an actor that it has asked another node to start. Destroying it
-// kills that actor, unless the actor has ended or has been released. Use it in the cell's turns.
+// Chooses the node on which an actor starts, and asks that node to start it.
 
 #include <memory>
+#include <string>
+#include <string_view>
 #include <utility>
+#include <variant>
 
+#include <janus/remote.hpp>
+
+#include "message/node_directory.hpp"
 #include "peer/peer.hpp"
 #include "roles/cluster_member.hpp"
 
 namespace janus::detail {
 
+// Chooses the node on which an actor starts, from this node's membership view. Any thread may call
+// these functions.
+
+/// Explains why no node is suitable.
+struct NoNode {
+    std::string_view error; // `unknown_node` or `no_capable_node`
+    std::string reason;     // a reason and a hint, for the log
+};
+
+/// Stands for the node that chooses, whose member id changes when it rejoins.
+struct ThisNode {};
+
+using ChosenNode = std::variant<ThisNode, NodeId, NoNode>;
+
+/// Returns a node that `choice` allows, that has the type and that offers what the type requires.
+/// Such nodes are used in turn, and a node that drains or whose heartbeat is overdue comes last. If
+/// `former` is still allowed, it is chosen again. Without `--cluster` the only node is `local`,
+/// which counts as offering everything.
+ChosenNode choose_node(Runtime& runtime, NodeChoice const& choice, ActorType const& type,
+                       NodeId former = 0);
+
 /// How long a start pauses after a node has refused it, or while no node is suitable. A change of
 /// the membership takes about this long to reach all nodes.
 inline constexpr Duration start_retry_delay = milliseconds(100);
 
+// RemoteStart is a cell's handle on an actor that it has asked another node to start. Destroying it
+// kills that actor, unless the actor has ended or has been released. Use it in the cell's turns.
 class RemoteStart {
 public:
     /// Sends the request. `waiter` is woken after each report. See StartActorFrame for `child`.

@@ -1,8 +1,11 @@
 #include "roles/cluster_member.hpp"
 
+#include <algorithm>
+
 #include <fmt/format.h>
 
 #include "peer/cluster_bugs.hpp"
+#include "peer/cluster_metrics.hpp"
 #include "peer/peer.hpp"
 #include "placement/activation_trials.hpp"
 #include "placement/route.hpp"
@@ -11,6 +14,124 @@
 #include "transport/certificate_monitor.hpp"
 
 namespace janus::detail {
+
+namespace {
+
+// With `send`, a watcher whose mailbox is full would pause the membership protocol. The dead letter
+// is logged.
+void notify_watcher(ActorRef<ClusterEvent> const& watcher, auto event)
+{
+    static_cast<void>(watcher.try_send(std::move(event)));
+}
+
+} // namespace
+
+template <class Event> void ClusterWatchers::tell_all(Event const& event) const
+{
+    for (ActorRef<ClusterEvent> const& watcher : watchers_) {
+        notify_watcher(watcher, event);
+    }
+}
+
+void ClusterWatchers::add(ActorRef<ClusterEvent> const& actor, MembershipView const& view)
+{
+    std::erase_if(watchers_,
+                  [&](auto const& known) { return known == actor || !known.is_alive(); });
+    watchers_.push_back(actor);
+    for (Member const& member : view.members) {
+        if (member.status == Member::active) {
+            notify_watcher(actor, ClusterEvent::Up{member.name});
+        }
+        if (member.status == Member::active && member.is_draining) {
+            notify_watcher(actor, ClusterEvent::Draining{member.name});
+        }
+    }
+}
+
+void ClusterWatchers::on_view_changed(ViewChange const& change)
+{
+    std::erase_if(watchers_, [](auto const& watcher) { return !watcher.is_alive(); });
+    NodeId const active_self = change.after.is_active(change.self) ? change.self : 0;
+    if (active_self_ != 0 && active_self_ != active_self) {
+        cut_self_ = active_self_;
+        tell_all(ClusterEvent::Cut{});
+    }
+    active_self_ = active_self;
+    for (Member const& member : change.changed_members()) {
+        bool const was_active = change.before.is_active(member.id);
+        if (member.id == cut_self_) {
+            continue;
+        }
+        if (member.status == Member::active && !was_active) {
+            tell_all(ClusterEvent::Up{member.name});
+        }
+        if (member.status == Member::active && member.is_draining) {
+            tell_all(ClusterEvent::Draining{member.name});
+        } else if (was_active && !member.is_live()) {
+            tell_all(ClusterEvent::Down{member.name, String(member.reason_text())});
+        }
+    }
+}
+
+String MembershipLog::own_name()
+{
+    LockGuard const guard(lock_);
+    return own_name_;
+}
+
+std::string MembershipLog::refusal()
+{
+    LockGuard const guard(lock_);
+    return refusal_;
+}
+
+// The first refusal is not logged, because it ends the program with the same text.
+void MembershipLog::on_join_refused(std::string const& why)
+{
+    LockGuard const guard(lock_);
+    if (std::exchange(refusal_, why) != why && !own_name_.is_empty()) {
+        runtime_.log().write(LogLevel::error, fmt::format("cluster: cannot rejoin: {}", why));
+    }
+}
+
+void MembershipLog::on_view_changed(ViewChange const& change)
+{
+    if (Member const* const self = change.after.find(change.self)) {
+        LockGuard const guard(lock_);
+        own_name_ = self->name;
+    }
+    for (Member const& member : change.changed_members()) {
+        announce(member, change);
+    }
+    runtime_.get<ClusterMetrics>().view_version.set(static_cast<double>(change.after.view));
+    for (std::string_view const status : {"joining", "starting", "active", "draining"}) {
+        auto const count = std::ranges::count(change.after.members, status, &Member::status_text);
+        runtime_.get<ClusterMetrics>().members.set(static_cast<double>(count), status);
+    }
+}
+
+// A member that is seen for the first time is reported as "listed" and not as "up", because it may
+// have died long ago.
+void MembershipLog::announce(Member const& member, ViewChange const& change)
+{
+    auto const log = [&](LogLevel level, std::string_view what) {
+        runtime_.log().write(level, fmt::format("cluster: {} '{}' {}",
+                                                member.id == change.self ? "this node" : "node",
+                                                member.name.view(), what));
+    };
+    if (member.status == Member::dead) {
+        runtime_.get<ClusterMetrics>().evictions.increment(member.reason_text());
+        log(LogLevel::warning, fmt::format("is declared dead by {}", member.reason_text()));
+    } else if (member.status == Member::left) {
+        log(routine_level_, member.has_failed_to_join() ? "could not join" : "has left");
+    } else if (member.status == Member::active && member.is_draining) {
+        log(routine_level_, "is draining");
+    } else if (member.status == Member::active) {
+        bool const is_first_sight = change.before.find(member.id) == nullptr;
+        log(routine_level_,
+            fmt::format("is {} at {}", is_first_sight ? "listed" : "up", member.address.view()));
+    }
+}
 
 ClusterMember::ClusterMember(Options const& options, Net* net, Clock& clock, GrainHost& host)
     : options_(options), runtime_(host.runtime()), clock_(clock),

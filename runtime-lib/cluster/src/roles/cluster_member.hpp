@@ -1,24 +1,72 @@
 #pragma once
-// ClusterMember combines the parts that a node has only under `--cluster`: network, peers,
-// membership and placement. It outlives the node's runtime. Its public members may be called on any
-// thread except the network thread.
+// The parts that a node has only under `--cluster`.
+
+#include <vector>
 
 #include <janus/cluster.hpp>
 #include <janus/options.hpp>
 
 #include "membership/membership.hpp"
+#include "membership/membership_listener.hpp"
+#include "message/runtime.hpp"
 #include "placement/drain.hpp"
 #include "placement/placement.hpp"
 #include "placement/reach.hpp"
-#include "rebalancing/leveller.hpp"
+#include "rebalancing/load_balancer.hpp"
 #include "roles/cluster_network.hpp"
-#include "roles/cluster_watchers.hpp"
 #include "roles/member_extension.hpp"
-#include "roles/membership_log.hpp"
+#include "seams/lock.hpp"
 #include "session/sessions.hpp"
 
 namespace janus::detail {
 
+// ClusterWatchers sends the events of `cluster.watch` to the actors that have subscribed. It runs
+// on the network thread.
+class ClusterWatchers final : public MembershipListener {
+public:
+    // Subscribes the actor, and sends it `Up` for each active member of `view`.
+    void add(ActorRef<ClusterEvent> const& actor, MembershipView const& view);
+    void remove(ActorRef<ClusterEvent> const& actor) { std::erase(watchers_, actor); }
+    void on_view_changed(ViewChange const& change) override;
+
+private:
+    template <class Event> void tell_all(Event const& event) const;
+
+    std::vector<ActorRef<ClusterEvent>> watchers_;
+    NodeId active_self_ = 0; // this node's id, while watchers know it as an active member
+    NodeId cut_self_ = 0;    // the former id for which they have received `Cut`
+};
+
+// MembershipLog reports the changes of the membership in the log and the metrics. It also keeps the
+// node's name and the reason why it cannot join, which any thread may read.
+class MembershipLog final : public MembershipListener {
+public:
+    // Routine changes, such as a node that joins, are logged at `routine_level`.
+    MembershipLog(Runtime& runtime, LogLevel routine_level)
+        : runtime_(runtime), routine_level_(routine_level)
+    {}
+
+    // Returns the name under which this node was last listed, or an empty string.
+    String own_name();
+    // Returns the reason and the hint with which this node was last refused, or an empty string.
+    std::string refusal();
+
+    void on_view_changed(ViewChange const& change) override;
+    void on_join_refused(std::string const& why) override;
+
+private:
+    void announce(Member const& member, ViewChange const& change);
+
+    Runtime& runtime_;
+    LogLevel const routine_level_;
+    Lock lock_;
+    String own_name_;
+    std::string refusal_;
+};
+
+// ClusterMember combines the parts that a node has only under `--cluster`: network, peers,
+// membership and placement. It outlives the node's runtime. Its public members may be called on any
+// thread except the network thread.
 class ClusterMember final : public NodeDirectory, MembershipListener {
 public:
     // Uses real TCP if `net` is null. Leases are measured on `clock`. Throws ClusterError.

@@ -1,15 +1,114 @@
 #pragma once
-// SessionContext is what the sessions of one node share: the copies, what is known of the other
-// members, and a way to wait. Use it only in the turns of the SessionService.
+// What the sessions of one node share: their copies, and the way into the SessionService.
 
+#include <atomic>
 #include <functional>
+#include <map>
+#include <vector>
 
-#include "session/copy_table.hpp"
-#include "session/session_inbox.hpp"
+#include "message/node_directory.hpp"
+#include "placement/placement.hpp"
+#include "session/session_frame.hpp"
 #include "task/until.hpp"
 
 namespace janus::detail {
 
+struct SessionCopy {
+    CopyId id;
+    Bytes bytes;
+    NodeId primary;
+    NodeId holder; ///< This node's member id when the copy was installed.
+    // Once the row has a later version than this without naming the copy, it never will.
+    std::uint64_t epoch;
+    std::uint64_t etag;
+    Duration used_at;              ///< The time of the last update, or of the last look at the row.
+    Duration not_checked_before{}; ///< Gives another node time to finish taking the session over.
+    bool is_sealed = false;
+};
+
+// CopyTable holds the copies of sessions on one node, both those of primaries and those of backups.
+// It outlasts the node's member id, so that a node which rejoins still has its copies. A session
+// usually has one copy here, and two while its copies are being replaced. It is not thread-safe.
+class CopyTable {
+public:
+    using Copies = std::map<SessionKey, std::vector<SessionCopy>, std::less<>>;
+
+    void add(SessionKey const& key, SessionCopy copy) { copies_[key].push_back(std::move(copy)); }
+    /// Returns null if there is no such copy. Adding or removing a copy invalidates the pointer.
+    SessionCopy* find(std::string_view key, CopyId id);
+    /// Deletes the session's copies for which `is_removed` returns true. It may change the others.
+    template <class Predicate> void remove_if(std::string_view key, Predicate is_removed)
+    {
+        auto const found = copies_.find(key);
+        if (found == copies_.end()) {
+            return;
+        }
+        std::vector<SessionCopy> kept;
+        for (SessionCopy& copy : found->second) {
+            if (!is_removed(copy)) {
+                kept.push_back(std::move(copy));
+            }
+        }
+        found->second = std::move(kept);
+        if (found->second.empty()) {
+            copies_.erase(found);
+        }
+    }
+    Copies const& all() const { return copies_; }
+
+private:
+    Copies copies_;
+};
+
+inline SessionCopy* CopyTable::find(std::string_view key, CopyId id)
+{
+    if (auto const found = copies_.find(key); found != copies_.end()) {
+        for (SessionCopy& copy : found->second) {
+            if (copy.id == id) {
+                return &copy;
+            }
+        }
+    }
+    return nullptr;
+}
+
+class SessionService;
+
+// SessionInbox takes work from any thread to the SessionService, and keeps its order. It starts the
+// service on first use, so a program without sessions has none. It outlives the service.
+class SessionInbox {
+public:
+    using Work = std::function<void(SessionService&)>;
+
+    explicit SessionInbox(Placement& placement) : placement_(placement) {}
+
+    /// Runs `work` in the service's turn. The work is dropped if the service has been destroyed.
+    void post(Work work);
+    /// Returns null before the first `post`, and after the service has been destroyed.
+    SessionService* service();
+
+    // -- for the service
+    bool has_work() const noexcept { return has_work_.load(); }
+    void swap_with(std::vector<Work>& empty);
+    void close();
+
+    // -- what the service shares with other threads
+    /// When a member was last declared dead or this node joined, since the runtime started.
+    std::atomic<Duration> last_eviction{};
+    /// False while this node has a copy that another member should take before this node leaves.
+    std::atomic<bool> may_leave{true};
+
+private:
+    Placement& placement_;
+    Lock lock_;
+    SessionService* service_ = nullptr;
+    bool is_closed_ = false;
+    std::vector<Work> waiting_;
+    std::atomic<bool> has_work_{false};
+};
+
+// SessionContext is what the sessions of one node share: the copies, what is known of the other
+// members, and a way to wait. Use it only in the turns of the SessionService.
 class SessionContext {
 public:
     SessionContext(Placement& its_placement, SessionInbox& its_inbox)

@@ -6,9 +6,8 @@
 #include <cmath>
 #include <numeric>
 
-#include "rebalancing/leveller.hpp"
-#include "rebalancing/load_estimate.hpp"
-#include "rebalancing/migration_backoff.hpp"
+#include "rebalancing/load_balancer.hpp"
+#include "rebalancing/load_history.hpp"
 #include "sim/seeded_random.hpp"
 
 namespace policy_test {

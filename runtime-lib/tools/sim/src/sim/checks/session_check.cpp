@@ -3,7 +3,7 @@
 #include "message/after_commit.hpp"
 #include "message/effect_buffer.hpp"
 #include "roles/cluster_member.hpp"
-#include "session/session_service.hpp"
+#include "session/sessions.hpp"
 #include "sim/world.hpp"
 #include "store/runtime_rows.hpp"
 
