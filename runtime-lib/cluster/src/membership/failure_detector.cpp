@@ -1,10 +1,100 @@
 #include "membership/failure_detector.hpp"
 
 #include <algorithm>
+#include <functional>
+
+#include <janus/detail/seams/net.hpp>
 
 #include "peer/cluster_bugs.hpp"
+#include "values/assertion.hpp"
 
 namespace janus::detail {
+
+// ProbeConnection carries this node's probes to one member, and that member's replies. Probes have
+// a connection of their own, so that they never wait behind messages. Create it with
+// `std::make_shared`. A handler may release the last reference.
+class ProbeConnection : public std::enable_shared_from_this<ProbeConnection> {
+public:
+    struct Handlers {
+        std::function<void()> on_open;
+        std::function<void(ProbeFrame const&)> on_reply;
+        // Called when the other side has closed or refused the connection.
+        std::function<void()> on_lost;
+    };
+
+    ProbeConnection(Net& net, std::string address, Hello const& hello, Handlers handlers)
+        : net_(net), address_(std::move(address)), hello_(to_frame(hello)),
+          handlers_(std::move(handlers))
+    {}
+
+    bool is_open() const noexcept { return stream_ != nullptr; }
+    bool is_closed() const noexcept { return !is_open() && !is_dialling_; }
+
+    // The connection must be closed.
+    void dial()
+    {
+        JANUS_ASSERT(is_closed());
+        is_dialling_ = true;
+        net_.connect(address_, [weak = weak_from_this()](auto stream, bool is_refused) {
+            if (auto const connection = weak.lock()) {
+                connection->on_dialled(std::move(stream), is_refused);
+            }
+        });
+    }
+
+    // The connection must be open.
+    void send(ProbeFrame const& probe)
+    {
+        JANUS_ASSERT(is_open());
+        stream_->write(to_frame(probe));
+    }
+
+    void close() { stream_ = nullptr; }
+
+private:
+    void on_dialled(std::unique_ptr<Stream> stream, bool is_refused)
+    {
+        is_dialling_ = false;
+        if (stream == nullptr) {
+            if (is_refused) {
+                handlers_.on_lost();
+            }
+            return;
+        }
+        stream_ = std::move(stream);
+        reader_ = FrameReader();
+        reader_.allow(FrameReader::max_probe_frame);
+        stream_->write(hello_);
+        handlers_.on_open();
+        stream_->read([weak = weak_from_this()](std::string_view bytes) {
+            if (auto const connection = weak.lock()) {
+                connection->on_bytes(bytes);
+            }
+        });
+    }
+
+    void on_bytes(std::string_view bytes)
+    {
+        reader_.add(bytes);
+        while (std::optional<Frame> const frame = reader_.next()) {
+            if (Option<ProbeFrame> const reply = frame->as<ProbeFrame>()) {
+                handlers_.on_reply(*reply);
+            }
+        }
+        if (bytes.empty() || reader_.failed()) {
+            close();
+            handlers_.on_lost();
+        }
+    }
+
+    Net& net_;
+    std::string const address_;
+    std::string const hello_; // encoded as a frame
+    Handlers const handlers_;
+    std::unique_ptr<Stream> stream_;
+    FrameReader reader_;
+    bool is_dialling_ = false;
+};
 
 namespace {
 

@@ -10,9 +10,11 @@
 
 #include "membership/membership_context.hpp"
 #include "membership/membership_view.hpp"
-#include "membership/probe_connection.hpp"
+#include "peer/frames.hpp"
 
 namespace janus::detail {
+
+class ProbeConnection;
 
 class FailureDetector {
 public:
