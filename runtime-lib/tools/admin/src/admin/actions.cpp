@@ -7,7 +7,7 @@
 #include <janus/detail/node/run_on.hpp>
 #include <janus/workflow.hpp>
 
-#include "admin/api_error.hpp"
+#include "admin/api_request.hpp"
 #include "posts/dead_letter_command.hpp"
 #include "task/completion.hpp"
 #include "workflows/workflows.hpp"

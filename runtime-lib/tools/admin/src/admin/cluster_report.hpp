@@ -5,7 +5,7 @@
 
 #include <map>
 
-#include "admin/access.hpp"
+#include "admin/api_request.hpp"
 #include "admin/inspector.hpp"
 
 namespace janus::detail {

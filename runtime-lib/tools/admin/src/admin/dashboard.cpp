@@ -3,11 +3,10 @@
 #include <fmt/format.h>
 
 #include "admin/actions.hpp"
-#include "admin/api_error.hpp"
-#include "admin/api_parameters.hpp"
+#include "admin/api_request.hpp"
 #include "admin/dashboard_files.hpp"
 #include "admin/grain_inspection.hpp"
-#include "admin/pending_posts.hpp"
+#include "admin/stored_grains.hpp"
 #include "posts/grain_ids.hpp"
 
 namespace janus::detail {

@@ -7,9 +7,7 @@
 #include <janus/http.hpp>
 
 #include "admin/cluster_report.hpp"
-#include "admin/dead_letter_search.hpp"
-#include "admin/grain_listing.hpp"
-#include "admin/index_search.hpp"
+#include "admin/stored_grains.hpp"
 
 namespace janus::detail {
 

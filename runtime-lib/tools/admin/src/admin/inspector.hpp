@@ -1,16 +1,38 @@
 #pragma once
-// Inspector asks members about themselves over the cluster's links, and replies when another member
-// asks. Every member has one, even without `--admin`. Any thread may use it.
+// How the dashboard of one member asks the other members about themselves.
 
 #include <functional>
 #include <map>
 #include <vector>
 
-#include "admin/inspection_frame.hpp"
 #include "admin/node_reporter.hpp"
+#include "peer/frames.hpp"
 #include "task/completion.hpp"
 
 namespace janus::detail {
+
+// The frame with which the dashboard of one node asks another node. Every request gets one reply.
+
+struct InspectionFrame {
+    enum Step : std::uint8_t {
+        reply = 1,
+        report_counts,     // see NodeReporter
+        report_everything, // also has the turns sampled for a few seconds
+        show_grain,        // the reply is `null` unless the grain is active on the node
+        drain,
+        forget_dead_letter // removes a repaired post from the node's recent events
+    };
+
+    std::uint8_t step = 0;
+    std::uint64_t request = 0; // the number that the asking node has assigned
+    String grain_type = {};
+    Bytes grain_key = {};
+    std::int64_t post = 0;
+    String json = {}; // in a reply
+
+    std::uint64_t& call_number() { return request; }
+    JANUS_FRAME(inspection, step, request, grain_type, grain_key, post, json)
+};
 
 class Peer;
 
@@ -26,6 +48,8 @@ using Inspection = std::map<NodeId, Completion<Result<InspectionFrame>>>;
 /// is measured on the caller's node, because no call ends while the observed node is stuck.
 Task<std::vector<NodeReply>> replies_to(Inspection inspection, Duration timeout);
 
+// Inspector asks members about themselves over the cluster's links, and replies when another member
+// asks. Every member has one, even without `--admin`. Any thread may use it.
 class Inspector {
 public:
     /// A member that has not replied after this time is shown as not responding. It is shorter than

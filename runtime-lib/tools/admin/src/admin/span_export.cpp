@@ -1,15 +1,205 @@
 #include "admin/span_export.hpp"
 
-#include <fmt/format.h>
+#include <algorithm>
+#include <utility>
 
+#include <fmt/format.h>
+#include <zlib.h>
+
+#include <janus/encoding.hpp>
 #include <janus/version.hpp>
 
 #include "message/observation/debugger.hpp"
+#include "net/waiting.hpp"
 #include "node/private_node.hpp"
+#include "otlp/otlp_encoding.hpp"
 #include "roles/cluster_member.hpp"
+#include "seams/backoff.hpp"
+#include "span_export.hpp"
+#include "transport/tcp_net.hpp"
 #include "values/utf8.hpp"
 
 namespace janus::detail {
+
+ExportMetrics::ExportMetrics(MetricFamily::Registry& registry)
+    : spans_exported(registry, "janus_spans_exported_total",
+                     "Spans that the receiver of traces has accepted.")
+{}
+
+namespace {
+
+// The queue fills up during a pause, so even the longest pause is short.
+constexpr Duration min_export_backoff = milliseconds(250);
+constexpr Duration max_export_backoff = seconds(5);
+// One wrong `Retry-After` must not end the export for good.
+constexpr std::int64_t max_requested_pause_seconds = 300;
+constexpr Duration export_warning_interval = minutes(1);
+constexpr std::size_t max_quoted_response_bytes = 200;
+
+Duration exporter_time()
+{
+    return milliseconds(current_cell().runtime->elapsed_milliseconds());
+}
+
+std::string gzipped(std::string plain)
+{
+    constexpr int gzip_window_bits = 15 + 16;
+    constexpr int default_memory_level = 8;
+    z_stream stream{};
+    if (deflateInit2(&stream, Z_BEST_SPEED, Z_DEFLATED, gzip_window_bits, default_memory_level,
+                     Z_DEFAULT_STRATEGY) != Z_OK) {
+        throw std::bad_alloc();
+    }
+    std::string packed(deflateBound(&stream, plain.size()), '\0');
+    stream.next_in = reinterpret_cast<Bytef*>(plain.data());
+    stream.avail_in = static_cast<uInt>(plain.size());
+    stream.next_out = reinterpret_cast<Bytef*>(packed.data());
+    stream.avail_out = static_cast<uInt>(packed.size());
+    deflate(&stream, Z_FINISH);
+    packed.resize(stream.total_out);
+    deflateEnd(&stream);
+    return packed;
+}
+
+// OTLP names the statuses after which a request may be repeated. 500 is not among them.
+bool is_transient(Result<HttpResponse, NetError> const& attempt)
+{
+    return attempt.is_error() || attempt->status == 429 ||
+           (attempt->status >= 502 && attempt->status <= 504);
+}
+
+// Returns the pause that the receiver asks for in `Retry-After`, or zero. A date is ignored.
+Duration requested_pause(Result<HttpResponse, NetError> const& attempt)
+{
+    if (attempt.is_error() || !is_transient(attempt)) {
+        return {};
+    }
+    std::int64_t const count =
+        attempt->header("retry-after").unwrap_or(String()).parse_int().unwrap_or(0);
+    return seconds(std::clamp<std::int64_t>(count, 0, max_requested_pause_seconds));
+}
+
+std::string quoted_response(std::string_view text)
+{
+    return json_quoted(text.substr(0, max_quoted_response_bytes));
+}
+
+std::string describe_refusal(HttpResponse const& response)
+{
+    std::string_view const hint =
+        response.status == 401 || response.status == 403 ? "check OTEL_EXPORTER_OTLP_HEADERS"
+        : response.status == 415                         ? "check OTEL_EXPORTER_OTLP_PROTOCOL"
+        : response.status < 400 || response.status == 404 || response.status == 405
+            ? "check the URL, whose path is usually /v1/traces without a final slash"
+            : "see the receiver's log";
+    return fmt::format("status {} {}; {}", response.status, quoted_response(response.body), hint);
+}
+
+} // namespace
+
+// Receivers refuse a charset in the content type, and the content encoding `identity`.
+OtlpExporter::OtlpExporter(OtlpSettings settings, SpanRecorder& recorder, Metrics& metrics,
+                           ExportMetrics& export_metrics, Log& log)
+    : settings_(std::move(settings)), recorder_(recorder), metrics_(metrics),
+      export_metrics_(export_metrics), log_(log)
+{
+    bool const is_json = settings_.encoding == OtlpEncoding::json;
+    settings_.headers.set("content-type", is_json ? "application/json" : "application/x-protobuf");
+    if (settings_.compresses) {
+        settings_.headers.set("content-encoding", "gzip");
+    }
+    Url const url = url_parse(settings_.url).unwrap_or(Url());
+    shown_url_ =
+        fmt::format("{}://{}{}", url.scheme.view(),
+                    joined_address(url.host.to_std(), std::to_string(url.port)), url.path.view());
+}
+
+Task<> OtlpExporter::run()
+{
+    recorder_.set_listener([&cell = current_cell()] { wake(cell); });
+    while (!recorder_.is_closed() || recorder_.queued() != 0) {
+        auto filling = until([this] { return recorder_.has_full_batch() || recorder_.is_closed(); },
+                             deadline_in(settings_.batch_delay.millis()));
+        co_await filling;
+        std::vector<SpanData> const batch = recorder_.take_batch();
+        if (batch.empty()) {
+            continue;
+        }
+        in_flight_ = batch.size();
+        auto sending = send_with_retries(encode_batch(batch));
+        Attempt const attempt = co_await sending;
+        account_for(attempt, std::ssize(batch));
+        in_flight_ = 0;
+        // The receiver's pause applies to all requests, and not only to the batch that is given up.
+        if (Duration const pause = requested_pause(attempt); pause > Duration()) {
+            auto pausing =
+                until([this] { return recorder_.is_closed(); }, deadline_in(pause.millis()));
+            co_await pausing;
+        }
+    }
+}
+
+String OtlpExporter::encode_batch(std::vector<SpanData> const& batch) const
+{
+    std::string plain = settings_.encoding == OtlpEncoding::json
+                            ? spans_to_json(settings_.resource, batch)
+                            : spans_to_protobuf(settings_.resource, batch);
+    return settings_.compresses ? gzipped(std::move(plain)) : plain;
+}
+
+// A node that is ending cuts the pause short, and makes one last attempt.
+Task<OtlpExporter::Attempt> OtlpExporter::send_with_retries(String body)
+{
+    Duration const deadline = exporter_time() + settings_.batch_timeout;
+    for (RetryBackoff backoff(min_export_backoff, max_export_backoff);;) {
+        HttpClientOptions const options{
+            settings_.headers, std::min(settings_.request_timeout, deadline - exporter_time()),
+            settings_.tls, 0};
+        auto requesting = http_request("POST", settings_.url, body, options);
+        Attempt attempt = co_await requesting;
+        Duration const pause = backoff.next(current_runtime().random());
+        Duration const retry_at = exporter_time() + std::max(pause, requested_pause(attempt));
+        if (!is_transient(attempt) || retry_at >= deadline || recorder_.is_closed()) {
+            co_return attempt;
+        }
+        auto pausing = until([this] { return recorder_.is_closed(); }, retry_at.millis());
+        co_await pausing;
+    }
+}
+
+void OtlpExporter::account_for(Attempt const& attempt, std::int64_t span_count)
+{
+    if (attempt.is_error()) {
+        return report_loss("unavailable", span_count,
+                           fmt::format("{}; check that a receiver for OTLP over HTTP listens there",
+                                       attempt.error().message().view()));
+    }
+    if (attempt->status / 100 != 2) {
+        return report_loss(is_transient(attempt) ? "unavailable" : "rejected", span_count,
+                           describe_refusal(*attempt));
+    }
+    // A receiver should respond in the encoding of the request, but some always use JSON.
+    bool const is_json = attempt->header("content-type").unwrap_or(String()).contains("json");
+    PartialSuccess const partial =
+        is_json ? response_from_json(attempt->body) : response_from_protobuf(attempt->body);
+    std::int64_t const rejected = std::clamp<std::int64_t>(partial.rejected_spans, 0, span_count);
+    export_metrics_.spans_exported.add(static_cast<double>(span_count - rejected));
+    if (rejected != 0) {
+        report_loss("rejected", rejected, quoted_response(partial.message));
+    }
+}
+
+void OtlpExporter::report_loss(std::string_view reason, std::int64_t span_count,
+                               std::string_view cause)
+{
+    if (Duration const now = exporter_time();
+        !warned_at_ || now - *warned_at_ >= export_warning_interval) {
+        warned_at_ = now;
+        log_.write(LogLevel::warning,
+                   fmt::format("traces: spans for {} are dropped: {}", shown_url_, cause));
+    }
+    metrics_.spans_dropped.add(static_cast<double>(span_count), reason);
+}
 
 namespace {
 

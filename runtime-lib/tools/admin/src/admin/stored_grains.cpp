@@ -1,0 +1,400 @@
+#include "admin/stored_grains.hpp"
+
+#include <fmt/format.h>
+
+#include <janus/detail/node/run_on.hpp>
+
+#include "activation/grain_host.hpp"
+#include "activation/limited_reads.hpp"
+#include "admin/grain_json.hpp"
+#include "commit/stored_state.hpp"
+#include "delivery/durable_call.hpp"
+#include "delivery/row_posts.hpp"
+#include "delivery/stored_message.hpp"
+#include "message/runtime.hpp"
+#include "queries/column_fields.hpp"
+#include "schema/state_json.hpp"
+#include "task/completion.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+constexpr Duration admin_store_timeout = seconds(5);
+
+// The store's own message is in the log, and may name its address.
+ApiError store_is_unavailable()
+{
+    return {ApiError::unavailable, "the store cannot be read at the moment; see the node's log"};
+}
+
+Task<std::vector<StoreKey>> await_listed_keys(Completion<ListResult> listed)
+{
+    auto waiting = listed.wait(deadline_in(admin_store_timeout.millis()));
+    bool const is_done = co_await waiting;
+    if (!is_done || listed.result().status != StoreStatus::done) {
+        throw store_is_unavailable();
+    }
+    co_return std::move(listed.result().keys);
+}
+
+} // namespace
+
+StoredPosts FoundRow::posts() const
+{
+    return row.has_state && !is_damaged ? decode_posts(row.bytes).unwrap_or(StoredPosts())
+                                        : StoredPosts();
+}
+
+Task<std::vector<StoreKey>> list_stored_keys(GrainHost& host, StoreKey from, std::size_t limit)
+{
+    Completion<ListResult> const listed;
+    LimitedReads(host).list(std::move(from), limit, listed.callback());
+    return await_listed_keys(listed);
+}
+
+Task<std::vector<StoreKey>> list_due_keys(GrainHost& host, Timestamp until, std::size_t limit)
+{
+    Completion<ListResult> const listed;
+    LimitedReads(host).due(1, until.millis(), limit, listed.callback());
+    return await_listed_keys(listed);
+}
+
+Task<std::vector<FoundRow>> read_stored_rows(GrainHost& host, std::vector<StoreKey> keys)
+{
+    std::vector<Completion<LoadResult>> const reads(keys.size());
+    for (std::size_t i = 0; i < keys.size(); ++i) {
+        LimitedReads(host).read(keys[i], reads[i].callback());
+    }
+    Deadline const deadline = deadline_in(admin_store_timeout.millis());
+    std::vector<FoundRow> rows;
+    for (std::size_t i = 0; i < keys.size(); ++i) {
+        auto waiting = reads[i].wait(deadline);
+        if (bool const is_done = co_await waiting; !is_done) {
+            throw store_is_unavailable();
+        }
+        LoadResult& result = reads[i].result();
+        if (result.status != StoreStatus::done && !result.failure.is_row_specific) {
+            throw store_is_unavailable();
+        }
+        bool const is_damaged =
+            result.status != StoreStatus::done || !StoredState().load(result.row);
+        rows.push_back({std::move(keys[i]), std::move(result.row), is_damaged});
+    }
+    co_return rows;
+}
+
+namespace {
+
+schema::json::object listed_grain_json(GrainHost const& host, StoreKey const& grain,
+                                       FoundRow const& found)
+{
+    return {{"grain", grain_json(host, grain)},
+            {"is_damaged", found.is_damaged},
+            {"bytes", found.row.bytes.size()},
+            {"stored_at_ms", found.row.stored_at.millis()},
+            {"outbox", found.posts().outbox.len()}};
+}
+
+} // namespace
+
+// The rows that erased grains have left behind are skipped, but only so many in one request.
+Task<schema::json::value> GrainListing::list(GrainType const& type, std::int64_t cursor)
+{
+    constexpr int max_rounds = 20;
+    std::optional<std::string> next = cursor != 0 ? cursors_.at(cursor) : std::string();
+    schema::json::array grains;
+    for (int round = 0; round < max_rounds && next && grains.size() < grains_per_page; ++round) {
+        std::size_t const wanted = grains_per_page - grains.size();
+        auto listing = list_stored_keys(node_.grains, {std::string(type.name), *next}, wanted + 1);
+        std::vector<StoreKey> keys = co_await listing;
+        std::erase_if(keys, [&](StoreKey const& key) { return key.type != type.name; });
+        next.reset();
+        if (keys.size() > wanted) {
+            next = keys.back().key;
+            keys.pop_back();
+        }
+        auto reading = read_stored_rows(node_.grains, keys);
+        std::vector<FoundRow> const rows = co_await reading;
+        for (std::size_t i = 0; i < rows.size(); ++i) {
+            if (rows[i].is_damaged || rows[i].row.has_fields()) {
+                grains.push_back(listed_grain_json(node_.grains, keys[i], rows[i]));
+            }
+        }
+    }
+    schema::json::object response;
+    response["grains"] = std::move(grains);
+    response["cursor"] = cursors_.remember(next);
+    co_return schema::json::value(std::move(response));
+}
+
+namespace {
+
+namespace json = schema::json;
+
+using SearchResult = Result<std::vector<ViewRow>, Error>;
+
+std::size_t position_of_index(GrainType const& type, std::string const& name)
+{
+    for (std::size_t at = 0; type.exposed != nullptr && at < type.exposed->view.columns.size();
+         ++at) {
+        ViewColumn const& column = type.exposed->view.columns[at];
+        if (column.role == ColumnRole::indexed && column.name == name) {
+            return at;
+        }
+    }
+    throw ApiError(ApiError::not_found,
+                   fmt::format("{} has no field '{}' with `@index`", type.name, name));
+}
+
+// A column holds the stored name of an enum's case, which differs from its name after `@was`.
+// Returns the cases of the field's enum, or none for any other field.
+std::vector<schema::Member> cases_of_column(schema::Schema const& known, ViewColumn const& column)
+{
+    Layout const state = known.state();
+    schema::Member const* const field = LayoutType(state).find_named(column.name);
+    if (field == nullptr) {
+        return {};
+    }
+    LayoutType const declared(state, field->type);
+    LayoutType const type = declared.form() == LayoutForm::option ? declared.element() : declared;
+    if (type.form() != LayoutForm::enumeration) {
+        return {};
+    }
+    return {type.members().begin(), type.members().end()};
+}
+
+ColumnValue searched_value(schema::Schema const& known, ViewColumn const& column,
+                           std::string const& text)
+try {
+    switch (column.type) {
+    case ColumnType::boolean:
+        return schema::parse(text).as_bool();
+    case ColumnType::timestamp:
+        return schema::timestamp_of_json(schema::parse(text)).value().micros();
+    case ColumnType::integer:
+        return schema::parse(text).as_int64();
+    case ColumnType::u64:
+        return schema::parse(text).to_number<std::uint64_t>();
+    case ColumnType::real:
+        return schema::parse(text).to_number<double>();
+    case ColumnType::text:
+    case ColumnType::opaque:
+        break;
+    }
+    auto const cases = cases_of_column(known, column);
+    auto const named = std::ranges::find(cases, text, &schema::Member::name);
+    return named != cases.end() ? named->stored_name : text;
+} catch (std::exception const&) {
+    char const* const expected = column.type == ColumnType::boolean ? "true or false"
+                                 : column.type == ColumnType::timestamp
+                                     ? "the milliseconds since 1970"
+                                     : "a number that fits the field";
+    throw ApiError(ApiError::bad_request, fmt::format("'{}' is not a value of `{}`; write {}", text,
+                                                      column.name, expected));
+}
+
+json::value found_value_json(schema::Schema const& known, ViewColumn const& column,
+                             ColumnValue const& value)
+{
+    if (Option<Timestamp> time;
+        column.type == ColumnType::timestamp && from_column(value, time) && time.is_some()) {
+        return schema::json_of_timestamp(*time);
+    }
+    auto const convert = [&]<class Held>([[maybe_unused]] Held const& held) {
+        if constexpr (std::is_same_v<Held, std::monostate>) {
+            return json::value();
+        } else if constexpr (std::is_same_v<Held, std::string>) {
+            constexpr std::size_t max_bytes = 256; // the page of the grain has the whole text
+            auto const cases = cases_of_column(known, column);
+            auto const named = std::ranges::find(cases, held, &schema::Member::stored_name);
+            return json::value(named != cases.end()      ? named->name
+                               : held.size() > max_bytes ? held.substr(0, max_bytes) + "…"
+                                                         : held);
+        } else {
+            return json::value(held);
+        }
+    };
+    return std::visit(convert, value);
+}
+
+json::array found_grains_json(GrainHost const& host, GrainType const& type,
+                              std::vector<ViewRow> const& rows)
+{
+    schema::Schema const known = schema_in_program(type);
+    json::array grains;
+    for (ViewRow const& row : rows) {
+        json::object columns;
+        for (std::size_t at = 0; at < row.values.size(); ++at) {
+            if (ViewColumn const& column = type.exposed->view.columns[at];
+                column.role != ColumnRole::key) {
+                columns[column.name] = found_value_json(known, column, row.values[at]);
+            }
+        }
+        grains.push_back({{"grain", grain_json(host, StoreKey{std::string(type.name), row.key})},
+                          {"columns", std::move(columns)}});
+    }
+    return grains;
+}
+
+// This runs as an actor of the observed node, because a query may run code of the program.
+Behaviour run_search(GrainType const& type, std::size_t column, Query<ColumnValue, ViewRow> query,
+                     std::function<void(SearchResult)> report)
+{
+    auto querying = query_rows(type, column, std::move(query));
+    SearchResult result = co_await querying;
+    report(std::move(result));
+}
+
+} // namespace
+
+Query<ColumnValue, ViewRow> IndexSearch::query_of(GrainType const& type, ViewColumn const& column,
+                                                  ApiParameters const& parameters) const
+{
+    schema::Schema const known = schema_in_program(type);
+    auto const given = [&](char const* name) {
+        return parameters.has(name)
+                   ? std::optional(searched_value(known, column, parameters.text(name)))
+                   : std::nullopt;
+    };
+    Query<ColumnValue, ViewRow> query{given("equals"), given("from"), given("to")};
+    query.limit = grains_per_page + 1; // the last row only shows that there is another page
+    if (parameters.has("cursor")) {
+        Position const position = cursors_.at(parameters.number("cursor"));
+        if (position.type != &type) {
+            throw ApiError(ApiError::bad_request,
+                           "this cursor is for another type; start the search again");
+        }
+        query.after = position.last_row;
+    }
+    return query;
+}
+
+Task<json::value> IndexSearch::search(GrainType const& type, ApiParameters parameters)
+{
+    constexpr Duration search_timeout =
+        seconds(15); // a query ends sooner, unless no worker is free
+    std::size_t const column = position_of_index(type, parameters.text("index"));
+    auto const query = query_of(type, type.exposed->view.columns[column], parameters);
+    if (node_.runtime.is_stopping()) {
+        throw ApiError(ApiError::unavailable, "this node is stopping; use another one");
+    }
+    Completion<SearchResult> const outcome;
+    start_function(node_.runtime, run_search(type, column, query, outcome.callback()), true);
+    auto waiting = outcome.wait(deadline_in(search_timeout.millis()));
+    if (bool const is_done = co_await waiting; !is_done) {
+        throw ApiError(ApiError::unavailable, "this node is too busy to search; use another one");
+    }
+    if (outcome.result().is_error()) {
+        Error const& error = outcome.result().error();
+        throw ApiError(error.name() == "InvalidQuery" ? ApiError::bad_request
+                                                      : ApiError::unavailable,
+                       fmt::format("the search has failed with {}", to_text(error).view()));
+    }
+    std::vector<ViewRow> rows = *std::move(outcome.result());
+    std::optional<Position> next;
+    if (rows.size() > grains_per_page) {
+        rows.pop_back();
+        next = Position{&type, rows.back()};
+    }
+    json::object response;
+    response["grains"] = found_grains_json(node_.grains, type, rows);
+    response["cursor"] = cursors_.remember(std::move(next));
+    co_return json::value(std::move(response));
+}
+
+Task<schema::json::value> DeadLetterSearch::search(std::int64_t cursor)
+{
+    constexpr std::size_t page_size = 64; // commits wait behind the reads of one page
+    constexpr std::size_t max_rows = 4'096;
+    constexpr std::size_t enough_letters = 100;
+    std::optional<StoreKey> next = skip_to_sender(cursor != 0 ? cursors_.at(cursor) : StoreKey());
+    schema::json::array letters;
+    std::size_t searched = 0;
+    while (next && searched < max_rows && letters.size() < enough_letters) {
+        auto listing = list_stored_keys(host_, *next, page_size + 1);
+        std::vector<StoreKey> keys = co_await listing;
+        next.reset();
+        if (keys.size() > page_size) {
+            next = skip_to_sender(keys.back());
+            keys.pop_back();
+        }
+        std::erase_if(keys, [this](StoreKey const& key) { return skip_to_sender(key) != key; });
+        searched += keys.size();
+        auto reading = read_stored_rows(host_, std::move(keys));
+        std::vector<FoundRow> const rows = co_await reading;
+        for (FoundRow const& found : rows) {
+            schema::json::array const more = dead_letters_json(host_, found.key, found.posts());
+            letters.insert(letters.end(), more.begin(), more.end());
+        }
+    }
+    schema::json::object response;
+    response["dead_letters"] = std::move(letters);
+    response["searched"] = searched;
+    response["cursor"] = cursors_.remember(next);
+    co_return schema::json::value(std::move(response));
+}
+
+std::optional<StoreKey> DeadLetterSearch::skip_to_sender(StoreKey const& from) const
+{
+    std::optional<StoreKey> first;
+    for (GrainType const* const type : host_.types()) {
+        if (type->posts && type->name >= from.type && (!first || type->name < first->type)) {
+            first = type->name == from.type ? from : StoreKey{std::string(type->name), ""};
+        }
+    }
+    return first;
+}
+
+schema::json::array pending_posts_json(GrainHost const& host, StoreKey const& sender,
+                                       StoredPosts const& posts, std::size_t limit)
+{
+    schema::json::array all;
+    for (auto const& [number, post] : posts.outbox) {
+        if (all.size() == limit) {
+            break;
+        }
+        StoreKey const receiver{post.receiver.type.to_std(), std::string(post.receiver.key.view())};
+        all.push_back({{"sender", grain_json(host, sender)},
+                       {"outbox", posts.outbox.len()},
+                       {"number", digits_of(number)},
+                       {"made_at_ms", post.made_at.millis()},
+                       {"receiver", grain_json(host, receiver)},
+                       {"message", text_of_message(post.message)},
+                       {"crashes", post.crashes},
+                       {"is_recalled", post.is_recalled},
+                       {"error", shown_error_of(post)}});
+    }
+    return all;
+}
+
+// A row with pending posts is due a second after they were made, so the store's index of reminders
+// finds the senders, however many other grains there are.
+Task<schema::json::value> find_pending_posts(GrainHost& host)
+{
+    constexpr std::size_t page_size = 64; // commits wait behind the reads of one page
+    constexpr std::size_t max_rows = 4'096;
+    constexpr std::size_t max_per_sender = 5; // one long outbox must not hide the others
+    Duration const due_by = nanoseconds(host.runtime().clock().wall_nanoseconds()) + seconds(1);
+    auto listing = list_due_keys(host, Timestamp::from_milliseconds(due_by.millis()), max_rows);
+    std::vector<StoreKey> const keys = co_await listing;
+    schema::json::array posts;
+    for (std::span rest(keys); !rest.empty() && posts.size() < max_shown_posts;) {
+        auto const page = rest.first(std::min(page_size, rest.size()));
+        rest = rest.subspan(page.size());
+        auto reading = read_stored_rows(host, std::vector<StoreKey>(page.begin(), page.end()));
+        std::vector<FoundRow> const rows = co_await reading;
+        for (FoundRow const& found : rows) {
+            std::size_t const limit = std::min(max_per_sender, max_shown_posts - posts.size());
+            schema::json::array const more =
+                pending_posts_json(host, found.key, found.posts(), limit);
+            posts.insert(posts.end(), more.begin(), more.end());
+        }
+    }
+    schema::json::object response;
+    response["has_all_senders"] = keys.size() < max_rows && posts.size() < max_shown_posts;
+    response["pending_posts"] = std::move(posts);
+    co_return schema::json::value(std::move(response));
+}
+
+} // namespace janus::detail

@@ -1,0 +1,112 @@
+#pragma once
+// The requests of the dashboard's API that read the store: lists of grains, searches by an index,
+// dead letters and pending posts.
+
+#include <vector>
+
+#include <janus/http.hpp>
+#include <janus/store.hpp>
+#include <janus/task.hpp>
+
+#include "admin/api_request.hpp"
+#include "admin/node_reporter.hpp"
+#include "delivery/stored_posts.hpp"
+#include "queries/query_rows.hpp"
+#include "schema/schema.hpp"
+
+namespace janus::detail {
+
+class GrainHost;
+
+// Reads the store for a request handler of the admin port, without owning any row. The tasks throw
+// ApiError if the store fails or is slow, and StoreError if it cannot be opened.
+
+struct FoundRow {
+    StoreKey key;
+    StoreRow row; ///< Its changes are folded into one snapshot.
+    bool is_damaged;
+
+    StoredPosts posts() const;
+};
+
+/// Yields up to `limit` keys, starting at `from`.
+Task<std::vector<StoreKey>> list_stored_keys(GrainHost& host, StoreKey from, std::size_t limit);
+/// Yields the keys of up to `limit` rows that have work which is due by `until`, earliest first.
+Task<std::vector<StoreKey>> list_due_keys(GrainHost& host, Timestamp until, std::size_t limit);
+/// Yields one row for each key, in the same order.
+Task<std::vector<FoundRow>> read_stored_rows(GrainHost& host, std::vector<StoreKey> keys);
+
+/// The largest number of grains in a response of `GET /api/grains`.
+inline constexpr std::size_t grains_per_page = 50;
+
+// GrainListing lists the stored grains of a type in the order of their encoded keys, one page for
+// each request. Only the handlers of the admin port use it.
+class GrainListing {
+public:
+    explicit GrainListing(ObservedNode node) : node_(node) {}
+
+    /// Yields the response to `GET /api/grains` without an index. `cursor` is 0 for the first page.
+    /// Throws ApiError and StoreError.
+    Task<schema::json::value> list(GrainType const& type, std::int64_t cursor);
+
+private:
+    ObservedNode const node_;
+    CursorTable<std::string> cursors_; // the first key of the next page
+};
+
+// IndexSearch finds grains by an indexed field, with the same query as the program's `by_FIELD`.
+// No secret can be in its results, because a secret cannot be a column. Only the handlers of the
+// admin port use it.
+class IndexSearch {
+public:
+    explicit IndexSearch(ObservedNode node) : node_(node) {}
+
+    /// Yields the response to `GET /api/grains` with an `index`. Throws ApiError.
+    Task<schema::json::value> search(GrainType const& type, ApiParameters parameters);
+
+private:
+    struct Position {
+        GrainType const* type;
+        ViewRow last_row;
+    };
+
+    Query<ColumnValue, ViewRow> query_of(GrainType const& type, ViewColumn const& column,
+                                         ApiParameters const& parameters) const;
+
+    ObservedNode const node_;
+    CursorTable<Position> cursors_;
+};
+
+// DeadLetterSearch looks for dead letters in the rows of the grains that post. The store has no
+// index of them, so an operator starts the search, and each request continues it for a short time.
+// Only the handlers of the admin port use it.
+class DeadLetterSearch {
+public:
+    explicit DeadLetterSearch(GrainHost& host) : host_(host) {}
+
+    /// Yields the response to `GET /api/dead-letters`. `cursor` is 0 for a new search. Throws
+    /// ApiError and StoreError.
+    Task<schema::json::value> search(std::int64_t cursor);
+
+private:
+    // Returns the first key from `from` on whose type posts, or nothing if there is none.
+    std::optional<StoreKey> skip_to_sender(StoreKey const& from) const;
+
+    GrainHost& host_;
+    CursorTable<StoreKey> cursors_;
+};
+
+// Describes the posts that wait in the outboxes of their senders. A post has only the name of its
+// message, because the fields may be secret.
+
+/// Limits the posts in one response.
+inline constexpr std::size_t max_shown_posts = 100;
+
+/// Returns up to `limit` posts of one outbox, the oldest first. Any thread may call it.
+schema::json::array pending_posts_json(GrainHost const& host, StoreKey const& sender,
+                                       StoredPosts const& posts, std::size_t limit);
+
+/// Yields the response to `GET /api/posts`. Throws ApiError and StoreError.
+Task<schema::json::value> find_pending_posts(GrainHost& host);
+
+} // namespace janus::detail
