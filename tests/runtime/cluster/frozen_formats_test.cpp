@@ -344,12 +344,13 @@ std::string word_at(std::string const& line, std::size_t start)
     return line.substr(start, line.find_first_of(" ;\"", start) - start);
 }
 
-// A line that ends with a backslash belongs to the definition of a macro.
+// The lines of record_fields.hpp, which defines the macros, do not count.
 bool declares_fields(std::string const& line)
 {
-    return (line.find("void serialize(") != line.npos && !line.ends_with('\\')) ||
-           line.starts_with("JANUS_FRAME(") ||
-           (line.starts_with("JANUS_FIELDS(") && line != "JANUS_FIELDS(__VA_ARGS__)");
+    bool const defines_macro = line.ends_with('\\') || line.find("__VA_ARGS__") != line.npos;
+    return !defines_macro &&
+           (line.find("void serialize(") != line.npos || line.starts_with("JANUS_FRAME(") ||
+            line.starts_with("JANUS_FIELDS(") || line.starts_with("JANUS_NUMBERED_FIELDS"));
 }
 
 // Relies on the formatting of the sources, in which each level of nesting has four spaces.

@@ -10,6 +10,42 @@
 
 namespace janus::detail {
 
+namespace {
+
+// A little less than two ticks, so that a probe is sent at every second tick.
+constexpr Duration probe_interval = milliseconds(450);
+// A settled member whose probe is older than this cannot be left out of a round, because it would
+// then have no probe for more than a second, and its replies are relied on for only 1.5 s.
+constexpr Duration max_skipped_age = milliseconds(600);
+constexpr Duration redial_interval = milliseconds(200);
+// Five rounds of probes in a row may be lost before a lease lapses.
+constexpr Duration grant_duration = seconds(3);
+// The receiver of a grant counts less, which allows each clock to drift by 1 %.
+constexpr Duration usable_grant_duration = milliseconds(2'900);
+// What a reply says is relied on for three rounds of probes.
+constexpr Duration reply_lifetime = milliseconds(1'500);
+// A removed member may grant leases until its own has lapsed, and such a grant lasts for 3 s more.
+constexpr Duration removed_member_counts = seconds(5);
+// If no tick has run for this long, this node was suspended.
+constexpr Duration max_tick_gap = seconds(1);
+// A vote is retracted only if the member replies this promptly, so that a slow member is evicted.
+constexpr Duration prompt_reply = seconds(1);
+// The lease is recalculated at every tick, so only a grant that ends this soon is renewed at once.
+constexpr Duration urgent_grant_margin = seconds(1);
+// About this many members send a new view to a member that needs it. If all members did, one change
+// among 256 members would send 65,000 copies.
+constexpr std::size_t view_senders = 8;
+
+// Returns the latest time that more than half of the given times reach.
+BootTime reached_by_majority(std::vector<BootTime> instants)
+{
+    auto const middle = instants.begin() + std::ssize(instants) / 2;
+    std::ranges::nth_element(instants, middle, std::greater());
+    return *middle;
+}
+
+} // namespace
+
 // ProbeConnection carries this node's probes to one member, and that member's replies. Probes have
 // a connection of their own, so that they never wait behind messages. Create it with
 // `std::make_shared`. A handler may release the last reference.
@@ -95,42 +131,6 @@ private:
     FrameReader reader_;
     bool is_dialling_ = false;
 };
-
-namespace {
-
-// A little less than two ticks, so that a probe is sent at every second tick.
-constexpr Duration probe_interval = milliseconds(450);
-// A settled member whose probe is older than this cannot be left out of a round, because it would
-// then have no probe for more than a second, and its replies are relied on for only 1.5 s.
-constexpr Duration max_skipped_age = milliseconds(600);
-constexpr Duration redial_interval = milliseconds(200);
-// Five rounds of probes in a row may be lost before a lease lapses.
-constexpr Duration grant_duration = seconds(3);
-// The receiver of a grant counts less, which allows each clock to drift by 1 %.
-constexpr Duration usable_grant_duration = milliseconds(2'900);
-// What a reply says is relied on for three rounds of probes.
-constexpr Duration reply_lifetime = milliseconds(1'500);
-// A removed member may grant leases until its own has lapsed, and such a grant lasts for 3 s more.
-constexpr Duration removed_member_counts = seconds(5);
-// If no tick has run for this long, this node was suspended.
-constexpr Duration max_tick_gap = seconds(1);
-// A vote is retracted only if the member replies this promptly, so that a slow member is evicted.
-constexpr Duration prompt_reply = seconds(1);
-// The lease is recalculated at every tick, so only a grant that ends this soon is renewed at once.
-constexpr Duration urgent_grant_margin = seconds(1);
-// About this many members send a new view to a member that needs it. If all members did, one change
-// among 256 members would send 65,000 copies.
-constexpr std::size_t view_senders = 8;
-
-// Returns the latest time that more than half of the given times reach.
-BootTime reached_by_majority(std::vector<BootTime> instants)
-{
-    auto const middle = instants.begin() + std::ssize(instants) / 2;
-    std::ranges::nth_element(instants, middle, std::greater());
-    return *middle;
-}
-
-} // namespace
 
 FailureDetector::Contact* FailureDetector::find(NodeId member)
 {

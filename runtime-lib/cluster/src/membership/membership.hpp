@@ -7,11 +7,14 @@
 #include <atomic>
 #include <variant>
 
+#include "membership/failover.hpp"
+#include "membership/failure_detector.hpp"
 #include "membership/lease.hpp"
 #include "membership/membership_listener.hpp"
-#include "membership/proposal.hpp"
 
 namespace janus::detail {
+
+class Proposal;
 
 class Membership final : FailureDetector::Owner {
 public:

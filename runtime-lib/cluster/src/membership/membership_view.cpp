@@ -9,27 +9,6 @@
 
 namespace janus::detail {
 
-std::string describe_gaps(ReachReport const& report)
-{
-    constexpr std::size_t max_listed_shards = 16;
-    std::vector<std::uint64_t> shards;
-    std::set<std::string_view> types;
-    bool covers_all_types = false;
-    for (ReachGap const& gap : report.gaps) {
-        shards.push_back(gap.shard);
-        covers_all_types = covers_all_types || gap.types.is_empty();
-        for (String const& type : gap.types) {
-            types.insert(type.view());
-        }
-    }
-    std::string const grains =
-        covers_all_types ? "the grains" : fmt::format("the grains of {}", fmt::join(types, ", "));
-    return shards.size() > max_listed_shards
-               ? fmt::format("{} in {} shards of the store", grains, shards.size())
-               : fmt::format("{} in the store's shard{} {}", grains, shards.size() == 1 ? "" : "s",
-                             fmt::join(shards, ", "));
-}
-
 namespace {
 
 constexpr std::uint32_t view_format = 5;
@@ -55,16 +34,7 @@ struct ViewDocument {
     List<ListedMember> members;
     List<MemberProgram> programs;
     NewerFields newer;
-
-    template <class Archive> void serialize(Archive& archive, unsigned)
-    {
-        archive& stored_field("format", format, "#1");
-        archive& stored_field("view", view, "#2");
-        archive& stored_field("settings", settings, "#3");
-        archive& stored_field("members", members, "#4");
-        archive& stored_field("programs", programs, "#5");
-        newer.serialize_with(archive);
-    }
+    JANUS_NUMBERED_FIELDS_AND_NEWER(format, view, settings, members, programs)
 };
 
 // Dead members have a separate quota from those that left, because a dead member may only be
@@ -79,6 +49,27 @@ void forget_oldest_above(std::size_t quota, Member::Status status, MembershipVie
 }
 
 } // namespace
+
+std::string describe_gaps(ReachReport const& report)
+{
+    constexpr std::size_t max_listed_shards = 16;
+    std::vector<std::uint64_t> shards;
+    std::set<std::string_view> types;
+    bool covers_all_types = false;
+    for (ReachGap const& gap : report.gaps) {
+        shards.push_back(gap.shard);
+        covers_all_types = covers_all_types || gap.types.is_empty();
+        for (String const& type : gap.types) {
+            types.insert(type.view());
+        }
+    }
+    std::string const grains =
+        covers_all_types ? "the grains" : fmt::format("the grains of {}", fmt::join(types, ", "));
+    return shards.size() > max_listed_shards
+               ? fmt::format("{} in {} shards of the store", grains, shards.size())
+               : fmt::format("{} in the store's shard{} {}", grains, shards.size() == 1 ? "" : "s",
+                             fmt::join(shards, ", "));
+}
 
 std::string_view Member::status_text() const
 {

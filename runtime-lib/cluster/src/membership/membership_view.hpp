@@ -18,6 +18,7 @@
 #include <janus/values/time_values.hpp>
 
 #include "message/node_directory.hpp"
+#include "peer/record_fields.hpp"
 
 namespace janus::detail {
 
@@ -29,13 +30,7 @@ struct MigrationRequest {
     NewerFields newer = {};
 
     friend bool operator==(MigrationRequest const&, MigrationRequest const&) = default;
-    template <class Archive> void serialize(Archive& archive, unsigned)
-    {
-        archive& stored_field("type", type, "#1");
-        archive& stored_field("key", key, "#2");
-        archive& stored_field("target", target, "#3");
-        newer.serialize_with(archive);
-    }
+    JANUS_NUMBERED_FIELDS_AND_NEWER(type, key, target)
 };
 
 /// Asks the member `owner` to give a row to `janusc state`.
@@ -47,14 +42,7 @@ struct HandoverRequest {
     NewerFields newer = {};
 
     friend bool operator==(HandoverRequest const&, HandoverRequest const&) = default;
-    template <class Archive> void serialize(Archive& archive, unsigned)
-    {
-        archive& stored_field("type", type, "#1");
-        archive& stored_field("key", key, "#2");
-        archive& stored_field("owner", owner, "#3");
-        archive& stored_field("deactivates", deactivates, "#4");
-        newer.serialize_with(archive);
-    }
+    JANUS_NUMBERED_FIELDS_AND_NEWER(type, key, owner, deactivates)
 };
 
 // OperatorRequest is what `janusc` asks of the members through the membership view, which they read
@@ -67,14 +55,7 @@ struct OperatorRequest {
     NewerFields newer = {};
 
     friend bool operator==(OperatorRequest const&, OperatorRequest const&) = default;
-    template <class Archive> void serialize(Archive& archive, unsigned)
-    {
-        archive& stored_field("number", number, "#1");
-        archive& stored_field("migration", migration, "#2");
-        archive& stored_field("handovers", handovers, "#3");
-        archive& stored_field("tool", tool, "#4");
-        newer.serialize_with(archive);
-    }
+    JANUS_NUMBERED_FIELDS_AND_NEWER(number, migration, handovers, tool)
 };
 
 /// Names the grains of one shard for which a member has no proof.
@@ -90,11 +71,7 @@ struct ReachGap {
     }
 
     friend bool operator==(ReachGap const&, ReachGap const&) = default;
-    template <class Archive> void serialize(Archive& archive, unsigned)
-    {
-        archive& stored_field("shard", shard, "#1");
-        archive& stored_field("types", types, "#2");
-    }
+    JANUS_NUMBERED_FIELDS(shard, types)
 };
 
 // ReachReport is the part of a heartbeat that says which grains a member has not proved that it can
@@ -133,13 +110,7 @@ struct ReachReport {
     }
 
     friend bool operator==(ReachReport const&, ReachReport const&) = default;
-    template <class Archive> void serialize(Archive& archive, unsigned)
-    {
-        archive& stored_field("gaps", gaps, "#1");
-        archive& stored_field("confirmed", confirmed, "#2");
-        archive& stored_field("is_unfit", is_unfit, "#3");
-        archive& stored_field("failure", failure, "#4");
-    }
+    JANUS_NUMBERED_FIELDS(gaps, confirmed, is_unfit, failure)
 };
 
 /// Returns a phrase such as `the grains in the shards 1, 3`, for a report that has gaps.
@@ -154,12 +125,7 @@ struct MemberProgram {
     NewerFields newer = {};
 
     friend bool operator==(MemberProgram const&, MemberProgram const&) = default;
-    template <class Archive> void serialize(Archive& archive, unsigned)
-    {
-        archive& stored_field("types", types, "#1");
-        archive& stored_field("actors", actors, "#2");
-        newer.serialize_with(archive);
-    }
+    JANUS_NUMBERED_FIELDS_AND_NEWER(types, actors)
 };
 
 struct Member {
@@ -208,23 +174,8 @@ struct Member {
     std::uint32_t revision_of(std::string_view type) const;
 
     friend bool operator==(Member const&, Member const&) = default;
-    template <class Archive> void serialize(Archive& archive, unsigned)
-    {
-        archive& stored_field("id", id, "#1");
-        archive& stored_field("name", name, "#2");
-        archive& stored_field("zone", zone, "#3");
-        archive& stored_field("address", address, "#4");
-        archive& stored_field("socket", socket, "#5");
-        archive& stored_field("status", status, "#6");
-        archive& stored_field("is_draining", is_draining, "#7");
-        archive& stored_field("grace_period", grace_period, "#8");
-        archive& stored_field("votes", votes, "#9");
-        archive& stored_field("reason", reason, "#10");
-        archive& stored_field("joined_at", joined_at, "#11");
-        archive& stored_field("ended_at", ended_at, "#12");
-        archive& stored_field("is_starting", is_starting, "#13");
-        newer.serialize_with(archive);
-    }
+    JANUS_NUMBERED_FIELDS_AND_NEWER(id, name, zone, address, socket, status, is_draining,
+                                    grace_period, votes, reason, joined_at, ended_at, is_starting)
 };
 
 // The settings that all members share.
@@ -241,15 +192,7 @@ struct ClusterSettings {
     NewerFields newer = {};
 
     friend bool operator==(ClusterSettings const&, ClusterSettings const&) = default;
-    template <class Archive> void serialize(Archive& archive, unsigned)
-    {
-        archive& stored_field("name", name, "#1");
-        archive& stored_field("timeline", timeline, "#2");
-        archive& stored_field("is_rebalancing_paused", is_rebalancing_paused, "#3");
-        archive& stored_field("request", request, "#4");
-        archive& stored_field("lossy_timeline", lossy_timeline, "#5");
-        newer.serialize_with(archive);
-    }
+    JANUS_NUMBERED_FIELDS_AND_NEWER(name, timeline, is_rebalancing_paused, request, lossy_timeline)
 };
 
 // MembershipView lists the current and recent members of a cluster. It is the document in the
@@ -306,12 +249,7 @@ struct Ballot {
     List<std::uint32_t> against; // the positions among the live members, in ascending order
 
     friend bool operator==(Ballot const&, Ballot const&) = default;
-    template <class Archive> void serialize(Archive& archive, unsigned)
-    {
-        archive& stored_field("table_version", table_version, "#1");
-        archive& stored_field("view_digest", view_digest, "#2");
-        archive& stored_field("against", against, "#3");
-    }
+    JANUS_NUMBERED_FIELDS(table_version, view_digest, against)
 };
 
 // The changes to the view that a member asks for, so that one write can serve many members.
@@ -322,12 +260,7 @@ struct RequestedChanges {
     std::uint8_t reason_to_leave = Member::no_reason;
 
     friend bool operator==(RequestedChanges const&, RequestedChanges const&) = default;
-    template <class Archive> void serialize(Archive& archive, unsigned)
-    {
-        archive& stored_field("ballot", ballot, "#1");
-        archive& stored_field("is_draining", is_draining, "#2");
-        archive& stored_field("reason_to_leave", reason_to_leave, "#3");
-    }
+    JANUS_NUMBERED_FIELDS(ballot, is_draining, reason_to_leave)
 };
 
 // What a node reports about itself with each heartbeat.
@@ -344,17 +277,7 @@ struct NodeReport {
     static NodeReport read(std::string_view bytes);
     std::string bytes() const;
     std::int64_t load() const;
-
-    template <class Archive> void serialize(Archive& archive, unsigned)
-    {
-        archive& stored_field("grains", grains, "#1");
-        archive& stored_field("warnings", warnings, "#2");
-        archive& stored_field("unreachable", unreachable, "#3");
-        archive& stored_field("disconnected", disconnected, "#4");
-        archive& stored_field("timeline", timeline, "#5");
-        archive& stored_field("requested", requested, "#6");
-        archive& stored_field("reach", reach, "#7");
-    }
+    JANUS_NUMBERED_FIELDS(grains, warnings, unreachable, disconnected, timeline, requested, reach)
 };
 
 } // namespace janus::detail

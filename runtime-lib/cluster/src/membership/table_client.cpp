@@ -12,6 +12,20 @@ namespace {
 // A node that is not listed may be about to join, so its heartbeat is kept for a while.
 constexpr Duration unlisted_heartbeat_lifetime = minutes(2);
 
+// After a longer gap between two successful heartbeats, the other nodes may not have reached the
+// store either, so their silence during the gap is not held against them.
+constexpr Duration max_heartbeat_gap = seconds(3);
+// The pauses of a node grow by this time with each node that uses the table, so that all nodes
+// together add about 1,000 requests per second to their heartbeats.
+constexpr Duration pause_per_node = milliseconds(1);
+// The backoff after a lost swap doubles twice, which makes it one second with 256 nodes.
+constexpr std::int64_t max_backoff_factor = 4;
+
+Duration pause_among(Heartbeats const& nodes)
+{
+    return pause_per_node * static_cast<std::int64_t>(std::max<std::size_t>(nodes.size(), 1));
+}
+
 } // namespace
 
 Duration Heartbeats::time_to_outlast(Duration grace_period)
@@ -90,24 +104,6 @@ std::map<NodeId, std::int64_t> Heartbeats::loads() const
     }
     return found;
 }
-
-namespace {
-
-// After a longer gap between two successful heartbeats, the other nodes may not have reached the
-// store either, so their silence during the gap is not held against them.
-constexpr Duration max_heartbeat_gap = seconds(3);
-// The pauses of a node grow by this time with each node that uses the table, so that all nodes
-// together add about 1,000 requests per second to their heartbeats.
-constexpr Duration pause_per_node = milliseconds(1);
-// The backoff after a lost swap doubles twice, which makes it one second with 256 nodes.
-constexpr std::int64_t max_backoff_factor = 4;
-
-Duration pause_among(Heartbeats const& nodes)
-{
-    return pause_per_node * static_cast<std::int64_t>(std::max<std::size_t>(nodes.size(), 1));
-}
-
-} // namespace
 
 TableClient::TableClient(MembershipContext& context, std::function<void()> on_due)
     : context_(context), on_due_(std::move(on_due)), table_(context.store.open_members())

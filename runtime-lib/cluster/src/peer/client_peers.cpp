@@ -10,6 +10,28 @@
 
 namespace janus::detail {
 
+namespace {
+
+// Asks are refused much earlier, but a plain message can carry calls too.
+constexpr std::size_t max_client_entries = 4 * max_client_requests;
+
+bool is_actor_of_client(PeerContext const& context, ActorName const& name)
+{
+    return name.type.is_empty() && name.node == context.peers.clients().client_in(context.cell);
+}
+
+// An `exit` affects only an actor that has linked itself to the client's actor.
+bool may_client_signal(PeerContext const& context, SignalFrame const& signal)
+{
+    using What = SignalFrame::What;
+    auto const what = static_cast<What>(signal.what);
+    return is_actor_of_client(context, signal.from) &&
+           (what == What::monitor || what == What::demonitor || what == What::down ||
+            what == What::unlink || what == What::exit);
+}
+
+} // namespace
+
 // Everything is posted to a peer under the lock, so that the peer cannot have passed to another
 // client by the time that it runs the work.
 std::optional<PeerHandle> ClientSlots::accept(Hello const& hello, LinkConnection& connection)
@@ -127,28 +149,6 @@ PeerDirectory::Entry const& ClientSlots::take_free_peer()
     }
     return directory_.of(client_id_bit | ++peer_count_);
 }
-
-namespace {
-
-// Asks are refused much earlier, but a plain message can carry calls too.
-constexpr std::size_t max_client_entries = 4 * max_client_requests;
-
-bool is_actor_of_client(PeerContext const& context, ActorName const& name)
-{
-    return name.type.is_empty() && name.node == context.peers.clients().client_in(context.cell);
-}
-
-// An `exit` affects only an actor that has linked itself to the client's actor.
-bool may_client_signal(PeerContext const& context, SignalFrame const& signal)
-{
-    using What = SignalFrame::What;
-    auto const what = static_cast<What>(signal.what);
-    return is_actor_of_client(context, signal.from) &&
-           (what == What::monitor || what == What::demonitor || what == What::down ||
-            what == What::unlink || what == What::exit);
-}
-
-} // namespace
 
 std::size_t weight_of_request(String const& type, Bytes const& key)
 {

@@ -125,14 +125,7 @@ struct ChainedCaller {
     std::uint64_t call = 0;
 
     friend bool operator==(ChainedCaller const&, ChainedCaller const&) = default;
-    template <class Archive> void serialize(Archive& archive, unsigned)
-    {
-        archive& stored_field("actor", actor, "#1");
-        archive& stored_field("is_post", is_post, "#2");
-        archive& stored_field("is_sender_stalled", is_sender_stalled, "#3");
-        archive& stored_field("callee", callee, "#4");
-        archive& stored_field("call", call, "#5");
-    }
+    JANUS_NUMBERED_FIELDS(actor, is_post, is_sender_stalled, callee, call)
 };
 
 struct MessageHead {

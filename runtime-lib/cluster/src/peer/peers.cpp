@@ -10,202 +10,6 @@
 
 namespace janus::detail {
 
-// The state of an accepted stream, which its read callback owns.
-struct PeerAcceptor::Incoming {
-    struct Unauthenticated {};
-    struct Prober {
-        NodeId node;
-    };
-
-    std::uint64_t const number;
-    FrameReader reader{};
-    std::variant<Unauthenticated, Prober, PeerHandle> role{};
-};
-
-void PeerAcceptor::accept(std::unique_ptr<Stream> stream)
-{
-    // Each of 255 other members may open two connections to a joining node at the same moment.
-    constexpr std::size_t max_unauthenticated = 512;
-    if (unauthenticated_.size() == max_unauthenticated) {
-        peers_.rejections().add(Rejected::unauthenticated,
-                                "a connection is closed: it has not completed the handshake");
-        unauthenticated_.erase(unauthenticated_.begin());
-    }
-    auto const incoming = std::make_shared<Incoming>(Incoming{peers_.new_number()});
-    Stream& accepted = *(unauthenticated_[incoming->number] = std::move(stream));
-    peers_.net().after(Link::silence_limit.millis(),
-                       [this, number = incoming->number] { unauthenticated_.erase(number); });
-    accepted.read([this, incoming](std::string_view piece) { on_bytes(*incoming, piece); });
-}
-
-// Closes the connections that send no probes, because nothing else would detect that the other
-// machine is gone. A data connection is watched by its Link instead.
-void PeerAcceptor::close_silent_probers_later()
-{
-    if (probers_.empty() || std::exchange(is_silence_check_planned_, true)) {
-        return;
-    }
-    peers_.net().after(Link::silence_limit.millis(), [this] {
-        std::erase_if(probers_, [](auto const& entry) { return !entry.second.has_probed; });
-        for (auto& [number, prober] : probers_) {
-            prober.has_probed = false;
-        }
-        is_silence_check_planned_ = false;
-        close_silent_probers_later();
-    });
-}
-
-void PeerAcceptor::on_bytes(Incoming& incoming, std::string_view piece)
-{
-    if (auto const* const peer = std::get_if<PeerHandle>(&incoming.role)) {
-        return post_bytes(*peer, incoming.number, piece);
-    }
-    incoming.reader.add(piece);
-    if (std::holds_alternative<Incoming::Prober>(incoming.role)) {
-        reply_to_probes(incoming, piece.empty());
-    } else {
-        read_handshake(incoming, piece.empty());
-    }
-}
-
-void PeerAcceptor::read_handshake(Incoming& incoming, bool has_ended)
-{
-    if (!incoming.reader.is_ready() && !has_ended) {
-        return;
-    }
-    // The entry is missing if the handshake was refused, and a TLS stream reports the end that has
-    // arrived together with it.
-    auto const entry = unauthenticated_.extract(incoming.number);
-    if (has_ended || entry.empty()) {
-        return; // a connection may close at any time, so that is not logged as a rejection
-    }
-    std::unique_ptr<Stream> stream = std::move(entry.mapped());
-    std::optional<Frame> const first = incoming.reader.next();
-    Option<Hello> const hello = first ? first->as<Hello>() : Option<Hello>();
-    if (hello.is_some() && is_client_id(hello->node)) {
-        return accept_client(incoming, std::move(stream), *hello);
-    }
-    if (!admit(hello, *stream)) {
-        return;
-    }
-    if (hello->probes) {
-        incoming.role = Incoming::Prober{hello->node};
-        incoming.reader.allow(FrameReader::max_probe_frame);
-        probers_[incoming.number] = {std::move(stream)};
-        close_silent_probers_later();
-        return reply_to_probes(incoming, false);
-    }
-    PeerHandle const peer = peers_.directory().of(hello->node).handle;
-    incoming.role = peer;
-    LinkConnection connection{std::move(stream), incoming.number, std::move(incoming.reader)};
-    peer.post([connection = std::move(connection), hello = *hello](Peer& target) mutable {
-        target.link().on_accepted(std::move(connection), std::move(hello));
-    });
-}
-
-// Returns whether to accept the connection, and logs the reason for a refusal.
-bool PeerAcceptor::admit(Option<Hello> const& hello, Stream& stream)
-{
-    auto const refuse = [this](Rejected what, std::string const& reason) {
-        peers_.rejections().add(what, fmt::format("a connection is refused: {}", reason));
-        return false;
-    };
-    if (hello.is_none()) {
-        return refuse(Rejected::unauthenticated,
-                      "it does not come from a Janus node, or only the other side uses --tls");
-    }
-    if (stream.has_client_certificate()) {
-        return refuse(Rejected::unauthenticated,
-                      "it claims to come from a member, but has the certificate of a client");
-    }
-    if (peers_.cluster().empty()) {
-        return refuse(Rejected::unauthenticated,
-                      "it comes from a member, but this node runs without --cluster");
-    }
-    if (std::string const conflict = version_conflict(*hello); !conflict.empty()) {
-        stream.write(to_frame(Hello{})); // only the versions, so that the other node can log them
-        return refuse(Rejected::unauthenticated, conflict);
-    }
-    if (hello->cluster.view() != peers_.cluster()) {
-        return refuse(Rejected::unauthenticated,
-                      fmt::format("it belongs to the cluster '{}', but this node belongs to '{}'",
-                                  hello->cluster.view(), peers_.cluster()));
-    }
-    if (hello->node == peers_.self()) {
-        return refuse(Rejected::itself, "it comes from this node itself; another member is listed "
-                                        "with its address");
-    }
-    if (hello->to != peers_.self() || peers_.self() == 0) {
-        return false; // meant for an earlier member with this address
-    }
-    // Probes are accepted from unknown nodes, because that is how a joining node becomes known.
-    return hello->probes || peers_.directory().find(hello->node) != nullptr ||
-           refuse(Rejected::unauthenticated, "it does not come from a member");
-}
-
-// A client that does not get a link still gets a handshake, which tells it why.
-void PeerAcceptor::accept_client(Incoming& incoming, std::unique_ptr<Stream> stream,
-                                 Hello const& hello)
-{
-    LinkConnection connection{std::move(stream), incoming.number, std::move(incoming.reader)};
-    Hello reply{.cluster = String(peers_.cluster()), .node = peers_.self()};
-    reply.refusal = String(reason_to_refuse_client(hello));
-    if (!reply.refusal.is_empty()) {
-        peers_.rejections().add(Rejected::unauthenticated,
-                                fmt::format("a client is refused: {}", reply.refusal.view()));
-    } else if (hello.link != 0 && reply.node != 0 && (hello.to == reply.node || hello.to == 0)) {
-        if (std::optional<PeerHandle> const peer = peers_.clients().accept(hello, connection)) {
-            incoming.role = *peer;
-            return;
-        }
-    }
-    reply.has_expired = hello.link != 0;
-    incoming.reader = {};
-    connection.stream->write(to_frame(reply));
-    // The client has asked which node this is, and may now open a link on the same connection.
-    if (hello.link == 0 && reply.refusal.is_empty()) {
-        unauthenticated_[incoming.number] = std::move(connection.stream);
-    }
-}
-
-std::string PeerAcceptor::reason_to_refuse_client(Hello const& hello) const
-{
-    if (std::string conflict = version_conflict(hello); !conflict.empty()) {
-        return conflict;
-    }
-    if (!peers_.on_client_link_event) {
-        return "the node accepts no clients";
-    }
-    if (!hello.cluster.is_empty() && !peers_.cluster().empty() &&
-        hello.cluster.view() != peers_.cluster()) {
-        return fmt::format("the client wants the cluster '{}', but the node belongs to '{}'",
-                           hello.cluster.view(), peers_.cluster());
-    }
-    if (!hello.resumes && peers_.clients().is_full()) {
-        return fmt::format("the node already has {} clients", ClientSlots::max_clients);
-    }
-    return {};
-}
-
-void PeerAcceptor::reply_to_probes(Incoming& incoming, bool has_ended)
-{
-    auto const& prober = std::get<Incoming::Prober>(incoming.role);
-    std::string replies;
-    while (std::optional<Frame> const frame = incoming.reader.next()) {
-        if (Option<ProbeFrame> const probe = frame->as<ProbeFrame>()) {
-            replies += to_frame(peers_.reply_to_probe(prober.node, *probe));
-        }
-    }
-    // A probe can change this node's member id, which closes all probe connections.
-    auto const stream = probers_.find(incoming.number);
-    if (has_ended || incoming.reader.failed()) {
-        probers_.erase(incoming.number);
-    } else if (stream != probers_.end() && !replies.empty()) {
-        stream->second.has_probed = true;
-        stream->second.stream->write(replies);
-    }
-}
-
 namespace {
 
 void on_control_frame(Peer& peer, ControlFrame frame)
@@ -222,8 +26,230 @@ void on_control_frame(Peer& peer, ControlFrame frame)
 
 } // namespace
 
+// PeerAcceptor accepts the connections that other nodes dial, and checks their handshakes. It
+// passes a data connection to the peer of its node, and serves probe connections itself. Use it
+// only on the network thread.
+class PeerAcceptor {
+public:
+    explicit PeerAcceptor(Peers& peers) : peers_(peers) {}
+
+    void accept(std::unique_ptr<Stream> stream)
+    {
+        // Each of 255 other members may open two connections to a joining node at the same moment.
+        constexpr std::size_t max_unauthenticated = 512;
+        if (unauthenticated_.size() == max_unauthenticated) {
+            peers_.rejections().add(Rejected::unauthenticated,
+                                    "a connection is closed: it has not completed the handshake");
+            unauthenticated_.erase(unauthenticated_.begin());
+        }
+        auto const incoming = std::make_shared<Incoming>(Incoming{peers_.new_number()});
+        Stream& accepted = *(unauthenticated_[incoming->number] = std::move(stream));
+        peers_.net().after(Link::silence_limit.millis(),
+                           [this, number = incoming->number] { unauthenticated_.erase(number); });
+        accepted.read([this, incoming](std::string_view piece) { on_bytes(*incoming, piece); });
+    }
+
+    /// Closes the probe connections, because they were meant for this node's former member id.
+    void close_probe_connections() { probers_.clear(); }
+
+private:
+    // The state of an accepted stream, which its read callback owns.
+    struct Incoming {
+        struct Unauthenticated {};
+        struct Prober {
+            NodeId node;
+        };
+
+        std::uint64_t const number;
+        FrameReader reader{};
+        std::variant<Unauthenticated, Prober, PeerHandle> role{};
+    };
+    struct ProbeStream {
+        std::unique_ptr<Stream> stream;
+        bool has_probed = true; // since the last check for silence
+    };
+
+    // Closes the connections that send no probes, because nothing else would detect that the other
+    // machine is gone. A data connection is watched by its Link instead.
+    void close_silent_probers_later()
+    {
+        if (probers_.empty() || std::exchange(is_silence_check_planned_, true)) {
+            return;
+        }
+        peers_.net().after(Link::silence_limit.millis(), [this] {
+            std::erase_if(probers_, [](auto const& entry) { return !entry.second.has_probed; });
+            for (auto& [number, prober] : probers_) {
+                prober.has_probed = false;
+            }
+            is_silence_check_planned_ = false;
+            close_silent_probers_later();
+        });
+    }
+
+    void on_bytes(Incoming& incoming, std::string_view piece)
+    {
+        if (auto const* const peer = std::get_if<PeerHandle>(&incoming.role)) {
+            return post_bytes(*peer, incoming.number, piece);
+        }
+        incoming.reader.add(piece);
+        if (std::holds_alternative<Incoming::Prober>(incoming.role)) {
+            reply_to_probes(incoming, piece.empty());
+        } else {
+            read_handshake(incoming, piece.empty());
+        }
+    }
+
+    void read_handshake(Incoming& incoming, bool has_ended)
+    {
+        if (!incoming.reader.is_ready() && !has_ended) {
+            return;
+        }
+        // The entry is missing if the handshake was refused, and a TLS stream reports the end that
+        // has arrived together with it.
+        auto const entry = unauthenticated_.extract(incoming.number);
+        if (has_ended || entry.empty()) {
+            return; // a connection may close at any time, so that is not logged as a rejection
+        }
+        std::unique_ptr<Stream> stream = std::move(entry.mapped());
+        std::optional<Frame> const first = incoming.reader.next();
+        Option<Hello> const hello = first ? first->as<Hello>() : Option<Hello>();
+        if (hello.is_some() && is_client_id(hello->node)) {
+            return accept_client(incoming, std::move(stream), *hello);
+        }
+        if (!admit(hello, *stream)) {
+            return;
+        }
+        if (hello->probes) {
+            incoming.role = Incoming::Prober{hello->node};
+            incoming.reader.allow(FrameReader::max_probe_frame);
+            probers_[incoming.number] = {std::move(stream)};
+            close_silent_probers_later();
+            return reply_to_probes(incoming, false);
+        }
+        PeerHandle const peer = peers_.directory().of(hello->node).handle;
+        incoming.role = peer;
+        LinkConnection connection{std::move(stream), incoming.number, std::move(incoming.reader)};
+        peer.post([connection = std::move(connection), hello = *hello](Peer& target) mutable {
+            target.link().on_accepted(std::move(connection), std::move(hello));
+        });
+    }
+
+    // Returns whether to accept the connection, and logs the reason for a refusal.
+    bool admit(Option<Hello> const& hello, Stream& stream)
+    {
+        auto const refuse = [this](Rejected what, std::string const& reason) {
+            peers_.rejections().add(what, fmt::format("a connection is refused: {}", reason));
+            return false;
+        };
+        if (hello.is_none()) {
+            return refuse(Rejected::unauthenticated,
+                          "it does not come from a Janus node, or only the other side uses --tls");
+        }
+        if (stream.has_client_certificate()) {
+            return refuse(Rejected::unauthenticated,
+                          "it claims to come from a member, but has the certificate of a client");
+        }
+        if (peers_.cluster().empty()) {
+            return refuse(Rejected::unauthenticated,
+                          "it comes from a member, but this node runs without --cluster");
+        }
+        if (std::string const conflict = version_conflict(*hello); !conflict.empty()) {
+            stream.write(
+                to_frame(Hello{})); // only the versions, so that the other node can log them
+            return refuse(Rejected::unauthenticated, conflict);
+        }
+        if (hello->cluster.view() != peers_.cluster()) {
+            return refuse(
+                Rejected::unauthenticated,
+                fmt::format("it belongs to the cluster '{}', but this node belongs to '{}'",
+                            hello->cluster.view(), peers_.cluster()));
+        }
+        if (hello->node == peers_.self()) {
+            return refuse(Rejected::itself,
+                          "it comes from this node itself; another member is listed "
+                          "with its address");
+        }
+        if (hello->to != peers_.self() || peers_.self() == 0) {
+            return false; // meant for an earlier member with this address
+        }
+        // Probes are accepted from unknown nodes, because that is how a joining node becomes known.
+        return hello->probes || peers_.directory().find(hello->node) != nullptr ||
+               refuse(Rejected::unauthenticated, "it does not come from a member");
+    }
+
+    // A client that does not get a link still gets a handshake, which tells it why.
+    void accept_client(Incoming& incoming, std::unique_ptr<Stream> stream, Hello const& hello)
+    {
+        LinkConnection connection{std::move(stream), incoming.number, std::move(incoming.reader)};
+        Hello reply{.cluster = String(peers_.cluster()), .node = peers_.self()};
+        reply.refusal = String(reason_to_refuse_client(hello));
+        if (!reply.refusal.is_empty()) {
+            peers_.rejections().add(Rejected::unauthenticated,
+                                    fmt::format("a client is refused: {}", reply.refusal.view()));
+        } else if (hello.link != 0 && reply.node != 0 &&
+                   (hello.to == reply.node || hello.to == 0)) {
+            if (std::optional<PeerHandle> const peer = peers_.clients().accept(hello, connection)) {
+                incoming.role = *peer;
+                return;
+            }
+        }
+        reply.has_expired = hello.link != 0;
+        incoming.reader = {};
+        connection.stream->write(to_frame(reply));
+        // The client has asked which node this is, and may now open a link on the same connection.
+        if (hello.link == 0 && reply.refusal.is_empty()) {
+            unauthenticated_[incoming.number] = std::move(connection.stream);
+        }
+    }
+
+    std::string reason_to_refuse_client(Hello const& hello) const
+    {
+        if (std::string conflict = version_conflict(hello); !conflict.empty()) {
+            return conflict;
+        }
+        if (!peers_.on_client_link_event) {
+            return "the node accepts no clients";
+        }
+        if (!hello.cluster.is_empty() && !peers_.cluster().empty() &&
+            hello.cluster.view() != peers_.cluster()) {
+            return fmt::format("the client wants the cluster '{}', but the node belongs to '{}'",
+                               hello.cluster.view(), peers_.cluster());
+        }
+        if (!hello.resumes && peers_.clients().is_full()) {
+            return fmt::format("the node already has {} clients", ClientSlots::max_clients);
+        }
+        return {};
+    }
+
+    void reply_to_probes(Incoming& incoming, bool has_ended)
+    {
+        auto const& prober = std::get<Incoming::Prober>(incoming.role);
+        std::string replies;
+        while (std::optional<Frame> const frame = incoming.reader.next()) {
+            if (Option<ProbeFrame> const probe = frame->as<ProbeFrame>()) {
+                replies += to_frame(peers_.reply_to_probe(prober.node, *probe));
+            }
+        }
+        // A probe can change this node's member id, which closes all probe connections.
+        auto const stream = probers_.find(incoming.number);
+        if (has_ended || incoming.reader.failed()) {
+            probers_.erase(incoming.number);
+        } else if (stream != probers_.end() && !replies.empty()) {
+            stream->second.has_probed = true;
+            stream->second.stream->write(replies);
+        }
+    }
+
+    Peers& peers_;
+    // The streams are keyed by `Incoming::number`.
+    std::map<std::uint64_t, std::unique_ptr<Stream>> unauthenticated_;
+    std::map<std::uint64_t, ProbeStream> probers_;
+    bool is_silence_check_planned_ = false;
+};
+
 Peers::Peers(Runtime& runtime, Net& net, std::string cluster)
-    : runtime_(runtime), net_(net), cluster_(std::move(cluster)), rejections_(runtime.log())
+    : runtime_(runtime), net_(net), cluster_(std::move(cluster)), rejections_(runtime.log()),
+      acceptor_(std::make_unique<PeerAcceptor>(*this))
 {
     Peer::add_own_frames(frames_);
     frames_.add<ControlFrame>(&on_control_frame);
@@ -231,11 +257,13 @@ Peers::Peers(Runtime& runtime, Net& net, std::string cluster)
     runtime_.remote_actors = this;
 }
 
+Peers::~Peers() = default;
+
 std::string Peers::listen(std::string const& address)
 {
     return net_.listen(address, [this](std::unique_ptr<Stream> stream) {
         if (stream != nullptr) {
-            acceptor_.accept(std::move(stream));
+            acceptor_->accept(std::move(stream));
         }
     });
 }
@@ -244,7 +272,7 @@ std::string Peers::listen(std::string const& address)
 
 void Peers::begin_as(NodeId self)
 {
-    acceptor_.close_probe_connections();
+    acceptor_->close_probe_connections();
     for (PeerDirectory::Entry const* const former : directory_.begin_as(self)) {
         former->handle.post([](Peer& peer) { peer.lost(); });
     }

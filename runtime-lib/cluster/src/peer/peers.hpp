@@ -25,40 +25,7 @@
 
 namespace janus::detail {
 
-class Peers;
-
-// PeerAcceptor accepts the connections that other nodes dial, and checks their handshakes. It
-// passes a data connection to the peer of its node, and serves probe connections itself. Use it
-// only on the network thread.
-class PeerAcceptor {
-public:
-    explicit PeerAcceptor(Peers& peers) : peers_(peers) {}
-
-    void accept(std::unique_ptr<Stream> stream);
-    /// Closes the probe connections, because they were meant for this node's former member id.
-    void close_probe_connections() { probers_.clear(); }
-
-private:
-    struct Incoming;
-    struct ProbeStream {
-        std::unique_ptr<Stream> stream;
-        bool has_probed = true; // since the last check for silence
-    };
-
-    void close_silent_probers_later();
-    void on_bytes(Incoming& incoming, std::string_view piece);
-    void read_handshake(Incoming& incoming, bool has_ended);
-    bool admit(Option<Hello> const& hello, Stream& stream);
-    void accept_client(Incoming& incoming, std::unique_ptr<Stream> stream, Hello const& hello);
-    std::string reason_to_refuse_client(Hello const& hello) const;
-    void reply_to_probes(Incoming& incoming, bool has_ended);
-
-    Peers& peers_;
-    // The streams are keyed by `Incoming::number`.
-    std::map<std::uint64_t, std::unique_ptr<Stream>> unauthenticated_;
-    std::map<std::uint64_t, ProbeStream> probers_;
-    bool is_silence_check_planned_ = false;
-};
+class PeerAcceptor;
 
 // Peers is the interface of this layer. It holds a Peer for each other node, and accepts incoming
 // connections. Its owner reports which nodes are members. It is thread-safe, except where noted.
@@ -66,6 +33,7 @@ class Peers final : RemoteActors {
 public:
     /// `net` must outlive this object, which must outlive the runtime's actors.
     Peers(Runtime& runtime, Net& net, std::string cluster);
+    ~Peers();
     Peers(Peers const&) = delete;
     Peers& operator=(Peers const&) = delete;
 
@@ -187,7 +155,7 @@ private:
     // These change often, so they share no cache line with what every message reads.
     alignas(64) Totals totals_;
     std::atomic<std::uint64_t> next_number_{1};
-    PeerAcceptor acceptor_{*this};
+    std::unique_ptr<PeerAcceptor> const acceptor_;
 };
 
 } // namespace janus::detail

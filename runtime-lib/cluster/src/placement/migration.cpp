@@ -52,6 +52,11 @@ bool would_drop_message(Migration const& migration, Cell const& cell)
     return false;
 }
 
+// The row is read this often without a word from the source, whose link may have been cut.
+constexpr Duration row_check_interval = seconds(1);
+// The barrier has a time limit, because a receiver with a full mailbox may be asking this grain.
+constexpr Duration barrier_timeout = milliseconds(RecentReceivers::max_transit_ms);
+
 } // namespace
 
 MigrationSource::MigrationSource(RouteContext& context, std::unique_ptr<Hosting> hosting)
@@ -222,15 +227,6 @@ void MigrationSource::on_control(GrainControl const& control)
         reply_ = control.node;
     }
 }
-
-namespace {
-
-// The row is read this often without a word from the source, whose link may have been cut.
-constexpr Duration row_check_interval = seconds(1);
-// The barrier has a time limit, because a receiver with a full mailbox may be asking this grain.
-constexpr Duration barrier_timeout = milliseconds(RecentReceivers::max_transit_ms);
-
-} // namespace
 
 MigrationTarget::MigrationTarget(RouteContext& context, GrainControl const& offer,
                                  WorkCounter::Token const& in_flight)

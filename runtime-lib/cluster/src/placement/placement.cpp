@@ -5,6 +5,13 @@
 
 namespace janus::detail {
 
+namespace {
+
+// Each batch of claims carries the list. A row of any other outsider takes a second round trip.
+constexpr std::size_t max_remembered_outsiders = 128;
+
+} // namespace
+
 void HostedGrains::add(std::uint32_t generation, GrainType const& type)
 {
     LockGuard const guard(lock_);
@@ -52,12 +59,15 @@ std::map<std::string_view, std::int64_t> HostedGrains::counts()
     return counts_;
 }
 
-namespace {
-
-// Each batch of claims carries the list. A row of any other outsider takes a second round trip.
-constexpr std::size_t max_remembered_outsiders = 128;
-
-} // namespace
+std::int64_t HostedGrains::total()
+{
+    LockGuard const guard(lock_);
+    std::int64_t sum = 0;
+    for (auto const& [type, count] : counts_) {
+        sum += count;
+    }
+    return sum;
+}
 
 Placement::Placement(GrainHost& its_host, Peers& its_peers, Lease const& its_lease)
     : host(its_host), peers(its_peers), lease(its_lease), chooser(host.runtime(), lease, overdue)

@@ -29,6 +29,7 @@ public:
     std::vector<std::uint32_t> next(std::uint32_t& cursor, std::size_t limit);
     /// Returns the number of grains for each type name.
     std::map<std::string_view, std::int64_t> counts();
+    std::int64_t total();
 
 private:
     // A node assigns generations consecutively, so a bitmap takes only a few bits for each grain.

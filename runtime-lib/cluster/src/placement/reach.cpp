@@ -35,6 +35,14 @@ std::vector<std::string> keys_for_proofs(Store const& store)
     return keys;
 }
 
+// The grains that cannot migrate are asked again and again, so the batches are further apart than
+// those of a drain.
+constexpr Duration evacuation_interval = milliseconds(20);
+// The other members need this long to learn that they should place no more grains here.
+constexpr Duration max_evacuation_stall = seconds(2);
+// The blocked grains are unavailable until the evacuation ends.
+constexpr Duration max_evacuation_time = seconds(15);
+
 } // namespace
 
 void ReachMonitor::start(MemberProgram const& program)
@@ -281,18 +289,6 @@ void ReachMonitor::publish()
     }
     placement_.set_reach(table);
 }
-
-namespace {
-
-// The grains that cannot migrate are asked again and again, so the batches are further apart than
-// those of a drain.
-constexpr Duration evacuation_interval = milliseconds(20);
-// The other members need this long to learn that they should place no more grains here.
-constexpr Duration max_evacuation_stall = seconds(2);
-// The blocked grains are unavailable until the evacuation ends.
-constexpr Duration max_evacuation_time = seconds(15);
-
-} // namespace
 
 void Evacuation::start_if_needed()
 {

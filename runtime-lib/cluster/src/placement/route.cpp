@@ -66,6 +66,11 @@ void send_migration_calls(RouteContext& context, NodeId host)
     }
 }
 
+// Restoring a cached subscription takes a few microseconds, which is little beside this pause.
+constexpr Duration time_to_caching = milliseconds(100);
+// While the cache is full, the next message needs a lookup, so the route waits longer for it.
+constexpr Duration time_to_early_release = seconds(1);
+
 } // namespace
 
 template <class T> T* Route::state_as() const
@@ -586,18 +591,7 @@ void post_to_route(Address grain, std::function<void(Route&)> work)
     post_call(grain, std::move(call));
 }
 
-namespace {
-
-// Implements how a Route releases its grain's cell, and how it continues in the next cell.
-
-// Restoring a cached subscription takes a few microseconds, which is little beside this pause.
-constexpr Duration time_to_caching = milliseconds(100);
-// While the cache is full, the next message needs a lookup, so the route waits longer for it.
-constexpr Duration time_to_early_release = seconds(1);
-
-} // namespace
-
-// -- While the grain is inactive
+// -- Releasing the cell of an inactive grain, and continuing in the next cell
 
 bool Route::try_release_cell()
 {
@@ -686,7 +680,7 @@ void Route::resume(std::unique_ptr<CachedLocation> location)
     resumed_from_ = std::move(location);
 }
 
-// -- While the grain is active, or waits for its alarm
+// -- Hibernation, while the grain is active or waits for its alarm
 
 // The receivers must be remembered until they have the grain's messages, because a migration may
 // begin right after the grain has been resumed.

@@ -13,15 +13,9 @@
 
 namespace janus::detail {
 
-// The conditions under which a node rebalances. Any thread may call these functions.
+namespace {
 
-/// Returns whether this node serves, reaches the store, and has not been told to pause rebalancing.
-bool may_rebalance(Placement& placement);
-
-/// Returns whether a member drains or two members have different revisions of a grain type. Loads
-/// that are measured then say little about the time after the upgrade.
-bool is_being_upgraded(MembershipView const& membership);
-
+// Returns whether this node serves, reaches the store, and has not been told to pause rebalancing.
 bool may_rebalance(Placement& placement)
 {
     return placement.lease.is_held() && !placement.is_draining && !placement.host.is_stopping() &&
@@ -29,6 +23,8 @@ bool may_rebalance(Placement& placement)
            !placement.membership()->settings.is_rebalancing_paused;
 }
 
+// Returns whether a member drains or two members have different revisions of a grain type. Loads
+// that are measured then say little about the time after the upgrade.
 bool is_being_upgraded(MembershipView const& membership)
 {
     std::map<std::string_view, std::uint32_t> revisions;
@@ -48,112 +44,93 @@ bool is_being_upgraded(MembershipView const& membership)
     return false;
 }
 
-namespace {
+// LoadMeter switches the sampling of one node's turns on and off, and keeps their history. It runs
+// on the network thread.
+class LoadMeter {
+public:
+    explicit LoadMeter(Placement& placement) : placement_(placement) {}
 
-// The first delay is short, because a grain may also return while a cluster finds its balance.
-constexpr Duration min_departure_delay = seconds(30);
-constexpr Duration max_departure_delay = minutes(60);
-constexpr std::int64_t departure_delay_factor = 4;
-// A grain that is passed around the nodes returns within this time, plus the delays on its way.
-constexpr Duration max_return_time = minutes(5);
-
-} // namespace
-
-bool MigrationBackoff::allows(std::uint32_t grain, Duration now) const
-{
-    auto const found = last_departures_.find(grain);
-    return found == last_departures_.end() || now >= found->second.time + found->second.delay;
-}
-
-void MigrationBackoff::record(std::uint32_t grain, Duration now)
-{
-    auto const [entry, is_first] = last_departures_.try_emplace(grain);
-    Departure& last = entry->second;
-    last.time = now;
-    if (!is_first) {
-        last.delay = std::clamp(last.delay * departure_delay_factor, min_departure_delay,
-                                max_departure_delay);
+    /// Adds the new samples to the history. Turns are sampled only while the cluster has several
+    /// members and rebalancing is not paused.
+    void update()
+    {
+        Runtime& runtime = placement_.host.runtime();
+        auto const membership = placement_.membership();
+        bool const is_needed =
+            membership->count(Member::active) > 1 && !membership->settings.is_rebalancing_paused;
+        bool const was_sampling = runtime.turn_samples.exchange(is_needed ? &samples_ : nullptr);
+        if (is_needed && was_sampling) {
+            std::vector<TurnSample> samples = samples_.take();
+            Duration const time = now();
+            history_.add(samples, time - std::exchange(updated_at_, time));
+            report_saturated_grains();
+        } else {
+            restart();
+        }
+        runtime.get<ClusterMetrics>().load.set(history_.load());
     }
-}
 
-void MigrationBackoff::forget_settled(Duration now)
-{
-    std::erase_if(last_departures_, [now](auto const& entry) {
-        Departure const& last = entry.second;
-        return now >= last.time + last.delay * departure_delay_factor + max_return_time;
-    });
-}
-
-Duration LoadMeter::now() const
-{
-    return nanoseconds(placement_.host.runtime().elapsed_nanoseconds());
-}
-
-void LoadMeter::update()
-{
-    Runtime& runtime = placement_.host.runtime();
-    auto const membership = placement_.membership();
-    bool const is_needed =
-        membership->count(Member::active) > 1 && !membership->settings.is_rebalancing_paused;
-    bool const was_sampling = runtime.turn_samples.exchange(is_needed ? &samples_ : nullptr);
-    if (is_needed && was_sampling) {
-        std::vector<TurnSample> samples = samples_.take();
-        Duration const time = now();
-        history_.add(samples, time - std::exchange(updated_at_, time));
-        report_saturated_grains();
-    } else {
-        restart();
+    /// Discards the history, because the placement has changed.
+    void restart()
+    {
+        samples_.take();
+        history_ = {};
+        updated_at_ = now();
     }
-    runtime.get<ClusterMetrics>().load.set(history_.load());
-}
 
-void LoadMeter::restart()
-{
-    samples_.take();
-    history_ = {};
-    updated_at_ = now();
-}
+    LoadHistory& history() { return history_; }
 
-NodeLoad LoadMeter::node_load() const
-{
-    // A simulated node has no workers.
-    std::size_t const workers = placement_.host.runtime().worker_count();
-    return {history_.load(), static_cast<double>(std::max<std::size_t>(workers, 1))};
-}
-
-bool LoadMeter::is_heavy(Address grain) const
-{
-    constexpr double min_samples = 8; // fewer can be chance
-    auto const found = history_.grains().find(grain.generation);
-    if (found == history_.grains().end() || found->second.samples < min_samples) {
-        return false;
+    NodeLoad node_load() const
+    {
+        // A simulated node has no workers.
+        std::size_t const workers = placement_.host.runtime().worker_count();
+        return {history_.load(), static_cast<double>(std::max<std::size_t>(workers, 1))};
     }
-    double const total = found->second.cpu_seconds + found->second.taken.sum * remote_message_cost;
-    return total * history_.per_second() > migration_load;
-}
 
-// A grain runs on one core at a time, so no placement can give it more.
-void LoadMeter::report_saturated_grains()
-{
-    constexpr double saturated_load = 0.9;
-    constexpr Duration min_age = seconds(10); // a shorter peak is not worth a warning
-    if (history_.age() < min_age || history_.load() < saturated_load) {
-        return;
+    /// Returns whether the grain is known to have enough load for the policy to migrate it.
+    bool is_heavy(Address grain) const
+    {
+        constexpr double min_samples = 8; // fewer can be chance
+        auto const found = history_.grains().find(grain.generation);
+        if (found == history_.grains().end() || found->second.samples < min_samples) {
+            return false;
+        }
+        double const total =
+            found->second.cpu_seconds + found->second.taken.sum * remote_message_cost;
+        return total * history_.per_second() > migration_load;
     }
-    for (auto const& [generation, grain] : history_.grains()) {
-        if (grain.host == 0 && grain.type != nullptr &&
-            grain.cpu_seconds * history_.per_second() >= saturated_load) {
-            placement_.host.report_once(
-                LogLevel::warning,
-                fmt::format("{}{} keeps a core busy, and rebalancing cannot give a grain more than "
-                            "that; divide its work among several grains",
-                            shown_name(grain.type->name),
-                            grain.type->key_text(placement_.host.name_of(generation).key)));
+
+    /// Returns the time since the runtime started.
+    Duration now() const { return nanoseconds(placement_.host.runtime().elapsed_nanoseconds()); }
+
+private:
+    // A grain runs on one core at a time, so no placement can give it more.
+    void report_saturated_grains()
+    {
+        constexpr double saturated_load = 0.9;
+        constexpr Duration min_age = seconds(10); // a shorter peak is not worth a warning
+        if (history_.age() < min_age || history_.load() < saturated_load) {
+            return;
+        }
+        for (auto const& [generation, grain] : history_.grains()) {
+            if (grain.host == 0 && grain.type != nullptr &&
+                grain.cpu_seconds * history_.per_second() >= saturated_load) {
+                placement_.host.report_once(
+                    LogLevel::warning,
+                    fmt::format(
+                        "{}{} keeps a core busy, and rebalancing cannot give a grain more than "
+                        "that; divide its work among several grains",
+                        shown_name(grain.type->name),
+                        grain.type->key_text(placement_.host.name_of(generation).key)));
+            }
         }
     }
-}
 
-namespace {
+    Placement& placement_;
+    TurnSamples samples_;
+    LoadHistory history_;
+    Duration updated_at_;
+};
 
 constexpr Duration update_interval = seconds(1);
 // Together with a random delay of up to one update, this gives an invitation about every 2 s.
@@ -170,244 +147,267 @@ constexpr double max_shifted_share = 0.05;
 constexpr Duration busy_time_per_member = seconds(10);
 constexpr double microcores_per_core = 1e6;
 
-} // namespace
+// LoadBalancer migrates grains by load and affinity. A busy node invites another one to an
+// exchange, in which only the inviting node gives grains away. A node takes part in one exchange at
+// a time, so that no other migration spoils the estimate of a gain. It runs on the network thread.
+class LoadBalancer {
+public:
+    /// Registers a frame handler, so the node must not be listening yet.
+    explicit LoadBalancer(Placement& placement) : placement_(placement)
+    {
+        placement.peers.frames().add<ExchangeFrame>([this](Peer& peer, ExchangeFrame const& frame) {
+            if (frame.step == ExchangeFrame::accept || frame.step == ExchangeFrame::decline) {
+                peer.calls().frames().on_reply(frame);
+                return;
+            }
+            placement_.peers.net().after(
+                0, [this, sender = peer.context().node, frame] { on_frame(sender, frame); });
+        });
+    }
 
-LoadBalancer::LoadBalancer(Placement& placement) : placement_(placement)
-{
-    placement.peers.frames().add<ExchangeFrame>([this](Peer& peer, ExchangeFrame const& frame) {
-        if (frame.step == ExchangeFrame::accept || frame.step == ExchangeFrame::decline) {
-            peer.calls().frames().on_reply(frame);
+    LoadBalancer(LoadBalancer const&) = delete;
+    LoadBalancer& operator=(LoadBalancer const&) = delete;
+
+    /// Measures and rebalances for as long as the network runs.
+    void start()
+    {
+        Net& net = placement_.peers.net();
+        net.after(update_interval.millis(), [this] { start(); });
+        if (placement_.host.is_stopping()) {
             return;
         }
-        placement_.peers.net().after(
-            0, [this, sender = peer.context().node, frame] { on_frame(sender, frame); });
-    });
-}
-
-void LoadBalancer::start()
-{
-    Net& net = placement_.peers.net();
-    net.after(update_interval.millis(), [this] { start(); });
-    if (placement_.host.is_stopping()) {
-        return;
-    }
-    meter_.update();
-    if (meter_.history().load() >= negligible_load && meter_.now() >= next_invitation_at_) {
-        // Two nodes that invite each other at the same moment would both decline.
-        std::uint64_t const random = placement_.host.runtime().random().next();
-        net.after(static_cast<std::int64_t>(random >> 32) % update_interval.millis(),
-                  [this] { invite_next_member(); });
-    }
-}
-
-bool LoadBalancer::is_responsible_for(Address grain)
-{
-    // While the history is this short, heavy grains are not known yet or are still migrating.
-    constexpr Duration min_quiet_time = min_history * 3;
-    bool const is_busy = meter_.now() < busy_until_ || meter_.history().load() >= negligible_load;
-    return is_busy && (meter_.history().age() < min_quiet_time || meter_.is_heavy(grain));
-}
-
-// Notes that a member is busy, updates the history, and returns whether this node may take part.
-bool LoadBalancer::try_prepare_exchange()
-{
-    auto const membership = placement_.membership();
-    busy_until_ = meter_.now() + busy_time_per_member *
-                                     static_cast<std::int64_t>(membership->count(Member::active));
-    if (task_ || !may_rebalance(placement_) || is_being_upgraded(*membership)) {
-        return false;
-    }
-    meter_.update();
-    return meter_.history().age() >= min_history;
-}
-
-// A member that has lost the store looks idle, and would attract every grain.
-void LoadBalancer::invite_next_member()
-{
-    auto const membership = placement_.membership();
-    NodeId const self = placement_.lease.holder();
-    auto const reach = placement_.chooser.reach();
-    std::vector<NodeId> others;
-    for (Member const& member : membership->members) {
-        if (member.is_serving() && member.id != self && !placement_.overdue.contains(member.id) &&
-            !reach->lagging.contains(member.id)) {
-            others.push_back(member.id);
+        meter_.update();
+        if (meter_.history().load() >= negligible_load && meter_.now() >= next_invitation_at_) {
+            // Two nodes that invite each other at the same moment would both decline.
+            std::uint64_t const random = placement_.host.runtime().random().next();
+            net.after(static_cast<std::int64_t>(random >> 32) % update_interval.millis(),
+                      [this] { invite_next_member(); });
         }
     }
-    if (others.empty() || !try_prepare_exchange()) {
-        return;
+
+    /// Returns whether the Leveller must leave the grain alone, because the two would otherwise
+    /// undo each other's migrations.
+    bool is_responsible_for(Address grain)
+    {
+        // While the history is this short, heavy grains are not known yet or are still migrating.
+        constexpr Duration min_quiet_time = min_history * 3;
+        bool const is_busy =
+            meter_.now() < busy_until_ || meter_.history().load() >= negligible_load;
+        return is_busy && (meter_.history().age() < min_quiet_time || meter_.is_heavy(grain));
     }
-    next_invitation_at_ = meter_.now() + min_invitation_interval;
-    exchange_ = {others[(self + ++invitations_) % others.size()], 0};
-    task_ = run_as_source();
-    poll();
-}
 
-void LoadBalancer::on_frame(NodeId sender, ExchangeFrame const& frame)
-{
-    ExchangeId const exchange{sender, frame.exchange};
-    if (frame.step == ExchangeFrame::invite && try_prepare_exchange()) {
-        exchange_ = exchange;
-        task_ = run_as_target();
-    } else if (frame.step == ExchangeFrame::invite) {
-        send(exchange, {.step = ExchangeFrame::decline});
-    } else if (task_ && exchange == exchange_) {
-        end_ = frame;
-    } else if (frame.has_shifted_load) {
-        meter_.history().forget_origin(sender);
+private:
+    // Notes that a member is busy, updates the history, and returns whether this node may take
+    // part.
+    bool try_prepare_exchange()
+    {
+        auto const membership = placement_.membership();
+        busy_until_ = meter_.now() + busy_time_per_member * static_cast<std::int64_t>(
+                                                                membership->count(Member::active));
+        if (task_ || !may_rebalance(placement_) || is_being_upgraded(*membership)) {
+            return false;
+        }
+        meter_.update();
+        return meter_.history().age() >= min_history;
     }
-    poll();
-}
 
-void LoadBalancer::poll()
-{
-    if (task_ && (placement_.host.is_stopping() || task_->poll())) {
-        task_.reset();
-        end_.reset();
+    // A member that has lost the store looks idle, and would attract every grain.
+    void invite_next_member()
+    {
+        auto const membership = placement_.membership();
+        NodeId const self = placement_.lease.holder();
+        auto const reach = placement_.chooser.reach();
+        std::vector<NodeId> others;
+        for (Member const& member : membership->members) {
+            if (member.is_serving() && member.id != self &&
+                !placement_.overdue.contains(member.id) && !reach->lagging.contains(member.id)) {
+                others.push_back(member.id);
+            }
+        }
+        if (others.empty() || !try_prepare_exchange()) {
+            return;
+        }
+        next_invitation_at_ = meter_.now() + min_invitation_interval;
+        exchange_ = {others[(self + ++invitations_) % others.size()], 0};
+        task_ = run_as_source();
+        poll();
     }
-}
 
-// Returns a function with which any thread can have the exchange polled.
-std::function<void()> LoadBalancer::notifier()
-{
-    return [this] { placement_.peers.net().after(0, [this] { poll(); }); };
-}
-
-Countdown LoadBalancer::countdown(Duration time)
-{
-    return Countdown(placement_.host.runtime(), time, notifier());
-}
-
-void LoadBalancer::send(ExchangeId exchange, ExchangeFrame frame)
-{
-    frame.exchange = exchange.number;
-    placement_.peers.send(exchange.node, frame);
-}
-
-PolledTask<> LoadBalancer::run_as_source()
-{
-    Completion<Result<ExchangeFrame>> inviting(notifier());
-    exchange_.number = placement_.peers.call<ExchangeFrame>(
-        exchange_.node, ExchangeFrame{.step = ExchangeFrame::invite}, step_timeout,
-        inviting.callback());
-    Result<ExchangeFrame> const reply = co_await inviting;
-    if (reply.is_ok() && reply->step == ExchangeFrame::decline) {
-        co_return;
+    void on_frame(NodeId sender, ExchangeFrame const& frame)
+    {
+        ExchangeId const exchange{sender, frame.exchange};
+        if (frame.step == ExchangeFrame::invite && try_prepare_exchange()) {
+            exchange_ = exchange;
+            task_ = run_as_target();
+        } else if (frame.step == ExchangeFrame::invite) {
+            send(exchange, {.step = ExchangeFrame::decline});
+        } else if (task_ && exchange == exchange_) {
+            end_ = frame;
+        } else if (frame.has_shifted_load) {
+            meter_.history().forget_origin(sender);
+        }
+        poll();
     }
-    double const shifted_before = shifted_load_;
-    std::vector<Address> grains;
-    if (reply.is_ok()) {
-        grains = plan(*reply);
-    }
-    if (!grains.empty()) {
-        auto checking = is_store_fast(grains.front());
-        bool const is_fast = co_await checking;
-        if (is_fast && may_rebalance(placement_)) {
-            auto migrating = migrate(std::move(grains));
-            co_await migrating;
-        } else {
-            shifted_load_ = shifted_before;
+
+    void poll()
+    {
+        if (task_ && (placement_.host.is_stopping() || task_->poll())) {
+            task_.reset();
+            end_.reset();
         }
     }
-    end_as_source();
-}
 
-PolledTask<> LoadBalancer::run_as_target()
-{
-    NodeLoad const own = meter_.node_load();
-    double const microcores = std::min<double>(own.load * microcores_per_core, UINT32_MAX);
-    send(exchange_, {.step = ExchangeFrame::accept,
-                     .load_microcores = static_cast<std::uint32_t>(microcores),
-                     .cores = static_cast<std::uint32_t>(own.cores)});
-    Countdown const deadline = countdown(step_timeout * 2);
-    co_await until([&] { return end_.has_value(); }, deadline);
-    if (!end_ || end_->has_shifted_load) {
+    // Returns a function with which any thread can have the exchange polled.
+    std::function<void()> notifier()
+    {
+        return [this] { placement_.peers.net().after(0, [this] { poll(); }); };
+    }
+
+    Countdown countdown(Duration time)
+    {
+        return Countdown(placement_.host.runtime(), time, notifier());
+    }
+
+    PolledTask<> run_as_source()
+    {
+        Completion<Result<ExchangeFrame>> inviting(notifier());
+        exchange_.number = placement_.peers.call<ExchangeFrame>(
+            exchange_.node, ExchangeFrame{.step = ExchangeFrame::invite}, step_timeout,
+            inviting.callback());
+        Result<ExchangeFrame> const reply = co_await inviting;
+        if (reply.is_ok() && reply->step == ExchangeFrame::decline) {
+            co_return;
+        }
+        double const shifted_before = shifted_load_;
+        std::vector<Address> grains;
+        if (reply.is_ok()) {
+            grains = plan(*reply);
+        }
+        if (!grains.empty()) {
+            auto checking = is_store_fast(grains.front());
+            bool const is_fast = co_await checking;
+            if (is_fast && may_rebalance(placement_)) {
+                auto migrating = migrate(std::move(grains));
+                co_await migrating;
+            } else {
+                shifted_load_ = shifted_before;
+            }
+        }
+        end_as_source();
+    }
+
+    PolledTask<> run_as_target()
+    {
+        NodeLoad const own = meter_.node_load();
+        double const microcores = std::min<double>(own.load * microcores_per_core, UINT32_MAX);
+        send(exchange_, {.step = ExchangeFrame::accept,
+                         .load_microcores = static_cast<std::uint32_t>(microcores),
+                         .cores = static_cast<std::uint32_t>(own.cores)});
+        Countdown const deadline = countdown(step_timeout * 2);
+        co_await until([&] { return end_.has_value(); }, deadline);
+        if (!end_ || end_->has_shifted_load) {
+            meter_.restart();
+            shifted_load_ = 0;
+        }
+    }
+
+    // The store has one queue for all requests, so the time to read any row shows its delay.
+    PolledTask<bool> is_store_fast(Address grain)
+    {
+        GrainName name = placement_.host.name_of(grain.generation);
+        Completion<LoadResult> const reading(notifier());
+        placement_.host.store().locate({std::string(name.type), std::move(name.key)},
+                                       reading.callback());
+        Countdown const deadline = countdown(max_store_delay);
+        bool const is_read = co_await until([&] { return reading.is_done(); }, deadline);
+        co_return is_read&& reading.result().status == StoreStatus::done;
+    }
+
+    // A request counts as a migration until the grain has seen it, and expires if it cannot begin.
+    PolledTask<> migrate(std::vector<Address> grains)
+    {
+        for (Address const grain : grains) {
+            backoff_.record(grain.generation, meter_.now());
+            post_to_route(grain, [token = WorkCounter::Token(placement_.migrations),
+                                  target = exchange_.node](Route& route) {
+                route.request_migration(PlacementReason::rebalance, target);
+            });
+        }
+        // The end of a migration notifies no task, so the count is checked regularly.
+        Countdown const deadline = countdown(step_timeout);
+        while (placement_.migrations.count() != 0 && !deadline.has_ended()) {
+            Countdown const pause = countdown(RouteContext::poll_interval);
+            co_await until_end_of(pause);
+        }
+        // The next sample of a grain that has stayed corrects this.
+        meter_.update();
+        for (Address const grain : grains) {
+            meter_.history().set_host(grain, exchange_.node);
+        }
+    }
+
+    std::vector<Address> plan(ExchangeFrame const& acceptance)
+    {
+        auto const membership = placement_.membership();
+        Member const* const member = membership->find(exchange_.node);
+        LoadEstimate estimate =
+            estimate_load(meter_.history(), exchange_.node, [&](GrainType const& type) {
+                return member != nullptr && member->revision_of(type.name) == type.revision;
+            });
+        backoff_.forget_settled(meter_.now());
+        for (std::size_t index = 0; index < estimate.addresses.size(); ++index) {
+            if (!backoff_.allows(estimate.addresses[index].generation, meter_.now())) {
+                estimate.graph.grains[index].is_movable = false;
+            }
+        }
+        NodeLoad target{acceptance.load_microcores / microcores_per_core,
+                        static_cast<double>(std::max(acceptance.cores, 1U))};
+        if (placement_.host.runtime().should_inject(bugs::ignores_load_of_target)) {
+            target.load = 0;
+        }
+        MigrationPlan const planned = plan_migrations(estimate.graph, meter_.node_load(), target);
+        shifted_load_ += planned.load;
+        std::vector<Address> grains;
+        for (std::size_t const index : planned.grains) {
+            grains.push_back(estimate.addresses[index]);
+        }
+        return grains;
+    }
+
+    // After a small change the history is kept, because light grains need a long one.
+    void end_as_source()
+    {
+        if (shifted_load_ <= max_shifted_share * meter_.history().load()) {
+            return send(exchange_, {.step = ExchangeFrame::end});
+        }
         meter_.restart();
         shifted_load_ = 0;
-    }
-}
-
-std::vector<Address> LoadBalancer::plan(ExchangeFrame const& acceptance)
-{
-    auto const membership = placement_.membership();
-    Member const* const member = membership->find(exchange_.node);
-    LoadEstimate estimate =
-        estimate_load(meter_.history(), exchange_.node, [&](GrainType const& type) {
-            return member != nullptr && member->revision_of(type.name) == type.revision;
-        });
-    backoff_.forget_settled(meter_.now());
-    for (std::size_t index = 0; index < estimate.addresses.size(); ++index) {
-        if (!backoff_.allows(estimate.addresses[index].generation, meter_.now())) {
-            estimate.graph.grains[index].is_movable = false;
+        auto const membership = placement_.membership();
+        for (Member const& member : membership->members) {
+            if (member.status == Member::active && member.id != placement_.peers.self()) {
+                send({member.id, member.id == exchange_.node ? exchange_.number : 0},
+                     {.step = ExchangeFrame::end, .has_shifted_load = true});
+            }
         }
     }
-    NodeLoad target{acceptance.load_microcores / microcores_per_core,
-                    static_cast<double>(std::max(acceptance.cores, 1U))};
-    if (placement_.host.runtime().should_inject(bugs::ignores_load_of_target)) {
-        target.load = 0;
-    }
-    MigrationPlan const planned = plan_migrations(estimate.graph, meter_.node_load(), target);
-    shifted_load_ += planned.load;
-    std::vector<Address> grains;
-    for (std::size_t const index : planned.grains) {
-        grains.push_back(estimate.addresses[index]);
-    }
-    return grains;
-}
 
-// The store has one queue for all requests, so the time to read any row shows its delay.
-PolledTask<bool> LoadBalancer::is_store_fast(Address grain)
-{
-    GrainName name = placement_.host.name_of(grain.generation);
-    Completion<LoadResult> const reading(notifier());
-    placement_.host.store().locate({std::string(name.type), std::move(name.key)},
-                                   reading.callback());
-    Countdown const deadline = countdown(max_store_delay);
-    bool const is_read = co_await until([&] { return reading.is_done(); }, deadline);
-    co_return is_read&& reading.result().status == StoreStatus::done;
-}
+    void send(ExchangeId exchange, ExchangeFrame frame)
+    {
+        frame.exchange = exchange.number;
+        placement_.peers.send(exchange.node, frame);
+    }
 
-// A request counts as a migration until the grain has seen it, and expires if it cannot begin.
-PolledTask<> LoadBalancer::migrate(std::vector<Address> grains)
-{
-    for (Address const grain : grains) {
-        backoff_.record(grain.generation, meter_.now());
-        post_to_route(grain, [token = WorkCounter::Token(placement_.migrations),
-                              target = exchange_.node](Route& route) {
-            route.request_migration(PlacementReason::rebalance, target);
-        });
-    }
-    // The end of a migration notifies no task, so the count is checked regularly.
-    Countdown const deadline = countdown(step_timeout);
-    while (placement_.migrations.count() != 0 && !deadline.has_ended()) {
-        Countdown const pause = countdown(RouteContext::poll_interval);
-        co_await until_end_of(pause);
-    }
-    // The next sample of a grain that has stayed corrects this.
-    meter_.update();
-    for (Address const grain : grains) {
-        meter_.history().set_host(grain, exchange_.node);
-    }
-}
-
-// After a small change the history is kept, because light grains need a long one.
-void LoadBalancer::end_as_source()
-{
-    if (shifted_load_ <= max_shifted_share * meter_.history().load()) {
-        return send(exchange_, {.step = ExchangeFrame::end});
-    }
-    meter_.restart();
-    shifted_load_ = 0;
-    auto const membership = placement_.membership();
-    for (Member const& member : membership->members) {
-        if (member.status == Member::active && member.id != placement_.peers.self()) {
-            send({member.id, member.id == exchange_.node ? exchange_.number : 0},
-                 {.step = ExchangeFrame::end, .has_shifted_load = true});
-        }
-    }
-}
-
-namespace {
+    Placement& placement_;
+    LoadMeter meter_{placement_};
+    MigrationBackoff backoff_;
+    std::optional<PolledTask<>> task_; // the running exchange
+    ExchangeId exchange_;
+    std::optional<ExchangeFrame> end_; // the source's last frame, if this node is the target
+    std::uint64_t invitations_ = 0;
+    Duration next_invitation_at_;
+    Duration busy_until_;     // until then, this node or another one counts as busy
+    double shifted_load_ = 0; // what this node has given away since its history began
+};
 
 // The counts that the members report mostly reflect one iteration before the next begins.
 constexpr Duration levelling_interval = seconds(2);
@@ -420,6 +420,65 @@ constexpr std::int64_t min_count_difference = 10;
 // An iteration migrates about one batch of the store, or 1 % of the grains of a large node.
 constexpr double max_levelled_grains = 256;
 constexpr double max_levelled_share = 0.01;
+
+// Leveller evens out the number of grains on the nodes, which spreads their memory, and fills a
+// node that has just joined. It runs on the network thread.
+class Leveller {
+public:
+    Leveller(Placement& placement, LoadBalancer& balancer)
+        : placement_(placement), balancer_(balancer)
+    {}
+
+    /// Levels at regular intervals, for as long as the network runs.
+    void start()
+    {
+        placement_.peers.net().after(levelling_interval.millis(), [this] {
+            level();
+            start();
+        });
+    }
+
+private:
+    void level()
+    {
+        if (!may_rebalance(placement_)) {
+            return;
+        }
+        auto const membership = placement_.membership();
+        auto counts = placement_.chooser.loads();
+        NodeId const self = placement_.lease.holder();
+        auto const reach = placement_.chooser.reach();
+        std::erase_if(counts, [&](auto const& count) {
+            return !membership->is_active(count.first) ||
+                   !membership->find(count.first)->is_serving() ||
+                   (count.first != self && reach->lagging.contains(count.first));
+        });
+        // Grains that are new since the last report do not count, because the others' do not
+        // either.
+        std::int64_t const own = std::min(placement_.hosted.total(), counts[self]);
+        for (auto const& [node, count] : plan_levelling(counts, self, own)) {
+            for (Address const grain :
+                 placement_.next_hosted(cursor_, static_cast<std::size_t>(count))) {
+                if (!balancer_.is_responsible_for(grain)) {
+                    post_to_route(grain, [target = node](Route& route) {
+                        route.request_migration(PlacementReason::rebalance, target);
+                    });
+                }
+            }
+        }
+    }
+
+    Placement& placement_;
+    LoadBalancer& balancer_;
+    std::uint32_t cursor_ = 0;
+};
+
+// The first delay is short, because a grain may also return while a cluster finds its balance.
+constexpr Duration min_departure_delay = seconds(30);
+constexpr Duration max_departure_delay = minutes(60);
+constexpr std::int64_t departure_delay_factor = 4;
+// A grain that is passed around the nodes returns within this time, plus the delays on its way.
+constexpr Duration max_return_time = minutes(5);
 
 } // namespace
 
@@ -448,44 +507,45 @@ std::map<NodeId, std::int64_t> plan_levelling(std::map<NodeId, std::int64_t> con
     return plan;
 }
 
-void Leveller::start()
+bool MigrationBackoff::allows(std::uint32_t grain, Duration now) const
 {
-    placement_.peers.net().after(levelling_interval.millis(), [this] {
-        level();
-        start();
+    auto const found = last_departures_.find(grain);
+    return found == last_departures_.end() || now >= found->second.time + found->second.delay;
+}
+
+void MigrationBackoff::record(std::uint32_t grain, Duration now)
+{
+    auto const [entry, is_first] = last_departures_.try_emplace(grain);
+    Departure& last = entry->second;
+    last.time = now;
+    if (!is_first) {
+        last.delay = std::clamp(last.delay * departure_delay_factor, min_departure_delay,
+                                max_departure_delay);
+    }
+}
+
+void MigrationBackoff::forget_settled(Duration now)
+{
+    std::erase_if(last_departures_, [now](auto const& entry) {
+        Departure const& last = entry.second;
+        return now >= last.time + last.delay * departure_delay_factor + max_return_time;
     });
 }
 
-void Leveller::level()
+struct Rebalancer::Parts {
+    Placement& placement;
+    LoadBalancer balancer{placement};
+    Leveller leveller{placement, balancer};
+};
+
+Rebalancer::Rebalancer(Placement& placement) : parts_(new Parts{placement}) {}
+
+Rebalancer::~Rebalancer() = default;
+
+void Rebalancer::start()
 {
-    if (!may_rebalance(placement_)) {
-        return;
-    }
-    auto const membership = placement_.membership();
-    auto counts = placement_.chooser.loads();
-    NodeId const self = placement_.lease.holder();
-    auto const reach = placement_.chooser.reach();
-    std::erase_if(counts, [&](auto const& count) {
-        return !membership->is_active(count.first) ||
-               !membership->find(count.first)->is_serving() ||
-               (count.first != self && reach->lagging.contains(count.first));
-    });
-    std::int64_t own = 0;
-    for (auto const& [type, count] : placement_.hosted.counts()) {
-        own += count;
-    }
-    // Grains that are new since the last report do not count, because the others' do not either.
-    own = std::min(own, counts[self]);
-    for (auto const& [node, count] : plan_levelling(counts, self, own)) {
-        for (Address const grain :
-             placement_.next_hosted(cursor_, static_cast<std::size_t>(count))) {
-            if (!balancer_.is_responsible_for(grain)) {
-                post_to_route(grain, [target = node](Route& route) {
-                    route.request_migration(PlacementReason::rebalance, target);
-                });
-            }
-        }
-    }
+    parts_->balancer.start();
+    parts_->leveller.start();
 }
 
 } // namespace janus::detail

@@ -66,100 +66,23 @@ private:
     std::map<std::uint32_t, Departure> last_departures_; // by generation
 };
 
-// LoadMeter switches the sampling of one node's turns on and off, and keeps their history. It runs
-// on the network thread.
-class LoadMeter {
-public:
-    explicit LoadMeter(Placement& placement) : placement_(placement) {}
-
-    /// Adds the new samples to the history. Turns are sampled only while the cluster has several
-    /// members and rebalancing is not paused.
-    void update();
-    /// Discards the history, because the placement has changed.
-    void restart();
-
-    LoadHistory& history() { return history_; }
-    NodeLoad node_load() const;
-    /// Returns whether the grain is known to have enough load for the policy to migrate it.
-    bool is_heavy(Address grain) const;
-    /// Returns the time since the runtime started.
-    Duration now() const;
-
-private:
-    void report_saturated_grains();
-
-    Placement& placement_;
-    TurnSamples samples_;
-    LoadHistory history_;
-    Duration updated_at_;
-};
-
-// LoadBalancer migrates grains by load and affinity. A busy node invites another one to an
-// exchange, in which only the inviting node gives grains away. A node takes part in one exchange at
-// a time, so that no other migration spoils the estimate of a gain. It runs on the network thread.
-class LoadBalancer {
-public:
-    /// Registers a frame handler, so the node must not be listening yet.
-    explicit LoadBalancer(Placement& placement);
-    LoadBalancer(LoadBalancer const&) = delete;
-    LoadBalancer& operator=(LoadBalancer const&) = delete;
-
-    /// Measures and rebalances for as long as the network runs.
-    void start();
-    /// Returns whether the Leveller must leave the grain alone, because the two would otherwise
-    /// undo each other's migrations.
-    bool is_responsible_for(Address grain);
-
-private:
-    bool try_prepare_exchange();
-    void invite_next_member();
-    void on_frame(NodeId sender, ExchangeFrame const& frame);
-    void poll();
-    std::function<void()> notifier();
-    Countdown countdown(Duration time);
-
-    PolledTask<> run_as_source();
-    PolledTask<> run_as_target();
-    PolledTask<bool> is_store_fast(Address grain);
-    PolledTask<> migrate(std::vector<Address> grains);
-    std::vector<Address> plan(ExchangeFrame const& acceptance);
-    void end_as_source();
-    void send(ExchangeId exchange, ExchangeFrame frame);
-
-    Placement& placement_;
-    LoadMeter meter_{placement_};
-    MigrationBackoff backoff_;
-    std::optional<PolledTask<>> task_; // the running exchange
-    ExchangeId exchange_;
-    std::optional<ExchangeFrame> end_; // the source's last frame, if this node is the target
-    std::uint64_t invitations_ = 0;
-    Duration next_invitation_at_;
-    Duration busy_until_;     // until then, this node or another one counts as busy
-    double shifted_load_ = 0; // what this node has given away since its history began
-};
-
 /// Returns how many grains a node that hosts `own` grains should give to each other node now.
 /// `counts` has what all nodes have last reported, including the node `self`. It is pure.
 std::map<NodeId, std::int64_t> plan_levelling(std::map<NodeId, std::int64_t> const& counts,
                                               NodeId self, std::int64_t own);
 
-// Leveller evens out the number of grains on the nodes, which spreads their memory, and fills a
-// node that has just joined. It runs on the network thread.
-class Leveller {
+/// Runs the LoadBalancer and the Leveller of one member, on the network thread.
+class Rebalancer {
 public:
-    Leveller(Placement& placement, LoadBalancer& balancer)
-        : placement_(placement), balancer_(balancer)
-    {}
-
-    /// Levels at regular intervals, for as long as the network runs.
+    /// Registers a frame handler, so the node must not be listening yet.
+    explicit Rebalancer(Placement& placement);
+    ~Rebalancer();
+    /// Measures and rebalances for as long as the network runs.
     void start();
 
 private:
-    void level();
-
-    Placement& placement_;
-    LoadBalancer& balancer_;
-    std::uint32_t cursor_ = 0;
+    struct Parts;
+    std::unique_ptr<Parts> const parts_;
 };
 
 } // namespace janus::detail

@@ -65,6 +65,35 @@ NoNode explain_no_node(MembershipView const& membership, NodeChoice const& choic
                         subject, type.signature, offers)};
 }
 
+// This is longer than the cluster needs to evict a dead node, so that the log names the real cause.
+constexpr Duration spawn_timeout = seconds(10);
+
+// Cancelling or stopping the caller cuts this wait short.
+constexpr Waiter spawn_report_wait{
+    .ready = nullptr, .cancellable = true, .waits_for = WaitsFor::others};
+
+Address report_failed_spawn(Runtime& runtime, ActorType const& type, std::string_view reason)
+{
+    runtime.log().write(LogLevel::error,
+                        fmt::format("cannot spawn {}: {}", shown_name(type.kind->name), reason));
+    return {};
+}
+
+std::string_view spawn_failure_text(StartProgress::End end)
+{
+    switch (end) {
+    case StartProgress::End::exited:
+        return "did not get readable arguments; the log of one of the two nodes has the reason";
+    case StartProgress::End::node_lost:
+        return "was lost before it responded";
+    case StartProgress::End::refused:
+        return "is draining";
+    case StartProgress::End::none:
+        break;
+    }
+    return "has not responded in time";
+}
+
 } // namespace
 
 ChosenNode choose_node(Runtime& runtime, NodeChoice const& choice, ActorType const& type,
@@ -110,42 +139,8 @@ ChosenNode choose_node(Runtime& runtime, NodeChoice const& choice, ActorType con
     return chosen(best[(self + own->count_actor_start()) % best.size()]);
 }
 
-namespace {
-
-// Implements `spawn Worker(…), node: …`, which yields a direct reference to the new actor.
-
-// This is longer than the cluster needs to evict a dead node, so that the log names the real cause.
-constexpr Duration spawn_timeout = seconds(10);
-
-// Cancelling or stopping the caller cuts this wait short.
-constexpr Waiter spawn_report_wait{
-    .ready = nullptr, .cancellable = true, .waits_for = WaitsFor::others};
-
-Address report_failed_spawn(Runtime& runtime, ActorType const& type, std::string_view reason)
-{
-    runtime.log().write(LogLevel::error,
-                        fmt::format("cannot spawn {}: {}", shown_name(type.kind->name), reason));
-    return {};
-}
-
-std::string_view spawn_failure_text(StartProgress::End end)
-{
-    switch (end) {
-    case StartProgress::End::exited:
-        return "did not get readable arguments; the log of one of the two nodes has the reason";
-    case StartProgress::End::node_lost:
-        return "was lost before it responded";
-    case StartProgress::End::refused:
-        return "is draining";
-    case StartProgress::End::none:
-        break;
-    }
-    return "has not responded in time";
-}
-
-} // namespace
-
-// Only a refused request is repeated, because after any other failure the actor may have run.
+// Implements `spawn Worker(…), node: …`, which yields a direct reference to the new actor. Only a
+// refused request is repeated, because after any other failure the actor may have run.
 Task<Address> spawn_remote(NodeChoice node, ActorType const& type, ActorArguments arguments)
 {
     require(Pledge::actor_spawn);

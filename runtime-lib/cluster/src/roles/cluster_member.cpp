@@ -26,112 +26,145 @@ void notify_watcher(ActorRef<ClusterEvent> const& watcher, auto event)
 
 } // namespace
 
-template <class Event> void ClusterWatchers::tell_all(Event const& event) const
-{
-    for (ActorRef<ClusterEvent> const& watcher : watchers_) {
-        notify_watcher(watcher, event);
-    }
-}
-
-void ClusterWatchers::add(ActorRef<ClusterEvent> const& actor, MembershipView const& view)
-{
-    std::erase_if(watchers_,
-                  [&](auto const& known) { return known == actor || !known.is_alive(); });
-    watchers_.push_back(actor);
-    for (Member const& member : view.members) {
-        if (member.status == Member::active) {
-            notify_watcher(actor, ClusterEvent::Up{member.name});
-        }
-        if (member.status == Member::active && member.is_draining) {
-            notify_watcher(actor, ClusterEvent::Draining{member.name});
-        }
-    }
-}
-
-void ClusterWatchers::on_view_changed(ViewChange const& change)
-{
-    std::erase_if(watchers_, [](auto const& watcher) { return !watcher.is_alive(); });
-    NodeId const active_self = change.after.is_active(change.self) ? change.self : 0;
-    if (active_self_ != 0 && active_self_ != active_self) {
-        cut_self_ = active_self_;
-        tell_all(ClusterEvent::Cut{});
-    }
-    active_self_ = active_self;
-    for (Member const& member : change.changed_members()) {
-        bool const was_active = change.before.is_active(member.id);
-        if (member.id == cut_self_) {
-            continue;
-        }
-        if (member.status == Member::active && !was_active) {
-            tell_all(ClusterEvent::Up{member.name});
-        }
-        if (member.status == Member::active && member.is_draining) {
-            tell_all(ClusterEvent::Draining{member.name});
-        } else if (was_active && !member.is_live()) {
-            tell_all(ClusterEvent::Down{member.name, String(member.reason_text())});
+// ClusterWatchers sends the events of `cluster.watch` to the actors that have subscribed. It runs
+// on the network thread.
+class ClusterWatchers final : public MembershipListener {
+public:
+    // Subscribes the actor, and sends it `Up` for each active member of `view`.
+    void add(ActorRef<ClusterEvent> const& actor, MembershipView const& view)
+    {
+        std::erase_if(watchers_,
+                      [&](auto const& known) { return known == actor || !known.is_alive(); });
+        watchers_.push_back(actor);
+        for (Member const& member : view.members) {
+            if (member.status == Member::active) {
+                notify_watcher(actor, ClusterEvent::Up{member.name});
+            }
+            if (member.status == Member::active && member.is_draining) {
+                notify_watcher(actor, ClusterEvent::Draining{member.name});
+            }
         }
     }
-}
 
-String MembershipLog::own_name()
-{
-    LockGuard const guard(lock_);
-    return own_name_;
-}
+    void remove(ActorRef<ClusterEvent> const& actor) { std::erase(watchers_, actor); }
 
-std::string MembershipLog::refusal()
-{
-    LockGuard const guard(lock_);
-    return refusal_;
-}
-
-// The first refusal is not logged, because it ends the program with the same text.
-void MembershipLog::on_join_refused(std::string const& why)
-{
-    LockGuard const guard(lock_);
-    if (std::exchange(refusal_, why) != why && !own_name_.is_empty()) {
-        runtime_.log().write(LogLevel::error, fmt::format("cluster: cannot rejoin: {}", why));
+    void on_view_changed(ViewChange const& change) override
+    {
+        std::erase_if(watchers_, [](auto const& watcher) { return !watcher.is_alive(); });
+        NodeId const active_self = change.after.is_active(change.self) ? change.self : 0;
+        if (active_self_ != 0 && active_self_ != active_self) {
+            cut_self_ = active_self_;
+            tell_all(ClusterEvent::Cut{});
+        }
+        active_self_ = active_self;
+        for (Member const& member : change.changed_members()) {
+            bool const was_active = change.before.is_active(member.id);
+            if (member.id == cut_self_) {
+                continue;
+            }
+            if (member.status == Member::active && !was_active) {
+                tell_all(ClusterEvent::Up{member.name});
+            }
+            if (member.status == Member::active && member.is_draining) {
+                tell_all(ClusterEvent::Draining{member.name});
+            } else if (was_active && !member.is_live()) {
+                tell_all(ClusterEvent::Down{member.name, String(member.reason_text())});
+            }
+        }
     }
-}
 
-void MembershipLog::on_view_changed(ViewChange const& change)
-{
-    if (Member const* const self = change.after.find(change.self)) {
+private:
+    template <class Event> void tell_all(Event const& event) const
+    {
+        for (ActorRef<ClusterEvent> const& watcher : watchers_) {
+            notify_watcher(watcher, event);
+        }
+    }
+
+    std::vector<ActorRef<ClusterEvent>> watchers_;
+    NodeId active_self_ = 0; // this node's id, while watchers know it as an active member
+    NodeId cut_self_ = 0;    // the former id for which they have received `Cut`
+};
+
+// MembershipLog reports the changes of the membership in the log and the metrics. It also keeps the
+// node's name and the reason why it cannot join, which any thread may read.
+class MembershipLog final : public MembershipListener {
+public:
+    // Routine changes, such as a node that joins, are logged at `routine_level`.
+    MembershipLog(Runtime& runtime, LogLevel routine_level)
+        : runtime_(runtime), routine_level_(routine_level)
+    {}
+
+    // Returns the name under which this node was last listed, or an empty string.
+    String own_name()
+    {
         LockGuard const guard(lock_);
-        own_name_ = self->name;
+        return own_name_;
     }
-    for (Member const& member : change.changed_members()) {
-        announce(member, change);
-    }
-    runtime_.get<ClusterMetrics>().view_version.set(static_cast<double>(change.after.view));
-    for (std::string_view const status : {"joining", "starting", "active", "draining"}) {
-        auto const count = std::ranges::count(change.after.members, status, &Member::status_text);
-        runtime_.get<ClusterMetrics>().members.set(static_cast<double>(count), status);
-    }
-}
 
-// A member that is seen for the first time is reported as "listed" and not as "up", because it may
-// have died long ago.
-void MembershipLog::announce(Member const& member, ViewChange const& change)
-{
-    auto const log = [&](LogLevel level, std::string_view what) {
-        runtime_.log().write(level, fmt::format("cluster: {} '{}' {}",
-                                                member.id == change.self ? "this node" : "node",
-                                                member.name.view(), what));
-    };
-    if (member.status == Member::dead) {
-        runtime_.get<ClusterMetrics>().evictions.increment(member.reason_text());
-        log(LogLevel::warning, fmt::format("is declared dead by {}", member.reason_text()));
-    } else if (member.status == Member::left) {
-        log(routine_level_, member.has_failed_to_join() ? "could not join" : "has left");
-    } else if (member.status == Member::active && member.is_draining) {
-        log(routine_level_, "is draining");
-    } else if (member.status == Member::active) {
-        bool const is_first_sight = change.before.find(member.id) == nullptr;
-        log(routine_level_,
-            fmt::format("is {} at {}", is_first_sight ? "listed" : "up", member.address.view()));
+    // Returns the reason and the hint with which this node was last refused, or an empty string.
+    std::string refusal()
+    {
+        LockGuard const guard(lock_);
+        return refusal_;
     }
-}
+
+    void on_view_changed(ViewChange const& change) override
+    {
+        if (Member const* const self = change.after.find(change.self)) {
+            LockGuard const guard(lock_);
+            own_name_ = self->name;
+        }
+        for (Member const& member : change.changed_members()) {
+            announce(member, change);
+        }
+        runtime_.get<ClusterMetrics>().view_version.set(static_cast<double>(change.after.view));
+        for (std::string_view const status : {"joining", "starting", "active", "draining"}) {
+            auto const count =
+                std::ranges::count(change.after.members, status, &Member::status_text);
+            runtime_.get<ClusterMetrics>().members.set(static_cast<double>(count), status);
+        }
+    }
+
+    // The first refusal is not logged, because it ends the program with the same text.
+    void on_join_refused(std::string const& why) override
+    {
+        LockGuard const guard(lock_);
+        if (std::exchange(refusal_, why) != why && !own_name_.is_empty()) {
+            runtime_.log().write(LogLevel::error, fmt::format("cluster: cannot rejoin: {}", why));
+        }
+    }
+
+private:
+    // A member that is seen for the first time is reported as "listed" and not as "up", because it
+    // may have died long ago.
+    void announce(Member const& member, ViewChange const& change)
+    {
+        auto const log = [&](LogLevel level, std::string_view what) {
+            runtime_.log().write(level, fmt::format("cluster: {} '{}' {}",
+                                                    member.id == change.self ? "this node" : "node",
+                                                    member.name.view(), what));
+        };
+        if (member.status == Member::dead) {
+            runtime_.get<ClusterMetrics>().evictions.increment(member.reason_text());
+            log(LogLevel::warning, fmt::format("is declared dead by {}", member.reason_text()));
+        } else if (member.status == Member::left) {
+            log(routine_level_, member.has_failed_to_join() ? "could not join" : "has left");
+        } else if (member.status == Member::active && member.is_draining) {
+            log(routine_level_, "is draining");
+        } else if (member.status == Member::active) {
+            bool const is_first_sight = change.before.find(member.id) == nullptr;
+            log(routine_level_, fmt::format("is {} at {}", is_first_sight ? "listed" : "up",
+                                            member.address.view()));
+        }
+    }
+
+    Runtime& runtime_;
+    LogLevel const routine_level_;
+    Lock lock_;
+    String own_name_;
+    std::string refusal_;
+};
 
 ClusterMember::ClusterMember(Options const& options, Net* net, Clock& clock, GrainHost& host)
     : options_(options), runtime_(host.runtime()), clock_(clock),
@@ -142,7 +175,9 @@ ClusterMember::ClusterMember(Options const& options, Net* net, Clock& clock, Gra
       lease_(clock), peers_(runtime_, network_.net(), options.cluster.name),
       placement_(host, peers_, lease_), drain_(placement_), operator_commands_(placement_),
       // In a simulation, routine lines would only bury the program's own output.
-      log_(runtime_, network_.is_simulated() ? LogLevel::debug : LogLevel::info)
+      log_(std::make_unique<MembershipLog>(runtime_, network_.is_simulated() ? LogLevel::debug
+                                                                             : LogLevel::info)),
+      watchers_(std::make_unique<ClusterWatchers>())
 {}
 
 ClusterMember::~ClusterMember() = default;
@@ -173,17 +208,16 @@ void ClusterMember::start(std::vector<MemberExtension*> extensions)
             options_.cluster.store_grace_period,
             {[this] { return report(); }, [this] { return reach_.monitor.has_first_results(); }}},
         store, peers_, clock_, lease_);
-    membership_->add_listener(log_);
+    membership_->add_listener(*log_);
     membership_->add_listener(*this);
     membership_->add_listener(sessions_);
-    membership_->add_listener(watchers_);
+    membership_->add_listener(*watchers_);
     for (MemberExtension* const extension : extensions_) {
         membership_->add_listener(*extension);
     }
     network_.net().after(0, [this] {
         membership_->start();
-        balancer_.start();
-        leveller_.start();
+        rebalancer_.start();
     });
 }
 
@@ -194,7 +228,7 @@ void ClusterMember::wait_until_joined()
         if (life_.is_ending && !placement_.membership()->is_active(lease_.holder())) {
             throw ClusterError("the node was stopped before it had joined the cluster");
         }
-        if (std::string const refusal = log_.refusal(); !refusal.empty()) {
+        if (std::string const refusal = log_->refusal(); !refusal.empty()) {
             throw ClusterError(
                 fmt::format("cannot join the cluster '{}': {}", peers_.cluster(), refusal));
         }
@@ -297,6 +331,11 @@ void ClusterMember::disconnect()
     lease_.revoke();
 }
 
+String ClusterMember::name()
+{
+    return log_->own_name();
+}
+
 std::string ClusterMember::describe(NodeId node)
 {
     auto const membership = placement_.membership();
@@ -307,9 +346,7 @@ std::string ClusterMember::describe(NodeId node)
 // Without a holder of the lease, only hibernating grains are left, and these are lost already.
 bool ClusterMember::has_grains()
 {
-    return lease_.holder() != 0 &&
-           std::ranges::any_of(placement_.hosted.counts(),
-                               [](auto const& count) { return count.second != 0; });
+    return lease_.holder() != 0 && placement_.hosted.total() != 0;
 }
 
 std::string ClusterMember::readiness_problem()
@@ -338,14 +375,14 @@ void ClusterMember::add_watcher(ActorRef<ClusterEvent> const& actor)
 {
     runtime_.begin_pending();
     network_.net().after(0, [this, actor] {
-        watchers_.add(actor, *placement_.membership());
+        watchers_->add(actor, *placement_.membership());
         runtime_.end_pending();
     });
 }
 
 void ClusterMember::remove_watcher(ActorRef<ClusterEvent> const& actor)
 {
-    network_.net().after(0, [this, actor] { watchers_.remove(actor); });
+    network_.net().after(0, [this, actor] { watchers_->remove(actor); });
 }
 
 // The peers are updated before the placement, because routes send to a member as soon as they see

@@ -20,49 +20,8 @@
 
 namespace janus::detail {
 
-// ClusterWatchers sends the events of `cluster.watch` to the actors that have subscribed. It runs
-// on the network thread.
-class ClusterWatchers final : public MembershipListener {
-public:
-    // Subscribes the actor, and sends it `Up` for each active member of `view`.
-    void add(ActorRef<ClusterEvent> const& actor, MembershipView const& view);
-    void remove(ActorRef<ClusterEvent> const& actor) { std::erase(watchers_, actor); }
-    void on_view_changed(ViewChange const& change) override;
-
-private:
-    template <class Event> void tell_all(Event const& event) const;
-
-    std::vector<ActorRef<ClusterEvent>> watchers_;
-    NodeId active_self_ = 0; // this node's id, while watchers know it as an active member
-    NodeId cut_self_ = 0;    // the former id for which they have received `Cut`
-};
-
-// MembershipLog reports the changes of the membership in the log and the metrics. It also keeps the
-// node's name and the reason why it cannot join, which any thread may read.
-class MembershipLog final : public MembershipListener {
-public:
-    // Routine changes, such as a node that joins, are logged at `routine_level`.
-    MembershipLog(Runtime& runtime, LogLevel routine_level)
-        : runtime_(runtime), routine_level_(routine_level)
-    {}
-
-    // Returns the name under which this node was last listed, or an empty string.
-    String own_name();
-    // Returns the reason and the hint with which this node was last refused, or an empty string.
-    std::string refusal();
-
-    void on_view_changed(ViewChange const& change) override;
-    void on_join_refused(std::string const& why) override;
-
-private:
-    void announce(Member const& member, ViewChange const& change);
-
-    Runtime& runtime_;
-    LogLevel const routine_level_;
-    Lock lock_;
-    String own_name_;
-    std::string refusal_;
-};
+class ClusterWatchers;
+class MembershipLog;
 
 // ClusterMember combines the parts that a node has only under `--cluster`: network, peers,
 // membership and placement. It outlives the node's runtime. Its public members may be called on any
@@ -101,7 +60,7 @@ public:
     bool has_grains_without_lease() { return !lease_.is_held() && has_grains(); }
     // Returns why the node is not ready, or an empty string if it is ready.
     std::string readiness_problem();
-    String name() { return log_.own_name(); }
+    String name();
     void add_watcher(ActorRef<ClusterEvent> const& actor);
     void remove_watcher(ActorRef<ClusterEvent> const& actor);
     // Returns how often it has been called before, so that nodes can be chosen in turn.
@@ -152,11 +111,10 @@ private:
     std::vector<MemberExtension*> extensions_;
     Drain drain_;
     Reach reach_{placement_, [this] { membership_->give_up_rows(); }};
-    LoadBalancer balancer_{placement_};
-    Leveller leveller_{placement_, balancer_};
+    Rebalancer rebalancer_{placement_};
     OperatorCommands operator_commands_;
-    MembershipLog log_;
-    ClusterWatchers watchers_;
+    std::unique_ptr<MembershipLog> const log_;
+    std::unique_ptr<ClusterWatchers> const watchers_;
     std::unique_ptr<Membership> membership_;
 
     LifeCycle life_;

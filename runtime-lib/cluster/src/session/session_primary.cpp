@@ -21,6 +21,19 @@ namespace {
 // A claim that the store has failed is not repeated, but the takeover begins again after this time.
 constexpr Duration failed_claim_delay = milliseconds(50);
 
+// A node keeps its copies when it is evicted, and usually rejoins within this time.
+constexpr Duration rejoin_time = seconds(10);
+// A node that has given up its id is known to run. This covers one attempt to join that fails.
+constexpr Duration announced_rejoin_time = seconds(30);
+
+// A lease that has lapsed wakes no session when it returns.
+constexpr Duration lease_check_interval = milliseconds(50);
+// A takeover fails if another node has claimed the row meanwhile, or if the store refuses the row.
+constexpr Duration takeover_retry_delay = milliseconds(50);
+// The next host of a migrating grain usually takes the session within this time, so that a draining
+// node need not hand it over.
+constexpr Duration handover_delay = milliseconds(300);
+
 } // namespace
 
 StoreKey SessionRow::store_key(SessionKey key)
@@ -128,15 +141,6 @@ void SessionRow::release()
 {
     context_.placement.host.release(store_key(key_));
 }
-
-namespace {
-
-// A node keeps its copies when it is evicted, and usually rejoins within this time.
-constexpr Duration rejoin_time = seconds(10);
-// A node that has given up its id is known to run. This covers one attempt to join that fails.
-constexpr Duration announced_rejoin_time = seconds(30);
-
-} // namespace
 
 void SessionCopies::begin_request()
 {
@@ -298,18 +302,6 @@ bool SessionCopies::may_rejoin(NodeId node) const
     Duration const wait = is_expected ? announced_rejoin_time : rejoin_time;
     return may_be_running && context_.now() < context_.inbox.last_eviction.load() + wait;
 }
-
-namespace {
-
-// A lease that has lapsed wakes no session when it returns.
-constexpr Duration lease_check_interval = milliseconds(50);
-// A takeover fails if another node has claimed the row meanwhile, or if the store refuses the row.
-constexpr Duration takeover_retry_delay = milliseconds(50);
-// The next host of a migrating grain usually takes the session within this time, so that a draining
-// node need not hand it over.
-constexpr Duration handover_delay = milliseconds(300);
-
-} // namespace
 
 SessionPrimary::SessionPrimary(SessionContext& context, SessionKey const& key)
     : context_(context), key_(key), self_(context.placement.lease.holder()),

@@ -19,6 +19,32 @@ constexpr Duration draining_scan_interval = milliseconds(100);
 // at about 1 % of a core.
 constexpr Duration quiet_pause_per_session = microseconds(200);
 
+// The replica through which one activation of a grain writes its session.
+class OpenSession final : public Replica {
+public:
+    OpenSession(SessionInbox& inbox, SessionKey key, std::uint64_t user)
+        : inbox_(inbox), key_(std::move(key)), user_(user)
+    {}
+    ~OpenSession() override
+    {
+        inbox_.post(
+            [key = key_, user = user_](SessionService& service) { service.close(key, user); });
+    }
+
+    void write(ReplicaWrite write, Done done) override
+    {
+        inbox_.post([key = key_, user = user_, bytes = Bytes(write.bytes),
+                     done = std::move(done)](SessionService& service) mutable {
+            service.write(key, user, std::move(bytes), std::move(done));
+        });
+    }
+
+private:
+    SessionInbox& inbox_;
+    SessionKey const key_;
+    std::uint64_t const user_;
+};
+
 } // namespace
 
 SessionService::SessionService(Cell& cell, Placement& placement, SessionInbox& inbox)
@@ -298,36 +324,6 @@ bool SessionService::may_leave() const
         return primary != nullptr && primary->is_in_use() && primary->has_backup();
     });
 }
-
-namespace {
-
-// The replica through which one activation of a grain writes its session.
-class OpenSession final : public Replica {
-public:
-    OpenSession(SessionInbox& inbox, SessionKey key, std::uint64_t user)
-        : inbox_(inbox), key_(std::move(key)), user_(user)
-    {}
-    ~OpenSession() override
-    {
-        inbox_.post(
-            [key = key_, user = user_](SessionService& service) { service.close(key, user); });
-    }
-
-    void write(ReplicaWrite write, Done done) override
-    {
-        inbox_.post([key = key_, user = user_, bytes = Bytes(write.bytes),
-                     done = std::move(done)](SessionService& service) mutable {
-            service.write(key, user, std::move(bytes), std::move(done));
-        });
-    }
-
-private:
-    SessionInbox& inbox_;
-    SessionKey const key_;
-    std::uint64_t const user_;
-};
-
-} // namespace
 
 SessionKey session_key_of(GrainContext const& grain)
 {

@@ -24,6 +24,25 @@ void end_start(StartProgress& progress, StartProgress::End end, ExitReason reaso
     wake(progress.waiter);
 }
 
+void post_halt(Address child, ExitReason reason, std::int64_t due_ms)
+{
+    auto signal = std::make_unique<Signal>(Signal::Kind::halt);
+    signal->reason = std::move(reason);
+    signal->due = due_ms;
+    post_signal(child, std::move(signal));
+}
+
+// The phase is checked in the child's own turn, because a stop request in the mailbox of a child
+// that has just crashed would stop its next incarnation.
+void stop_unless_down(Address child, ExitReason const& reason)
+{
+    post_call(child, make_call([reason](Cell& cell) {
+                  if (cell.phase.load(std::memory_order_relaxed) != Phase::down) {
+                      post_stop(address_of(cell), reason);
+                  }
+              }));
+}
+
 } // namespace
 
 void RemoteStarts::start(std::shared_ptr<StartProgress> progress, ActorType const& type,
@@ -113,29 +132,6 @@ void RemoteStarts::on_node_lost()
         end_start(*progress, StartProgress::End::node_lost);
     }
 }
-
-namespace {
-
-void post_halt(Address child, ExitReason reason, std::int64_t due_ms)
-{
-    auto signal = std::make_unique<Signal>(Signal::Kind::halt);
-    signal->reason = std::move(reason);
-    signal->due = due_ms;
-    post_signal(child, std::move(signal));
-}
-
-// The phase is checked in the child's own turn, because a stop request in the mailbox of a child
-// that has just crashed would stop its next incarnation.
-void stop_unless_down(Address child, ExitReason const& reason)
-{
-    post_call(child, make_call([reason](Cell& cell) {
-                  if (cell.phase.load(std::memory_order_relaxed) != Phase::down) {
-                      post_stop(address_of(cell), reason);
-                  }
-              }));
-}
-
-} // namespace
 
 void construct_by_type(Cell& cell, ActorType const& type, ActorArguments const& arguments)
 {

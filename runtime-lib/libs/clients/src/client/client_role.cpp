@@ -45,7 +45,7 @@
 
 namespace janus::detail {
 
-class NodeConnection;
+namespace {
 
 /// A client's link to one node. Once it is lost, a new link to that node takes its place.
 struct GatewayLink {
@@ -69,6 +69,11 @@ struct GatewayLink {
     bool is_released = false; ///< A ReleaseFrame has been sent. Only the Connector uses it.
 };
 
+bool is_usable_entry(std::pair<NodeId const, std::shared_ptr<GatewayLink>> const& entry)
+{
+    return entry.second->is_usable();
+}
+
 // Gateways holds a client's links to the nodes, and opens the routes that send through them. The
 // Connector adds and removes the links. It is thread-safe.
 class Gateways final : public GrainRoutes {
@@ -84,21 +89,104 @@ public:
     OwnerKind kind_of_owner(std::uint64_t) override { return OwnerKind::live_member; }
 
     /// Returns the link to the node, or null.
-    LinkPointer find(NodeId node) const;
-    bool has_usable_link_to(NodeId node) const;
-    bool has_usable_link() const;
+    LinkPointer find(NodeId node) const
+    {
+        LockGuard const guard(lock_);
+        auto const found = links_.find(node);
+        return found != links_.end() ? found->second : nullptr;
+    }
+
+    bool has_usable_link_to(NodeId node) const
+    {
+        LinkPointer const link = find(node);
+        return link != nullptr && link->is_usable();
+    }
+
+    bool has_usable_link() const
+    {
+        LockGuard const guard(lock_);
+        return std::ranges::any_of(links_, &is_usable_entry);
+    }
+
     /// Returns the link to `preferred` if it is usable, else the next usable link, else null.
-    LinkPointer choose(NodeId preferred);
-    std::vector<LinkPointer> all() const;
+    LinkPointer choose(NodeId preferred)
+    {
+        LockGuard const guard(lock_);
+        auto found = links_.find(preferred);
+        if (found != links_.end() && is_usable_entry(*found)) {
+            return found->second;
+        }
+        found = std::find_if(links_.upper_bound(last_chosen_), links_.end(), &is_usable_entry);
+        if (found == links_.end()) {
+            found = std::ranges::find_if(links_, &is_usable_entry);
+        }
+        if (found == links_.end()) {
+            return nullptr;
+        }
+        last_chosen_ = found->first;
+        return found->second;
+    }
+
+    std::vector<LinkPointer> all() const
+    {
+        LockGuard const guard(lock_);
+        std::vector<LinkPointer> links;
+        for (auto const& [node, link] : links_) {
+            links.push_back(link);
+        }
+        return links;
+    }
 
     /// Starts a link to the node, or changes the address that its link dials. If `connection` is
     /// not null, it leads to that node, and the link takes over its stream.
-    void dial(NodeId node, std::string const& address, NodeConnection* connection = nullptr);
-    void remove(NodeId node);
+    void dial(NodeId node, std::string const& address, NodeConnection* connection = nullptr)
+    {
+        LockGuard const guard(lock_);
+        LinkPointer& link = links_[node];
+        if (link == nullptr) {
+            peers.directory().forget_if_lost(node);
+            link = std::make_shared<GatewayLink>(node, peers.directory().of(node).handle);
+        }
+        LinkConnection given{nullptr, peers.new_number()};
+        if (connection != nullptr) {
+            given.stream =
+                connection->release(std::bind_front(&post_bytes, link->peer, given.number));
+        }
+        link->peer.peer->expect_joined();
+        link->peer.post([address, moved = std::move(given)](Peer& peer) mutable {
+            if (moved.stream != nullptr) {
+                peer.link().adopt(std::move(moved));
+            }
+            peer.joined(address);
+        });
+    }
+
+    void remove(NodeId node)
+    {
+        LockGuard const guard(lock_);
+        links_.erase(node);
+    }
 
     /// Returns the last status that a serving node has sent.
-    StatusFrame status() const;
-    void on_status(NodeId sender, StatusFrame status);
+    StatusFrame status() const
+    {
+        LockGuard const guard(lock_);
+        return status_;
+    }
+
+    // A node without a lease may be cut off from the others, so its list of members is ignored.
+    void on_status(NodeId sender, StatusFrame status)
+    {
+        LockGuard const guard(lock_);
+        if (auto const link = links_.find(sender); link != links_.end()) {
+            link->second->is_draining = status.is_draining;
+            link->second->accepts_find = status.accepts_find;
+            link->second->is_serving = status.is_serving;
+        }
+        if (status.is_serving) {
+            status_ = std::move(status);
+        }
+    }
 
     Peers& peers;
 
@@ -108,6 +196,43 @@ private:
     NodeId last_chosen_ = 0;
     StatusFrame status_;
 };
+
+/// Lets the code of a client ask its nodes whether a grain exists.
+class GatewayPresence final : public RemotePresence {
+public:
+    /// Registers its frame, so it must be constructed before the client connects.
+    explicit GatewayPresence(Gateways& gateways) : gateways_(gateways)
+    {
+        gateways.peers.frames().add<FoundFrame>(
+            [](Peer& peer, FoundFrame frame) { peer.calls().frames().on_reply(frame); });
+    }
+
+    void find_presence(GrainType const& type, std::string key, PresenceFound done) override
+    {
+        Gateways::LinkPointer const link = gateways_.choose(0);
+        if (link == nullptr || !link->accepts_find) {
+            return done(link == nullptr ? GrainPresence::unknown : GrainPresence::possible);
+        }
+        auto const on_reply = [done](Result<FoundFrame> reply) {
+            done(reply.is_ok() ? static_cast<GrainPresence>(reply->presence)
+                               : GrainPresence::unknown);
+        };
+        gateways_.peers.call<FoundFrame>(link->node,
+                                         FindFrame{String(type.name), Bytes(std::string_view(key))},
+                                         default_ask_timeout, on_reply);
+    }
+
+private:
+    Gateways& gateways_;
+};
+
+// A grain that is in use is located this often. After a migration, its messages take an extra hop
+// for at most this long.
+constexpr Duration locate_interval = seconds(2);
+
+// Each LocateFrame counts towards the node's limit on open requests, most of which is for asks.
+constexpr std::size_t max_open_locates = max_client_requests / 4;
+constexpr Duration locate_retry_delay = milliseconds(100);
 
 // ClientRoute forwards a client's messages for one grain to a node. Any node will do, but the route
 // changes to the grain's host as soon as it can, to save a hop. It changes nodes only after the
@@ -119,9 +244,57 @@ public:
         : gateways_(gateways), grain_(grain), locate_timer_(grain.cell()), idle_timer_(grain.cell())
     {}
 
-    Place locate(bool is_wanted) override;
-    bool try_release_cell() override;
-    void on_control(GrainControl const& control) override;
+    // The Connector wakes every grain's cell when a link changes.
+    Place locate(bool is_wanted) override
+    {
+        refuse_commands(is_wanted);
+        // This is read once. A message that arrives later must not wait for a link that nobody
+        // sought.
+        bool const needs_link = is_needed();
+        if (!try_choose_link(needs_link)) {
+            return needs_link ? Place::unknown : Place::elsewhere;
+        }
+        bool has_forwarded_all = true;
+        if (has_message(grain_.cell())) {
+            via_->has_sent = was_used_ = true;
+            has_forwarded_all = forward_mailbox(grain_.cell(), address_on_link());
+        }
+        confirm_when_due();
+        return has_forwarded_all ? Place::elsewhere : Place::unknown;
+    }
+
+    bool try_release_cell() override
+    {
+        if (!is_settled() || is_needed()) {
+            return false;
+        }
+        GrainHost& host = grain_.host();
+        if (host_ != 0 && (!idle_timer_.take_fired() || std::exchange(was_used_, false))) {
+            idle_timer_.start(host.cell_count() > ClusterThresholds::max_idle_routes.as_signed()
+                                  ? seconds(1)
+                                  : RouteContext::retention_time);
+            return false;
+        }
+        return host.try_release(grain_.cell());
+    }
+
+    void on_control(GrainControl const& control) override
+    {
+        if (control.kind != GrainControl::reply) {
+            return report_unsupported();
+        }
+        if (via_ && via_->locating && control.exchange == via_->locate_number) {
+            via_->locating.reset();
+            host_ = control.node;
+            if (host_ == 0 && via_->only_confirms) {
+                return; // a query that has arrived since then needs a frame of its own
+            }
+            for (Reply<NodeId>& query : std::exchange(host_queries_, {})) {
+                reply_at_once(query, host_);
+            }
+        }
+    }
+
     void ended(ExitReason const&) override { report_unsupported(); }
     bool try_give_up_row(bool) override { return false; }
     bool expects_messages() const override { return false; }
@@ -161,16 +334,97 @@ private:
         bool only_confirms = false; // see LocateFrame
     };
 
-    [[noreturn]] static void never_active();
+    [[noreturn]] static void never_active()
+    {
+        assertion_failed("a client activates no grain", __FILE__, __LINE__);
+    }
 
-    bool is_needed() const;
-    bool try_choose_link(bool needs_link);
-    bool should_change_link() const;
-    void confirm_when_due();
-    void send_locate();
-    Address address_on_link() const;
-    void refuse_commands(bool is_activation_wanted);
-    void report_unsupported() const;
+    bool is_needed() const { return has_message(grain_.cell()) || !host_queries_.empty(); }
+
+    // Returns whether messages may be sent through `via_` now. A new link is checked again after it
+    // has been counted as used, because the Connector may have released it in between.
+    bool try_choose_link(bool needs_link)
+    {
+        while (!via_ || should_change_link()) {
+            if (via_ && !via_->is_confirmed() && !via_->link->is_lost()) {
+                send_locate();
+                return false;
+            }
+            via_.reset();
+            Gateways::LinkPointer link = needs_link ? gateways_.choose(host_) : nullptr;
+            if (link == nullptr) {
+                return false;
+            }
+            host_ = link->node == host_ ? host_ : 0;
+            via_.emplace(std::move(link));
+        }
+        return true;
+    }
+
+    bool should_change_link() const
+    {
+        return !via_->link->is_usable() ||
+               (host_ != via_->link->node && gateways_.has_usable_link_to(host_));
+    }
+
+    void confirm_when_due()
+    {
+        bool const is_due = locate_timer_.take_fired() || host_ == 0;
+        if (!host_queries_.empty() || (via_->has_sent && is_due)) {
+            send_locate();
+        } else if (via_->has_sent) {
+            locate_timer_.start(locate_interval);
+        }
+    }
+
+    void send_locate()
+    {
+        if (via_->locating) {
+            return;
+        }
+        locate_timer_.stop();
+        if (via_->link->locates.count() >= max_open_locates) {
+            return locate_timer_.start(locate_retry_delay);
+        }
+        via_->has_sent = false;
+        via_->locating.emplace(via_->link->locates);
+        via_->locate_number = gateways_.peers.new_number();
+        via_->only_confirms = host_queries_.empty();
+        via_->link->peer.post([grain = address_on_link(), number = via_->locate_number,
+                               only_confirms = via_->only_confirms](Peer& peer) {
+            LocateFrame const frame{peer.context().references.name_of(grain), number,
+                                    only_confirms};
+            peer.send_frame(grain, to_frame(frame));
+        });
+    }
+
+    Address address_on_link() const
+    {
+        Address there = address_of(grain_.cell());
+        there.cell = via_->link->peer.cell;
+        return there;
+    }
+
+    void refuse_commands(bool is_activation_wanted)
+    {
+        Cell& cell = grain_.cell();
+        has_message(cell); // finds a request to stop
+        ColdState& cold_state = *cell.cold_state;
+        bool const is_watched = !cold_state.monitors.empty() || !cold_state.links.empty();
+        if (std::exchange(cold_state.stop_requested, false) || is_activation_wanted || is_watched) {
+            report_unsupported();
+            notify_watchers(cell, not_on_client());
+        }
+    }
+
+    void report_unsupported() const
+    {
+        grain_.host().report_once(
+            LogLevel::error,
+            fmt::format("a client can only send to a grain of the type {} and ask it; it cannot "
+                        "monitor, link to, supervise, activate, deactivate, stop or kill it",
+                        shown_name(grain_.type().name)));
+    }
 
     Gateways& gateways_;
     GrainActivation& grain_;
@@ -182,300 +436,10 @@ private:
     bool was_used_ = false; // since `idle_timer_` was started
 };
 
-namespace {
-
-bool is_usable_entry(std::pair<NodeId const, Gateways::LinkPointer> const& entry)
-{
-    return entry.second->is_usable();
-}
-
-} // namespace
-
 std::unique_ptr<GrainRoute> Gateways::open(GrainActivation& grain)
 {
     return std::make_unique<ClientRoute>(*this, grain);
 }
-
-Gateways::LinkPointer Gateways::find(NodeId node) const
-{
-    LockGuard const guard(lock_);
-    auto const found = links_.find(node);
-    return found != links_.end() ? found->second : nullptr;
-}
-
-bool Gateways::has_usable_link_to(NodeId node) const
-{
-    LinkPointer const link = find(node);
-    return link != nullptr && link->is_usable();
-}
-
-bool Gateways::has_usable_link() const
-{
-    LockGuard const guard(lock_);
-    return std::ranges::any_of(links_, &is_usable_entry);
-}
-
-Gateways::LinkPointer Gateways::choose(NodeId preferred)
-{
-    LockGuard const guard(lock_);
-    auto found = links_.find(preferred);
-    if (found != links_.end() && is_usable_entry(*found)) {
-        return found->second;
-    }
-    found = std::find_if(links_.upper_bound(last_chosen_), links_.end(), &is_usable_entry);
-    if (found == links_.end()) {
-        found = std::ranges::find_if(links_, &is_usable_entry);
-    }
-    if (found == links_.end()) {
-        return nullptr;
-    }
-    last_chosen_ = found->first;
-    return found->second;
-}
-
-std::vector<Gateways::LinkPointer> Gateways::all() const
-{
-    LockGuard const guard(lock_);
-    std::vector<LinkPointer> links;
-    for (auto const& [node, link] : links_) {
-        links.push_back(link);
-    }
-    return links;
-}
-
-void Gateways::dial(NodeId node, std::string const& address, NodeConnection* connection)
-{
-    LockGuard const guard(lock_);
-    LinkPointer& link = links_[node];
-    if (link == nullptr) {
-        peers.directory().forget_if_lost(node);
-        link = std::make_shared<GatewayLink>(node, peers.directory().of(node).handle);
-    }
-    LinkConnection given{nullptr, peers.new_number()};
-    if (connection != nullptr) {
-        given.stream = connection->release(std::bind_front(&post_bytes, link->peer, given.number));
-    }
-    link->peer.peer->expect_joined();
-    link->peer.post([address, moved = std::move(given)](Peer& peer) mutable {
-        if (moved.stream != nullptr) {
-            peer.link().adopt(std::move(moved));
-        }
-        peer.joined(address);
-    });
-}
-
-void Gateways::remove(NodeId node)
-{
-    LockGuard const guard(lock_);
-    links_.erase(node);
-}
-
-StatusFrame Gateways::status() const
-{
-    LockGuard const guard(lock_);
-    return status_;
-}
-
-// A node without a lease may be cut off from the others, so its list of members is ignored.
-void Gateways::on_status(NodeId sender, StatusFrame status)
-{
-    LockGuard const guard(lock_);
-    if (auto const link = links_.find(sender); link != links_.end()) {
-        link->second->is_draining = status.is_draining;
-        link->second->accepts_find = status.accepts_find;
-        link->second->is_serving = status.is_serving;
-    }
-    if (status.is_serving) {
-        status_ = std::move(status);
-    }
-}
-
-/// Lets the code of a client ask its nodes whether a grain exists.
-class GatewayPresence final : public RemotePresence {
-public:
-    /// Registers its frame, so it must be constructed before the client connects.
-    explicit GatewayPresence(Gateways& gateways) : gateways_(gateways)
-    {
-        gateways.peers.frames().add<FoundFrame>(
-            [](Peer& peer, FoundFrame frame) { peer.calls().frames().on_reply(frame); });
-    }
-
-    void find_presence(GrainType const& type, std::string key, PresenceFound done) override
-    {
-        Gateways::LinkPointer const link = gateways_.choose(0);
-        if (link == nullptr || !link->accepts_find) {
-            return done(link == nullptr ? GrainPresence::unknown : GrainPresence::possible);
-        }
-        auto const on_reply = [done](Result<FoundFrame> reply) {
-            done(reply.is_ok() ? static_cast<GrainPresence>(reply->presence)
-                               : GrainPresence::unknown);
-        };
-        gateways_.peers.call<FoundFrame>(link->node,
-                                         FindFrame{String(type.name), Bytes(std::string_view(key))},
-                                         default_ask_timeout, on_reply);
-    }
-
-private:
-    Gateways& gateways_;
-};
-
-namespace {
-
-// A grain that is in use is located this often. After a migration, its messages take an extra hop
-// for at most this long.
-constexpr Duration locate_interval = seconds(2);
-
-// Each LocateFrame counts towards the node's limit on open requests, most of which is for asks.
-constexpr std::size_t max_open_locates = max_client_requests / 4;
-constexpr Duration locate_retry_delay = milliseconds(100);
-
-} // namespace
-
-void ClientRoute::never_active()
-{
-    assertion_failed("a client activates no grain", __FILE__, __LINE__);
-}
-
-bool ClientRoute::is_needed() const
-{
-    return has_message(grain_.cell()) || !host_queries_.empty();
-}
-
-// The Connector wakes every grain's cell when a link changes.
-GrainRoute::Place ClientRoute::locate(bool is_wanted)
-{
-    refuse_commands(is_wanted);
-    // This is read once. A message that arrives later must not wait for a link that nobody sought.
-    bool const needs_link = is_needed();
-    if (!try_choose_link(needs_link)) {
-        return needs_link ? Place::unknown : Place::elsewhere;
-    }
-    bool has_forwarded_all = true;
-    if (has_message(grain_.cell())) {
-        via_->has_sent = was_used_ = true;
-        has_forwarded_all = forward_mailbox(grain_.cell(), address_on_link());
-    }
-    confirm_when_due();
-    return has_forwarded_all ? Place::elsewhere : Place::unknown;
-}
-
-// Returns whether messages may be sent through `via_` now. A new link is checked again after it has
-// been counted as used, because the Connector may have released it in between.
-bool ClientRoute::try_choose_link(bool needs_link)
-{
-    while (!via_ || should_change_link()) {
-        if (via_ && !via_->is_confirmed() && !via_->link->is_lost()) {
-            send_locate();
-            return false;
-        }
-        via_.reset();
-        Gateways::LinkPointer link = needs_link ? gateways_.choose(host_) : nullptr;
-        if (link == nullptr) {
-            return false;
-        }
-        host_ = link->node == host_ ? host_ : 0;
-        via_.emplace(std::move(link));
-    }
-    return true;
-}
-
-bool ClientRoute::should_change_link() const
-{
-    return !via_->link->is_usable() ||
-           (host_ != via_->link->node && gateways_.has_usable_link_to(host_));
-}
-
-void ClientRoute::confirm_when_due()
-{
-    bool const is_due = locate_timer_.take_fired() || host_ == 0;
-    if (!host_queries_.empty() || (via_->has_sent && is_due)) {
-        send_locate();
-    } else if (via_->has_sent) {
-        locate_timer_.start(locate_interval);
-    }
-}
-
-void ClientRoute::send_locate()
-{
-    if (via_->locating) {
-        return;
-    }
-    locate_timer_.stop();
-    if (via_->link->locates.count() >= max_open_locates) {
-        return locate_timer_.start(locate_retry_delay);
-    }
-    via_->has_sent = false;
-    via_->locating.emplace(via_->link->locates);
-    via_->locate_number = gateways_.peers.new_number();
-    via_->only_confirms = host_queries_.empty();
-    via_->link->peer.post([grain = address_on_link(), number = via_->locate_number,
-                           only_confirms = via_->only_confirms](Peer& peer) {
-        LocateFrame const frame{peer.context().references.name_of(grain), number, only_confirms};
-        peer.send_frame(grain, to_frame(frame));
-    });
-}
-
-void ClientRoute::on_control(GrainControl const& control)
-{
-    if (control.kind != GrainControl::reply) {
-        return report_unsupported();
-    }
-    if (via_ && via_->locating && control.exchange == via_->locate_number) {
-        via_->locating.reset();
-        host_ = control.node;
-        if (host_ == 0 && via_->only_confirms) {
-            return; // a query that has arrived since then needs a frame of its own
-        }
-        for (Reply<NodeId>& query : std::exchange(host_queries_, {})) {
-            reply_at_once(query, host_);
-        }
-    }
-}
-
-Address ClientRoute::address_on_link() const
-{
-    Address there = address_of(grain_.cell());
-    there.cell = via_->link->peer.cell;
-    return there;
-}
-
-bool ClientRoute::try_release_cell()
-{
-    if (!is_settled() || is_needed()) {
-        return false;
-    }
-    GrainHost& host = grain_.host();
-    if (host_ != 0 && (!idle_timer_.take_fired() || std::exchange(was_used_, false))) {
-        idle_timer_.start(host.cell_count() > ClusterThresholds::max_idle_routes.as_signed()
-                              ? seconds(1)
-                              : RouteContext::retention_time);
-        return false;
-    }
-    return host.try_release(grain_.cell());
-}
-
-void ClientRoute::refuse_commands(bool is_activation_wanted)
-{
-    Cell& cell = grain_.cell();
-    has_message(cell); // finds a request to stop
-    ColdState& cold_state = *cell.cold_state;
-    bool const is_watched = !cold_state.monitors.empty() || !cold_state.links.empty();
-    if (std::exchange(cold_state.stop_requested, false) || is_activation_wanted || is_watched) {
-        report_unsupported();
-        notify_watchers(cell, not_on_client());
-    }
-}
-
-void ClientRoute::report_unsupported() const
-{
-    grain_.host().report_once(
-        LogLevel::error,
-        fmt::format("a client can only send to a grain of the type {} and ask it; it cannot "
-                    "monitor, link to, supervise, activate, deactivate, stop or kill it",
-                    shown_name(grain_.type().name)));
-}
-
-namespace {
 
 // This is how late a drain learns that the last route has left its node.
 constexpr Duration connector_tick = milliseconds(50);
@@ -491,12 +455,6 @@ void send_release(GatewayLink const& link, ReleaseFrame frame)
 {
     link.peer.post([frame](Peer& peer) { peer.send_frame(BulkLane::features, to_frame(frame)); });
 }
-
-} // namespace
-
-// -- the given addresses
-
-// -- the links
 
 // Connector keeps a client linked to as many nodes as it can reach. It asks the given addresses
 // which nodes are there, learns of all other members from those nodes, and replaces the links that
@@ -811,8 +769,6 @@ private:
     Gateways gateways_{peers_};
     Connector connector_;
 };
-
-namespace {
 
 class ClientRole final : public NodeModule {
 public:

@@ -32,20 +32,6 @@
 
 namespace janus::detail {
 
-class Runtime;
-
-// The response to `/metrics`: the runtime's metrics, the program's, and the values that are
-// measured only when they are asked for.
-
-struct MetricsPage {
-    std::string body;
-    std::string content_type;
-};
-
-/// Returns all metrics of the node, in the format that the value of the Accept header prefers. It
-/// visits every cell, and needs none of the node's workers. Any thread may call it.
-MetricsPage scrape_metrics(Runtime& runtime, std::string_view accept);
-
 namespace {
 
 // A worker that needs a new cell waits while a batch is copied, which takes microseconds.
@@ -135,8 +121,14 @@ void append_process_metrics(std::vector<MetricValues>& all, Runtime& runtime)
     }
 }
 
-} // namespace
+struct MetricsPage {
+    std::string body;
+    std::string content_type;
+};
 
+// Returns the response to `/metrics`, in the format that the value of the Accept header prefers. It
+// has the runtime's metrics, the program's, and the values that are measured only on request. It
+// visits every cell, and needs none of the node's workers. Any thread may call it.
 MetricsPage scrape_metrics(Runtime& runtime, std::string_view accept)
 {
     runtime.get<GrainMetrics>().oldest_post.update(runtime.clock().wall_time());
@@ -148,8 +140,6 @@ MetricsPage scrape_metrics(Runtime& runtime, std::string_view accept)
     ExpositionFormat const format = format_accepted_by(accept);
     return {exposition(all, format), std::string(content_type_of(format))};
 }
-
-namespace {
 
 constexpr char const* admin_methods = "GET, HEAD, OPTIONS";
 
@@ -237,7 +227,7 @@ public:
     Result<std::int64_t, NetError> listen(std::string const& host, std::int64_t port,
                                           std::string const& program, std::string const& token)
     {
-        dashboard_.emplace(inspector_, program, token);
+        dashboard_ = make_dashboard_api(inspector_, program, token);
         Result<HttpServer, NetError> const server = run_on(node_.runtime(), [&] {
             return http_listen(port, host,
                                {.limits = admin_limits, .max_connections = max_admin_connections});
@@ -263,7 +253,7 @@ private:
         if (!request.path.starts_with("/api/")) {
             co_return respond(request);
         }
-        auto calling = dashboard_->call_api(std::move(request));
+        auto calling = dashboard_(std::move(request));
         HttpResponse response = co_await calling;
         co_return response;
     }
@@ -302,13 +292,13 @@ private:
         if (path == "*") { // the server as a whole, which only OPTIONS can ask about
             return HttpResponse();
         }
-        return Dashboard::file_at(path.view());
+        return dashboard_file_at(path.view());
     }
 
     Inspector& inspector_;
     Runtime& observed_;
     LivenessCheck liveness_;
-    std::optional<Dashboard> dashboard_; // from `listen` on
+    DashboardApi dashboard_; // from `listen` on
     Node node_; // last, so that its worker has stopped before the other members are destroyed
 };
 

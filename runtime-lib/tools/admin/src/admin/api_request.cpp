@@ -47,6 +47,28 @@ bool carries_token(String const& authorization, std::string const& token)
                         crypto_sha256(String(token)));
 }
 
+// The module may be left out if the rest of the name is unique.
+GrainType const& type_named_by_operator(GrainHost const& host, std::string const& name)
+{
+    if (GrainType const* const exact = find_grain_type(host, name)) {
+        return *exact;
+    }
+    std::vector<GrainType const*> matching;
+    std::vector<std::string_view> known;
+    for (GrainType const* const type : host.types()) {
+        known.push_back(type->name);
+        if (shown_name(type->name) == name) {
+            matching.push_back(type);
+        }
+    }
+    if (matching.size() != 1) {
+        throw ApiError(ApiError::not_found,
+                       fmt::format("'{}' does not name one grain type; the types are {}", name,
+                                   fmt::join(known, ", ")));
+    }
+    return *matching.front();
+}
+
 } // namespace
 
 AccessLevel check_access(HttpRequest const& request, std::string const& token, AccessLevel needed)
@@ -71,32 +93,6 @@ AccessLevel check_access(HttpRequest const& request, std::string const& token, A
     }
     return AccessLevel::everything;
 }
-
-namespace {
-
-// The module may be left out if the rest of the name is unique.
-GrainType const& type_named_by_operator(GrainHost const& host, std::string const& name)
-{
-    if (GrainType const* const exact = find_grain_type(host, name)) {
-        return *exact;
-    }
-    std::vector<GrainType const*> matching;
-    std::vector<std::string_view> known;
-    for (GrainType const* const type : host.types()) {
-        known.push_back(type->name);
-        if (shown_name(type->name) == name) {
-            matching.push_back(type);
-        }
-    }
-    if (matching.size() != 1) {
-        throw ApiError(ApiError::not_found,
-                       fmt::format("'{}' does not name one grain type; the types are {}", name,
-                                   fmt::join(known, ", ")));
-    }
-    return *matching.front();
-}
-
-} // namespace
 
 std::vector<std::string> ApiParameters::values(char const* name) const
 {

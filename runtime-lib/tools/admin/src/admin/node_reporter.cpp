@@ -25,6 +25,25 @@
 
 namespace janus::detail {
 
+namespace {
+
+// A page refreshes once a second, so this survives a few refreshes that come late.
+constexpr Duration sampling_time = seconds(5);
+// Measuring this many mailboxes takes less than a millisecond, even if none is in the cache.
+constexpr std::size_t cells_per_update = 4'096;
+constexpr std::size_t max_listed_actors = 15;
+
+// Sorts the largest items from `first` on to the front, and returns the end of those.
+template <class Iterator, class Measure>
+Iterator sort_largest(Iterator first, Iterator last, std::size_t count, Measure measure)
+{
+    Iterator const end = first + std::min(last - first, static_cast<std::ptrdiff_t>(count));
+    std::ranges::partial_sort(first, end, last, std::greater(), measure);
+    return end;
+}
+
+} // namespace
+
 NodeId ObservedNode::self() const
 {
     return member != nullptr ? member->member_id() : 0;
@@ -61,91 +80,110 @@ std::string ObservedNode::name_of(NodeId node) const
     return found != nullptr ? found->name.to_std() : "";
 }
 
-namespace {
+// ActorSurvey finds the busiest grains and the longest mailboxes of a node without looking at all
+// of them. Turns are sampled as they are for rebalancing, but only for a few seconds after each
+// update. It is not thread-safe.
+class ActorSurvey {
+public:
+    struct BusyGrain {
+        std::uint32_t generation;
+        double messages_per_second;
+        double cores;
+    };
+    struct LongMailbox {
+        Address address; ///< The actor that the cell had when it was measured.
+        ActorKind const* kind;
+        Level level;
+    };
 
-// A page refreshes once a second, so this survives a few refreshes that come late.
-constexpr Duration sampling_time = seconds(5);
-// Measuring this many mailboxes takes less than a millisecond, even if none is in the cache.
-constexpr std::size_t cells_per_update = 4'096;
-constexpr std::size_t max_listed_actors = 15;
-
-// Sorts the largest items from `first` on to the front, and returns the end of those.
-template <class Iterator, class Measure>
-Iterator sort_largest(Iterator first, Iterator last, std::size_t count, Measure measure)
-{
-    Iterator const end = first + std::min(last - first, static_cast<std::ptrdiff_t>(count));
-    std::ranges::partial_sort(first, end, last, std::greater(), measure);
-    return end;
-}
-
-} // namespace
-
-ActorSurvey::ActorSurvey(Runtime& runtime) : runtime_(runtime)
-{
-    runtime.dashboard_samples.store(&samples_, std::memory_order_release);
-}
-
-// An actor that is stuck takes no turns, so its mailbox is found only by the walk over all cells,
-// of which each update does a part.
-void ActorSurvey::update()
-{
-    Duration const now = nanoseconds(runtime_.elapsed_nanoseconds());
-    bool const was_sampling = samples_.is_wanted_at(now);
-    samples_.want_until(now + sampling_time);
-    std::vector<TurnSample> taken = samples_.take();
-    if (was_sampling) {
-        history_.add(taken, now - updated_at_);
-    } else {
-        history_ = {};
+    /// The survey must outlive the runtime's threads.
+    explicit ActorSurvey(Runtime& runtime) : runtime_(runtime)
+    {
+        runtime.dashboard_samples.store(&samples_, std::memory_order_release);
     }
-    updated_at_ = now;
 
-    std::vector<Cell*> cells = runtime_.next_cells(next_cell_, cells_per_update);
-    for (std::size_t i = 0; i < std::min(taken.size(), cells_per_update); ++i) {
-        cells.push_back(taken[i].actor.cell);
-    }
-    for (LongMailbox const& known : mailboxes_) {
-        cells.push_back(known.address.cell);
-    }
-    measure_mailboxes(std::move(cells));
-}
-
-void ActorSurvey::measure_mailboxes(std::vector<Cell*> cells)
-{
-    std::ranges::sort(cells);
-    cells.erase(std::unique(cells.begin(), cells.end()), cells.end());
-    mailboxes_.clear();
-    for (Cell* const cell : cells) {
-        ActorKind const* const kind = cell->kind.load(std::memory_order_relaxed);
-        if (kind == nullptr || cell->phase.load(std::memory_order_relaxed) == Phase::dead) {
-            continue;
+    /// Takes in the new samples, measures some mailboxes, and keeps the sampling switched on.
+    // An actor that is stuck takes no turns, so its mailbox is found only by the walk over all
+    // cells, of which each update does a part.
+    void update()
+    {
+        Duration const now = nanoseconds(runtime_.elapsed_nanoseconds());
+        bool const was_sampling = samples_.is_wanted_at(now);
+        samples_.want_until(now + sampling_time);
+        std::vector<TurnSample> taken = samples_.take();
+        if (was_sampling) {
+            history_.add(taken, now - updated_at_);
+        } else {
+            history_ = {};
         }
-        // A single message may be the one that the actor is handling.
-        if (Level const level = level_seen_from_outside(*cell); messages_of(level) > 1) {
-            mailboxes_.push_back({address_of(*cell), kind, level});
-        }
-    }
-    auto const length = [](LongMailbox const& mailbox) { return messages_of(mailbox.level); };
-    mailboxes_.erase(sort_largest(mailboxes_.begin(), mailboxes_.end(), max_listed_actors, length),
-                     mailboxes_.end());
-}
+        updated_at_ = now;
 
-std::vector<ActorSurvey::BusyGrain> ActorSurvey::busiest_grains() const
-{
-    double const per_second = history_.per_second();
-    std::vector<BusyGrain> busy;
-    for (auto const& [generation, grain] : history_.grains()) {
-        if (grain.host == 0 && grain.taken.sum > 0) {
-            busy.push_back(
-                {generation, grain.taken.sum * per_second, grain.cpu_seconds * per_second});
+        std::vector<Cell*> cells = runtime_.next_cells(next_cell_, cells_per_update);
+        for (std::size_t i = 0; i < std::min(taken.size(), cells_per_update); ++i) {
+            cells.push_back(taken[i].actor.cell);
         }
+        for (LongMailbox const& known : mailboxes_) {
+            cells.push_back(known.address.cell);
+        }
+        measure_mailboxes(std::move(cells));
     }
-    auto const rest =
-        sort_largest(busy.begin(), busy.end(), max_listed_actors, &BusyGrain::messages_per_second);
-    busy.erase(sort_largest(rest, busy.end(), max_listed_actors / 3, &BusyGrain::cores),
-               busy.end());
-    return busy;
-}
+
+    /// Leaves a grain that has migrated away out of `busiest_grains`, until it is sampled again.
+    void note_migration(std::uint32_t generation, NodeId target)
+    {
+        history_.set_host({.generation = generation}, target);
+    }
+
+    /// Returns the grains with the most messages, and then further ones with the most CPU time.
+    std::vector<BusyGrain> busiest_grains() const
+    {
+        double const per_second = history_.per_second();
+        std::vector<BusyGrain> busy;
+        for (auto const& [generation, grain] : history_.grains()) {
+            if (grain.host == 0 && grain.taken.sum > 0) {
+                busy.push_back(
+                    {generation, grain.taken.sum * per_second, grain.cpu_seconds * per_second});
+            }
+        }
+        auto const rest = sort_largest(busy.begin(), busy.end(), max_listed_actors,
+                                       &BusyGrain::messages_per_second);
+        busy.erase(sort_largest(rest, busy.end(), max_listed_actors / 3, &BusyGrain::cores),
+                   busy.end());
+        return busy;
+    }
+
+    /// Returns the longest mailboxes that are known, the longest first.
+    std::vector<LongMailbox> const& long_mailboxes() const { return mailboxes_; }
+
+private:
+    void measure_mailboxes(std::vector<Cell*> cells)
+    {
+        std::ranges::sort(cells);
+        cells.erase(std::unique(cells.begin(), cells.end()), cells.end());
+        mailboxes_.clear();
+        for (Cell* const cell : cells) {
+            ActorKind const* const kind = cell->kind.load(std::memory_order_relaxed);
+            if (kind == nullptr || cell->phase.load(std::memory_order_relaxed) == Phase::dead) {
+                continue;
+            }
+            // A single message may be the one that the actor is handling.
+            if (Level const level = level_seen_from_outside(*cell); messages_of(level) > 1) {
+                mailboxes_.push_back({address_of(*cell), kind, level});
+            }
+        }
+        auto const length = [](LongMailbox const& mailbox) { return messages_of(mailbox.level); };
+        mailboxes_.erase(
+            sort_largest(mailboxes_.begin(), mailboxes_.end(), max_listed_actors, length),
+            mailboxes_.end());
+    }
+
+    Runtime& runtime_;
+    TurnSamples samples_;
+    LoadHistory history_;
+    Duration updated_at_;
+    std::size_t next_cell_ = 0; // the cursor of `Runtime::next_cells`
+    std::vector<LongMailbox> mailboxes_;
+};
 
 namespace {
 
@@ -290,6 +328,12 @@ json::array supervisors_json(Runtime& runtime)
 
 } // namespace
 
+NodeReporter::NodeReporter(ObservedNode node, RecentEvents& events)
+    : node_(node), events_(events), survey_(std::make_unique<ActorSurvey>(node.runtime))
+{}
+
+NodeReporter::~NodeReporter() = default;
+
 // A member without `--admin` records no metrics until a dashboard first asks for them.
 void NodeReporter::enable_shown_metrics()
 {
@@ -342,22 +386,22 @@ json::object NodeReporter::everything()
 void NodeReporter::add_actors(json::object& details)
 {
     LockGuard const guard(lock_);
-    survey_.update();
+    survey_->update();
     Duration const known_until = last_migration_at_;
     for (auto const& [migration, wall_time, count] : events_.migrations.entries()) {
         if (wall_time > known_until && migration.outcome == "migrated") {
-            survey_.note_migration(migration.grain, migration.target);
+            survey_->note_migration(migration.grain, migration.target);
             last_migration_at_ = std::max(last_migration_at_, wall_time);
         }
     }
     json::array busiest;
-    for (ActorSurvey::BusyGrain const& grain : survey_.busiest_grains()) {
+    for (ActorSurvey::BusyGrain const& grain : survey_->busiest_grains()) {
         busiest.push_back({{"grain", grain_json(node_.grains, grain.generation)},
                            {"messages_per_second", with_four_decimals(grain.messages_per_second)},
                            {"cores", with_four_decimals(grain.cores)}});
     }
     json::array mailboxes;
-    for (ActorSurvey::LongMailbox const& mailbox : survey_.long_mailboxes()) {
+    for (ActorSurvey::LongMailbox const& mailbox : survey_->long_mailboxes()) {
         Address const actor = mailbox.address;
         json::object described{{"messages", messages_of(mailbox.level)},
                                {"bytes", std::uint64_t{weight_of(mailbox.level)} * weight_unit}};

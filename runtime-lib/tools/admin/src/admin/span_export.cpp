@@ -21,11 +21,6 @@
 
 namespace janus::detail {
 
-ExportMetrics::ExportMetrics(MetricFamily::Registry& registry)
-    : spans_exported(registry, "janus_spans_exported_total",
-                     "Spans that the receiver of traces has accepted.")
-{}
-
 namespace {
 
 // The queue fills up during a pause, so even the longest pause is short.
@@ -95,114 +90,6 @@ std::string describe_refusal(HttpResponse const& response)
     return fmt::format("status {} {}; {}", response.status, quoted_response(response.body), hint);
 }
 
-} // namespace
-
-// Receivers refuse a charset in the content type, and the content encoding `identity`.
-OtlpExporter::OtlpExporter(OtlpSettings settings, SpanRecorder& recorder, Metrics& metrics,
-                           ExportMetrics& export_metrics, Log& log)
-    : settings_(std::move(settings)), recorder_(recorder), metrics_(metrics),
-      export_metrics_(export_metrics), log_(log)
-{
-    bool const is_json = settings_.encoding == OtlpEncoding::json;
-    settings_.headers.set("content-type", is_json ? "application/json" : "application/x-protobuf");
-    if (settings_.compresses) {
-        settings_.headers.set("content-encoding", "gzip");
-    }
-    Url const url = url_parse(settings_.url).unwrap_or(Url());
-    shown_url_ =
-        fmt::format("{}://{}{}", url.scheme.view(),
-                    joined_address(url.host.to_std(), std::to_string(url.port)), url.path.view());
-}
-
-Task<> OtlpExporter::run()
-{
-    recorder_.set_listener([&cell = current_cell()] { wake(cell); });
-    while (!recorder_.is_closed() || recorder_.queued() != 0) {
-        auto filling = until([this] { return recorder_.has_full_batch() || recorder_.is_closed(); },
-                             deadline_in(settings_.batch_delay.millis()));
-        co_await filling;
-        std::vector<SpanData> const batch = recorder_.take_batch();
-        if (batch.empty()) {
-            continue;
-        }
-        in_flight_ = batch.size();
-        auto sending = send_with_retries(encode_batch(batch));
-        Attempt const attempt = co_await sending;
-        account_for(attempt, std::ssize(batch));
-        in_flight_ = 0;
-        // The receiver's pause applies to all requests, and not only to the batch that is given up.
-        if (Duration const pause = requested_pause(attempt); pause > Duration()) {
-            auto pausing =
-                until([this] { return recorder_.is_closed(); }, deadline_in(pause.millis()));
-            co_await pausing;
-        }
-    }
-}
-
-String OtlpExporter::encode_batch(std::vector<SpanData> const& batch) const
-{
-    std::string plain = settings_.encoding == OtlpEncoding::json
-                            ? spans_to_json(settings_.resource, batch)
-                            : spans_to_protobuf(settings_.resource, batch);
-    return settings_.compresses ? gzipped(std::move(plain)) : plain;
-}
-
-// A node that is ending cuts the pause short, and makes one last attempt.
-Task<OtlpExporter::Attempt> OtlpExporter::send_with_retries(String body)
-{
-    Duration const deadline = exporter_time() + settings_.batch_timeout;
-    for (RetryBackoff backoff(min_export_backoff, max_export_backoff);;) {
-        HttpClientOptions const options{
-            settings_.headers, std::min(settings_.request_timeout, deadline - exporter_time()),
-            settings_.tls, 0};
-        auto requesting = http_request("POST", settings_.url, body, options);
-        Attempt attempt = co_await requesting;
-        Duration const pause = backoff.next(current_runtime().random());
-        Duration const retry_at = exporter_time() + std::max(pause, requested_pause(attempt));
-        if (!is_transient(attempt) || retry_at >= deadline || recorder_.is_closed()) {
-            co_return attempt;
-        }
-        auto pausing = until([this] { return recorder_.is_closed(); }, retry_at.millis());
-        co_await pausing;
-    }
-}
-
-void OtlpExporter::account_for(Attempt const& attempt, std::int64_t span_count)
-{
-    if (attempt.is_error()) {
-        return report_loss("unavailable", span_count,
-                           fmt::format("{}; check that a receiver for OTLP over HTTP listens there",
-                                       attempt.error().message().view()));
-    }
-    if (attempt->status / 100 != 2) {
-        return report_loss(is_transient(attempt) ? "unavailable" : "rejected", span_count,
-                           describe_refusal(*attempt));
-    }
-    // A receiver should respond in the encoding of the request, but some always use JSON.
-    bool const is_json = attempt->header("content-type").unwrap_or(String()).contains("json");
-    PartialSuccess const partial =
-        is_json ? response_from_json(attempt->body) : response_from_protobuf(attempt->body);
-    std::int64_t const rejected = std::clamp<std::int64_t>(partial.rejected_spans, 0, span_count);
-    export_metrics_.spans_exported.add(static_cast<double>(span_count - rejected));
-    if (rejected != 0) {
-        report_loss("rejected", rejected, quoted_response(partial.message));
-    }
-}
-
-void OtlpExporter::report_loss(std::string_view reason, std::int64_t span_count,
-                               std::string_view cause)
-{
-    if (Duration const now = exporter_time();
-        !warned_at_ || now - *warned_at_ >= export_warning_interval) {
-        warned_at_ = now;
-        log_.write(LogLevel::warning,
-                   fmt::format("traces: spans for {} are dropped: {}", shown_url_, cause));
-    }
-    metrics_.spans_dropped.add(static_cast<double>(span_count), reason);
-}
-
-namespace {
-
 // This suffices for a distant receiver, and still fits into the grace period of Kubernetes, which
 // is 5 s longer than the default of --drain.
 constexpr Duration max_span_flush_time = seconds(2);
@@ -228,15 +115,151 @@ OtlpSettings with_resource_of(Node& node, OtlpSettings settings)
 
 } // namespace
 
+// OtlpExporter sends the spans of a recorder to a receiver, one batch at a time, over OTLP/HTTP.
+// It must run on another node than the recorder's, so that it delays no turn and is not traced.
+class OtlpExporter {
+public:
+    /// The references must outlive the exporter.
+    // Receivers refuse a charset in the content type, and the content encoding `identity`.
+    OtlpExporter(OtlpSettings settings, SpanRecorder& recorder, Metrics& metrics,
+                 ExportMetrics& export_metrics, Log& log)
+        : settings_(std::move(settings)), recorder_(recorder), metrics_(metrics),
+          export_metrics_(export_metrics), log_(log)
+    {
+        bool const is_json = settings_.encoding == OtlpEncoding::json;
+        settings_.headers.set("content-type",
+                              is_json ? "application/json" : "application/x-protobuf");
+        if (settings_.compresses) {
+            settings_.headers.set("content-encoding", "gzip");
+        }
+        Url const url = url_parse(settings_.url).unwrap_or(Url());
+        shown_url_ = fmt::format("{}://{}{}", url.scheme.view(),
+                                 joined_address(url.host.to_std(), std::to_string(url.port)),
+                                 url.path.view());
+    }
+
+    /// Exports batches until the recorder is closed and empty.
+    Task<> run()
+    {
+        recorder_.set_listener([&cell = current_cell()] { wake(cell); });
+        while (!recorder_.is_closed() || recorder_.queued() != 0) {
+            auto filling =
+                until([this] { return recorder_.has_full_batch() || recorder_.is_closed(); },
+                      deadline_in(settings_.batch_delay.millis()));
+            co_await filling;
+            std::vector<SpanData> const batch = recorder_.take_batch();
+            if (batch.empty()) {
+                continue;
+            }
+            in_flight_ = batch.size();
+            auto sending = send_with_retries(encode_batch(batch));
+            Attempt const attempt = co_await sending;
+            account_for(attempt, std::ssize(batch));
+            in_flight_ = 0;
+            // The receiver's pause applies to all requests, and not only to the batch that is given
+            // up.
+            if (Duration const pause = requested_pause(attempt); pause > Duration()) {
+                auto pausing =
+                    until([this] { return recorder_.is_closed(); }, deadline_in(pause.millis()));
+                co_await pausing;
+            }
+        }
+    }
+
+    /// Returns the number of spans that are queued or being sent. Any thread may call it.
+    std::size_t pending() const { return recorder_.queued() + in_flight_.load(); }
+
+private:
+    using Attempt = Result<HttpResponse, NetError>;
+
+    String encode_batch(std::vector<SpanData> const& batch) const
+    {
+        std::string plain = settings_.encoding == OtlpEncoding::json
+                                ? spans_to_json(settings_.resource, batch)
+                                : spans_to_protobuf(settings_.resource, batch);
+        return settings_.compresses ? gzipped(std::move(plain)) : plain;
+    }
+
+    // A node that is ending cuts the pause short, and makes one last attempt.
+    Task<Attempt> send_with_retries(String body)
+    {
+        Duration const deadline = exporter_time() + settings_.batch_timeout;
+        for (RetryBackoff backoff(min_export_backoff, max_export_backoff);;) {
+            HttpClientOptions const options{
+                settings_.headers, std::min(settings_.request_timeout, deadline - exporter_time()),
+                settings_.tls, 0};
+            auto requesting = http_request("POST", settings_.url, body, options);
+            Attempt attempt = co_await requesting;
+            Duration const pause = backoff.next(current_runtime().random());
+            Duration const retry_at = exporter_time() + std::max(pause, requested_pause(attempt));
+            if (!is_transient(attempt) || retry_at >= deadline || recorder_.is_closed()) {
+                co_return attempt;
+            }
+            auto pausing = until([this] { return recorder_.is_closed(); }, retry_at.millis());
+            co_await pausing;
+        }
+    }
+
+    void account_for(Attempt const& attempt, std::int64_t span_count)
+    {
+        if (attempt.is_error()) {
+            return report_loss(
+                "unavailable", span_count,
+                fmt::format("{}; check that a receiver for OTLP over HTTP listens there",
+                            attempt.error().message().view()));
+        }
+        if (attempt->status / 100 != 2) {
+            return report_loss(is_transient(attempt) ? "unavailable" : "rejected", span_count,
+                               describe_refusal(*attempt));
+        }
+        // A receiver should respond in the encoding of the request, but some always use JSON.
+        bool const is_json = attempt->header("content-type").unwrap_or(String()).contains("json");
+        PartialSuccess const partial =
+            is_json ? response_from_json(attempt->body) : response_from_protobuf(attempt->body);
+        std::int64_t const rejected =
+            std::clamp<std::int64_t>(partial.rejected_spans, 0, span_count);
+        export_metrics_.spans_exported.add(static_cast<double>(span_count - rejected));
+        if (rejected != 0) {
+            report_loss("rejected", rejected, quoted_response(partial.message));
+        }
+    }
+
+    void report_loss(std::string_view reason, std::int64_t span_count, std::string_view cause)
+    {
+        if (Duration const now = exporter_time();
+            !warned_at_ || now - *warned_at_ >= export_warning_interval) {
+            warned_at_ = now;
+            log_.write(LogLevel::warning,
+                       fmt::format("traces: spans for {} are dropped: {}", shown_url_, cause));
+        }
+        metrics_.spans_dropped.add(static_cast<double>(span_count), reason);
+    }
+
+    OtlpSettings settings_;
+    SpanRecorder& recorder_;
+    Metrics& metrics_;
+    ExportMetrics& export_metrics_;
+    Log& log_;
+    std::string shown_url_; // without the credentials and the query
+    std::atomic<std::size_t> in_flight_{0};
+    std::optional<Duration> warned_at_; // on the clock of the exporter's node
+};
+
+ExportMetrics::ExportMetrics(MetricFamily::Registry& registry)
+    : spans_exported(registry, "janus_spans_exported_total",
+                     "Spans that the receiver of traces has accepted.")
+{}
+
 SpanExport::SpanExport(Node& observed, OtlpSettings settings)
     : observed_(observed.runtime()),
-      exporter_(with_resource_of(observed, std::move(settings)), *observed_.spans,
-                observed_.metrics, observed_.get<ExportMetrics>(), observed_.log()),
+      exporter_(std::make_unique<OtlpExporter>(with_resource_of(observed, std::move(settings)),
+                                               *observed_.spans, observed_.metrics,
+                                               observed_.get<ExportMetrics>(), observed_.log())),
       node_(private_node_options(), Seams{.log = &observed_.log()})
 {
     hide_from_debugger(node_.runtime());
     start_function(node_.runtime(),
-                   run_function<void>([this] { return exporter_.run(); }, outcome_), true);
+                   run_function<void>([this] { return exporter_->run(); }, outcome_), true);
 }
 
 SpanExport::~SpanExport()
@@ -245,7 +268,7 @@ SpanExport::~SpanExport()
     Runtime& runtime = node_.runtime();
     runtime.block_until([this] { return outcome_->done.load(); },
                         runtime.elapsed_milliseconds() + max_span_flush_time.millis());
-    if (std::size_t const lost = exporter_.pending(); lost != 0) {
+    if (std::size_t const lost = exporter_->pending(); lost != 0) {
         observed_.log().write(LogLevel::warning,
                               fmt::format("traces: the node ends before the receiver has taken its "
                                           "last spans. Dropped spans: {}",

@@ -20,7 +20,11 @@ namespace janus::detail {
 
 namespace {
 
+namespace json = schema::json;
+
 constexpr Duration admin_store_timeout = seconds(5);
+constexpr std::size_t rows_per_read = 64;        // commits wait behind the reads of one such page
+constexpr std::size_t max_searched_rows = 4'096; // in one request
 
 // The store's own message is in the log, and may name its address.
 ApiError store_is_unavailable()
@@ -36,6 +40,15 @@ Task<std::vector<StoreKey>> await_listed_keys(Completion<ListResult> listed)
         throw store_is_unavailable();
     }
     co_return std::move(listed.result().keys);
+}
+
+json::object listed_grain_json(GrainHost const& host, StoreKey const& grain, FoundRow const& found)
+{
+    return {{"grain", grain_json(host, grain)},
+            {"is_damaged", found.is_damaged},
+            {"bytes", found.row.bytes.size()},
+            {"stored_at_ms", found.row.stored_at.millis()},
+            {"outbox", found.posts().outbox.len()}};
 }
 
 } // namespace
@@ -84,26 +97,12 @@ Task<std::vector<FoundRow>> read_stored_rows(GrainHost& host, std::vector<StoreK
     co_return rows;
 }
 
-namespace {
-
-schema::json::object listed_grain_json(GrainHost const& host, StoreKey const& grain,
-                                       FoundRow const& found)
-{
-    return {{"grain", grain_json(host, grain)},
-            {"is_damaged", found.is_damaged},
-            {"bytes", found.row.bytes.size()},
-            {"stored_at_ms", found.row.stored_at.millis()},
-            {"outbox", found.posts().outbox.len()}};
-}
-
-} // namespace
-
 // The rows that erased grains have left behind are skipped, but only so many in one request.
-Task<schema::json::value> GrainListing::list(GrainType const& type, std::int64_t cursor)
+Task<json::value> GrainListing::list(GrainType const& type, std::int64_t cursor)
 {
     constexpr int max_rounds = 20;
     std::optional<std::string> next = cursor != 0 ? cursors_.at(cursor) : std::string();
-    schema::json::array grains;
+    json::array grains;
     for (int round = 0; round < max_rounds && next && grains.size() < grains_per_page; ++round) {
         std::size_t const wanted = grains_per_page - grains.size();
         auto listing = list_stored_keys(node_.grains, {std::string(type.name), *next}, wanted + 1);
@@ -122,15 +121,13 @@ Task<schema::json::value> GrainListing::list(GrainType const& type, std::int64_t
             }
         }
     }
-    schema::json::object response;
+    json::object response;
     response["grains"] = std::move(grains);
     response["cursor"] = cursors_.remember(next);
-    co_return schema::json::value(std::move(response));
+    co_return json::value(std::move(response));
 }
 
 namespace {
-
-namespace json = schema::json;
 
 using SearchResult = Result<std::vector<ViewRow>, Error>;
 
@@ -303,19 +300,17 @@ Task<json::value> IndexSearch::search(GrainType const& type, ApiParameters param
     co_return json::value(std::move(response));
 }
 
-Task<schema::json::value> DeadLetterSearch::search(std::int64_t cursor)
+Task<json::value> DeadLetterSearch::search(std::int64_t cursor)
 {
-    constexpr std::size_t page_size = 64; // commits wait behind the reads of one page
-    constexpr std::size_t max_rows = 4'096;
     constexpr std::size_t enough_letters = 100;
     std::optional<StoreKey> next = skip_to_sender(cursor != 0 ? cursors_.at(cursor) : StoreKey());
-    schema::json::array letters;
+    json::array letters;
     std::size_t searched = 0;
-    while (next && searched < max_rows && letters.size() < enough_letters) {
-        auto listing = list_stored_keys(host_, *next, page_size + 1);
+    while (next && searched < max_searched_rows && letters.size() < enough_letters) {
+        auto listing = list_stored_keys(host_, *next, rows_per_read + 1);
         std::vector<StoreKey> keys = co_await listing;
         next.reset();
-        if (keys.size() > page_size) {
+        if (keys.size() > rows_per_read) {
             next = skip_to_sender(keys.back());
             keys.pop_back();
         }
@@ -324,15 +319,15 @@ Task<schema::json::value> DeadLetterSearch::search(std::int64_t cursor)
         auto reading = read_stored_rows(host_, std::move(keys));
         std::vector<FoundRow> const rows = co_await reading;
         for (FoundRow const& found : rows) {
-            schema::json::array const more = dead_letters_json(host_, found.key, found.posts());
+            json::array const more = dead_letters_json(host_, found.key, found.posts());
             letters.insert(letters.end(), more.begin(), more.end());
         }
     }
-    schema::json::object response;
+    json::object response;
     response["dead_letters"] = std::move(letters);
     response["searched"] = searched;
     response["cursor"] = cursors_.remember(next);
-    co_return schema::json::value(std::move(response));
+    co_return json::value(std::move(response));
 }
 
 std::optional<StoreKey> DeadLetterSearch::skip_to_sender(StoreKey const& from) const
@@ -346,10 +341,10 @@ std::optional<StoreKey> DeadLetterSearch::skip_to_sender(StoreKey const& from) c
     return first;
 }
 
-schema::json::array pending_posts_json(GrainHost const& host, StoreKey const& sender,
-                                       StoredPosts const& posts, std::size_t limit)
+json::array pending_posts_json(GrainHost const& host, StoreKey const& sender,
+                               StoredPosts const& posts, std::size_t limit)
 {
-    schema::json::array all;
+    json::array all;
     for (auto const& [number, post] : posts.outbox) {
         if (all.size() == limit) {
             break;
@@ -370,31 +365,29 @@ schema::json::array pending_posts_json(GrainHost const& host, StoreKey const& se
 
 // A row with pending posts is due a second after they were made, so the store's index of reminders
 // finds the senders, however many other grains there are.
-Task<schema::json::value> find_pending_posts(GrainHost& host)
+Task<json::value> find_pending_posts(GrainHost& host)
 {
-    constexpr std::size_t page_size = 64; // commits wait behind the reads of one page
-    constexpr std::size_t max_rows = 4'096;
     constexpr std::size_t max_per_sender = 5; // one long outbox must not hide the others
     Duration const due_by = nanoseconds(host.runtime().clock().wall_nanoseconds()) + seconds(1);
-    auto listing = list_due_keys(host, Timestamp::from_milliseconds(due_by.millis()), max_rows);
+    auto listing =
+        list_due_keys(host, Timestamp::from_milliseconds(due_by.millis()), max_searched_rows);
     std::vector<StoreKey> const keys = co_await listing;
-    schema::json::array posts;
+    json::array posts;
     for (std::span rest(keys); !rest.empty() && posts.size() < max_shown_posts;) {
-        auto const page = rest.first(std::min(page_size, rest.size()));
+        auto const page = rest.first(std::min(rows_per_read, rest.size()));
         rest = rest.subspan(page.size());
         auto reading = read_stored_rows(host, std::vector<StoreKey>(page.begin(), page.end()));
         std::vector<FoundRow> const rows = co_await reading;
         for (FoundRow const& found : rows) {
             std::size_t const limit = std::min(max_per_sender, max_shown_posts - posts.size());
-            schema::json::array const more =
-                pending_posts_json(host, found.key, found.posts(), limit);
+            json::array const more = pending_posts_json(host, found.key, found.posts(), limit);
             posts.insert(posts.end(), more.begin(), more.end());
         }
     }
-    schema::json::object response;
-    response["has_all_senders"] = keys.size() < max_rows && posts.size() < max_shown_posts;
+    json::object response;
+    response["has_all_senders"] = keys.size() < max_searched_rows && posts.size() < max_shown_posts;
     response["pending_posts"] = std::move(posts);
-    co_return schema::json::value(std::move(response));
+    co_return json::value(std::move(response));
 }
 
 } // namespace janus::detail
