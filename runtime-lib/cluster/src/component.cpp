@@ -7,11 +7,6 @@
 
 namespace janus::detail {
 
-// The options of members and clients; see `Component`.
-
-std::vector<OptionSpec> describe_cluster_options(Options& options);
-void finish_cluster_options(Options& options, SourceOfOption const& source_of);
-
 namespace {
 
 // A client ignores the options of nodes, so that it can share their janus.toml.
@@ -21,8 +16,6 @@ bool works_without_cluster(std::string const& option, ClusterOptions const& clus
         option == "--listen" || option == "--serve" || option == "--tls" || option == "--insecure";
     return !cluster.connect.is_empty() || (is_for_clients && !cluster.listen.empty());
 }
-
-} // namespace
 
 std::vector<OptionSpec> describe_cluster_options(Options& options)
 {
@@ -88,6 +81,8 @@ void finish_cluster_options(Options& options, SourceOfOption const& source_of)
                           "must be at least 5s, because heartbeats are one second apart"};
     }
 }
+
+} // namespace
 
 JANUS_COMPONENT(cluster)
 {

@@ -1,3 +1,6 @@
+// A member changes the view through a Proposal, and Membership decides what to propose in each
+// phase of its life.
+
 #include "membership/membership.hpp"
 
 #include <algorithm>

@@ -13,10 +13,10 @@
 
 namespace janus::detail {
 
-// Sends the chain of waiting callers along with a request, so that deadlocks are detected across
-// nodes too; see call_chain.hpp. A received chain is only a copy, whose callers may have got their
-// replies since. It is therefore joined to the real slots of this node's own callers, and it proves
-// no deadlock without the check of deadlock_check.hpp.
+// -- The chain of waiting callers is sent along with a request, so that deadlocks are detected
+// across nodes too; see call_chain.hpp. A received chain is only a copy, whose callers may have got
+// their replies since. It is therefore joined to the real slots of this node's own callers, and it
+// proves no deadlock without the check below.
 
 /// The call with which a request has reached this node.
 struct CallOrigin {
@@ -40,7 +40,7 @@ bool is_remote_caller(Address actor, ReplySlot const& request, Peers const& peer
 class Peer;
 class Peers;
 
-// A request that returns to its call chain is a deadlock only if no request of the cycle has a
+// -- A request that returns to its call chain is a deadlock only if no request of the cycle has a
 // reply. If the chain or one of its `Reply` values has left this node, a reply may exist elsewhere
 // or be in transit. The check therefore follows the chain back to the waiting actor, and every copy
 // of a `Reply` forward to its holders. A reply is final, so requests that have none during the

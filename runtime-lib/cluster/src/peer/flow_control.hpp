@@ -15,7 +15,6 @@
 #include "peer/frames.hpp"
 #include "peer/link/send_queue.hpp"
 #include "peer/peer_context.hpp"
-#include "peer/peer_timer.hpp"
 #include "seams/lock.hpp"
 
 namespace janus::detail {

@@ -41,7 +41,7 @@ enum class FrameKind : std::uint8_t {
     piece, // a part of a frame that is too large to send at once
     watch,
     ended,
-    exchange,         // see rebalancing/exchange_frame.hpp
+    exchange,         // see rebalancing/load_balancer.hpp
     group_candidates, // this kind and the next seven are defined in group/group_frames.hpp
     group_members,
     group_publish,
@@ -54,13 +54,13 @@ enum class FrameKind : std::uint8_t {
     child_command,
     actor_report,
     session,       // see session/session_frame.hpp
-    inspection,    // see admin/inspection_frame.hpp
+    inspection,    // see admin/inspector.hpp
     client_status, // this kind and the next four are in client/client_frames.hpp
     client_locate,
     client_release,
     client_describe,
     client_description,
-    revoke_cached, // this kind and the next are in placement/cached_subscriptions.hpp
+    revoke_cached, // this kind and the next are in placement/drain.hpp
     release_cached,
     client_find, // this kind and the next are in client/client_frames.hpp
     client_found,
@@ -114,7 +114,7 @@ struct TypesFrame {
     JANUS_FRAME(types, types)
 };
 
-// One link in the chain of a request's callers; see remote_chain.hpp.
+// One link in the chain of a request's callers; see deadlock_check.hpp.
 struct ChainedCaller {
     ActorName actor = {};           // empty for a post
     bool is_post = false;           // the chain begins with the delivery of a post

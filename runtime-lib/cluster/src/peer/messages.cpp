@@ -14,7 +14,7 @@
 #include "message/observation/request_trace.hpp"
 #include "message/observation/simulation_observer.hpp"
 #include "message/observation/turn_sample.hpp"
-#include "peer/actors/liveness.hpp"
+#include "peer/actors/remote_monitors.hpp"
 #include "peer/client_peers.hpp"
 #include "peer/cluster_bugs.hpp"
 #include "peer/deadlock_check.hpp"

@@ -10,7 +10,6 @@
 #include <string>
 
 #include "actor/signal_body.hpp"
-#include "peer/actors/liveness.hpp"
 #include "peer/actors/remote_monitors.hpp"
 #include "peer/actors/remote_starts.hpp"
 #include "peer/flow_control.hpp"

@@ -15,7 +15,7 @@
 #include "message/owned_envelope.hpp"
 #include "message/remote_actors.hpp"
 #include "message/runtime.hpp"
-#include "peer/actors/liveness.hpp"
+#include "peer/actors/remote_monitors.hpp"
 #include "peer/client_peers.hpp"
 #include "peer/flow_control.hpp"
 #include "peer/frame_dispatch.hpp"

@@ -12,7 +12,6 @@
 #include "peer/frame_dispatch.hpp"
 #include "peer/link/send_queue.hpp"
 #include "peer/peer_context.hpp"
-#include "peer/peer_timer.hpp"
 #include "seams/lock.hpp"
 #include "wire/references.hpp"
 

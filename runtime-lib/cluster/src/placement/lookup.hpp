@@ -1,21 +1,66 @@
 #pragma once
-// Finds a grain's host, and assigns one if there is none.
+// How a route finds its grain's host, and sends to a host on another node.
 
 #include <variant>
 
 #include "placement/hosting.hpp"
-#include "placement/subscription.hpp"
+#include "placement/route_context.hpp"
 #include "store/store_permit.hpp"
 
 namespace janus::detail {
 
-// A Location is what a route knows about its grain when no protocol is running. Every protocol of a
-// route ends with one.
+// A Subscription is this node's right to send to a grain on another node, until that host revokes
+// it. It forwards the local mailbox and all other work. Use it only in the grain's turns.
+class Subscription {
+public:
+    /// `epoch` is the epoch of the grain's row under this host.
+    Subscription(ExchangeId id, Address host, std::uint64_t epoch)
+        : id_(id), host_(host), epoch_(epoch)
+    {}
+
+    /// Continues the subscription in `location`.
+    Subscription(RouteContext const& context, CachedLocation const& location);
+
+    ExchangeId id() const { return id_; }
+    std::uint64_t epoch() const { return epoch_; }
+    bool is_host_lost() const { return is_node_lost(host_); }
+
+    /// Forwards all waiting work. Returns false if some messages must wait, in which case the cell
+    /// is woken when they can follow.
+    bool forward(RouteContext& context);
+    /// Handles `ended` from the host.
+    void on_ended(ExitReason const& reason);
+    /// Returns the subscription to the host, after all messages that were forwarded.
+    void release(RouteContext& context) const;
+    /// Returns the subscription in the form that needs no cell, with its timer armed.
+    std::unique_ptr<CachedLocation> to_cached(RouteContext const& context) const;
+    /// Notifies the local monitors and links that the host is gone.
+    void report_lost_host(RouteContext& context) const;
+
+private:
+    void forward_commands(RouteContext& context) const;
+
+    ExchangeId id_;
+    Address host_;
+    std::uint64_t epoch_;
+    bool is_watching_ = false; // the host reports the end of each activation
+};
+
+/// Forwards the messages of a grain's cell to the grain's address on another node. Returns false if
+/// some must wait, in which case the cell is woken when they can follow.
+bool forward_mailbox(Cell& cell, Address host, bool ignores_backpressure = false);
+
+/// Notifies the local monitors and links of an activation that has ended while they had no contact
+/// with a host. `epoch` and `recent_end` come from the new `host`; see `Hosting::recent_end`.
+void resume_watching(RouteContext& context, NodeId host, std::uint64_t epoch,
+                     Option<ExitReason> const& recent_end);
 
 struct Unlocated {
     NodeId hint = 0; // a node that probably knows the host; it is asked before the store
 };
 
+// A Location is what a route knows about its grain when no protocol is running. Every protocol of a
+// route ends with one.
 using Location = std::variant<Unlocated, Subscription, std::unique_ptr<Hosting>>;
 
 // Lookup finds a grain's host and subscribes to it, and assigns a host if there is none. The row is

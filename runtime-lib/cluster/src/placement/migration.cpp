@@ -3,13 +3,16 @@
 #include <janus/mailbox.hpp>
 
 #include "activation/admission.hpp"
+#include "actor/cold_state.hpp"
 #include "message/mailbox/inbox_level.hpp"
 #include "message/mailbox/receiving.hpp"
+#include "message/signal.hpp"
 #include "observe/recent_events.hpp"
 #include "peer/cluster_bugs.hpp"
 #include "peer/cluster_metrics.hpp"
 #include "peer/cluster_thresholds.hpp"
 #include "peer/peer.hpp"
+#include "placement/route.hpp"
 
 namespace janus::detail {
 
@@ -59,6 +62,60 @@ constexpr Duration barrier_timeout = milliseconds(RecentReceivers::max_transit_m
 
 } // namespace
 
+Barrier::~Barrier()
+{
+    peers_.tell(target_, {.kind = GrainControl::proceed, .exchange = offer_});
+}
+
+void Barrier::follow_messages(Peers& peers, BarrierToken const& token,
+                              std::vector<Address> const& receivers)
+{
+    for (Address const receiver : receivers) {
+        if (is_elsewhere(receiver)) {
+            peers.keep_until_acked(*receiver.cell, token);
+        } else {
+            post_to_route(receiver, [token](Route& route) { route.follow_mailbox(token, false); });
+        }
+    }
+}
+
+// The question needs no timeout, because the host either replies or is lost.
+void notify_watching_grains(Peers& peers, NodeId host, Cell& cell, ExitReason const& reason)
+{
+    PeerContext const& context = peers.directory().of(peers.cell_for(host)).handle.peer->context();
+    std::erase_if(cell.cold_state->monitors, [&](auto const& monitor) {
+        Address const watcher = monitor.second;
+        if (!watcher.is_grain()) {
+            return false;
+        }
+        auto const notify = [watcher, ended = address_of(cell), number = monitor.first,
+                             reason](auto const&) {
+            post_signal_about(watcher, Signal::Kind::down, ended, number, reason);
+        };
+        ArrivalFrame const question{.receiver = context.references.name_of(watcher)};
+        peers.call<ArrivalFrame>(host, question, max_timer_delay, notify);
+        return true;
+    });
+}
+
+// The messages do not wait for a full mailbox, because their receiver may be waiting for the asker.
+void on_arrival_frame(Peer& peer, ArrivalFrame const& frame)
+{
+    if (frame.is_reply) {
+        return peer.calls().frames().on_reply(frame);
+    }
+    ArrivalFrame const reply{.number = frame.number, .is_reply = true};
+    BarrierToken const token(nullptr, [asker = peer.context().handle, reply](void const*) {
+        asker.post([reply](Peer& own) { own.send_frame(BulkLane::features, to_frame(reply)); });
+    });
+    Address const receiver = peer.context().references.import_actor(frame.receiver, {});
+    if (receiver.is_grain()) {
+        post_to_route(receiver, [token](Route& route) { route.follow_mailbox(token, true); });
+    } else if (receiver.cell != nullptr && is_elsewhere(receiver)) {
+        peer.context().peers.keep_until_acked(*receiver.cell, token);
+    }
+}
+
 MigrationSource::MigrationSource(RouteContext& context, std::unique_ptr<Hosting> hosting)
     : context_(context), hosting_(std::move(hosting)), migration_(hosting_->take_migration()),
       offer_(context.new_exchange(migration_->target)),
@@ -72,7 +129,7 @@ PolledTask<Location> MigrationSource::run()
     Runtime& runtime = context_.runtime();
     std::uint64_t const epoch = hosting_->epoch();
     // However this coroutine ends, the barrier sends `proceed` afterwards.
-    Barrier::Token const barrier = std::make_shared<Barrier>(
+    BarrierToken const barrier = std::make_shared<Barrier>(
         context_.placement, context_.address_on(offer_.node), offer_.number);
 
     if (!context_.state) {

@@ -1,5 +1,6 @@
 #include "placement/placement.hpp"
 
+#include "placement/migration.hpp"
 #include "placement/route.hpp"
 #include "values/assertion.hpp"
 

@@ -2,7 +2,9 @@
 // What the routes of one node's grains share. docs/internals/migration.md describes the protocols
 // of this folder.
 
+#include <atomic>
 #include <bitset>
+#include <cstddef>
 #include <map>
 #include <set>
 #include <string_view>
@@ -13,10 +15,37 @@
 #include "membership/membership_view.hpp"
 #include "peer/peers.hpp"
 #include "placement/host_chooser.hpp"
-#include "placement/work_counter.hpp"
 #include "seams/lock.hpp"
+#include "values/assertion.hpp"
 
 namespace janus::detail {
+
+// WorkCounter counts pieces of work that are in flight, such as the migrations that a drain must
+// wait for. Each piece holds a token until it ends. It is thread-safe, and must outlive its tokens.
+class WorkCounter {
+public:
+    /// Counts as one piece of work for as long as it exists. A copy counts as another piece.
+    class Token {
+    public:
+        explicit Token(WorkCounter& counter) : counter_(counter) { ++counter_.count_; }
+        Token(Token const& other) : Token(other.counter_) {}
+        Token& operator=(Token const&) = delete;
+        ~Token()
+        {
+            std::size_t const before = counter_.count_--;
+            JANUS_ASSERT(before != 0);
+        }
+
+    private:
+        WorkCounter& counter_;
+    };
+
+    /// Returns the number of tokens that exist.
+    std::size_t count() const noexcept { return count_.load(); }
+
+private:
+    std::atomic<std::size_t> count_{0};
+};
 
 // HostedGrains lists the grains whose row this node owns and that have a cell or hibernate here,
 // whether they are active or not. It identifies them by their generations. It is thread-safe.

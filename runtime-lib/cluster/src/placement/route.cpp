@@ -409,7 +409,7 @@ void Route::request_migration(PlacementReason reason, NodeId target)
     }
 }
 
-void Route::follow_mailbox(Barrier::Token token, bool flushes)
+void Route::follow_mailbox(BarrierToken token, bool flushes)
 {
     // The token alone must not start a lookup. A hint names a former host, to which messages may
     // still be on their way.

@@ -50,7 +50,7 @@ public:
     void request_migration(PlacementReason reason, NodeId target = 0);
     /// Keeps the token until the messages that are in the mailbox now have reached the host.
     /// If it `flushes` them, they enter even a full mailbox.
-    void follow_mailbox(Barrier::Token token, bool flushes);
+    void follow_mailbox(BarrierToken token, bool flushes);
 
     GrainActivation& grain() const { return context_.grain; }
     /// Returns null unless this node owns the row, which it also does during parts of a migration.

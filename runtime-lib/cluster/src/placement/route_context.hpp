@@ -11,7 +11,6 @@
 #include "commit/store_retry.hpp"
 #include "message/grain_directory.hpp"
 #include "message/node_directory.hpp"
-#include "placement/barrier.hpp"
 #include "placement/placement.hpp"
 #include "task/until.hpp"
 
@@ -44,6 +43,9 @@ struct PendingSubscriber {
     bool proposes_host = false; // the node has chosen this one as the host, if there is none
 };
 
+/// Keeps a Barrier closed for as long as it exists.
+using BarrierToken = std::shared_ptr<void const>;
+
 // PendingWork holds everything except messages that waits until a route knows the grain's host. A
 // route has it only while something waits.
 struct PendingWork {
@@ -51,8 +53,8 @@ struct PendingWork {
     std::vector<GrainControl> commands;
     std::vector<Reply<NodeId>> host_queries;
     std::vector<MigrationCall> migration_calls;
-    std::vector<Barrier::Token> tokens; // from migrating grains that have sent to this grain
-    bool is_flushing = false;           // see Route::follow_mailbox
+    std::vector<BarrierToken> tokens; // from migrating grains that have sent to this grain
+    bool is_flushing = false;         // see Route::follow_mailbox
     std::vector<std::shared_ptr<NodeId>> client_queries; // see Route::find_host
     /// The client queries that share the lookup of the waiting messages, and do not prolong it.
     std::vector<std::shared_ptr<NodeId>> confirmations;

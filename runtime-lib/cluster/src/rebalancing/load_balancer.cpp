@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <optional>
 
 #include <fmt/format.h>
 
@@ -9,7 +10,9 @@
 #include "peer/cluster_metrics.hpp"
 #include "peer/peer.hpp"
 #include "placement/route.hpp"
+#include "rebalancing/load_history.hpp"
 #include "task/completion.hpp"
+#include "task/until.hpp"
 
 namespace janus::detail {
 

@@ -4,20 +4,16 @@
 
 #include <cstdint>
 #include <map>
-#include <optional>
+#include <memory>
 
 #include <janus/values/time_values.hpp>
 
 #include "peer/frames.hpp"
 #include "placement/placement.hpp"
-#include "placement/route_context.hpp"
-#include "rebalancing/load_history.hpp"
-#include "task/until.hpp"
 
 namespace janus::detail {
 
-// The frame with which two nodes hold an exchange; see docs/internals/rebalancing.md.
-
+// The frame with which two nodes hold an exchange.
 struct ExchangeFrame {
     static constexpr FrameKind kind = FrameKind::exchange;
     enum Step : std::uint8_t {

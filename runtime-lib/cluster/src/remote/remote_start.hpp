@@ -15,9 +15,6 @@
 
 namespace janus::detail {
 
-// Chooses the node on which an actor starts, from this node's membership view. Any thread may call
-// these functions.
-
 /// Explains why no node is suitable.
 struct NoNode {
     std::string_view error; // `unknown_node` or `no_capable_node`
@@ -32,7 +29,7 @@ using ChosenNode = std::variant<ThisNode, NodeId, NoNode>;
 /// Returns a node that `choice` allows, that has the type and that offers what the type requires.
 /// Such nodes are used in turn, and a node that drains or whose heartbeat is overdue comes last. If
 /// `former` is still allowed, it is chosen again. Without `--cluster` the only node is `local`,
-/// which counts as offering everything.
+/// which counts as offering everything. Any thread may call it.
 ChosenNode choose_node(Runtime& runtime, NodeChoice const& choice, ActorType const& type,
                        NodeId former = 0);
 

@@ -7,7 +7,6 @@
 #include <janus/options.hpp>
 
 #include "membership/membership.hpp"
-#include "membership/membership_listener.hpp"
 #include "message/runtime.hpp"
 #include "placement/drain.hpp"
 #include "placement/placement.hpp"

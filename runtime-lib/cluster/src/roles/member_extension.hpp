@@ -4,7 +4,7 @@
 #include <janus/list.hpp>
 #include <janus/task.hpp>
 
-#include "membership/membership_listener.hpp"
+#include "membership/membership.hpp"
 #include "message/node_directory.hpp"
 
 namespace janus::detail {

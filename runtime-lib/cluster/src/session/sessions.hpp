@@ -6,8 +6,8 @@
 
 #include "actor/service.hpp"
 #include "commit/grain_session.hpp"
-#include "membership/membership_listener.hpp"
-#include "peer/peer_timer.hpp"
+#include "membership/membership.hpp"
+#include "peer/peer_context.hpp"
 #include "session/session_context.hpp"
 #include "session/session_frame.hpp"
 #include "session/session_primary.hpp"

@@ -13,7 +13,6 @@
 #include "peer/cluster_thresholds.hpp"
 #include "peer/link/send_queue.hpp"
 #include "peer/peer_context.hpp"
-#include "peer/peer_timer.hpp"
 #include "task/polled_task.hpp"
 
 namespace janus::detail {

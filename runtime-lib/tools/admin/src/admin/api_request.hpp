@@ -34,8 +34,7 @@ struct ApiError : std::runtime_error {
     Status status;
 };
 
-// Decides what a request to the dashboard's API may see and do.
-
+/// What a request may see and do.
 enum class AccessLevel : std::uint8_t {
     counts,    ///< Only numbers by node and by type, like those of `/metrics`.
     everything ///< Also keys, state and crash reports, and all actions.
@@ -72,7 +71,6 @@ private:
 
 // CursorTable numbers the positions at which requests continue. The positions stay on this node,
 // because a key may be secret. Only the handlers of the admin port use it.
-
 template <class Position> class CursorTable {
 public:
     /// Returns the value of `cursor` in a response, which is null if there is no next position.

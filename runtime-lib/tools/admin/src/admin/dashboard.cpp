@@ -11,8 +11,8 @@
 
 #include "admin/api_request.hpp"
 #include "admin/dashboard_files.hpp"
-#include "admin/grain_inspection.hpp"
 #include "admin/grain_json.hpp"
+#include "admin/inspector.hpp"
 #include "admin/stored_grains.hpp"
 #include "posts/dead_letter_command.hpp"
 #include "posts/grain_ids.hpp"

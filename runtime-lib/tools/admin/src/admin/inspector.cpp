@@ -1,8 +1,21 @@
 #include "admin/inspector.hpp"
 
-#include "admin/grain_inspection.hpp"
+#include <fmt/format.h>
+
+#include <janus/codec.hpp>
+
+#include "activation/incarnation.hpp"
+#include "admin/grain_json.hpp"
+#include "admin/stored_grains.hpp"
+#include "delivery/post_state.hpp"
+#include "message/mailbox/inbox_level.hpp"
+#include "message/signal.hpp"
 #include "peer/peer.hpp"
 #include "roles/cluster_member.hpp"
+#include "schema/state_json.hpp"
+#include "schema/state_types.hpp"
+#include "workflows/stored_workflow.hpp"
+#include "workflows/workflow_json.hpp"
 
 namespace janus::detail {
 
@@ -86,6 +99,131 @@ void Inspector::handle(InspectionFrame const& request, Respond respond)
     default:
         return respond(nullptr); // a request from a newer version
     }
+}
+
+namespace {
+
+namespace json = schema::json;
+
+// A larger state would delay the grain's node and the browser noticeably.
+constexpr std::size_t max_shown_state_bytes = 256 * 1024;
+
+// Adds `state` to the description, or else a `note` that says why it cannot be shown.
+void add_state(json::object& described, GrainHost const& host, GrainType const& type,
+               std::string_view bytes, std::string_view layout = {})
+try {
+    if (bytes.size() > max_shown_state_bytes) {
+        json::object no_fields;
+        described["workflow"] = extract_workflow_json(bytes, {}, no_fields);
+        described["note"] = fmt::format("The state has {} bytes, which is too much to show here. "
+                                        "`janusc state get` prints it.",
+                                        bytes.size());
+        return;
+    }
+    schema::Schema known{schema_in_program(type).facts, lookup_in_program(host)};
+    remove_conflicting_fields(known, layout);
+    json::value state = schema::json_of_record(known.state(), bytes, known.lookup);
+    for (char const* const hidden : {"@posts", "@replies", "@reminders", "@schedules", "@delays"}) {
+        state.as_object().erase(fmt::format("#{}", field_tag(hidden)));
+    }
+    described["workflow"] = extract_workflow_json(bytes, known.state(), state.as_object());
+    described["state"] = std::move(state);
+} catch (std::exception const&) {
+    described["note"] = "The state does not fit the schema that this program has for its type.";
+}
+
+void add_posts(json::object& described, GrainHost const& host, StoreKey const& grain,
+               StoredPosts const& posts)
+{
+    described["outbox"] = posts.outbox.len();
+    described["pending_posts"] = pending_posts_json(host, grain, posts, max_shown_posts);
+    described["dead_letters"] = dead_letters_json(host, grain, posts);
+}
+
+// A grain that has only yielded its turn may be in the middle of changing a value.
+json::value describe_activation(Cell& cell, StoreKey const& grain)
+{
+    GrainActivation& activation = activation_of(cell);
+    if (!activation.is_active()) {
+        return nullptr;
+    }
+    json::object described{{"mailbox", messages_of(level_seen_from_outside(cell))}};
+    if (activation.type().persist == Persist::never || activation.phase() != Phase::running ||
+        cell.waiter == nullptr || cell.waiter->yields) {
+        return described;
+    }
+    GrainState const& state = activation.incarnation().state();
+    StateWriter writer;
+    state.object->encode(writer);
+    if (auto const* const workflow = state.hidden.find<WorkflowField>()) {
+        workflow->write(writer);
+    }
+    described["source"] = "memory";
+    add_state(described, activation.host(), activation.type(), writer.take());
+    if (auto const* const posts = state.hidden.find<PostState>()) {
+        add_posts(described, activation.host(), grain, posts->stored());
+    }
+    return described;
+}
+
+void add_row(json::object& described, GrainHost const& host, FoundRow const& found)
+{
+    if (found.is_damaged) {
+        described["note"] = "The stored row is damaged; see `janusc state verify`.";
+        return;
+    }
+    add_posts(described, host, found.key, found.posts());
+    if (!found.row.has_fields()) {
+        described["note"] = "Nothing is stored under this key.";
+        return;
+    }
+    described["source"] = "store";
+    described["stored_at_ms"] = found.row.stored_at.millis();
+    add_state(described, host, *find_grain_type(host, found.key.type), found.row.bytes,
+              found.row.layout);
+}
+
+} // namespace
+
+void show_active_grain(GrainHost& host, StoreKey const& grain,
+                       std::function<void(json::value const&)> respond)
+{
+    GrainType const* const type = find_grain_type(host, grain.type);
+    if (type == nullptr || type->key_text(grain.key).empty() || host.is_stopping()) {
+        return respond(nullptr);
+    }
+    post_call(host.find(*type, grain.key),
+              make_call([grain, done = std::move(respond)](Cell& cell) {
+                  done(describe_activation(cell, grain));
+              }));
+}
+
+Task<json::value> inspect_grain(Inspector& inspector, StoreKey grain)
+{
+    ObservedNode const& node = inspector.node();
+    Inspection const asked =
+        inspector.ask(node.live_members(), {.step = InspectionFrame::show_grain,
+                                            .grain_type = String(grain.type),
+                                            .grain_key = Bytes(std::string_view(grain.key))});
+    auto waiting = replies_to(asked, Inspector::timeout);
+    std::vector<NodeReply> const replies = co_await waiting;
+    json::object described;
+    for (NodeReply const& reply : replies) {
+        if (json::value const active = schema::parse(reply.json); active.is_object()) {
+            described = active.as_object();
+            described["node"] = node.name_of(reply.node);
+        }
+    }
+    described["grain"] = grain_json(node.grains, grain);
+    described["all_nodes_replied"] = replies.size() >= node.live_members().size();
+    if (find_grain_type(node.grains, grain.type)->persist == Persist::never) {
+        described["note"] = "Grains of this type store no fields, so there is no state to show.";
+    } else if (!described.contains("source")) {
+        auto reading = read_stored_rows(node.grains, std::vector<StoreKey>(1, grain));
+        std::vector<FoundRow> rows = co_await reading;
+        add_row(described, node.grains, rows.front());
+    }
+    co_return json::value(std::move(described));
 }
 
 } // namespace janus::detail

@@ -1,18 +1,21 @@
 #pragma once
-// How the dashboard of one member asks the other members about themselves.
+// How the dashboard of one member looks into the other members and their grains.
 
 #include <functional>
 #include <map>
 #include <vector>
 
+#include <janus/store.hpp>
+#include <janus/task.hpp>
+
 #include "admin/node_reporter.hpp"
 #include "peer/frames.hpp"
+#include "schema/schema.hpp"
 #include "task/completion.hpp"
 
 namespace janus::detail {
 
 // The frame with which the dashboard of one node asks another node. Every request gets one reply.
-
 struct InspectionFrame {
     enum Step : std::uint8_t {
         reply = 1,
@@ -75,5 +78,17 @@ private:
     RecentEvents events_;
     NodeReporter reporter_;
 };
+
+class GrainHost;
+
+/// Calls `respond` in the grain's turn, with a description if the grain is active on this node and
+/// otherwise with `null`. It does not wait for the messages in the mailbox.
+void show_active_grain(GrainHost& host, StoreKey const& grain,
+                       std::function<void(schema::json::value const&)> respond);
+
+/// Yields the response to `GET /api/grain`, without activating the grain. The state comes from the
+/// memory of the node on which the grain is active, and otherwise from the store. The program must
+/// have the grain's type. Throws ApiError and StoreError.
+Task<schema::json::value> inspect_grain(Inspector& inspector, StoreKey grain);
 
 } // namespace janus::detail

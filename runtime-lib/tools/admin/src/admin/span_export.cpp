@@ -1,12 +1,14 @@
 #include "admin/span_export.hpp"
 
 #include <algorithm>
+#include <atomic>
 #include <utility>
 
 #include <fmt/format.h>
 #include <zlib.h>
 
 #include <janus/encoding.hpp>
+#include <janus/http.hpp>
 #include <janus/version.hpp>
 
 #include "message/observation/debugger.hpp"

@@ -1,19 +1,16 @@
 #pragma once
 // Exports the spans of one node over OTLP/HTTP.
 
-#include <atomic>
-
 #include <janus/detail/node/run_on.hpp>
-#include <janus/http.hpp>
 
 #include "node/node.hpp"
 #include "observe/metrics.hpp"
 #include "otlp/otlp_settings.hpp"
+#include <memory>
 
 namespace janus::detail {
 
 // The metrics of the export of spans. Any thread may use them.
-
 struct ExportMetrics {
     explicit ExportMetrics(MetricFamily::Registry& registry);
 

@@ -23,6 +23,7 @@ namespace {
 namespace json = schema::json;
 
 constexpr Duration admin_store_timeout = seconds(5);
+constexpr std::size_t grains_per_page = 50;      // in a response of `GET /api/grains`
 constexpr std::size_t rows_per_read = 64;        // commits wait behind the reads of one such page
 constexpr std::size_t max_searched_rows = 4'096; // in one request
 
@@ -42,6 +43,22 @@ Task<std::vector<StoreKey>> await_listed_keys(Completion<ListResult> listed)
     co_return std::move(listed.result().keys);
 }
 
+// Yields up to `limit` keys, starting at `from`.
+Task<std::vector<StoreKey>> list_stored_keys(GrainHost& host, StoreKey from, std::size_t limit)
+{
+    Completion<ListResult> const listed;
+    LimitedReads(host).list(std::move(from), limit, listed.callback());
+    return await_listed_keys(listed);
+}
+
+// Yields the keys of up to `limit` rows that have work which is due by `until`, earliest first.
+Task<std::vector<StoreKey>> list_due_keys(GrainHost& host, Timestamp until, std::size_t limit)
+{
+    Completion<ListResult> const listed;
+    LimitedReads(host).due(1, until.millis(), limit, listed.callback());
+    return await_listed_keys(listed);
+}
+
 json::object listed_grain_json(GrainHost const& host, StoreKey const& grain, FoundRow const& found)
 {
     return {{"grain", grain_json(host, grain)},
@@ -57,20 +74,6 @@ StoredPosts FoundRow::posts() const
 {
     return row.has_state && !is_damaged ? decode_posts(row.bytes).unwrap_or(StoredPosts())
                                         : StoredPosts();
-}
-
-Task<std::vector<StoreKey>> list_stored_keys(GrainHost& host, StoreKey from, std::size_t limit)
-{
-    Completion<ListResult> const listed;
-    LimitedReads(host).list(std::move(from), limit, listed.callback());
-    return await_listed_keys(listed);
-}
-
-Task<std::vector<StoreKey>> list_due_keys(GrainHost& host, Timestamp until, std::size_t limit)
-{
-    Completion<ListResult> const listed;
-    LimitedReads(host).due(1, until.millis(), limit, listed.callback());
-    return await_listed_keys(listed);
 }
 
 Task<std::vector<FoundRow>> read_stored_rows(GrainHost& host, std::vector<StoreKey> keys)

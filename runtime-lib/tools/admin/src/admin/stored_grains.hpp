@@ -1,6 +1,7 @@
 #pragma once
 // The requests of the dashboard's API that read the store: lists of grains, searches by an index,
-// dead letters and pending posts.
+// dead letters and pending posts. They own no row. Their tasks throw ApiError if the store fails or
+// is slow, and StoreError if it cannot be opened.
 
 #include <vector>
 
@@ -18,9 +19,6 @@ namespace janus::detail {
 
 class GrainHost;
 
-// Reads the store for a request handler of the admin port, without owning any row. The tasks throw
-// ApiError if the store fails or is slow, and StoreError if it cannot be opened.
-
 struct FoundRow {
     StoreKey key;
     StoreRow row; ///< Its changes are folded into one snapshot.
@@ -29,15 +27,8 @@ struct FoundRow {
     StoredPosts posts() const;
 };
 
-/// Yields up to `limit` keys, starting at `from`.
-Task<std::vector<StoreKey>> list_stored_keys(GrainHost& host, StoreKey from, std::size_t limit);
-/// Yields the keys of up to `limit` rows that have work which is due by `until`, earliest first.
-Task<std::vector<StoreKey>> list_due_keys(GrainHost& host, Timestamp until, std::size_t limit);
 /// Yields one row for each key, in the same order.
 Task<std::vector<FoundRow>> read_stored_rows(GrainHost& host, std::vector<StoreKey> keys);
-
-/// The largest number of grains in a response of `GET /api/grains`.
-inline constexpr std::size_t grains_per_page = 50;
 
 // GrainListing lists the stored grains of a type in the order of their encoded keys, one page for
 // each request. Only the handlers of the admin port use it.
@@ -96,13 +87,11 @@ private:
     CursorTable<StoreKey> cursors_;
 };
 
-// Describes the posts that wait in the outboxes of their senders. A post has only the name of its
-// message, because the fields may be secret.
-
 /// Limits the posts in one response.
 inline constexpr std::size_t max_shown_posts = 100;
 
-/// Returns up to `limit` posts of one outbox, the oldest first. Any thread may call it.
+/// Returns up to `limit` posts of one outbox, the oldest first. A post has only the name of its
+/// message, because the fields may be secret. Any thread may call it.
 schema::json::array pending_posts_json(GrainHost const& host, StoreKey const& sender,
                                        StoredPosts const& posts, std::size_t limit);
 
