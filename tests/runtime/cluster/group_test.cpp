@@ -356,6 +356,20 @@ TEST_CASE("a published reference leads to its actor from every node", "[world]")
     CHECK(room.sim.finish() == "");
 }
 
+TEST_CASE("a member without groups is not a home, and no home waits for it", "[world]")
+{
+    Newsroom room(2, 0);
+    janus::detail::MembershipView membership = room.world.store().membership();
+    janus::detail::NodeId const self = room.world.peers(0).self();
+    CHECK(janus::detail::GroupView::of(membership, self).candidates.len() == 2);
+
+    membership.find(room.world.peers(1).self())->program.actors = {};
+    auto const view = janus::detail::GroupView::of(membership, self);
+    CHECK(view.candidates.len() == 1);
+    CHECK(view.candidates.contains(self));
+    CHECK(view.active == std::vector{self});
+}
+
 TEST_CASE("a message that a node cannot read becomes a gap, and is logged", "[world]")
 {
     Newsroom room(2, 0);
