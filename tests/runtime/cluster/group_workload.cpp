@@ -13,7 +13,7 @@
 #include "message/program_types.hpp"
 #include "roles/cluster_member.hpp"
 #include "sim/faults/fault_plan.hpp"
-#include "sim/faults/fault_table.hpp"
+#include "sim/faults/sim_faults.hpp"
 #include "sim/seeded_random.hpp"
 
 janus::WireMessage const janus::type_info<group_test::NewsMsg>::wire =

@@ -14,7 +14,7 @@
 #include "posts/post_messages.hpp"
 #include "roles/cluster_member.hpp"
 #include "sim/faults/fault_plan.hpp"
-#include "sim/faults/fault_table.hpp"
+#include "sim/faults/sim_faults.hpp"
 #include "sim/seeded_random.hpp"
 #include "wallet.hpp"
 

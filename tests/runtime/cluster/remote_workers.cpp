@@ -4,7 +4,7 @@
 
 #include "evacuations.hpp"
 #include "roles/cluster_member.hpp"
-#include "sim/faults/fault_table.hpp"
+#include "sim/faults/sim_faults.hpp"
 #include "sim/seeded_random.hpp"
 
 namespace remote_test {

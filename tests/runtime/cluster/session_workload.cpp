@@ -11,7 +11,7 @@
 #include "roles/cluster_member.hpp"
 #include "session/sessions.hpp"
 #include "sim/faults/fault_plan.hpp"
-#include "sim/faults/fault_table.hpp"
+#include "sim/faults/sim_faults.hpp"
 #include "sim/seeded_random.hpp"
 
 namespace world_test {

@@ -10,7 +10,7 @@
 #include "../sim/sample_cluster.hpp"
 #include "heap.hpp"
 #include "message/program_types.hpp"
-#include "sim/idle_skipper.hpp"
+#include "sim/world.hpp"
 
 namespace week_test {
 

@@ -9,7 +9,7 @@
 #include "player.hpp"
 #include "roles/cluster_member.hpp"
 #include "sim/faults/fault_plan.hpp"
-#include "sim/faults/fault_table.hpp"
+#include "sim/faults/sim_faults.hpp"
 #include "sim/seeded_random.hpp"
 
 namespace world_test {

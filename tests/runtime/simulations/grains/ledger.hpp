@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "plan.hpp"
-#include "sim/manual_clock.hpp"
+#include "sim/timeline.hpp"
 
 namespace grain_workload {
 

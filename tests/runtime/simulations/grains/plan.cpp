@@ -4,7 +4,7 @@
 
 #include <fmt/format.h>
 
-#include "sim/faults/fault_table.hpp"
+#include "sim/faults/sim_faults.hpp"
 
 namespace grain_workload {
 

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include <fmt/format.h>
+
 #include <janus/detail/message/envelope.hpp>
 #include <janus/values/panic.hpp>
 
@@ -11,9 +12,188 @@
 #include "message/observation/observer.hpp"
 #include "message/runtime.hpp"
 #include "parts/purge/purge_scan.hpp"
-#include "sim/lockstep_thread.hpp"
+#include "seams/thread_stack.hpp"
+#include "seams/threshold.hpp"
 
 namespace janus::detail {
+
+void SimEvents::mix(std::uint64_t value) noexcept
+{
+    digest_ = (digest_ ^ value) * 0x9E3779B97F4A7C15U;
+    digest_ ^= digest_ >> 29;
+}
+
+void SimEvents::mix(std::string_view text) noexcept
+{
+    mix(text.size());
+    for (char const letter : text) {
+        digest_ = (digest_ ^ static_cast<unsigned char>(letter)) * 0x100000001B3U;
+    }
+}
+
+void SimEvents::turn(std::int64_t nanoseconds, std::size_t node, std::uint32_t actor,
+                     std::string_view message_case) noexcept
+{
+    ++turns_;
+    mix(static_cast<std::uint64_t>(nanoseconds));
+    mix((std::uint64_t{node} << 32) + actor);
+    mix(message_case);
+}
+
+namespace {
+
+constexpr std::uint64_t turns_per_round = 1'024;
+constexpr std::uint64_t mean_change_distance = 64;
+
+} // namespace
+
+ReadyOrder::ReadyOrder(std::uint64_t seed)
+    : seed_(mixed(seed + 1)), random_(seed_), in_order_(seed == 0), by_priority_(seed % 2 == 0)
+{}
+
+std::uint64_t ReadyOrder::identity_of(Entry const& entry) noexcept
+{
+    return (std::uint64_t{entry.node} << 32) + entry.cell->number.load(std::memory_order_relaxed);
+}
+
+std::uint64_t ReadyOrder::priority_of(Entry const& entry) const noexcept
+{
+    std::uint64_t const identity = identity_of(entry);
+    return identity == lowered_ ? 0 : mixed(seed_ + identity * 0x9E3779B97F4A7C15U + round_);
+}
+
+void ReadyOrder::add(Cell& cell, std::size_t node)
+{
+    Entry& entry = ready_.emplace_back(Entry{0, &cell, node});
+    if (by_priority_) {
+        entry.priority = in_order_ ? ~added_++ : priority_of(entry);
+        std::push_heap(ready_.begin(), ready_.end());
+    }
+}
+
+std::vector<Cell*> ReadyOrder::remove(std::size_t node)
+{
+    std::vector<Cell*> removed;
+    for (Entry const& entry : ready_) {
+        if (entry.node == node) {
+            removed.push_back(entry.cell);
+        }
+    }
+    std::erase_if(ready_, [node](Entry const& entry) { return entry.node == node; });
+    std::make_heap(ready_.begin(), ready_.end());
+    return removed;
+}
+
+Cell& ReadyOrder::take()
+{
+    ++taken_;
+    if (!by_priority_) {
+        std::swap(ready_[random_.next() % ready_.size()], ready_.back());
+        Cell& cell = *ready_.back().cell;
+        ready_.pop_back();
+        return cell;
+    }
+    if (!in_order_ && taken_ % turns_per_round == 0) {
+        ++round_;
+        lowered_ = 0;
+        for (Entry& entry : ready_) {
+            entry.priority = priority_of(entry);
+        }
+        std::make_heap(ready_.begin(), ready_.end());
+    }
+    std::pop_heap(ready_.begin(), ready_.end());
+    Entry const first = ready_.back();
+    ready_.pop_back();
+    if (taken_ >= next_change_) {
+        next_change_ = taken_ + 1 + random_.next() % (2 * mean_change_distance);
+        lowered_ = identity_of(first);
+    }
+    return *first.cell;
+}
+
+namespace {
+
+// It is not a `std::exception`, so that the function does not take it for an error of its own.
+struct LockstepThreadAbandoned {};
+
+thread_local constinit LockstepThread* own_lockstep_thread = nullptr;
+
+} // namespace
+
+LockstepThread::LockstepThread(std::function<void()> function)
+    : thread_(start_program_thread(
+          [this, call = std::move(function), choice = ThresholdScope::current()] {
+              ThresholdScope const thresholds(choice);
+              run(call);
+          }))
+{}
+
+LockstepThread::~LockstepThread()
+{
+    set_state(State::unwinding);
+    ::pthread_join(thread_, nullptr);
+}
+
+bool LockstepThread::try_finish()
+{
+    if (state_ == State::waiting && is_ready_()) {
+        set_state(State::running);
+        block_while(State::running);
+    }
+    if (failure_) {
+        std::rethrow_exception(std::exchange(failure_, nullptr));
+    }
+    return state_ == State::ended;
+}
+
+LockstepThread* LockstepThread::of_this_thread() noexcept
+{
+    return own_lockstep_thread;
+}
+
+void LockstepThread::wait_until(std::function<bool()> is_ready)
+{
+    if (state_ == State::running && !is_ready()) {
+        is_ready_ = std::move(is_ready);
+        set_state(State::waiting);
+        await_resumption();
+    }
+}
+
+void LockstepThread::run(std::function<void()> const& function)
+{
+    own_lockstep_thread = this;
+    try {
+        await_resumption();
+        function();
+    } catch (LockstepThreadAbandoned const&) {
+        return;
+    } catch (...) {
+        failure_ = std::current_exception();
+    }
+    set_state(State::ended);
+}
+
+void LockstepThread::set_state(State state)
+{
+    state_ = state;
+    changes_.wake_all();
+}
+
+void LockstepThread::block_while(State state)
+{
+    for (std::uint32_t seen = changes_.epoch(); state_ == state; seen = changes_.epoch()) {
+        changes_.sleep(seen);
+    }
+}
+
+void LockstepThread::await_resumption()
+{
+    block_while(State::waiting);
+    if (state_ == State::unwinding) {
+        throw LockstepThreadAbandoned{};
+    }
+}
 
 namespace {
 

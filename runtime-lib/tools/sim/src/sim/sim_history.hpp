@@ -1,18 +1,65 @@
 #pragma once
-// SimHistory keeps the most recent events of a simulated program as text, for the report of a
-// failure. It leaves out the runtime's own work, such as heartbeats and the forwarding of messages.
+// Records what the program's own actors and grains do in a simulated world, as text for the report
+// of a failure.
 
 #include <deque>
 #include <string>
 #include <string_view>
 
+#include <janus/detail/message/envelope.hpp>
 #include <janus/values/time_values.hpp>
 
-#include "sim/manual_clock.hpp"
-#include "sim/program_listener.hpp"
+#include "message/observation/send_observer.hpp"
+#include "sim/timeline.hpp"
+#include "spans/span_recorder.hpp"
 
 namespace janus::detail {
 
+class GrainActivation;
+struct Cell;
+
+// A ProgramListener is notified of what the program's own actors and grains do in a simulated
+// world. Its methods are called in the turn of the actor concerned, and must not affect the run.
+class ProgramListener {
+public:
+    virtual void on_message(Cell& receiver, Envelope const& envelope) = 0;
+    virtual void on_activation(GrainActivation& grain) = 0;
+    /// Receives what `SimulationObserver::reports` does.
+    virtual void on_event(Cell& actor, std::string_view event, Envelope const* message) = 0;
+    /// Receives what `SimulationObserver::contains_panic` does.
+    virtual void on_contained_panic(std::string_view) {}
+
+protected:
+    ~ProgramListener() = default;
+};
+
+// Attaches a SendObserver to a simulated node.
+
+/// Lets `observer` see the sends of the node's next turns. That requires the node to be tracing, so
+/// it gets a recorder. That recorder is closed, so that HTTP messages show no sign of it.
+inline void observe_sends(Runtime& node, SendObserver& observer)
+{
+    if (node.spans == nullptr) {
+        node.spans = std::make_shared<SpanRecorder>(SpanSettings{.sampled_ratio = 0}, node.clock(),
+                                                    node.random(), node.metrics);
+        node.spans->close();
+    }
+    node.slots.set<SendObserver>(&observer);
+}
+
+struct WireType;
+
+// Shows a message with its fields. It works from the description that the message has for the wire,
+// so that programs contain no extra code for the simulator's reports.
+
+/// Returns a text such as `WalletMsg.Deposit { id: "a", amount: 10 }`. A long text is cut short,
+/// and a message that has no wire description is shown without its fields. Call it in a turn.
+std::string describe_message(Envelope const& envelope);
+/// Does the same for any value.
+std::string describe_value(void const* value, WireType const& type);
+
+// SimHistory keeps the most recent events of a simulated program as text, for the report of a
+// failure. It leaves out the runtime's own work, such as heartbeats and the forwarding of messages.
 class SimHistory final : public ProgramListener {
 public:
     explicit SimHistory(ManualClock& clock) : clock_(clock) {}

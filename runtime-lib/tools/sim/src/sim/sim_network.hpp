@@ -14,7 +14,6 @@
 
 #include <janus/detail/seams/net.hpp>
 
-#include "sim/faults/expiring_set.hpp"
 #include "sim/seeded_random.hpp"
 #include "sim/timeline.hpp"
 

@@ -1,6 +1,6 @@
 #pragma once
-// Timeline runs scheduled calls in the order of their virtual time. Each call belongs to the node
-// on which it happens, or to no node. The calls of a crashed node are discarded.
+// Virtual time for the simulator: the clock, the calls that are scheduled on it, and the sets of
+// faults that end with time. Nothing here is thread-safe.
 
 #include <algorithm>
 #include <cstdint>
@@ -10,12 +10,37 @@
 #include <utility>
 #include <vector>
 
+#include <janus/seams.hpp>
 #include <janus/values/time_values.hpp>
-
-#include "sim/manual_clock.hpp"
 
 namespace janus::detail {
 
+// ManualClock is a virtual clock that advances only when it is told to. It is not thread-safe.
+class ManualClock final : public Clock {
+public:
+    std::int64_t boot_nanoseconds() noexcept override { return now_; }
+    std::int64_t wall_nanoseconds() noexcept override { return wall_start_ + now_; }
+    void advance_to(std::int64_t nanoseconds) noexcept
+    {
+        now_ = nanoseconds > now_ ? nanoseconds : now_;
+    }
+    // Advances the clock by a time that does not pass for the cluster; see IdleSkipper.
+    void skip(std::int64_t nanoseconds) noexcept
+    {
+        now_ += nanoseconds;
+        skipped_ += nanoseconds;
+    }
+    // Returns the boot time without all skipped time.
+    std::int64_t unskipped_nanoseconds() const noexcept { return now_ - skipped_; }
+
+private:
+    static constexpr std::int64_t wall_start_ = 1'700'000'000'000'000'000;
+    std::int64_t now_ = 0;
+    std::int64_t skipped_ = 0;
+};
+
+// Timeline runs scheduled calls in the order of their virtual time. Each call belongs to the node
+// on which it happens, or to no node. The calls of a crashed node are discarded.
 class Timeline {
 public:
     static constexpr std::size_t no_node = SIZE_MAX;
@@ -101,6 +126,63 @@ private:
     std::set<std::size_t> forgotten_;
     std::multimap<std::int64_t, Entry> calls_;
     std::map<std::size_t, std::vector<Entry>> frozen_;
+};
+
+// ExpiringSet holds the victims of one kind of fault, each until its fault ends. When two faults
+// overlap, the victim stays in the set until the later one has ended.
+
+/// The length of a fault that does not end by itself.
+inline constexpr Duration until_healed = days(10'000);
+
+template <class Victim> class ExpiringSet {
+public:
+    /// `removed` is called after a victim has left the set.
+    explicit ExpiringSet(Timeline& timeline, std::function<void(Victim const&)> removed = {})
+        : timeline_(timeline), removed_(std::move(removed))
+    {}
+    ExpiringSet(ExpiringSet const&) = delete;
+    ExpiringSet& operator=(ExpiringSet const&) = delete;
+
+    void add(Victim const& victim, Duration time)
+    {
+        ++changes_;
+        std::int64_t const end = timeline_.now() + time.nanoseconds();
+        ends_[victim] = std::max(ends_[victim], end);
+        if (time != until_healed) {
+            timeline_.at(end, Timeline::no_node, [this, victim, end] {
+                if (contains(victim) && ends_[victim] == end) {
+                    remove(victim);
+                }
+            });
+        }
+    }
+    void remove(Victim victim)
+    {
+        if (ends_.erase(victim) == 0) {
+            return;
+        }
+        ++changes_;
+        if (removed_) {
+            removed_(victim);
+        }
+    }
+    void clear()
+    {
+        while (!empty()) {
+            remove(ends_.begin()->first);
+        }
+    }
+
+    bool contains(Victim const& victim) const { return !empty() && ends_.contains(victim); }
+    bool empty() const noexcept { return ends_.empty(); }
+    /// Returns how often a fault has begun or ended.
+    std::uint64_t changes() const noexcept { return changes_; }
+
+private:
+    Timeline& timeline_;
+    std::function<void(Victim const&)> const removed_;
+    std::map<Victim, std::int64_t> ends_; // in nanoseconds on the timeline
+    std::uint64_t changes_ = 0;
 };
 
 } // namespace janus::detail

@@ -1,8 +1,6 @@
 #pragma once
-// World runs the nodes of a cluster on one thread and one virtual clock, with a network and a store
-// into which faults can be injected. The first node runs the program, and all nodes host grains.
-// The nodes join, probe and vote with the real code. The same seed always produces the same run. It
-// is not thread-safe.
+// A simulated world runs the nodes of a cluster on one thread and one virtual clock, and skips the
+// time in which they are idle.
 
 #include <cstdint>
 #include <memory>
@@ -14,13 +12,15 @@
 #include <janus/options.hpp>
 #include <janus/seams.hpp>
 #include <janus/system.hpp>
+#include <janus/values/time_values.hpp>
 
 #include "seams/threshold.hpp"
 #include "sim/checks/cluster_check.hpp"
 #include "sim/database/model_store.hpp"
-#include "sim/faults/fault_schedule.hpp"
+#include "sim/faults/fault_plan.hpp"
 #include "sim/sim_executor.hpp"
 #include "sim/sim_network.hpp"
+#include "sim/timeline.hpp"
 
 namespace janus::detail {
 
@@ -28,6 +28,10 @@ class ClusterMember;
 class HandlerCrashes;
 class Peers;
 
+// World runs the nodes of a cluster on one thread and one virtual clock, with a network and a store
+// into which faults can be injected. The first node runs the program, and all nodes host grains.
+// The nodes join, probe and vote with the real code. The same seed always produces the same run. It
+// is not thread-safe.
 class World {
 public:
     struct Settings {
@@ -168,6 +172,28 @@ private:
     std::vector<InjectedFault> injected_;
     std::unique_ptr<HandlerCrashes> handler_crashes_; // null unless they are armed
     std::vector<std::unique_ptr<Machine>> nodes_;
+};
+
+// IdleSkipper makes long waits cheap in a world with several nodes. Such nodes exchange heartbeats
+// and probes forever, so that simulating every second of an idle day would take minutes. When the
+// program has been idle for a while and the cluster is healthy, the program's clock jumps to just
+// before its next timer or reminder, whereas no time passes for the network, the store, membership
+// and leases.
+class IdleSkipper {
+public:
+    /// Skips idle time until the world stops. This object must live as long as the world runs.
+    IdleSkipper(World& world, ManualClock& clock) : world_(world), clock_(clock) { check(); }
+    IdleSkipper(IdleSkipper const&) = delete;
+    IdleSkipper& operator=(IdleSkipper const&) = delete;
+
+private:
+    void check();
+    bool is_idle() const;
+    Duration next_work() const;
+    Duration now() const { return nanoseconds(clock_.boot_nanoseconds()); }
+
+    World& world_;
+    ManualClock& clock_;
 };
 
 } // namespace janus::detail

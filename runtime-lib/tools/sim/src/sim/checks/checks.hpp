@@ -6,19 +6,11 @@
 #include <map>
 
 #include "message/observation/simulation_observer.hpp"
-#include "sim/checks/activation_check.hpp"
-#include "sim/checks/backpressure_check.hpp"
-#include "sim/checks/commit_check.hpp"
-#include "sim/checks/execution_check.hpp"
-#include "sim/checks/group_check.hpp"
-#include "sim/checks/monitor_check.hpp"
-#include "sim/checks/order_check.hpp"
-#include "sim/checks/progress_check.hpp"
+#include "sim/checks/grain_checks.hpp"
+#include "sim/checks/message_checks.hpp"
 #include "sim/checks/reference_model.hpp"
-#include "sim/checks/session_check.hpp"
 #include "sim/checks/state_check.hpp"
-#include "sim/checks/time_check.hpp"
-#include "sim/program_listener.hpp"
+#include "sim/sim_history.hpp"
 
 namespace janus::detail {
 

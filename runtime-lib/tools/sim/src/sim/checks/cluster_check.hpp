@@ -1,16 +1,39 @@
 #pragma once
-// ClusterCheck owns all checks of a simulated world, and runs those that compare the nodes with
-// each other and with the store.
+// The simulator's checks that compare the nodes of a world with each other and with the store.
+
+#include <map>
 
 #include "message/observation/observer.hpp"
 #include "sim/checks/checks.hpp"
-#include "sim/checks/reach_check.hpp"
+#include "sim/checks/verdict.hpp"
 
 namespace janus::detail {
 
-class Peers;
 class World;
 
+// ReachCheck verifies that a node which cannot reach a shard of the store gets none of its rows,
+// gives up those that it has, and is not ready while another node reaches all shards.
+class ReachCheck {
+public:
+    ReachCheck(World& world, Verdict& verdict) : world_(world), verdict_(verdict) {}
+
+    /// Call it about once a second.
+    void check();
+
+private:
+    void check_node(std::size_t node, std::size_t shard, bool has_better_node);
+    bool owns_row(std::size_t node, std::size_t shard) const;
+
+    World& world_;
+    Verdict& verdict_;
+    // The time in milliseconds from which a node has lacked a shard while another node had all.
+    std::map<std::pair<std::size_t, std::size_t>, std::int64_t> outdone_since_;
+};
+
+class Peers;
+
+// ClusterCheck owns all checks of a simulated world, and runs those that compare the nodes with
+// each other and with the store.
 class ClusterCheck {
 public:
     /// The constructor does not use `world`, which may still be under construction.

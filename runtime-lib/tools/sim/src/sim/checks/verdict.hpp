@@ -6,7 +6,7 @@
 #include <string>
 
 #include "activation/grain_route.hpp"
-#include "sim/manual_clock.hpp"
+#include "sim/timeline.hpp"
 
 namespace janus::detail {
 

@@ -1,11 +1,185 @@
 #include "sim/database/model_store.hpp"
 
-#include <algorithm>
-
+#include "activation/types/schemas.hpp"
+#include "quarantine/attempt_ledger.hpp"
 #include "sim/database/model_session.hpp"
+#include "store/key_hash.hpp"
 #include "values/assertion.hpp"
 
 namespace janus::detail {
+
+void ModelServer::restore(Snapshot snapshot)
+{
+    rows.all() = std::move(snapshot.rows);
+    table = std::move(snapshot.table);
+}
+
+TableResult ModelServer::exchange(TableRequest const& request, Duration now)
+{
+    Table::Row& own = table.heartbeats[request.heartbeat_node];
+    own = {{request.heartbeat_node, own.heartbeat.counter + 1, 0, false, request.report}, now};
+    bool const has_spoken = std::ranges::any_of(request.silent, [this](auto const& silent) {
+        auto const row = table.heartbeats.find(silent.node);
+        return row != table.heartbeats.end() && row->second.heartbeat.counter != silent.counter;
+    });
+    bool const replaces =
+        !request.document.empty() && request.version == table.version && !has_spoken;
+    if (replaces) {
+        ++table.version;
+        table.document = request.document;
+        table.membership = *MembershipView::read(table.document);
+    }
+    for (NodeId const node : request.forgotten) {
+        table.heartbeats.erase(node);
+    }
+    TableResult result{.was_replaced = replaces,
+                       .version = table.version,
+                       .document = table.document,
+                       .timeline = timeline,
+                       .is_emptied = table.was_emptied && table.version == 0};
+    for (auto const& [node, row] : table.heartbeats) {
+        result.heartbeats.emplace_back(row.heartbeat).age = (now - row.written).millis();
+    }
+    return result;
+}
+
+// An asynchronous failover may lose any write, so no member may write on both sides of it.
+void StoreCheck::on_write(ModelServer const& server, StoreWrite const& write, NodeId writer,
+                          Replication replication)
+{
+    LastWrite const last = std::exchange(last_writes_[write.key],
+                                         {write.expect_etag + 1, write.epoch, server.timeline});
+    bool const is_synchronous = replication == Replication::synchronous;
+    if (!is_synchronous && server.table.membership.is_active(writer) &&
+        timelines_.try_emplace(writer, server.timeline).first->second != server.timeline) {
+        violated_("a member has kept its grains across an asynchronous failover");
+    }
+    if (last.timeline != server.timeline && !is_synchronous) {
+        return;
+    }
+    if (write.epoch < last.epoch) {
+        violated_("the epoch of a row has decreased");
+    }
+    if (write.expect_etag < last.etag) {
+        violated_("an acknowledged write is overwritten");
+    }
+}
+
+void StoreCheck::on_claim(ModelServer const& server, StoreClaim const& claim, NodeId claimant) const
+{
+    if (claim.key.type == session_row_type) {
+        return; // any member can be a primary, and a grain's host takes the session from it
+    }
+    if (claim.key == ledger_key()) {
+        return; // any member may write it
+    }
+    auto const can_host = [&](NodeId node) {
+        return server.table.membership.find(node)->revision_of(claim.key.type) != 0;
+    };
+    if (server.table.membership.is_live(claim.to) && !can_host(claim.to)) {
+        violated_("a grain is given to a node that lacks what it requires");
+    }
+    if (claim.from != claimant && server.table.membership.is_live(claim.from) &&
+        can_host(claim.from)) {
+        violated_("a grain is taken from a member");
+    }
+}
+
+// The etag and the epoch start again.
+void StoreCheck::on_removal(StoreKey const& key, StoreRow const& row)
+{
+    if (!row.has_fields() && row.next_reminder.is_set()) {
+        violated_("a row with pending work is deleted");
+    }
+    last_writes_.erase(key);
+}
+
+void StoreCheck::on_view_replaced(MembershipView const& before, MembershipView const& after) const
+{
+    if (!after.follows(before)) {
+        violated_("a member has returned to an earlier status");
+    }
+}
+
+// Each worker begins with two shards, so that shards can fail together as well as separately.
+ModelShards::ModelShards(Timeline& timeline, bool is_sharded) : timeline_(timeline)
+{
+    for (std::size_t shard = 0; is_sharded && shard < 2 * workers; ++shard) {
+        shards_.push_back({.worker = shard % workers});
+    }
+}
+
+ModelShards::Part ModelShards::part_of(StoreKey const& key) const
+{
+    bool const is_in_shard = count() != 0 && !is_catalog_type(key.type);
+    return is_in_shard ? shard_of_row(key, count()) : coordinator;
+}
+
+void ModelShards::cut(std::size_t node, std::size_t worker, Duration time, StoreReach reach)
+{
+    cut_.add({node, worker, reach}, time);
+    healthy_from_[worker] = std::max(healthy_from_[worker], now() + time);
+    for (Shard& shard : shards_) {
+        if (shard.worker == worker) {
+            shard.healthy_from = std::max(shard.healthy_from, now() + time);
+        }
+    }
+}
+
+// The move is abandoned if one of the workers fails meanwhile.
+bool ModelShards::try_move(std::size_t shard, std::size_t worker, Duration time)
+{
+    auto const is_possible = [this, shard, worker] {
+        return !has_fault(worker) && !has_fault(worker_of(shard));
+    };
+    if (is_moving(shard) || !is_possible()) {
+        return false;
+    }
+    moving_.add(shard, time);
+    shards_[shard].healthy_from = std::max(shards_[shard].healthy_from, now() + time);
+    timeline_.at((now() + time).nanoseconds(), Timeline::no_node, [=, this] {
+        if (is_possible()) {
+            shards_[shard].worker = worker;
+        }
+    });
+    return true;
+}
+
+void ModelShards::heal()
+{
+    cut_.clear();
+    moving_.clear();
+    for (Shard& shard : shards_) {
+        shard.healthy_from = std::min(shard.healthy_from, now());
+    }
+    std::ranges::fill(healthy_from_, Duration());
+}
+
+StoreReach ModelShards::reach(std::size_t node, Part part) const
+{
+    StoreReach worst = StoreReach::served;
+    for (std::size_t shard = 0; !cut_.empty() && shard < count(); ++shard) {
+        for (StoreReach const reach : {StoreReach::refused, StoreReach::ignored}) {
+            if ((part == shard || part == all_shards) &&
+                (cut_.contains({node, worker_of(shard), reach}) ||
+                 cut_.contains({all_nodes, worker_of(shard), reach}))) {
+                worst = std::max(worst, reach);
+            }
+        }
+    }
+    return worst;
+}
+
+Duration ModelShards::healthy_time(Part part) const
+{
+    Duration shortest = until_healed;
+    for (std::size_t shard = 0; shard < count(); ++shard) {
+        if (part == shard || part == all_shards) {
+            shortest = std::min(shortest, now() - shards_[shard].healthy_from);
+        }
+    }
+    return std::max(shortest, Duration());
+}
 
 ModelStore::ModelStore(Timeline& timeline, std::uint64_t seed, Observers observers,
                        Replication its_replication, bool is_sharded)

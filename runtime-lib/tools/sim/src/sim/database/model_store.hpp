@@ -1,28 +1,216 @@
 #pragma once
-// ModelStore simulates the database that the nodes of a world share, as the PostgreSQL store
-// presents it: a primary server with an optional standby, optional workers for shards, one session
-// for each node, and row locks. Its public members inject faults. ModelSession is the other half,
-// through which a node uses it. It is not thread-safe.
+// The simulated database that the nodes of a world share: its servers, their row locks and shards,
+// and the invariants that a database can check.
 
 #include <algorithm>
 #include <array>
+#include <functional>
+#include <map>
 #include <optional>
 #include <set>
+#include <tuple>
+#include <vector>
 
 #include <janus/seams.hpp>
+#include <janus/store.hpp>
+#include <janus/values/time_values.hpp>
 
-#include "sim/checks/store_check.hpp"
-#include "sim/database/model_locks.hpp"
-#include "sim/database/model_server.hpp"
-#include "sim/database/model_shards.hpp"
-#include "sim/faults/expiring_set.hpp"
+#include "membership/membership_view.hpp"
 #include "sim/seeded_random.hpp"
+#include "sim/timeline.hpp"
+#include "store/member_table.hpp"
+#include "store/memory_store.hpp"
 
 namespace janus::detail {
+
+// ModelServer holds the data of one simulated database server: the rows of the grains and the
+// membership table. It is not thread-safe.
+class ModelServer {
+public:
+    /// Holds everything except the rows.
+    struct Table {
+        struct Row {
+            Heartbeat heartbeat;
+            Duration written; ///< on the server's clock
+        };
+
+        MembershipView membership; ///< the decoded `document`
+        std::string document;
+        std::uint64_t version = 0;
+        std::map<NodeId, Row> heartbeats;
+        std::map<std::size_t, std::uint64_t> counters; ///< of the processes, by node
+        bool was_emptied = false;
+    };
+    /// Holds what a standby has received.
+    struct Snapshot {
+        std::map<StoreKey, StoreRow> rows;
+        Table table;
+    };
+
+    Snapshot snapshot() { return {rows.all(), table}; }
+    void restore(Snapshot snapshot);
+    /// Runs one transaction on the membership table. `now` is the time on the server's clock.
+    TableResult exchange(TableRequest const& request, Duration now);
+
+    MemoryRows rows;
+    Table table;
+    std::uint64_t timeline = 1;
+};
+
+// StoreCheck verifies the invariants that the simulated store can see: a single chain of writes,
+// rightful claims, and forward-only membership.
+class StoreCheck {
+public:
+    /// `violated` must outlive the check.
+    explicit StoreCheck(std::function<void(std::string)> const& violated) : violated_(violated) {}
+
+    /// Call it when a write may be acknowledged to its writer.
+    void on_write(ModelServer const& server, StoreWrite const& write, NodeId writer,
+                  Replication replication);
+    void on_claim(ModelServer const& server, StoreClaim const& claim, NodeId claimant) const;
+    void on_removal(StoreKey const& key, StoreRow const& row);
+    void on_view_replaced(MembershipView const& before, MembershipView const& after) const;
+
+private:
+    struct LastWrite {
+        std::uint64_t etag = 0;
+        std::uint64_t epoch = 0;
+        std::uint64_t timeline = 0;
+    };
+
+    std::function<void(std::string)> const& violated_;
+    std::map<StoreKey, LastWrite> last_writes_; // not rolled back by a failover
+    std::map<NodeId, std::uint64_t> timelines_; // on which each member has first written
+};
+
+// ModelLocks holds the row locks of the simulated store. A lock belongs to a person, or to a node
+// that has stalled in the middle of a transaction. A node that is blocked ends a stalled session,
+// but never a person's.
+class ModelLocks {
+public:
+    /// A blocked node tries again after this time, and ends a stalled session that it sees twice.
+    static constexpr Duration retry_period = seconds(1);
+
+    explicit ModelLocks(Timeline& timeline) : timeline_(timeline), of_people_(timeline) {}
+
+    void lock_as_person(StoreKey const& key, Duration time) { of_people_.add(key, time); }
+    bool is_locked_by_person(StoreKey const& key) const { return of_people_.contains(key); }
+    bool has_locks_of_people() const noexcept { return !of_people_.empty(); }
+    void end_transactions_of_people() { of_people_.clear(); }
+
+    /// Locks a free row for a transaction of `node`.
+    void lock(StoreKey const& key, std::size_t node) { of_nodes_[key] = {node}; }
+    /// Releases the lock of `node`. Returns false if its transaction was rolled back meanwhile.
+    bool unlock(StoreKey const& key, std::size_t node)
+    {
+        auto const found = of_nodes_.find(key);
+        if (found == of_nodes_.end() || found->second.node != node) {
+            return false;
+        }
+        of_nodes_.erase(found);
+        return true;
+    }
+
+    /// Returns whether the row can be written now, which may require ending a stalled session.
+    bool try_pass(StoreKey const& key)
+    {
+        if (auto const found = of_nodes_.find(key); found != of_nodes_.end()) {
+            Duration const now = nanoseconds(timeline_.now());
+            std::optional<Duration>& first_seen = found->second.first_seen;
+            first_seen = first_seen.value_or(now);
+            if (now - *first_seen < retry_period) {
+                return false;
+            }
+            of_nodes_.erase(found);
+        }
+        return !of_people_.contains(key);
+    }
+
+    void clear()
+    {
+        of_people_.clear();
+        of_nodes_.clear();
+    }
+
+private:
+    struct Stalled {
+        std::size_t node = 0;
+        std::optional<Duration> first_seen{}; // by a node that the lock has blocked
+    };
+
+    Timeline& timeline_;
+    ExpiringSet<StoreKey> of_people_;
+    std::map<StoreKey, Stalled> of_nodes_;
+};
+
+/// Describes what becomes of a node's requests.
+enum class StoreReach : std::uint8_t {
+    served,
+    refused, ///< they fail at once
+    ignored  ///< they wait until they time out
+};
+
+// ModelShards says which of the simulated store's servers has which rows, and which of those
+// servers can be reached. Like Citus, a sharded store has workers for the rows of grains, and a
+// coordinator for the rest. A store without shards has only the coordinator. It is not thread-safe.
+class ModelShards {
+public:
+    /// Names the rows that a request needs. It is the number of a shard, or one of the two below.
+    using Part = std::size_t;
+    static constexpr Part coordinator = SIZE_MAX;
+    static constexpr Part all_shards = SIZE_MAX - 1;
+    /// Stands for every node, including those that start later.
+    static constexpr std::size_t all_nodes = SIZE_MAX;
+    static constexpr std::size_t workers = 3;
+
+    ModelShards(Timeline& timeline, bool is_sharded);
+
+    /// Returns the number of shards, which is 0 if the coordinator has all rows.
+    std::size_t count() const noexcept { return shards_.size(); }
+    Part part_of(StoreKey const& key) const;
+    std::size_t worker_of(std::size_t shard) const { return shards_.at(shard).worker; }
+
+    // -- faults
+
+    /// Cuts one node or `all_nodes` off from a worker. `StoreReach::served` cuts nothing, but marks
+    /// the worker as having a fault.
+    void cut(std::size_t node, std::size_t worker, Duration time, StoreReach reach);
+    /// Holds the shard's writes for the given time, and then gives the shard to the worker. Returns
+    /// false and does nothing if the shard is moving, or if one of the two workers has a fault.
+    bool try_move(std::size_t shard, std::size_t worker, Duration time);
+    void heal();
+
+    // -- state
+
+    StoreReach reach(std::size_t node, Part part) const;
+    bool is_moving(Part part) const { return moving_.contains(part); }
+    bool has_faults() const noexcept { return !cut_.empty() || !moving_.empty(); }
+    /// Returns for how long no fault or move has affected the part.
+    Duration healthy_time(Part part) const;
+
+private:
+    struct Shard {
+        std::size_t worker = 0;
+        Duration healthy_from = Duration() - until_healed; // may be in the future
+    };
+
+    Duration now() const { return nanoseconds(timeline_.now()); }
+    bool has_fault(std::size_t worker) const { return now() < healthy_from_[worker]; }
+
+    Timeline& timeline_;
+    std::vector<Shard> shards_;
+    std::vector<Duration> healthy_from_ = std::vector<Duration>(workers); // for each worker
+    ExpiringSet<std::tuple<std::size_t, std::size_t, StoreReach>> cut_{timeline_}; // node, worker
+    ExpiringSet<Part> moving_{timeline_};
+};
 
 class ModelQueue;
 class ModelSession;
 
+// ModelStore simulates the database that the nodes of a world share, as the PostgreSQL store
+// presents it: a primary server with an optional standby, optional workers for shards, one session
+// for each node, and row locks. Its public members inject faults. ModelSession is the other half,
+// through which a node uses it. It is not thread-safe.
 class ModelStore {
 public:
     using Reach = StoreReach;

@@ -12,7 +12,7 @@
 #include "message/dead_letter.hpp"
 #include "message/mailbox/delay_predictor.hpp"
 #include "message/node_directory.hpp"
-#include "sim/observe_sends.hpp"
+#include "sim/sim_history.hpp"
 
 namespace janus::detail {
 

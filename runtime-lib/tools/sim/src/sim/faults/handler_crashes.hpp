@@ -13,7 +13,7 @@
 
 #include "message/observation/send_observer.hpp"
 #include "message/observation/simulation_observer.hpp"
-#include "sim/faults/fault_schedule.hpp"
+#include "sim/faults/fault_plan.hpp"
 
 namespace janus::detail {
 

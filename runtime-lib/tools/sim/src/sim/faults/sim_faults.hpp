@@ -1,11 +1,13 @@
 #pragma once
-// SimFaults decides which rare but legal events happen in a simulated run. The seed enables or
-// disables each kind of fault, and an enabled kind is then injected often. The runtime's own code
-// asks for its faults through the `Faults` seam.
+// Lists every kind of fault that the simulator can inject, and decides which of them happen in a
+// run. To add a kind, append a row to the table in sim_faults.cpp and, if the kind is scheduled,
+// write the function that injects it.
 
+#include <cstddef>
 #include <cstdint>
 #include <functional>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -18,6 +20,37 @@
 #include "sim/timeline.hpp"
 
 namespace janus::detail {
+
+class SeededRandom;
+class World;
+
+// Lists every kind of fault that the simulator can inject. To add a kind, append a row to the table
+// in fault_table.cpp and, if the kind is scheduled, write the function that injects one fault.
+
+/// Describes one kind of fault. A scheduled kind has an `inject` function, which is called at the
+/// times that the fault schedule lists. A continuous kind has none, because the simulated part that
+/// it affects injects it throughout the run.
+struct FaultKind {
+    enum Severity {
+        mild,  ///< only delays work, so that no program sees an error
+        harsh, ///< may cause errors that a program must be written to handle
+    };
+
+    std::string_view name; ///< as written after `--faults`
+    Severity severity;
+    std::string_view effect; ///< a sentence without a full stop, for reports
+    /// Injects one fault and returns a sentence that says what happened, such as "node-2 crashes".
+    /// Returns an empty string if the fault is impossible at this moment. All choices must come
+    /// from `random`, which belongs to this fault alone.
+    std::string (*inject)(World& world, SeededRandom& random) = nullptr;
+    std::size_t max_count = 0; ///< of scheduled faults in one run
+};
+
+/// Returns all kinds of fault.
+std::span<FaultKind const> fault_table() noexcept;
+
+/// Returns the kind with this name, or null if there is none.
+FaultKind const* find_fault_kind(std::string_view name) noexcept;
 
 std::vector<std::string_view> split_at_commas(std::string_view list);
 
@@ -48,6 +81,9 @@ private:
     std::uint64_t bits_ = 0; // one for each row of the table
 };
 
+// SimFaults decides which rare but legal events happen in a simulated run. The seed enables or
+// disables each kind of fault, and an enabled kind is then injected often. The runtime's own code
+// asks for its faults through the `Faults` seam.
 class SimFaults final : public Faults, public PlantedBugs {
 public:
     SimFaults(Timeline& timeline, std::uint64_t seed, FaultKinds kinds, std::size_t node = 0);

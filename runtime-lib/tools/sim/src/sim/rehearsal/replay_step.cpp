@@ -8,9 +8,9 @@
 #include "commit/kept_fields.hpp"
 #include "delivery/stored_message.hpp"
 #include "program/test_run.hpp"
-#include "sim/lockstep_thread.hpp"
 #include "sim/rehearsal/steps.hpp"
 #include "sim/rehearsal/traced_node.hpp"
+#include "sim/sim_executor.hpp"
 
 namespace janus::detail::rehearsal {
 

@@ -1,16 +1,53 @@
 #pragma once
-// Successor is a simulated node that starts on the rows of a snapshot, and runs neither a test nor
-// `main`. A step derives from it to observe the grains.
+// The node that a step of a rehearsal starts on the rows of a snapshot, and the functions that find
+// the grains and their pending work in those rows.
 
 #include <optional>
 
+#include <janus/detail/grain/grain_base.hpp>
 #include <janus/values/print.hpp>
 
 #include "commit/state_observer.hpp"
-#include "sim/rehearsal/stored_grain.hpp"
+#include "delivery/stored_posts.hpp"
+#include "delivery/stored_replies.hpp"
+#include "parts/reminders/reminders.hpp"
+#include "sim/rehearsal/step.hpp"
 #include "sim/world.hpp"
+#include "workflows/stored_workflow.hpp"
 
 namespace janus::detail::rehearsal {
+
+// Finds grains and their pending work in rows, without activating them.
+
+/// A grain in a snapshot, with its type if this program has that type.
+struct StoredGrain {
+    explicit StoredGrain(StoreKey const& row);
+    explicit StoredGrain(GrainId const& id);
+
+    /// Returns the row that an activation would load, which is empty if there is none.
+    StoreRow const& row_in(Rows const& rows) const;
+    std::string title() const;
+    /// Returns a defect of this grain. `subject` tells it from others of its kind in the grain.
+    Defect defect(DefectKind kind, std::string text, std::string_view subject = {}) const;
+    /// Returns a defect of one of this grain's posts. `text` continues the post's title.
+    Defect defect(DefectKind kind, StoredPost const& post, std::string_view text) const;
+    std::string title_of(StoredPost const& post) const;
+
+    StoreKey name;
+    GrainType const* type = nullptr; ///< Null if this program cannot name the grain.
+};
+
+/// Returns the grains that have state.
+std::vector<StoredGrain> grains_in(Rows const& rows);
+StoredPosts posts_in(StoreRow const& row);
+StoredReplies replies_in(StoreRow const& row);
+std::vector<Reminder> reminders_in(StoreRow const& row);
+/// Returns a workflow that has not started if the row has none.
+StoredWorkflow workflow_in(StoreRow const& row);
+/// Returns the name that the message's type had when it was stored.
+std::string protocol_of(StoredMessage const& message);
+/// Encodes the object's fields, without the hidden and the unknown ones.
+std::string fields_of(Grain const& object);
 
 /// Discards the log and the output of a world.
 class Silence : public Log, public Output {
@@ -22,6 +59,8 @@ public:
     void flush() override {}
 };
 
+// Successor is a simulated node that starts on the rows of a snapshot, and runs neither a test nor
+// `main`. A step derives from it to observe the grains.
 class Successor : public Silence, public Stores, public StateObserver, public ProgramListener {
 protected:
     Successor(Snapshot const& snapshot, std::uint64_t seed, Options const& options);

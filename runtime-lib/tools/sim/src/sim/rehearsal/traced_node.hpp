@@ -1,13 +1,95 @@
 #pragma once
-// TracedNode is a simulated node that notes what its workflows do, and which messages its grains
-// get from outside. Its commits take no time, so that a restart does not shift a workflow against
-// the messages of its test.
+// The node with which a rehearsal traces workflows, so that it can compare what they do in two
+// versions of a program.
+
+#include <optional>
+#include <variant>
+
+#include <janus/detail/message/envelope.hpp>
+#include <janus/detail/wire/wire_type.hpp>
 
 #include "message/observation/send_observer.hpp"
 #include "sim/rehearsal/successor.hpp"
-#include "sim/rehearsal/workflow_tracer.hpp"
 
 namespace janus::detail::rehearsal {
+
+// Turns messages and results into Actions, which can be compared between two versions of a program.
+// Call these functions in a turn.
+
+/// `verb` is a word such as "posts". `receiver` is null for an actor that is not a grain. The
+/// message must have a wire description.
+Action action_of_message(std::string_view verb, StoredGrain const* receiver, Envelope& message);
+Action action_of_stored_message(std::string_view verb, StoredGrain const& receiver,
+                                StoredMessage const& message);
+Action action_of_result(void const* value, WireType const& type);
+/// Splits a text into several values, so that a random id in it does not hide an amount.
+Action action_of_text(std::string kind, std::string text, std::string_view content);
+
+// WorkflowTracer keeps the trace of each workflow in a simulated node. It takes steps and posts
+// from the rows, so that an undone turn leaves nothing in a trace.
+class WorkflowTracer {
+public:
+    /// Continues the traces that have led to these rows.
+    void continue_from(Traces traces, Rows const& rows);
+
+    /// Returns the handover point that this write is, if any. Ignores other grains than workflows.
+    std::optional<HandoverPoint> on_written(StoreKey const& key, StoreRow const& row,
+                                            bool has_test_ended);
+    /// Counts a message that a grain is about to handle.
+    void on_signal(StoreKey const& grain);
+    /// Notes the result that the next write stores.
+    void on_result(StoreKey const& grain, Action result);
+    /// Adds what the grain's own turn has sent, or else one of its tasks or its effect.
+    void add(StoreKey const& grain, Action action, bool is_from_turn);
+
+    /// Returns true while an attempt at a `step.run` of the grain is in flight.
+    bool runs_effect(StoreKey const& grain) const;
+    bool runs_any_effect() const;
+    /// Returns true while any workflow is at a `step.ask`.
+    bool has_pending_call() const;
+    bool has_ended_or_is_stuck(StoreKey const& grain) const;
+    bool loops(StoreKey const& grain) const { return looping_.contains(grain); }
+    bool has_loops() const { return !looping_.empty(); }
+    /// Returns the earliest time at which a step ends or is tried again without a message.
+    std::optional<std::int64_t> next_due_ms(std::int64_t horizon_ms) const;
+    /// Counts the steps that all workflows have entered.
+    std::uint64_t step_count() const { return step_count_; }
+
+    /// Returns traces that have only their `visits`.
+    Traces visits_so_far() const;
+    /// Returns the traces for `continue_from`. Call it in a turn.
+    Traces traces_so_far() const;
+    /// Returns the traces with their fates. Call it in a turn.
+    Traces final_traces(bool is_at_rest) const;
+
+private:
+    // A post is decoded only in the end, because a write need not happen in a turn.
+    using Entry = std::variant<Action, StoredPost>;
+
+    struct Instance {
+        InstanceTrace trace;        // its `actions` are those before `continue_from`
+        std::vector<Entry> entries; // these follow `trace.actions`
+        std::vector<Action> unstored_sends;
+        StoredWorkflow stored;
+        PostNumber last_post = {};
+        std::int64_t signals = 0; // since the present step was entered
+        Action result;
+    };
+
+    void enter_step(Instance& instance, StoredWorkflow const& workflow, bool has_test_ended);
+    bool waits_for_loop(StoreKey const& grain) const;
+
+    std::map<StoreKey, Instance> instances_;
+    std::set<StoreKey> looping_;
+    std::uint64_t step_count_ = 0;
+};
+
+/// Returns whether this program has the grain's type, and that type has `on_run`.
+bool has_on_run(StoredGrain const& grain);
+
+// TracedNode is a simulated node that notes what its workflows do, and which messages its grains
+// get from outside. Its commits take no time, so that a restart does not shift a workflow against
+// the messages of its test.
 
 class TracedNode : public Silence,
                    public Stores,

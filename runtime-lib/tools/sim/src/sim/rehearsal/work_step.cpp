@@ -10,9 +10,9 @@
 #include "commit/grain_state.hpp"
 #include "commit/kept_fields.hpp"
 #include "delivery/stored_message.hpp"
-#include "sim/message_text.hpp"
 #include "sim/rehearsal/steps.hpp"
 #include "sim/rehearsal/successor.hpp"
+#include "sim/sim_history.hpp"
 
 namespace janus::detail::rehearsal {
 
