@@ -2,11 +2,10 @@
 
 #include <janus/detail/seams/net.hpp>
 
-#include "activation/due/due_pacing.hpp"
-#include "activation/due/due_scan.hpp"
+#include "activation/due_work.hpp"
 #include "activation/grain_host.hpp"
+#include "activation/grain_types.hpp"
 #include "activation/shutdown.hpp"
-#include "activation/types/type_names.hpp"
 #include "commit/grain_metrics.hpp"
 #include "message/node_directory.hpp"
 #include "node/component.hpp"
@@ -17,7 +16,6 @@
 #include "platform/platform.hpp"
 #include "posts/posts_part.hpp"
 #include "quarantine/quarantine.hpp"
-#include "quarantine/quarantine_part.hpp"
 #include "queries/columns_part.hpp"
 #include "seams/threads.hpp"
 #include "store/purge_period.hpp"

@@ -5,7 +5,7 @@
 #include <janus/spawn.hpp>
 #include <janus/sql.hpp>
 
-#include "activation/rows/query_error.hpp"
+#include "activation/row_reading.hpp"
 #include "api/front_end.hpp"
 #include "site.hpp"
 

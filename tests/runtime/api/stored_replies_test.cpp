@@ -5,7 +5,7 @@
 
 #include <janus/keyed_ask.hpp>
 
-#include "delivery/row_posts.hpp"
+#include "delivery/stored_posts.hpp"
 #include "parts/keys/tombstones.hpp"
 #include "site.hpp"
 

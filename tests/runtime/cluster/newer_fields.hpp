@@ -5,7 +5,7 @@
 #include <janus/grain_ref.hpp>
 
 #include "codec/encoded_fields.hpp"
-#include "delivery/stored_replies.hpp"
+#include "delivery/stored_message.hpp"
 
 namespace newer_fields_test {
 

@@ -4,7 +4,7 @@
 
 #include <catch2.hpp>
 
-#include "delivery/row_posts.hpp"
+#include "delivery/stored_posts.hpp"
 #include "group_workload.hpp"
 #include "message/program_types.hpp"
 #include "newer_fields.hpp"

@@ -4,8 +4,7 @@
 
 #include <janus/cluster.hpp>
 
-#include "activation/grain_presence.hpp"
-#include "activation/limited_reads.hpp"
+#include "activation/row_reading.hpp"
 #include "load_generator.hpp"
 #include "peer/peer.hpp"
 

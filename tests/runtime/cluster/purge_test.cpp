@@ -6,7 +6,7 @@
 
 #include "../sim/sample_cluster.hpp"
 #include "commit/grain_bugs.hpp"
-#include "delivery/row_posts.hpp"
+#include "delivery/stored_posts.hpp"
 #include "delivery_ask.hpp"
 #include "message/program_types.hpp"
 #include "store/copy_location.hpp"

@@ -5,7 +5,7 @@
 
 #include <janus/grain.hpp>
 
-#include "commit/two_phase_replica.hpp"
+#include "commit/grain_session.hpp"
 #include "peer/cluster_bugs.hpp"
 #include "roles/cluster_member.hpp"
 #include "session/sessions.hpp"

@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <optional>
 
-#include "activation/rows/row_handover.hpp"
+#include "activation/row_loading.hpp"
 #include "placement/route_context.hpp"
 
 namespace janus::detail {

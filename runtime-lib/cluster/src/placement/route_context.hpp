@@ -8,7 +8,7 @@
 #include <janus/detail/message/timer.hpp>
 #include <janus/reply.hpp>
 
-#include "commit/store_retry.hpp"
+#include "commit/store_gate.hpp"
 #include "message/grain_directory.hpp"
 #include "message/node_directory.hpp"
 #include "placement/placement.hpp"

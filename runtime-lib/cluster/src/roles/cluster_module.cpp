@@ -9,7 +9,7 @@
 
 #include <janus/options.hpp>
 
-#include "activation/due/due_scan.hpp"
+#include "activation/due_work.hpp"
 #include "activation/shutdown.hpp"
 #include "node/component.hpp"
 #include "node/node.hpp"

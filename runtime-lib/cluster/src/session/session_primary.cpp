@@ -4,9 +4,9 @@
 
 #include <fmt/format.h>
 
-#include "activation/types/schemas.hpp"
+#include "activation/grain_types.hpp"
 #include "commit/grain_metrics.hpp"
-#include "commit/store_retry.hpp"
+#include "commit/store_gate.hpp"
 #include "message/observation/simulation_observer.hpp"
 #include "peer/cluster_bugs.hpp"
 #include "session/sessions.hpp"

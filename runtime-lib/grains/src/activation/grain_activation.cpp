@@ -8,11 +8,11 @@
 #include <janus/mailbox.hpp>
 
 #include "activation/admission.hpp"
-#include "activation/due/activation_alarm.hpp"
 #include "activation/grain_host.hpp"
+#include "activation/hibernation.hpp"
 #include "activation/incarnation.hpp"
 #include "activation/part_kind.hpp"
-#include "activation/rows/row_handover.hpp"
+#include "activation/row_loading.hpp"
 #include "actor/cold_state.hpp"
 #include "actor/lifecycle.hpp"
 #include "commit/grain_metrics.hpp"

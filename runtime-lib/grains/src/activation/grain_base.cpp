@@ -8,8 +8,8 @@
 #include <fmt/format.h>
 
 #include "activation/grain_host.hpp"
+#include "activation/grain_types.hpp"
 #include "activation/incarnation.hpp"
-#include "activation/types/schemas.hpp"
 #include "actor/cold_state.hpp"
 #include "commit/grain_metrics.hpp"
 #include "message/observation/history_event.hpp"

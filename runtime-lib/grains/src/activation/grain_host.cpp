@@ -6,15 +6,14 @@
 
 #include <fmt/format.h>
 
+#include <janus/cluster.hpp>
 #include <janus/detail/grain/grain_body.hpp>
 #include <janus/grain.hpp>
+#include <janus/spawn.hpp>
 #include <janus/values/panic.hpp>
 
-#include "activation/hibernation.hpp"
 #include "activation/incarnation.hpp"
 #include "activation/part_kind.hpp"
-#include "activation/types/schemas.hpp"
-#include "activation/types/unread_state.hpp"
 #include "actor/cold_state.hpp"
 #include "actor/lifecycle.hpp"
 #include "commit/grain_bugs.hpp"
@@ -23,14 +22,104 @@
 #include "message/program_types.hpp"
 #include "message/runtime.hpp"
 #include "message/signal.hpp"
+#include "store/checksum.hpp"
 #include "store/faulty_store.hpp"
 #include "store/fenced_store.hpp"
-#include "store/grain_thresholds.hpp"
 #include "store/key_hash.hpp"
 #include "store/purge_period.hpp"
 #include "store/view/view_request.hpp"
 
 namespace janus::detail {
+
+NameTable::~NameTable()
+{
+    for (NameRecord* const name : by_generation_) {
+        delete name;
+    }
+}
+
+std::uint32_t NameTable::shard_of(GrainType const& type, std::string_view key) noexcept
+{
+    // This hash has no seed, because the shard decides the generation and the order of the records.
+    std::hash<std::string_view> const hash;
+    return (hash(key) * 31 + hash(type.name)) % shards;
+}
+
+NameRecord* NameTable::find_known(GrainType const& type, std::string_view key)
+{
+    if (auto const known = by_identity_.find(Identity{type.name, key});
+        known != by_identity_.end()) {
+        return *known;
+    }
+    if (std::ranges::count(archived_types_, type.name, &GrainType::name) != 0) {
+        if (auto archived = archive_.find(type.name, key)) {
+            return &add(type, *std::move(archived));
+        }
+    }
+    return nullptr;
+}
+
+NameRecord& NameTable::find(GrainType const& type, std::string key)
+{
+    if (NameRecord* const known = find_known(type, key)) {
+        return *known;
+    }
+    if (next_generation_ % range == range - 1) {
+        panic("P004", "this process has used two billion different grains and must be restarted");
+    }
+    return add(type, {next_generation_++, 0, {}, std::move(key)});
+}
+
+NameRecord& NameTable::find(std::uint32_t generation)
+{
+    if (auto const known = by_generation_.find(generation); known != by_generation_.end()) {
+        return **known;
+    }
+    NameArchive::Entry archived = archive_.find(generation).value();
+    GrainType const* const type =
+        *std::ranges::find(archived_types_, archived.type, &GrainType::name);
+    return add(*type, std::move(archived));
+}
+
+NameRecord& NameTable::add(GrainType const& type, NameArchive::Entry entry)
+{
+    auto* const name =
+        new NameRecord{{}, &type, std::move(entry.key), entry.generation, entry.number};
+    by_generation_.insert(name);
+    by_identity_.insert(name);
+    mark_inactive(*name);
+    return *name;
+}
+
+void NameTable::mark_inactive(NameRecord& name)
+{
+    if (inactive_.size() >= limit_) {
+        archive_inactive();
+    }
+    inactive_.insert(&name);
+}
+
+void NameTable::archive_inactive()
+{
+    std::vector<NameArchive::Entry> entries;
+    for (NameRecord const* const name : inactive_) {
+        entries.push_back(
+            {name->generation, name->number, std::string(name->type->name), name->key});
+        if (std::ranges::count(archived_types_, name->type) == 0) {
+            archived_types_.push_back(name->type);
+        }
+    }
+    if (!archive_.add(entries)) {
+        limit_ *= 2;
+        return;
+    }
+    limit_ = GrainThresholds::max_inactive_names();
+    for (NameRecord* const name : std::exchange(inactive_, {})) {
+        by_generation_.erase(name);
+        by_identity_.erase(name);
+        delete name;
+    }
+}
 
 namespace {
 
@@ -528,3 +617,70 @@ std::string encoded_key(Option<std::string> encoded)
 }
 
 } // namespace janus::detail
+
+namespace janus {
+
+// Implements `cluster.sweep`, which needs grains but no cluster.
+
+void cluster::sweep(std::int64_t now_ms)
+{
+    detail::Runtime& runtime = detail::current_runtime();
+    std::int64_t const wall = runtime.clock().wall_nanoseconds() / 1'000'000;
+    detail::host_of(runtime).sweep(runtime.elapsed_milliseconds() + now_ms - wall);
+}
+
+void cluster::sweep(Timestamp now)
+{
+    sweep(now.millis());
+}
+
+} // namespace janus
+
+namespace janus::detail {
+
+// Shortens the keys of grains for the log, because a key may have any length, and builds the keys
+// of namespaces.
+
+std::string shorten_key_text(std::string text)
+{
+    // Strings are already escaped, but the program's own `to_text` could forge a line of the log.
+    for (char& byte : text) {
+        if (static_cast<unsigned char>(byte) < ' ' || byte == '\x7F') {
+            byte = '?';
+        }
+    }
+    constexpr std::size_t max_shown = 200;
+    if (text.size() <= max_shown) {
+        return text;
+    }
+    std::size_t cut = max_shown;
+    while (cut > 0 && (static_cast<unsigned char>(text[cut]) & 0xC0) == 0x80) {
+        --cut; // do not split a UTF-8 character
+    }
+    return fmt::format("{}... {} more bytes, checksum {:08x})", text.substr(0, cut),
+                       text.size() - cut, static_cast<std::uint32_t>(checksum_of(text)));
+}
+
+} // namespace janus::detail
+
+namespace janus {
+
+// Slashes in the namespace are escaped, so that no two pairs yield the same key.
+String key_in_namespace(String const& space, String const& name)
+{
+    std::string key;
+    for (char const letter : space.view()) {
+        if (letter == '/') {
+            key += "%2F";
+        } else if (letter == '%') {
+            key += "%25";
+        } else {
+            key += letter;
+        }
+    }
+    key += '/';
+    key += name.view();
+    return String(key);
+}
+
+} // namespace janus

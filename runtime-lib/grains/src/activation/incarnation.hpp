@@ -9,8 +9,7 @@
 #include <variant>
 
 #include "activation/hibernation.hpp"
-#include "activation/idle_tracker.hpp"
-#include "activation/rows/row_loading.hpp"
+#include "activation/row_loading.hpp"
 #include "activation/turn_scheduler.hpp"
 #include "actor/activation.hpp"
 #include "commit/committer.hpp"

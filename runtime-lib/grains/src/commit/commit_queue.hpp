@@ -1,4 +1,81 @@
 #pragma once
+// Takes the commits of a grain to the store and to its replicas, and then releases the effects that
+// have waited for them.
+
+#include <atomic>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include <janus/detail/message/cell.hpp>
+#include <janus/store.hpp>
+#include <janus/values/ask_error.hpp>
+
+#include "commit/grain_context.hpp"
+#include "message/effect_buffer.hpp"
+#include "seams/lock.hpp"
+#include "spans/span.hpp"
+#include "task/polled_task.hpp"
+
+namespace janus::detail {
+
+struct ReplicaWrite;
+
+/// A destination of commits besides the store, such as the memory of another node.
+class Replica {
+public:
+    /// Receives nothing if the replica has the bytes, and otherwise the error for the callers.
+    using Done = std::function<void(std::optional<AskError>)>;
+
+    virtual ~Replica() = default;
+    /// Starts a write, and calls `done` exactly once, on any thread. The replica repeats the write
+    /// after transient failures, because an error ends the grain's incarnation. A grain has one
+    /// write in flight at a time, and any thread may start it.
+    virtual void write(ReplicaWrite write, Done done) = 0;
+    /// Makes sure that a later reader sees `write` if the grain's row then has `write_id`. It works
+    /// like `write`. A replica that cannot outlive this process needs no preparation.
+    virtual void prepare(ReplicaWrite const& /*write*/, std::uint64_t /*write_id*/, Done done)
+    {
+        done(std::nullopt);
+    }
+};
+
+struct ReplicaWrite {
+    std::shared_ptr<Replica> replica;
+    std::string bytes;
+    bool appends = false; ///< The bytes extend the earlier ones instead of replacing them.
+};
+
+/// Returns true if the error means that the state cannot be encoded, or that the store rejects it.
+inline bool is_unstorable(AskError const& error)
+{
+    auto const* const storage = get_if<AskError::StorageFailed>(&error.value);
+    return storage != nullptr && storage->is_permanent.value;
+}
+
+// A Commit is everything that must be in a safe place before the effects of a turn may leave. It
+// goes to the grain's row in the store, and then to each replica. If it has both, the replicas are
+// prepared first, and the write of the row decides the outcome, as in a two-phase commit.
+struct Commit {
+    /// The queue fills in `expect_etag`. A commit that concerns only replicas has no row.
+    std::optional<StoreWrite> row;
+    std::vector<ReplicaWrite> replicas = {};
+    /// True if the same handler has committed before, so that a failure leaves it partly done.
+    bool continues_turn = false;
+    /// The number (see `Cell::handled`) of the one-way message that caused the commit, or 0.
+    std::uint8_t send = 0;
+    /// One span for each sampled turn whose changes the commit holds.
+    std::vector<Span> spans = {};
+
+    /// Returns true if the commit writes a row that holds the user's state.
+    bool stores_fields() const { return row && !row->erase && row->revision != no_fields_revision; }
+};
+
+class CompletionQueue;
+
 // CommitQueue holds the pending commits of one grain, and the effects that wait for them. One
 // commit is in flight at a time. The commits of later turns are merged into the next one (group
 // commit), so that a busy grain does not wait for the disk after each request. A write is repeated
@@ -6,21 +83,6 @@
 //
 // The grain's turns add commits and drive the repetitions. The store's thread or a worker completes
 // a commit and wakes the grain's cell.
-
-#include <atomic>
-#include <memory>
-#include <optional>
-
-#include "commit/commit.hpp"
-#include "commit/grain_context.hpp"
-#include "message/effect_buffer.hpp"
-#include "seams/lock.hpp"
-#include "task/polled_task.hpp"
-
-namespace janus::detail {
-
-class CompletionQueue;
-
 class CommitQueue : public std::enable_shared_from_this<CommitQueue> {
 public:
     enum class State : std::uint8_t { stored, open, failed };
@@ -95,6 +157,34 @@ private:
     std::uint32_t turns_ = 0; // turns since the commit in flight began
     EffectBuffer effects_;    // effects that wait for the commit in flight
     std::unique_ptr<Waiting> next_;
+};
+
+// CompletionQueue hands finished commits from the store's thread to a worker. This pays off under
+// load, because the store's thread limits the node's write rate, and the effects to release are
+// already in the workers' CPU caches.
+class CompletionQueue {
+public:
+    explicit CompletionQueue(Runtime& runtime) : runtime_(runtime) {}
+
+    // Returns true if the node is busy enough for the handover to pay off.
+    bool is_worthwhile() const;
+    // Completes the stored write of `commits` on a worker. Any thread may call it.
+    void add(CommitQueue& commits);
+    // Call this after the workers have stopped. `add` then completes commits on the calling thread.
+    void close();
+
+private:
+    class Runner;
+
+    bool has_work();
+    void swap_with(std::vector<CommitQueue*>& empty);
+    static void complete(std::vector<CommitQueue*>& all);
+
+    Runtime& runtime_;
+    Lock lock_;
+    Cell* runner_ = nullptr; // created on first use
+    bool is_closed_ = false;
+    std::vector<CommitQueue*> waiting_;
 };
 
 } // namespace janus::detail

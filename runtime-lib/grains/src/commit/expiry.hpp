@@ -3,7 +3,7 @@
 // is a function of the row's `stored_at`. The row has it as a due time, so the scan finds expired
 // rows, and an inactive grain needs no timer.
 
-#include "commit/commit.hpp"
+#include "commit/commit_queue.hpp"
 #include "commit/grain_context.hpp"
 #include "commit/grain_state.hpp"
 

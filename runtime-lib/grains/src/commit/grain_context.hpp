@@ -1,19 +1,46 @@
 #pragma once
-// GrainContext says which grain a cell belongs to. Every part of a GrainActivation refers to it.
+// What all classes of a grain refer to: the grain's identity and cell, and what it shares with the
+// other grains of its node to reach the store.
 
+#include <atomic>
+#include <cstddef>
 #include <string>
 
 #include <janus/detail/grain/grain_base.hpp>
-
-#include "commit/grain_storage.hpp"
+#include <janus/store.hpp>
 
 namespace janus::detail {
+
+class CompletionQueue;
+class Runtime;
+class StateObserver;
+class StoreGates;
+class StoreOutage;
+
+// GrainStorage is what the grains of a node share to reach the store. Any thread may use it.
+class GrainStorage {
+public:
+    virtual Runtime& runtime() = 0;
+    /// Opens the store on first use. Throws StoreError.
+    virtual Store& store() = 0;
+    virtual StoreOutage& outage() noexcept = 0;
+    virtual StoreGates& store_gates() noexcept = 0;
+    virtual CompletionQueue& completions() noexcept = 0;
+
+    std::atomic<std::size_t> committing_grains{0}; ///< Those whose CommitQueue is open.
+    std::atomic<bool> commits_every_turn{false};   ///< See `save_lazy_grains`.
+    StateObserver* state_observer = nullptr;       ///< Null outside tests and simulations.
+
+protected:
+    ~GrainStorage() = default;
+};
 
 class GrainHost;
 class GrainRoute;
 class StoreGate;
 enum class StoreAccess : std::uint8_t;
 
+// GrainContext says which grain a cell belongs to. Every part of a GrainActivation refers to it.
 class GrainContext {
 public:
     GrainContext(GrainContext const&) = delete;

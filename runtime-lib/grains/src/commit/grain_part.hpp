@@ -9,9 +9,8 @@
 #include <janus/detail/grain/grain_base.hpp>
 
 #include "actor/activation.hpp"
-#include "commit/commit.hpp"
-#include "commit/ranked_list.hpp"
-#include "commit/stored_state.hpp"
+#include "commit/commit_queue.hpp"
+#include "commit/grain_state.hpp"
 #include "task/polled_task.hpp"
 
 namespace janus::detail {

@@ -2,19 +2,101 @@
 
 #include <fmt/format.h>
 
-#include <janus/codec.hpp>
+#include <janus/bytes.hpp>
 #include <janus/error.hpp>
 
 #include "actor/cold_state.hpp"
 #include "actor/failure.hpp"
+#include "codec/encoded_fields.hpp"
 #include "commit/grain_metrics.hpp"
 #include "commit/kept_fields.hpp"
-#include "commit/two_phase_replica.hpp"
 #include "message/observation/simulation_observer.hpp"
 #include "message/runtime.hpp"
+#include "schema/state_types.hpp"
 #include "task/completion.hpp"
 
 namespace janus::detail {
+
+namespace {
+
+// No field of a grain can have this name.
+constexpr std::uint32_t session_layout_tag = field_tag("@layout");
+
+} // namespace
+
+std::string SessionLayout::read(StateTypes const* types, StateReader& reader)
+{
+    kept_.clear();
+    Bytes written;
+    reader.read_field(session_layout_tag, written);
+    if (types == nullptr || written.is_empty() || written.view() == types->encoded_session) {
+        return {};
+    }
+    std::optional<Layout> const stored = Layout::decode(written.view());
+    if (!stored) {
+        return "this version of Janus does not know its layout";
+    }
+    if (auto const conflict = find_conflict(*stored, types->session, LayoutUse::state)) {
+        return conflict->text();
+    }
+    kept_ = merge_layouts(types->session, *stored).encoded(Layout::EnumCases::omitted);
+    return {};
+}
+
+void SessionLayout::write(StateTypes const* types, bool has_unknown_fields,
+                          StateWriter& writer) const
+{
+    if (types != nullptr) {
+        bool const keeps = has_unknown_fields && !kept_.empty();
+        writer.write_field(session_layout_tag,
+                           Bytes(std::string_view(keeps ? kept_ : types->encoded_session)));
+    }
+}
+
+namespace {
+
+// These bits of a write id name the turn, and the tools change only the others.
+constexpr std::uint64_t turn_bits = (std::uint64_t{1} << 48) - 1;
+
+} // namespace
+
+std::uint64_t write_id_of_edit(std::uint64_t before, std::uint64_t random)
+{
+    return before == 0 ? random : before ^ ((random & ~turn_bits) | (turn_bits + 1));
+}
+
+TwoPhaseReplica::TwoPhaseReplica(std::shared_ptr<Replica> copies, std::string_view found,
+                                 std::uint64_t write_id)
+    : copies_(std::move(copies))
+{
+    Option<PreparedSession> prepared;
+    FieldCursor fields(found);
+    while (auto const field = fields.next()) {
+        if (field->tag == PreparedSession::tag) {
+            StateReader(field->bytes, Unknown::skip).read_field(PreparedSession::tag, prepared);
+        } else {
+            committed_ += field->bytes;
+        }
+    }
+    committed_ += fields.rest(); // so that the session's decoder reports the damage
+    if (prepared.is_some() && ((prepared->write_id ^ write_id) & turn_bits) == 0) {
+        committed_ = prepared->fields.view();
+    }
+}
+
+void TwoPhaseReplica::prepare(ReplicaWrite const& write, std::uint64_t write_id, Done done)
+{
+    StateWriter writer;
+    writer.write_field(PreparedSession::tag,
+                       PreparedSession{write_id, Bytes(std::string_view(write.bytes))});
+    copies_->write({copies_, committed_ + writer.take()}, std::move(done));
+}
+
+void TwoPhaseReplica::write(ReplicaWrite write, Done done)
+{
+    committed_ = write.bytes;
+    copies_->write({copies_, std::move(write.bytes)}, std::move(done));
+}
 
 namespace {
 

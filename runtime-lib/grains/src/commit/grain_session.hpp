@@ -1,24 +1,77 @@
 #pragma once
-// GrainSession connects the fields of one grain that are tagged `Session.Replicated` to the replica
-// that keeps them between activations. In a cluster that replica is in the memory of two nodes (see
-// docs/internals/sessions.md), and otherwise it is in this object. Only the turns of the grain's
-// cell may use it.
+// Keeps the fields of a grain that are tagged `Session.Replicated` in a replica between
+// activations.
 
 #include <functional>
 #include <memory>
 #include <optional>
 #include <string>
 
+#include <janus/codec.hpp>
+#include <janus/detail/codec/state_reader.hpp>
+#include <janus/detail/grain/grain_base.hpp>
 #include <janus/detail/message/timer.hpp>
 
 #include "codec/unknown_field_keeper.hpp"
-#include "commit/commit.hpp"
+#include "commit/commit_queue.hpp"
 #include "commit/grain_context.hpp"
 #include "commit/grain_part.hpp"
 #include "commit/grain_state.hpp"
-#include "commit/session_layout.hpp"
 
 namespace janus::detail {
+
+struct StateTypes;
+
+// SessionLayout keeps a session from being read as other types than it was written with. The layout
+// is the session's first field.
+class SessionLayout {
+public:
+    /// Takes the layout from `reader`. Returns why the program cannot read the other fields,
+    /// or an empty string.
+    std::string read(StateTypes const* types, StateReader& reader);
+    /// Call it before the other fields are written.
+    void write(StateTypes const* types, bool has_unknown_fields, StateWriter& writer) const;
+
+private:
+    std::string kept_; // includes the unknown fields; empty if the session has the program's layout
+};
+
+struct PreparedSession {
+    static constexpr std::uint32_t tag = field_tag("@prepared");
+
+    std::uint64_t write_id = 0;
+    Bytes fields;
+
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& stored_field("write_id", write_id, "#1");
+        archive& stored_field("fields", fields, "#2");
+    }
+};
+
+// TwoPhaseReplica commits a session together with its grain's row. A prepared session consists of
+// the former fields and one hidden field, which holds the new ones and names the write of the row.
+// The commit queue orders all calls.
+class TwoPhaseReplica final : public Replica {
+public:
+    /// `found` is what `copies` holds, and `write_id` is that of the grain's row.
+    TwoPhaseReplica(std::shared_ptr<Replica> copies, std::string_view found,
+                    std::uint64_t write_id);
+
+    /// Returns the bytes of the last change that was committed. Call it only between commits.
+    std::string const& committed() const { return committed_; }
+
+    void prepare(ReplicaWrite const& write, std::uint64_t write_id, Done done) override;
+    void write(ReplicaWrite write, Done done) override;
+
+private:
+    std::shared_ptr<Replica> const copies_;
+    std::string committed_;
+};
+
+/// Returns a new write id for a tool's edit of a row that has the write id `before`. A session that
+/// was prepared for the earlier write still counts as committed.
+std::uint64_t write_id_of_edit(std::uint64_t before, std::uint64_t random);
 
 /// The language promises that a session survives this long while its grain is inactive.
 inline constexpr Duration session_lifetime = minutes(30);
@@ -37,6 +90,10 @@ protected:
     ~SessionKeeper() = default;
 };
 
+// GrainSession connects the fields of one grain that are tagged `Session.Replicated` to the replica
+// that keeps them between activations. In a cluster that replica is in the memory of two nodes (see
+// docs/internals/sessions.md), and otherwise it is in this object. Only the turns of the grain's
+// cell may use it.
 class GrainSession final : public GrainPart {
 public:
     static constexpr int rank = 20;

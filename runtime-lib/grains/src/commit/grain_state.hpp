@@ -1,23 +1,238 @@
 #pragma once
-// GrainState is the durable state of an active grain: the fields of its object, the hidden fields
-// of its parts, and the stored fields that the program does not know. It tracks how that state
-// differs from the row, and prepares the next write. Only the grain's turns use it.
+// The durable state of an active grain. It tracks how that state differs from the grain's row, and
+// prepares the next write. Only the grain's turns use it.
 
+#include <algorithm>
 #include <cstdint>
+#include <forward_list>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <utility>
 
 #include <janus/detail/grain/grain_base.hpp>
 #include <janus/store.hpp>
 
+#include "codec/change_log.hpp"
 #include "codec/unknown_field_keeper.hpp"
-#include "commit/hidden_field.hpp"
-#include "commit/ranked_list.hpp"
-#include "commit/stored_state.hpp"
+#include "store/grain_thresholds.hpp"
 
 namespace janus::detail {
+
+// RankedList owns at most one object of each class, in a fixed order. An empty list is one null
+// pointer. It is not thread-safe.
+
+/// Each class derived from `Base` has a constant `rank`, which is different from all others.
+template <class Base> class RankedList {
+    struct Entry {
+        int rank;
+        std::unique_ptr<Base> object;
+
+        Base* operator->() const { return object.get(); }
+    };
+
+public:
+    bool empty() const { return entries_.empty(); }
+    /// Iterates from the lowest rank. Adding an object does not invalidate an iterator.
+    auto begin() const { return entries_.begin(); }
+    auto end() const { return entries_.end(); }
+
+    /// Returns the object of class `T`, or null.
+    template <class T> T* find() const
+    {
+        for (Entry const& entry : entries_) {
+            if (entry.rank == T::rank) {
+                return static_cast<T*>(entry.object.get());
+            }
+        }
+        return nullptr;
+    }
+
+    /// Returns the object of class `T`, which is made from `arguments` on first use.
+    template <class T, class... Arguments> T& ensure(Arguments&... arguments)
+    {
+        if (T* const found = find<T>()) {
+            return *found;
+        }
+        auto made = std::make_unique<T>(arguments...);
+        T& object = *made;
+        auto before = entries_.before_begin();
+        for (auto next = entries_.begin(); next != entries_.end() && next->rank < T::rank;) {
+            before = next++;
+        }
+        entries_.insert_after(before, Entry{T::rank, std::move(made)});
+        return object;
+    }
+
+    template <class Predicate> void remove_if(Predicate predicate)
+    {
+        entries_.remove_if(
+            [&](Entry const& entry) { return std::invoke(predicate, *entry.object); });
+    }
+
+    /// Returns the first object for which `predicate` is true, or null.
+    template <class Predicate> Base* first(Predicate predicate) const
+    {
+        for (Entry const& entry : entries_) {
+            if (std::invoke(predicate, *entry.object)) {
+                return entry.object.get();
+            }
+        }
+        return nullptr;
+    }
+    template <class Predicate> bool any(Predicate predicate) const
+    {
+        return first(predicate) != nullptr;
+    }
+
+private:
+    std::forward_list<Entry> entries_;
+};
+
+/// Returns the earlier of two due times, of which 0 means never.
+inline std::int64_t earliest_due_time(std::int64_t a, std::int64_t b)
+{
+    return a == 0 || b == 0 ? std::max(a, b) : std::min(a, b);
+}
+
+// A HiddenField is what a GrainPart keeps in the grain's row. It is committed and rolled back
+// together with the grain's own fields. Only the grain's turns use it.
+class HiddenField {
+public:
+    virtual ~HiddenField() = default;
+
+    /// Returns true if the field is the runtime's own record, and not a part of the user's state.
+    /// Such a field outlives `erase`, and a row that holds nothing else counts as absent.
+    virtual bool is_bookkeeping() const = 0;
+    /// Returns true if the row needs no such field.
+    virtual bool is_empty() const = 0;
+    /// Returns true if the next save must write the row, even if no other field has changed.
+    virtual bool is_changed() const { return false; }
+    /// Returns true if the field holds work for the future, which keeps the state alive.
+    virtual bool has_pending_work() const = 0;
+    /// Returns true if all pending work waits for `due_time`, so that the grain may hibernate until
+    /// then. The grain may drop the field meanwhile; see `PartKind::resume_pending_work`.
+    virtual bool only_waits() const { return false; }
+    /// Returns when the grain must be activated, in milliseconds since 1970, or 0 for never.
+    virtual std::int64_t due_time() const = 0;
+    /// Returns true if the field has stored values of the program that only the purge removes.
+    virtual bool needs_cleanup() const { return false; }
+    /// Returns about how many bytes the encoding has at least, without encoding the field.
+    virtual std::size_t min_bytes() const { return 0; }
+
+    /// Returns true if the field holds messages and replies that other grains have yet to get.
+    virtual bool is_outgoing() const { return false; }
+
+    /// These two add nothing to the encoding while the field is empty.
+    virtual void write(StateWriter& writer) const = 0;
+    virtual void show(StateParts& parts) const = 0;
+    /// Reports that a write of the present value has begun.
+    virtual void note_written() {}
+    /// Discards what the program has changed since the last write, which `written` reads.
+    virtual void roll_back(StateReader& written) = 0;
+    /// Called when the grain's own fields are erased.
+    virtual void erase() = 0;
+};
+
+// `mid_turn` means that a handler, hook or task is running and may hold references into the state.
+enum class Moment : std::uint8_t { mid_turn, at_rest };
+
+// StoredState tracks what the store holds for a grain, and prepares the next write. A small state
+// is encoded, compared and written whole. A large state is written as changes, until these outweigh
+// the snapshot (decision 74). Every write is assumed to succeed, because it is repeated until it
+// does, and a permanent failure ends the incarnation. Only the grain's turns use it.
+//
+// A copy of the stored bytes serves to find changes until there is a baseline, and to undo a turn.
+// A large state drops that copy, and `prepare_roll_back` encodes it again when it is needed.
+class StoredState {
+public:
+    // Folds the row's changes into one snapshot. Returns false if the row is damaged.
+    bool load(StoreRow& row);
+    // Makes the present state count as unchanged. Call it once, with the bytes that `load`
+    // produced.
+    void begin(LiveState& state, std::string_view loaded);
+
+    /// Forgets the row. The state counts as unchanged while it equals `initial`, and its next write
+    /// is a snapshot.
+    void restart(std::string initial);
+
+    // Call this instead of `begin` for a huge state, which would take too long to encode. `loaded`
+    // must have the program's own layout and lack no field, because `roll_back` relies on it. The
+    // first write is then a snapshot, as it is for every state that was stored with changes.
+    void adopt(LiveState& state, std::string loaded);
+    bool has_changed(LiveState& state, Moment moment);
+    // Fills in the bytes to store. Call it right after `has_changed` has returned true, or
+    // after `restart`. `min_state_bytes` is a lower bound for the size of a new snapshot.
+    void write(LiveState& state, Moment moment, StoreWrite& write, std::size_t min_state_bytes = 0);
+    /// Appends a `layout_trailer` to the snapshot that `write` has just filled in.
+    void add_trailer(StoreWrite& write, std::string_view trailer);
+    /// Makes the next write a snapshot.
+    void require_snapshot() { checksum_ = 0; }
+    /// Returns true if `restart(rewind())` would lose nothing, because each write is a snapshot.
+    bool is_small() const
+    {
+        return log_ == nullptr && copy_ != Copy::dropped &&
+               snapshot_.size() < GrainThresholds::large_state_bytes();
+    }
+    /// Returns true if a change has been written since the last snapshot.
+    bool has_written_change() const { return log_ != nullptr && log_->count != 0; }
+    /// Returns room for the next encoding of a large state, or 0 if the state is small.
+    std::size_t expected_bytes() const { return size_ < large_value ? 0 : size_ + size_ / 32; }
+    // Returns the last stored state as one snapshot, and discards the change log. The state must be
+    // small, not yet stored, or prepared for `roll_back`.
+    std::string const& rewind();
+    /// Call it before each turn that may be undone.
+    void prepare_roll_back(LiveState& state);
+    /// Calls `decode`, which must replace the state, with the last stored state as one snapshot.
+    /// The next write may still be a change. No references into the state may exist.
+    void roll_back(LiveState& state, std::function<void(std::string_view)> const& decode);
+
+    /// Returns about how much memory `trim` would free.
+    std::size_t trimmable_bytes() const
+    {
+        return log_ == nullptr ? 0
+                               : log_->baseline.trimmable_bytes() +
+                                     (copy_ == Copy::for_undo && !log_->is_open ? size_ : 0);
+    }
+    /// Frees the copies that only make the next turn faster. No turn may be running.
+    void trim();
+
+private:
+    // Says why `snapshot_` and `Log::changes` hold the stored bytes.
+    enum class Copy : std::uint8_t {
+        required,       // the row lacks the state, or the copy could not be made again
+        until_baseline, // no turn that may be undone has run lately
+        for_undo,
+        dropped
+    };
+
+    // Only a large state has a change log.
+    struct Log {
+        Baseline baseline;
+        std::string changes;    // the changes that follow `snapshot_`
+        ElementNumbers numbers; // of the elements in `snapshot_`
+        std::size_t count = 0;  // of the changes in the row
+        std::size_t bytes = 0;  // their size
+        std::string written;    // the operations of the last change, while `is_open`
+        bool is_open = false;   // the baseline has not yet advanced past the last change
+    };
+
+    void advance_baseline(LiveState& state, Moment moment);
+    void note_in_row(LiveState const& state);
+    void drop_copy();
+    void write_snapshot(LiveState& state, Moment moment, std::string& bytes);
+    bool may_append(std::size_t size, std::size_t min_state_bytes) const;
+
+    std::string snapshot_;
+    std::string next_; // the next write: operations if there is a log, otherwise a snapshot
+    std::unique_ptr<Log> log_;
+    std::uint64_t checksum_ = 0; // the row's checksum, or 0 if the row holds different bytes
+    std::size_t size_ = 0;       // of the last snapshot
+    Copy copy_ = Copy::required;
+    bool was_loaded_ = false; // the row had fields
+};
 
 struct StateTypes;
 
@@ -40,6 +255,9 @@ enum class UnstoredValues : std::uint8_t {
     seen,   ///< The next save must write the state, even if it has not changed.
 };
 
+// GrainState is the durable state of an active grain: the fields of its object, the hidden fields
+// of its parts, and the stored fields that the program does not know. It tracks how that state
+// differs from the row, and prepares the next write. Only the grain's turns use it.
 class GrainState final : public LiveState {
 public:
     std::string encoded() override;
@@ -143,6 +361,44 @@ private:
     bool must_write_ = false;
     bool is_untouched_ = false;
     std::unique_ptr<Erasure> erased_;
+};
+
+} // namespace janus::detail
+
+namespace janus {
+struct StoreRow;
+}
+
+namespace janus::detail {
+
+class GrainContext;
+class GrainState;
+struct Commit;
+
+// A StateObserver is notified of what grains load and commit, so that tests can check that nothing
+// is left out. A real run has none. It is called in the turn of the grain concerned.
+class StateObserver {
+public:
+    /// The circumstances of a commit.
+    struct Occasion {
+        bool saves_fields; ///< `@persist` requires that the row is brought up to date now.
+        bool has_effects;  ///< Replies or messages leave after the commit.
+    };
+
+    /// Called when a new activation has decoded its row, before any hook runs.
+    virtual void on_restore(GrainContext const& grain, GrainState& state, StoreRow const& row) = 0;
+    /// Called before the commit of an `erase`, with the encoded fields as `erase` left them.
+    virtual void on_erase(GrainContext const& grain, std::string_view initial) = 0;
+    /// Called whenever the grain has looked for changes. The commit is empty if it has found none.
+    virtual void on_commit(GrainContext const& grain, GrainState& state, Commit const& commit,
+                           Occasion occasion) = 0;
+    /// Called when an undone state differs from the state before the turn; see UndoCheck.
+    virtual void on_inexact_undo(GrainContext const& /*grain*/) {}
+    /// Called when the activation ends. Hibernation does not end it.
+    virtual void on_end(GrainContext const& grain) = 0;
+
+protected:
+    ~StateObserver() = default;
 };
 
 } // namespace janus::detail

@@ -1,8 +1,6 @@
 #pragma once
-// StoreGate limits how many lookups and activations use one shard of the store at once. The others
-// wait in line here, where they can still be cancelled, and where they do not delay commits. While
-// sends have put too much work into the line, the gate also pauses the actors that send to inactive
-// grains. Any thread may use it, but each permit belongs to the turns of one grain.
+// Paces the requests of grains to the store: how many may be open at once, and when one that has
+// failed is repeated.
 
 #include <atomic>
 #include <deque>
@@ -10,15 +8,24 @@
 #include <optional>
 #include <unordered_map>
 
+#include <janus/store.hpp>
+
 #include "commit/grain_context.hpp"
+#include "message/countdown.hpp"
+#include "seams/backoff.hpp"
 #include "store/request_limit.hpp"
 #include "store/store_load.hpp"
+#include "store/store_outage.hpp"
 #include "store/store_permit.hpp"
 
 namespace janus::detail {
 
 class StoreGates;
 
+// StoreGate limits how many lookups and activations use one shard of the store at once. The others
+// wait in line here, where they can still be cancelled, and where they do not delay commits. While
+// sends have put too much work into the line, the gate also pauses the actors that send to inactive
+// grains. Any thread may use it, but each permit belongs to the turns of one grain.
 class StoreGate {
 public:
     /// Asks are refused and senders pause while this many grains wait, which bounds their memory.
@@ -145,6 +152,39 @@ private:
     std::atomic<std::int64_t> max_permits_{INT64_MAX};
     Lock lock_;
     std::optional<Duration> last_congestion_; // when senders last began to pause
+};
+
+/// Returns whether a request has failed in a way that repeating it may cure.
+template <class Result> bool is_transient(Result const& result)
+{
+    return (result.status == StoreStatus::unavailable || result.status == StoreStatus::unknown) &&
+           !result.failure.is_row_specific;
+}
+
+/// The delays between the attempts of a request to the store. A broken connection costs little
+/// time, and work continues within a second of the store's return.
+inline constexpr RetryBackoff store_backoff(milliseconds(50), seconds(1));
+
+// StoreRetry paces the repetitions of one request to the store after transient failures. From the
+// first failure until it is destroyed, it counts as pending work and as part of the StoreOutage.
+// Use it only in the turns of the grain's cell.
+class StoreRetry {
+public:
+    StoreRetry(GrainContext const& grain, StoreAccess access) : grain_(grain), access_(access) {}
+    ~StoreRetry();
+    StoreRetry(StoreRetry const&) = delete;
+    StoreRetry& operator=(StoreRetry const&) = delete;
+
+    /// Reports a transient failure, and wakes the cell when the next attempt is due.
+    void back_off(StoreFailure const& failure);
+    bool is_due() const { return pause_ && pause_->has_ended(); }
+
+private:
+    GrainContext const& grain_;
+    StoreAccess const access_;
+    std::size_t shard_ = 0; // known from the first failure on
+    RetryBackoff backoff_ = store_backoff;
+    std::optional<Countdown> pause_;
 };
 
 } // namespace janus::detail

@@ -2,10 +2,12 @@
 
 #include <fmt/format.h>
 
+#include <janus/codec.hpp>
 #include <janus/detail/message/actor_traits.hpp>
 #include <janus/keyed_ask.hpp>
 #include <janus/values/panic.hpp>
 
+#include "codec/change_log.hpp"
 #include "message/runtime.hpp"
 #include "wire/message_codec.hpp"
 #include "wire/references.hpp"
@@ -155,6 +157,47 @@ std::string text_of_message(StoredMessage const& message)
 {
     std::string_view const names = message.type_names.view();
     return message_text(shown_name(names.substr(0, names.find('\n'))), message.case_name.view());
+}
+
+std::string shown_error_of(StoredPost const& post)
+{
+    if (post.outcome.is_none()) {
+        return {};
+    }
+    AskError const* const refusal = post.outcome->refusal();
+    return refusal != nullptr ? refusal->name().to_std() : "its reply";
+}
+
+AskError message_too_large()
+{
+    return {AskError::Failed{String("MessageTooLarge")}};
+}
+
+bool StoredTombstones::try_expire(Timestamp now)
+{
+    if (is_empty() || expires_at > now) {
+        return false;
+    }
+    *this = {};
+    return true;
+}
+
+Option<StoredReplies> decode_replies(std::string_view state)
+{
+    StoredReplies replies;
+    StateReader reader(state, Unknown::skip);
+    reader.read_hidden_field(StoredReplies::tag, replies);
+    if (reader.failed()) {
+        return none;
+    }
+    return replies;
+}
+
+bool try_replace_replies(std::string& state, StoredReplies const& replies)
+{
+    StateWriter writer;
+    writer.write_field(StoredReplies::tag, replies);
+    return try_replace_field(state, StoredReplies::tag, writer.bytes());
 }
 
 } // namespace janus::detail

@@ -1,18 +1,149 @@
 #pragma once
-// Quarantine keeps the ledger in step with the attempts of one node, and reports quarantined work.
-// A simulated node has none unless a test adds it. Any thread may use it.
+// The quarantine keeps work that has ended a process from ending the next ones. Such work needs an
+// Attempt, which is recorded in the ledger before the work runs. See docs/internals/quarantine.md.
 
 #include <atomic>
+#include <limits>
+#include <list>
 #include <map>
+#include <memory>
+#include <optional>
 
 #include <janus/task.hpp>
 
+#include "activation/part_kind.hpp"
+#include "commit/grain_context.hpp"
 #include "observe/metrics.hpp"
-#include "quarantine/attempt_queue.hpp"
+#include "quarantine/attempt_ledger.hpp"
 #include "seams/lock.hpp"
 
 namespace janus::detail {
 
+struct AttemptRequest;
+
+struct RecoveredWork {
+    WorkKind kind;
+    std::string name;       ///< Tells the work from the grain's other work of this kind.
+    std::string text;       ///< The grain's name follows it, as in `the reminder 'tick' of`.
+    std::int64_t first = 0; ///< With `last`, a range of post numbers.
+    std::int64_t last = 0;
+};
+
+enum class AttemptVerdict : std::uint8_t {
+    recording, ///< The grain is woken after a write, for which it may hold its messages back.
+    queued,    ///< The grain is woken later. It must take messages, because a suspect may ask it.
+    run,
+    skip, ///< An operator has dropped the work, so it counts as done.
+    quarantined
+};
+
+/// Returns true if a process may have ended since the work became due at this wall time.
+bool is_recovered(GrainContext const& grain, Timestamp due);
+/// Returns the state in which this node has last seen the work in the ledger, if it has.
+/// Quarantined work whose pause is over is reported as `isolated`.
+std::optional<LedgerEntry::State> listed_state(GrainContext const& grain, WorkKind kind,
+                                               std::string_view name);
+
+// An Attempt is the permission to run work that may have ended an earlier process. It is the
+// interface of the quarantine for the parts of a grain. Only the actor that has made it uses it.
+class Attempt {
+public:
+    /// Makes an empty attempt for work that needs no record. Its verdict is `run`.
+    Attempt() = default;
+    /// Asks for permission. The attempt is empty if no store keeps the grain's work.
+    Attempt(GrainContext const& grain, RecoveredWork const& work);
+    /// Asks for work on a row that `actor` does without the grain. The text must name the grain.
+    Attempt(GrainHost& host, Cell& actor, StoreKey const& row, RecoveredWork const& work);
+
+    bool is_empty() const { return request_ == nullptr; }
+    AttemptVerdict verdict() const;
+    /// Returns true until the verdict is final.
+    bool is_waiting() const { return verdict() < AttemptVerdict::run; }
+    /// Returns whether the verdict applies to this post. It may cover fewer than were asked for.
+    bool covers(std::int64_t number) const;
+    /// Reports that the work begins. Destroying the attempt then clears the work of suspicion.
+    void begin();
+    /// Reports that the work waits for other work, which must therefore not wait for this attempt.
+    void admit_others();
+    /// Empties the attempt, and leaves the work as suspect as it was.
+    void abandon();
+
+private:
+    struct End {
+        void operator()(AttemptRequest* request) const;
+    };
+
+    void open(Cell& actor, StoreKey const& row, RecoveredWork const& work);
+
+    std::unique_ptr<AttemptRequest, End> request_;
+};
+
+/// What an Attempt shares with the queue. The entry no longer changes once the verdict is final.
+struct AttemptRequest {
+    AttemptRequest(Cell& grain, LedgerEntry work) : cell(&grain), entry(std::move(work)) {}
+
+    /// The `group_size` of work that no earlier process has listed.
+    static constexpr std::size_t unlimited = std::numeric_limits<std::size_t>::max();
+
+    Cell* cell; ///< Is null once the Attempt has ended.
+    LedgerEntry entry;
+    std::atomic<AttemptVerdict> verdict{AttemptVerdict::recording};
+    AttemptVerdict planned = AttemptVerdict::recording;
+    Duration granted_at; ///< A time of `AttemptQueue::Times::elapsed`.
+    /// How many attempts may run together with this one, including itself.
+    std::size_t group_size = unlimited;
+    std::atomic<bool> admits_others{false}; ///< See `Attempt::admit_others`.
+    bool has_begun = false; ///< The queue reads it only after the Attempt has ended.
+};
+
+// AttemptQueue decides which recovered work of one process may run, and what the ledger must say
+// before it does. It works in rounds: `plan`, a write of the ledger, and `confirm`. A round whose
+// write has failed is planned again. It is not thread-safe.
+class AttemptQueue {
+public:
+    struct Times {
+        Duration elapsed; ///< Since the start of this process.
+        Timestamp wall;
+        Timestamp last_loss; ///< The time at which a process may last have ended.
+    };
+
+    /// `process` identifies this process in the ledger, and must not be 0.
+    explicit AttemptQueue(std::uint64_t process) : process_(process) {}
+
+    AttemptRequest& add(Cell& grain, LedgerEntry work)
+    {
+        ++waiting_count_;
+        return requests_.emplace_back(grain, std::move(work));
+    }
+    /// Returns what must replace the stored ledger.
+    AttemptLedger plan(AttemptLedger ledger, Times const& now);
+    /// Gives the planned verdicts to the grains.
+    void confirm();
+    /// Tells the grains that wait for a write that it will take longer.
+    void postpone();
+    /// Keeps the attempts of this process out of the ledger from now on. The process has been told
+    /// to stop and may be killed for being slow, so its end says nothing about its work.
+    void note_stop_request() { is_stop_requested_ = true; }
+
+    bool is_empty() const { return requests_.empty() && ended_.empty(); }
+    /// Returns the number of attempts that have had no final verdict in the last round, or are new.
+    std::size_t waiting_count() const { return waiting_count_; }
+    bool is_own(LedgerEntry const& entry) const { return entry.process == process_; }
+
+private:
+    void remove_ended(AttemptLedger& ledger, Timestamp now);
+    void plan_waiting(AttemptLedger& ledger, Times const& now);
+    void add_own_entries(AttemptLedger& ledger) const;
+
+    std::uint64_t const process_;
+    bool is_stop_requested_ = false;
+    std::size_t waiting_count_ = 0;
+    std::list<AttemptRequest> requests_; // in the order of their arrival
+    std::list<AttemptRequest> ended_;    // the stored ledger may still list these
+};
+
+// Quarantine keeps the ledger in step with the attempts of one node, and reports quarantined work.
+// A simulated node has none unless a test adds it. Any thread may use it.
 class Quarantine {
 public:
     explicit Quarantine(GrainHost& host);
@@ -66,5 +197,14 @@ private:
 void note_process_loss(Runtime& runtime);
 /// Calls `note_stop_request` if the node has a quarantine.
 void note_stop_request(Runtime& runtime);
+
+// The part of a grain that makes an Attempt for its activation, if recovered work is the only
+// reason for that. The attempt covers schema migration, `on_activate` and the hooks of an expiry.
+
+PartKind const& quarantine_kind();
+
+/// Empties `attempt`, and ends it once the commit of the present turn has begun. Encoding the state
+/// is thus a part of the attempt, because that may be what exhausts the memory.
+void end_with_turn(GrainContext const& grain, Attempt& attempt);
 
 } // namespace janus::detail

@@ -5,7 +5,7 @@
 #include <fmt/format.h>
 
 #include "codec/change_log.hpp"
-#include "delivery/post_state.hpp"
+#include "delivery/stored_posts.hpp"
 #include "workflows/join_notice.hpp"
 #include "workflows/stored_workflow.hpp"
 

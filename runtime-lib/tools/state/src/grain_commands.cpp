@@ -12,12 +12,12 @@
 
 #include <janus/values/text.hpp>
 
-#include "activation/types/schemas.hpp"
+#include "activation/grain_types.hpp"
 #include "codec/change_log.hpp"
 #include "commands.hpp"
-#include "commit/stored_state.hpp"
+#include "commit/grain_state.hpp"
+#include "delivery/stored_message.hpp"
 #include "delivery/stored_posts.hpp"
-#include "delivery/stored_replies.hpp"
 #include "schema/schema.hpp"
 #include "schema/state_json.hpp"
 #include "schema/state_types.hpp"

@@ -11,12 +11,12 @@
 
 #include <janus/options.hpp>
 
-#include "activation/types/schemas.hpp"
+#include "activation/grain_types.hpp"
 #include "cluster_view.hpp"
 #include "codec/change_log.hpp"
 #include "commands.hpp"
-#include "commit/stored_state.hpp"
-#include "commit/two_phase_replica.hpp"
+#include "commit/grain_session.hpp"
+#include "commit/grain_state.hpp"
 #include "membership/membership_view.hpp"
 #include "program/duration_option.hpp"
 #include "schema/state_types.hpp"

@@ -9,13 +9,10 @@
 
 #include <janus/detail/codec/old_state.hpp>
 
-#include "activation/types/schemas.hpp"
+#include "activation/grain_types.hpp"
 #include "damaged_rows.hpp"
-#include "delivery/durable_call.hpp"
-#include "delivery/post_state.hpp"
-#include "delivery/row_posts.hpp"
 #include "delivery/stored_message.hpp"
-#include "delivery/stored_replies.hpp"
+#include "delivery/stored_posts.hpp"
 
 namespace janus::tool {
 

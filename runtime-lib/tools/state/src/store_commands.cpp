@@ -16,11 +16,11 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "activation/types/schemas.hpp"
+#include "activation/grain_types.hpp"
 #include "codec/change_log.hpp"
 #include "commands.hpp"
 #include "damaged_rows.hpp"
-#include "delivery/row_posts.hpp"
+#include "delivery/stored_posts.hpp"
 #include "open_store.hpp"
 #include "schema/state_json.hpp"
 #include "schema_diff.hpp"

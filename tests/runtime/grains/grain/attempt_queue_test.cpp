@@ -5,7 +5,7 @@
 
 #include <janus/detail/message/cell.hpp>
 
-#include "quarantine/attempt_queue.hpp"
+#include "quarantine/quarantine.hpp"
 
 using namespace janus;
 

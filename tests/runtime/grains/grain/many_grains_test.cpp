@@ -7,7 +7,7 @@
 
 #include "../../sim/sample_cluster.hpp"
 #include "../store/file_size_limit.hpp"
-#include "activation/name_table.hpp"
+#include "activation/grain_host.hpp"
 #include "sample_grains.hpp"
 #include "seams/interrupts.hpp"
 

@@ -6,7 +6,7 @@
 
 #include <janus/codec.hpp>
 
-#include "commit/stored_state.hpp"
+#include "commit/grain_state.hpp"
 #include "parts/reminders/reminders.hpp"
 #include "sim/seeded_random.hpp"
 #include "store/memory_row.hpp"

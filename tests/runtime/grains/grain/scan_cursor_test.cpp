@@ -6,7 +6,7 @@
 #include <string>
 #include <utility>
 
-#include "activation/due/scan_cursor.hpp"
+#include "activation/due_work.hpp"
 
 namespace scan_cursor_test {
 

@@ -8,7 +8,7 @@
 #include "../../core/actor/virtual_world.hpp"
 #include "../store/file_size_limit.hpp"
 #include "../store/temporary_folder.hpp"
-#include "activation/grain_presence.hpp"
+#include "activation/row_reading.hpp"
 #include "sample_grains.hpp"
 #include "sqlite/sqlite_connection.hpp"
 

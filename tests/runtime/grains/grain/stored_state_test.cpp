@@ -8,7 +8,7 @@
 
 #include "codec/change_log.hpp"
 #include "codec/unknown_field_keeper.hpp"
-#include "commit/stored_state.hpp"
+#include "commit/grain_state.hpp"
 #include "sim/seeded_random.hpp"
 #include "store/memory_row.hpp"
 

@@ -7,7 +7,7 @@
 #include <janus/keyed_ask.hpp>
 
 #include "../../../../runtime-lib/tools/state/src/schema_diff.hpp"
-#include "activation/rows/row_decoder.hpp"
+#include "activation/state_restoring.hpp"
 #include "codec/change_log.hpp"
 #include "codec/encoded_fields.hpp"
 #include "delivery/stored_message.hpp"

@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 #include <janus/cluster.hpp>
 
-#include "commit/stored_state.hpp"
+#include "commit/grain_state.hpp"
 #include "saga.hpp"
 #include "sim/world.hpp"
 

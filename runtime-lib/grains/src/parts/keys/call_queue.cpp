@@ -7,7 +7,7 @@
 #include "activation/admission.hpp"
 #include "activation/grain_route.hpp"
 #include "activation/incarnation.hpp"
-#include "activation/part_calls.hpp"
+#include "activation/part_kind.hpp"
 #include "actor/cold_state.hpp"
 #include "message/call_chain.hpp"
 #include "message/observation/history_event.hpp"

@@ -4,7 +4,7 @@
 
 #include <map>
 
-#include "commit/hidden_field.hpp"
+#include "commit/grain_state.hpp"
 #include "parts/keys/tombstones.hpp"
 
 namespace janus::detail {

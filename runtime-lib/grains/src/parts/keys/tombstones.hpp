@@ -2,7 +2,7 @@
 // A tombstone is what remains of an exposed call whose reply has been evicted. It takes about 12
 // bytes, and only prevents the call from running again. docs/internals/api.md has the rules.
 
-#include "delivery/stored_replies.hpp"
+#include "delivery/stored_message.hpp"
 
 namespace janus::detail {
 

@@ -5,7 +5,7 @@
 
 #include <janus/spawn.hpp>
 
-#include "activation/due/due_scan.hpp"
+#include "activation/due_work.hpp"
 #include "message/coalesced_pause.hpp"
 #include "parts/purge/row_purge.hpp"
 #include "seams/backoff.hpp"

@@ -2,13 +2,13 @@
 
 #include <algorithm>
 
+#include "activation/grain_types.hpp"
 #include "activation/incarnation.hpp"
 #include "activation/part_kind.hpp"
-#include "activation/types/schemas.hpp"
 #include "codec/change_log.hpp"
 #include "commit/grain_bugs.hpp"
 #include "commit/grain_metrics.hpp"
-#include "delivery/post_state.hpp"
+#include "delivery/stored_posts.hpp"
 #include "message/signal.hpp"
 #include "store/checksum.hpp"
 #include "store/copy_location.hpp"

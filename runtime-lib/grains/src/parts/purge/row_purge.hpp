@@ -5,8 +5,8 @@
 #include <optional>
 
 #include "activation/grain_host.hpp"
-#include "delivery/row_posts.hpp"
-#include "delivery/stored_replies.hpp"
+#include "delivery/stored_message.hpp"
+#include "delivery/stored_posts.hpp"
 #include "store/purging.hpp"
 #include "store/request_limit.hpp"
 

@@ -9,13 +9,13 @@
 #include <janus/grain.hpp>
 #include <janus/values/panic.hpp>
 
+#include "activation/due_work.hpp"
 #include "activation/grain_host.hpp"
 #include "activation/incarnation.hpp"
-#include "activation/part_calls.hpp"
-#include "activation/startup_wait.hpp"
+#include "activation/part_kind.hpp"
 #include "calendar/schedule.hpp"
 #include "commit/grain_metrics.hpp"
-#include "delivery/durable_call.hpp"
+#include "delivery/stored_message.hpp"
 #include "message/observation/history_event.hpp"
 #include "message/observation/simulation_observer.hpp"
 #include "message/runtime.hpp"

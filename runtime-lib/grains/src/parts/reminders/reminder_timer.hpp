@@ -9,7 +9,7 @@
 
 #include <janus/values/time_values.hpp>
 
-#include "activation/due/resume_timer.hpp"
+#include "activation/due_work.hpp"
 #include "parts/reminders/reminders.hpp"
 #include "seams/backoff.hpp"
 

@@ -8,7 +8,7 @@
 #include <janus/detail/codec/state_parts.hpp>
 
 #include "calendar/schedule.hpp"
-#include "commit/hidden_field.hpp"
+#include "commit/grain_state.hpp"
 #include "values/assertion.hpp"
 
 namespace janus::detail {

@@ -5,8 +5,8 @@
 #include <janus/encoding.hpp>
 #include <janus/spawn.hpp>
 
-#include "activation/grain_presence.hpp"
 #include "activation/part_kind.hpp"
+#include "activation/row_reading.hpp"
 #include "api/failure.hpp"
 #include "api/feeds.hpp"
 #include "api/instrumentation.hpp"

@@ -23,8 +23,8 @@
 
 #include "activation/grain_activation.hpp"
 #include "activation/grain_host.hpp"
-#include "activation/grain_presence.hpp"
 #include "activation/grain_route.hpp"
+#include "activation/row_reading.hpp"
 #include "actor/cold_state.hpp"
 #include "actor/lifecycle.hpp"
 #include "client/client_frames.hpp"

@@ -4,7 +4,7 @@
 #include <memory>
 #include <utility>
 
-#include "activation/grain_presence.hpp"
+#include "activation/row_reading.hpp"
 #include "client/grain_description.hpp"
 #include "peer/client_peers.hpp"
 #include "peer/cluster_metrics.hpp"

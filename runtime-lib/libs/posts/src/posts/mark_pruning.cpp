@@ -5,7 +5,7 @@
 
 #include "activation/grain_host.hpp"
 #include "commit/grain_bugs.hpp"
-#include "delivery/row_posts.hpp"
+#include "delivery/stored_posts.hpp"
 #include "posts/post_messages.hpp"
 #include "posts/runtime_ask.hpp"
 #include "seams/backoff.hpp"

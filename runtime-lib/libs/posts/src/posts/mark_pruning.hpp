@@ -6,7 +6,7 @@
 #include <optional>
 
 #include "commit/grain_context.hpp"
-#include "delivery/post_state.hpp"
+#include "delivery/stored_posts.hpp"
 #include "task/polled_task.hpp"
 
 namespace janus::detail {

@@ -12,7 +12,7 @@
 #include "message/runtime.hpp"
 #include "posts/early_effects.hpp"
 #include "posts/grain_ids.hpp"
-#include "quarantine/quarantine_part.hpp"
+#include "quarantine/quarantine.hpp"
 #include "store/checksum.hpp"
 #include "store/grain_thresholds.hpp"
 #include "store/purge_period.hpp"

@@ -7,8 +7,8 @@
 #include <optional>
 
 #include "commit/grain_context.hpp"
-#include "delivery/durable_call.hpp"
-#include "delivery/post_state.hpp"
+#include "delivery/stored_message.hpp"
+#include "delivery/stored_posts.hpp"
 #include "message/owned_envelope.hpp"
 #include "posts/crashed_posts.hpp"
 #include "posts/post_messages.hpp"

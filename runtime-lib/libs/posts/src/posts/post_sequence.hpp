@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "commit/grain_context.hpp"
-#include "delivery/post_state.hpp"
+#include "delivery/stored_posts.hpp"
 #include "observe/age_metric.hpp"
 #include "posts/post_messages.hpp"
 #include "posts/sequence_waker.hpp"

@@ -6,10 +6,10 @@
 
 #include <janus/grain.hpp>
 
+#include "activation/due_work.hpp"
 #include "activation/grain_host.hpp"
 #include "activation/incarnation.hpp"
-#include "activation/part_calls.hpp"
-#include "activation/startup_wait.hpp"
+#include "activation/part_kind.hpp"
 #include "commit/grain_bugs.hpp"
 #include "delivery/stored_message.hpp"
 #include "message/observation/request_trace.hpp"

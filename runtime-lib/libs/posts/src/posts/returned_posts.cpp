@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include "commit/grain_metrics.hpp"
-#include "delivery/durable_call.hpp"
 #include "delivery/stored_message.hpp"
 #include "message/observation/history_event.hpp"
 #include "message/observation/request_trace.hpp"

@@ -8,7 +8,7 @@
 
 #include <janus/store.hpp>
 
-#include "delivery/post_state.hpp"
+#include "delivery/stored_posts.hpp"
 #include "message/owned_envelope.hpp"
 #include "posts/post_timing.hpp"
 #include "turn/turn_runner.hpp"

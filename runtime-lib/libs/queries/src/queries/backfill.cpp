@@ -7,7 +7,7 @@
 
 #include <janus/spawn.hpp>
 
-#include "activation/due/due_scan.hpp"
+#include "activation/due_work.hpp"
 #include "message/coalesced_pause.hpp"
 #include "message/runtime.hpp"
 #include "queries/row_columns.hpp"

@@ -1,15 +1,14 @@
 // Runs a query: checks its arguments, repeats it while the store or the index is not ready, and
 // decodes the rows.
 
-#include "queries/query_rows.hpp"
+#include "activation/rows/query_rows.hpp"
 
 #include <algorithm>
 #include <set>
 
 #include <fmt/format.h>
 
-#include "activation/rows/query_error.hpp"
-#include "activation/rows/row_visibility.hpp"
+#include "activation/row_reading.hpp"
 #include "commit/grain_bugs.hpp"
 #include "message/node_directory.hpp"
 #include "message/observation/request_trace.hpp"

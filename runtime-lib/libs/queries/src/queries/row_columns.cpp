@@ -6,11 +6,11 @@
 
 #include <fmt/format.h>
 
-#include "activation/limited_reads.hpp"
-#include "activation/rows/state_restoring.hpp"
+#include "activation/row_reading.hpp"
+#include "activation/state_restoring.hpp"
 #include "actor/failure.hpp"
 #include "message/runtime.hpp"
-#include "quarantine/attempt.hpp"
+#include "quarantine/quarantine.hpp"
 #include "store/store_call.hpp"
 #include "store/view/columns.hpp"
 #include "task/until.hpp"

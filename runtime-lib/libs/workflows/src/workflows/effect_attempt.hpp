@@ -10,7 +10,7 @@
 #include "commit/grain_context.hpp"
 #include "message/countdown.hpp"
 #include "message/effect_buffer.hpp"
-#include "quarantine/attempt.hpp"
+#include "quarantine/quarantine.hpp"
 #include "spans/span.hpp"
 #include "workflows/effect_gate.hpp"
 #include "workflows/stored_workflow.hpp"

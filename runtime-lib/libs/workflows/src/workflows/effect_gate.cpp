@@ -4,7 +4,7 @@
 
 #include <janus/spawn.hpp>
 
-#include "activation/due/due_scan.hpp"
+#include "activation/due_work.hpp"
 #include "activation/grain_host.hpp"
 #include "message/runtime.hpp"
 #include "store/grain_thresholds.hpp"

@@ -6,7 +6,7 @@
 
 #include <janus/workflow.hpp>
 
-#include "commit/hidden_field.hpp"
+#include "commit/grain_state.hpp"
 #include "delivery/stored_posts.hpp"
 #include "workflows/upgrade_proof.hpp"
 

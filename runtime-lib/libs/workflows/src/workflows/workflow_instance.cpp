@@ -4,9 +4,8 @@
 
 #include "activation/incarnation.hpp"
 #include "codec/encoded_fields.hpp"
-#include "delivery/durable_call.hpp"
-#include "delivery/post_state.hpp"
 #include "delivery/stored_message.hpp"
+#include "delivery/stored_posts.hpp"
 #include "message/observation/history_event.hpp"
 #include "seams/backoff.hpp"
 #include "spans/span_recorder.hpp"

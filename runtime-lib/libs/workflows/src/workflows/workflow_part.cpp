@@ -4,9 +4,9 @@
 
 #include "activation/grain_host.hpp"
 #include "activation/incarnation.hpp"
-#include "activation/part_calls.hpp"
-#include "delivery/durable_call.hpp"
-#include "delivery/post_state.hpp"
+#include "activation/part_kind.hpp"
+#include "delivery/stored_message.hpp"
+#include "delivery/stored_posts.hpp"
 #include "message/runtime.hpp"
 #include "turn/turn_runner.hpp"
 

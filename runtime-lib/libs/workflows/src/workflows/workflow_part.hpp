@@ -4,8 +4,8 @@
 
 #include <optional>
 
-#include "activation/startup_wait.hpp"
-#include "quarantine/attempt.hpp"
+#include "activation/due_work.hpp"
+#include "quarantine/quarantine.hpp"
 #include "workflows/earlier_messages.hpp"
 #include "workflows/effect_attempt.hpp"
 #include "workflows/result_waiters.hpp"

@@ -5,8 +5,7 @@
 #include <fmt/format.h>
 
 #include "activation/incarnation.hpp"
-#include "activation/part_calls.hpp"
-#include "delivery/durable_call.hpp"
+#include "activation/part_kind.hpp"
 #include "delivery/stored_message.hpp"
 #include "message/observation/request_trace.hpp"
 #include "message/runtime.hpp"

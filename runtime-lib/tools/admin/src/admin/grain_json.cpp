@@ -1,6 +1,6 @@
 #include "admin/grain_json.hpp"
 
-#include "activation/types/schemas.hpp"
+#include "activation/grain_types.hpp"
 #include "posts/grain_ids.hpp"
 #include "posts/returned_posts.hpp"
 #include "schema/state_json.hpp"

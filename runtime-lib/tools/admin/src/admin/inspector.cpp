@@ -7,7 +7,7 @@
 #include "activation/incarnation.hpp"
 #include "admin/grain_json.hpp"
 #include "admin/stored_grains.hpp"
-#include "delivery/post_state.hpp"
+#include "delivery/stored_posts.hpp"
 #include "message/mailbox/inbox_level.hpp"
 #include "message/signal.hpp"
 #include "peer/peer.hpp"

@@ -5,12 +5,11 @@
 #include <janus/detail/node/run_on.hpp>
 
 #include "activation/grain_host.hpp"
-#include "activation/limited_reads.hpp"
+#include "activation/row_reading.hpp"
 #include "admin/grain_json.hpp"
-#include "commit/stored_state.hpp"
-#include "delivery/durable_call.hpp"
-#include "delivery/row_posts.hpp"
+#include "commit/grain_state.hpp"
 #include "delivery/stored_message.hpp"
+#include "delivery/stored_posts.hpp"
 #include "message/runtime.hpp"
 #include "queries/column_fields.hpp"
 #include "schema/state_json.hpp"

@@ -22,7 +22,7 @@
 #include "../commands.hpp"
 #include "../schema_diff.hpp"
 #include "../store_census.hpp"
-#include "activation/types/schemas.hpp"
+#include "activation/grain_types.hpp"
 #include "codec/change_log.hpp"
 #include "codec/encoded_fields.hpp"
 #include "rehearsal.hpp"

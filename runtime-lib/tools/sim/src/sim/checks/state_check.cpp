@@ -8,7 +8,7 @@
 #include "activation/incarnation.hpp"
 #include "codec/change_log.hpp"
 #include "codec/encoded_fields.hpp"
-#include "commit/commit.hpp"
+#include "commit/commit_queue.hpp"
 #include "commit/grain_session.hpp"
 #include "commit/grain_state.hpp"
 #include "delivery/stored_posts.hpp"

@@ -11,7 +11,7 @@
 #include <tuple>
 #include <utility>
 
-#include "commit/state_observer.hpp"
+#include "commit/grain_state.hpp"
 #include "seams/lock.hpp"
 
 namespace janus::detail {

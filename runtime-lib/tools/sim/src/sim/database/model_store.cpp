@@ -1,6 +1,6 @@
 #include "sim/database/model_store.hpp"
 
-#include "activation/types/schemas.hpp"
+#include "activation/grain_types.hpp"
 #include "quarantine/attempt_ledger.hpp"
 #include "sim/database/model_session.hpp"
 #include "store/key_hash.hpp"

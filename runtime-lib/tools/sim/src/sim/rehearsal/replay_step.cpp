@@ -3,7 +3,7 @@
 #include <janus/codec.hpp>
 
 #include "activation/grain_host.hpp"
-#include "activation/types/schemas.hpp"
+#include "activation/grain_types.hpp"
 #include "commit/grain_state.hpp"
 #include "commit/kept_fields.hpp"
 #include "delivery/stored_message.hpp"

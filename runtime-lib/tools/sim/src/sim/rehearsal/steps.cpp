@@ -12,7 +12,7 @@
 #include <janus/values/print.hpp>
 
 #include "activation/grain_host.hpp"
-#include "activation/types/schemas.hpp"
+#include "activation/grain_types.hpp"
 #include "actor/failure.hpp"
 #include "commit/grain_state.hpp"
 #include "delivery/stored_message.hpp"

@@ -10,11 +10,11 @@
 #include <janus/detail/scheduler/current.hpp>
 
 #include "activation/grain_host.hpp"
-#include "activation/types/schemas.hpp"
+#include "activation/grain_types.hpp"
 #include "actor/cold_state.hpp"
 #include "codec/change_log.hpp"
-#include "delivery/row_posts.hpp"
 #include "delivery/stored_message.hpp"
+#include "delivery/stored_posts.hpp"
 #include "queries/backfill.hpp"
 #include "store/forwarding_store.hpp"
 #include "store/view/view_request.hpp"

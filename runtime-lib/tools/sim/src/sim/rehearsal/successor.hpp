@@ -7,9 +7,9 @@
 #include <janus/detail/grain/grain_base.hpp>
 #include <janus/values/print.hpp>
 
-#include "commit/state_observer.hpp"
+#include "commit/grain_state.hpp"
+#include "delivery/stored_message.hpp"
 #include "delivery/stored_posts.hpp"
-#include "delivery/stored_replies.hpp"
 #include "parts/reminders/reminders.hpp"
 #include "sim/rehearsal/step.hpp"
 #include "sim/world.hpp"

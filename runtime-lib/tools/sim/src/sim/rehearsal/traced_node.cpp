@@ -11,7 +11,7 @@
 
 #include "activation/grain_host.hpp"
 #include "actor/cold_state.hpp"
-#include "commit/commit.hpp"
+#include "commit/commit_queue.hpp"
 #include "commit/grain_state.hpp"
 #include "delivery/stored_message.hpp"
 #include "parts/keys/keyed_call.hpp"

@@ -5,7 +5,7 @@
 #include <janus/codec.hpp>
 #include <janus/keyed_ask.hpp>
 
-#include "activation/due/due_scan.hpp"
+#include "activation/due_work.hpp"
 #include "activation/grain_host.hpp"
 #include "commit/grain_state.hpp"
 #include "commit/kept_fields.hpp"

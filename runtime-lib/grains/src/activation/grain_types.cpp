@@ -1,0 +1,378 @@
+#include "activation/grain_types.hpp"
+
+#include <algorithm>
+#include <set>
+#include <tuple>
+#include <vector>
+
+#include <fmt/format.h>
+
+#include <janus/codec.hpp>
+#include <janus/detail/grain/grain_body.hpp>
+#include <janus/detail/message/actor_traits.hpp>
+#include <janus/values/text.hpp>
+
+#include "activation/grain_host.hpp"
+#include "schema/schema.hpp"
+#include "schema/state_types.hpp"
+#include "store/checksum.hpp"
+#include "values/assertion.hpp"
+#include "wire/required_fields.hpp"
+#include "wire/type_registry.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+// The list of the grain types that are linked into the program.
+
+constinit std::atomic<GrainTypeRegistration const*> last_registration{nullptr};
+
+} // namespace
+
+GrainTypeRegistration::GrainTypeRegistration(GrainType const& type_)
+    : type(type_), next(last_registration.load(std::memory_order_relaxed))
+{
+    while (!last_registration.compare_exchange_weak(next, this, std::memory_order_release)) {
+    }
+}
+
+std::vector<GrainType const*> program_grain_types()
+{
+    constexpr std::size_t usual_max_types = 16;
+    std::vector<GrainType const*> types;
+    types.reserve(usual_max_types);
+    GrainTypeRegistration const* mark = last_registration.load(std::memory_order_acquire);
+    for (; mark != nullptr; mark = mark->next) {
+        types.push_back(&mark->type);
+    }
+    return types;
+}
+
+bool program_has_durable_grains()
+{
+    auto const is_durable = [](GrainType const* type) { return type->persist != Persist::never; };
+    return std::ranges::any_of(program_grain_types(), is_durable);
+}
+
+std::string type_name_clash()
+{
+    std::set<std::string_view> names;
+    for (GrainType const* const type : program_grain_types()) {
+        if (!names.insert(type->name).second) {
+            return fmt::format("two grain types have the stored name '{}'; {}", type->name,
+                               type->name.ends_with(']')
+                                   ? "rename one of their type arguments"
+                                   : "give one of them another name, with `@name` in Janus or "
+                                     "`actor_traits::name` in C++");
+        }
+    }
+    std::set<std::string_view> signatures;
+    for (ActorType const* const type : actor_types(nullptr)) {
+        if (!signatures.insert(type->signature).second) {
+            return fmt::format("two actor types are known to other nodes as '{}'; rename one",
+                               type->signature);
+        }
+    }
+    return {};
+}
+
+namespace {
+
+// Both limits are far beyond any real program. They bound what a hostile node can make this one
+// keep.
+constexpr std::size_t max_foreign_types = 4'096;
+constexpr std::size_t max_foreign_name_bytes = 4'096;
+
+constexpr ActorKind foreign_kind{.name = "a grain of another version",
+                                 .limits = MailboxLimits(MailboxOptions{})};
+
+// Only the version that has the type knows whether its key is secret.
+std::string foreign_key_text(std::string const&)
+{
+    return "(…)";
+}
+
+Body* refuse_to_make_body(Cell&, GrainActivation&, std::string const&)
+{
+    assertion_failed("a node activates only the grain types that it announces", __FILE__, __LINE__);
+}
+
+} // namespace
+
+GrainType const* ForeignTypes::find_or_add(std::string_view name)
+{
+    LockGuard const guard(lock_);
+    if (auto const known = types_.find(name); known != types_.end()) {
+        return &known->second;
+    }
+    if (types_.size() >= max_foreign_types || name.size() > max_foreign_name_bytes) {
+        return nullptr;
+    }
+    auto& [kept_name, type] = *types_.try_emplace(std::string(name)).first;
+    type.name = kept_name;
+    type.revision = 1;
+    type.make_body = &refuse_to_make_body;
+    type.key_text = &foreign_key_text;
+    type.kind = &foreign_kind;
+    return &type;
+}
+
+} // namespace janus::detail
+
+namespace janus {
+
+namespace {
+
+std::vector<std::pair<std::string_view, std::string_view>>& program_schemas()
+{
+    static auto& all =
+        *new std::vector<std::pair<std::string_view, std::string_view>>; // written before `main`
+    return all;
+}
+
+// The schema of a grain without rows, or of the first revision of a generic grain, serves only to
+// compute layouts.
+bool is_published(std::string_view json)
+{
+    return json.find(R"("unpublished": true)") == json.npos;
+}
+
+// `arguments` is the end of a name such as `shop.Cell[i64, String]`, from the opening bracket on.
+// Returns whether the schema describes all of them.
+bool bind_type_arguments(schema::Schema& generic, std::string_view arguments)
+{
+    for (auto const& parameter : generic.type_arguments()) {
+        arguments.remove_prefix(arguments.starts_with('[') ? 1 : 2);
+        schema::json::object const& known = parameter.value().as_object();
+        auto const found = std::ranges::find_if(known, [&](auto const& one) {
+            std::string const name(one.key());
+            return arguments.starts_with(name + ", ") || arguments == name + ']';
+        });
+        if (found == known.end()) {
+            return false;
+        }
+        generic.bind(parameter.key(), found->key());
+        arguments.remove_prefix(found->key().size());
+    }
+    return true;
+}
+
+std::map<detail::GrainType const*, detail::StateTypes> compute_state_types()
+{
+    std::map<detail::GrainType const*, detail::StateTypes> all;
+    for (detail::GrainType const* const type : detail::program_grain_types()) {
+        for (auto const& [name, json] : program_schemas()) {
+            if (name == type->name || name == type->name.substr(0, type->name.find('['))) {
+                schema::Schema described{schema::parse(json)};
+                // Each module that instantiates a generic grain has a schema with its arguments.
+                // There is none for an instance that C++ code has made.
+                if (name != type->name &&
+                    bind_type_arguments(described, type->name.substr(name.size()))) {
+                    all.erase(type);
+                }
+                all.try_emplace(type, described);
+            }
+        }
+    }
+    return all;
+}
+
+// After a rollback, the tools must use the names of the version that runs again.
+void renew_if_superseded(Store& store, StoreWrite write, RowTime published_at)
+{
+    constexpr std::size_t max_versions = 10'000;
+    StoreKey const first{write.key.type, write.key.key.substr(0, write.key.key.rfind(' ') + 1)};
+    store.list_type(first, max_versions, [&store, write, first, published_at](ListResult found) {
+        for (std::size_t i = 0; i < found.times.size(); ++i) {
+            if (found.keys[i].type == first.type && found.keys[i].key.starts_with(first.key) &&
+                found.times[i].stored_at > published_at) {
+                return store.commit(write, [](CommitResult) {});
+            }
+        }
+    });
+}
+
+} // namespace
+
+detail::StateTypes const* detail::state_types_of(GrainType const& type)
+{
+    static auto const* const all = new auto(compute_state_types()); // `exit` leaves workers running
+    auto const found = all->find(&type);
+    return found == all->end() ? nullptr : &found->second;
+}
+
+GrainSchema::GrainSchema(std::string_view type, std::string_view json, std::uint32_t revision,
+                         std::initializer_list<std::string_view> stored_types)
+{
+    program_schemas().emplace_back(type, json);
+    detail::declare_stored_types(type, revision, stored_types);
+}
+
+std::string_view detail::schema_of(std::string_view type)
+{
+    for (auto const& [known, json] : program_schemas()) {
+        if (known == type && is_published(json)) {
+            return json;
+        }
+    }
+    return {};
+}
+
+void detail::publish_schemas(Store& store, std::int64_t now_milliseconds)
+{
+    for (auto const& [type, json] : program_schemas()) {
+        if (!is_published(json)) {
+            continue;
+        }
+        StoreWrite write;
+        write.bytes = std::string(json);
+        write.checksum = checksum_of(json);
+        write.key = {std::string(schema_type),
+                     std::string(type) + ' ' + std::to_string(write.checksum)};
+        write.stored_at = RowTime(now_milliseconds);
+        store.load(write.key, [&store, write](LoadResult found) mutable {
+            if (found.status != StoreStatus::done) {
+                return;
+            }
+            write.expect_etag = found.row.etag;
+            write.epoch = found.row.epoch;
+            if (found.row.bytes == write.bytes.str() && found.row.checksum == write.checksum) {
+                renew_if_superseded(store, std::move(write), found.row.stored_at);
+            } else { // a damaged record is replaced
+                store.commit(std::move(write), [](CommitResult) {});
+            }
+        });
+    }
+}
+
+} // namespace janus
+
+namespace janus::detail {
+
+namespace {
+
+using Types = std::vector<GrainType const*>;
+
+bool fits(GrainType const& type, std::vector<std::string> const& keys)
+{
+    return std::all_of(keys.begin(), keys.end(),
+                       [&](std::string const& key) { return !type.key_text(key).empty(); });
+}
+
+// Removes the type arguments from a name such as `shop.Cell[i64]`, as `@name` expects.
+std::string_view written_name(std::string_view name)
+{
+    return name.substr(0, name.find('['));
+}
+
+// Returns the combined length of the common prefix and the common suffix.
+std::size_t similarity(std::string_view left, std::string_view right)
+{
+    auto const begin = std::mismatch(left.begin(), left.end(), right.begin(), right.end()).first;
+    auto const end = std::mismatch(left.rbegin(), left.rend(), right.rbegin(), right.rend()).first;
+    return static_cast<std::size_t>((begin - left.begin()) + (end - left.rbegin()));
+}
+
+// Guesses the type that `stored` was renamed to. A type that has rows of its own qualifies only if
+// just the file name differs. Returns null if there is no single best candidate.
+GrainType const* renamed(StoredType const& stored, std::vector<StoredType> const& all,
+                         Types const& types)
+{
+    for (GrainType const* const type : types) {
+        if (written_name(type->name) == written_name(stored.name)) {
+            return type; // only the type arguments differ
+        }
+    }
+    GrainType const* best = nullptr;
+    std::tuple<bool, std::size_t> best_rank;
+    bool is_only_one = false;
+    for (GrainType const* const type : types) {
+        bool const is_used = std::ranges::count(all, type->name, &StoredType::name) != 0;
+        bool const is_moved = shown_name(type->name) == shown_name(stored.name);
+        if (type->persist == Persist::never || !fits(*type, stored.keys) ||
+            (is_used && !is_moved)) {
+            continue;
+        }
+        std::tuple const rank(is_moved, similarity(type->name, stored.name));
+        if (best == nullptr || rank > best_rank) {
+            best = type;
+            best_rank = rank;
+            is_only_one = true;
+        } else if (rank == best_rank) {
+            is_only_one = false;
+        }
+    }
+    return is_only_one ? best : nullptr;
+}
+
+std::string hint_for(StoredType const& stored, GrainType const* now)
+{
+    std::string const name(written_name(stored.name));
+    if (now == nullptr) {
+        return fmt::format("If the grain has another name now, write @name(\"{}\") before it",
+                           name);
+    }
+    if (written_name(now->name) == name) {
+        return fmt::format("It uses '{}'", now->name);
+    }
+    return fmt::format("If that is '{}' now, write @name(\"{}\") before that grain",
+                       written_name(now->name), name);
+}
+
+// Formats a key if it is a single string or integer. Other keys cannot be shown without their type.
+std::string shown_key(std::string const& key)
+{
+    if (auto const text = decode<std::tuple<String>>(key)) {
+        return fmt::format(" such as {}", shorten_key_text(to_text(*text).to_std()));
+    }
+    auto const number = decode<std::tuple<std::int64_t>>(key);
+    return number ? fmt::format(" such as {}", to_text(*number).to_std()) : std::string();
+}
+
+// Returns an empty string if there is nothing to warn about.
+std::string warning_for(StoredType const& stored, std::vector<StoredType> const& all,
+                        Types const& types)
+{
+    auto const known = std::ranges::find(types, stored.name, &GrainType::name);
+    if (known == types.end()) {
+        return stored.is_known_to_other_programs
+                   ? std::string()
+                   : fmt::format("the store has grains of type '{}', which this program does not "
+                                 "know: their state is not read. {}",
+                                 stored.name, hint_for(stored, renamed(stored, all, types)));
+    }
+    auto const key =
+        std::find_if(stored.keys.begin(), stored.keys.end(),
+                     [&](std::string const& one) { return (*known)->key_text(one).empty(); });
+    return key == stored.keys.end() || (*known)->persist == Persist::never
+               ? std::string()
+               : fmt::format("the store has grains of type '{}' under keys{}, which no longer "
+                             "match the type of its key: their state is not read. Restore the "
+                             "former key type, or keep the old grain and add a new one",
+                             stored.name, (*known)->has_secret_key ? "" : shown_key(*key));
+}
+
+} // namespace
+
+void warn_of_unread_state(Log& log, Store& store, std::string const& program)
+{
+    Types const types = program_grain_types();
+    StoreUser user{program, {}};
+    for (GrainType const* const type : types) {
+        user.types.emplace_back(type->name);
+    }
+    StoreDiagnosis* const diagnosis = store.features().diagnosis;
+    if (diagnosis == nullptr) {
+        return;
+    }
+    std::vector<StoredType> stored = diagnosis->types(user);
+    std::erase_if(stored, [](StoredType const& one) { return is_runtime_row_type(one.name); });
+    for (StoredType const& type : stored) {
+        if (std::string const line = warning_for(type, stored, types); !line.empty()) {
+            log.write(LogLevel::warning, line);
+        }
+    }
+}
+
+} // namespace janus::detail

@@ -1,0 +1,144 @@
+#include "activation/row_loading.hpp"
+
+#include <fmt/format.h>
+
+#include <janus/mailbox.hpp>
+
+#include "activation/grain_host.hpp"
+#include "actor/failure.hpp"
+#include "commit/grain_metrics.hpp"
+#include "commit/grain_state.hpp"
+#include "commit/store_gate.hpp"
+#include "task/completion.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+// `request` takes the callback for the result.
+template <class Request>
+PolledTask<LoadResult> read_with_retries(GrainContext const& grain, Request request)
+{
+    StoreRetry retry(grain, StoreAccess::read);
+    for (;;) {
+        Completion<LoadResult> reply(grain.cell());
+        request(reply.callback());
+        LoadResult result = co_await reply;
+        if (!is_transient(result)) {
+            grain.note_store_success(StoreAccess::read);
+            co_return result;
+        }
+        grain.runtime().get<GrainMetrics>().store_errors.increment("load");
+        retry.back_off(result.failure);
+        co_await until([&] { return retry.is_due(); });
+        if (grain.host().is_stopping() && !has_message(grain.cell())) {
+            throw PropagatedExit{ExitReason{ExitReason::shutdown{}}};
+        }
+    }
+}
+
+// A store that cannot be opened is misconfigured, so waiting for it would not help.
+Store* open_or_explain(GrainHost& host, StoreFailure& failure)
+{
+    try {
+        return &host.store();
+    } catch (StoreError const& error) {
+        failure.text = error.what();
+        if (auto const end_of_cause = failure.text.find('\n'); end_of_cause != std::string::npos) {
+            failure.text.replace(end_of_cause, 1, ". ");
+        }
+        return nullptr;
+    }
+}
+
+} // namespace
+
+PolledTask<LoadedRow> load_row(GrainContext const& grain)
+{
+    LoadedRow loaded;
+    LoadResult& result = loaded.result;
+    Store* const store = open_or_explain(grain.host(), result.failure);
+    if (store == nullptr) {
+        co_return loaded;
+    }
+    auto loading = read_with_retries(grain, [&grain, store](auto done) {
+        if (GrainRoute* const route = grain.route()) {
+            route->load(row_of(grain), std::move(done));
+        } else {
+            store->load(row_of(grain), grain.store_gate().load().counted(std::move(done)));
+        }
+    });
+    result = co_await loading;
+    co_return loaded;
+}
+
+void release_claim(GrainContext const& grain, bool was_ever_stored)
+{
+    if (grain.type().persist != Persist::never && grain.route() == nullptr && !was_ever_stored) {
+        grain.host().release(row_of(grain));
+    }
+}
+
+namespace {
+
+// A tool that still waits has repeated its request by then.
+constexpr Duration handover_request_lifetime = seconds(3);
+// A tool needs a fraction of this time for one row, and an ask waits for longer.
+constexpr Duration max_loan_time = seconds(3);
+constexpr Duration loan_poll_interval = milliseconds(20);
+
+} // namespace
+
+RowHandover::RowHandover(GrainContext const& grain, std::uint64_t owner, std::uint64_t tool)
+    : grain_(grain), owner_(owner), tool_(tool), deadline_(grain.now() + handover_request_lifetime)
+{}
+
+bool RowHandover::poll()
+{
+    if (!task_) {
+        task_.emplace(run());
+    }
+    return task_->poll();
+}
+
+// A claim whose outcome is unknown could still succeed during the next activation, so it is
+// repeated until the row has another epoch.
+PolledTask<std::optional<StoreRow>> RowHandover::run()
+{
+    Store& store = grain_.host().store();
+    StoreRetry retry(grain_, StoreAccess::read);
+    std::optional<std::uint64_t> lent_epoch;
+    for (Duration loan_end = grain_.now() + max_loan_time;;) {
+        Completion<LoadResult> reading(grain_.cell());
+        store.locate(row_of(grain_), reading.callback());
+        LoadResult result = co_await reading;
+        bool const is_read = result.status == StoreStatus::done;
+        if (is_read && result.row.owner == owner_) {
+            if (lent_epoch && *lent_epoch != result.row.epoch) {
+                co_return std::move(result.row);
+            }
+            if (!std::exchange(lent_epoch, result.row.epoch)) {
+                grain_.runtime().log().write(
+                    LogLevel::warning,
+                    fmt::format("`janusc state` takes the row of {}", grain_.text()));
+            }
+            Completion<LoadResult> claiming(grain_.cell());
+            store.claim({row_of(grain_), owner_, *lent_epoch, tool_}, claiming.callback());
+            result = co_await claiming;
+            loan_end = grain_.now() + max_loan_time;
+        } else if (is_read && (result.row.owner != tool_ || grain_.now() > loan_end)) {
+            co_return std::nullopt;
+        }
+        if (is_transient(result)) {
+            retry.back_off(result.failure);
+            co_await until([&] { return retry.is_due(); });
+        } else if (result.failure.is_row_specific) {
+            co_return std::nullopt;
+        } else {
+            Countdown const pause(grain_.cell(), loan_poll_interval);
+            co_await until_end_of(pause);
+        }
+    }
+}
+
+} // namespace janus::detail

@@ -1,0 +1,61 @@
+#pragma once
+// How a grain claims and reads its row when it is activated, gives the claim up afterwards, and
+// lends the row to a tool between two activations.
+
+#include <optional>
+
+#include <janus/store.hpp>
+
+#include "commit/grain_context.hpp"
+#include "task/polled_task.hpp"
+
+namespace janus::detail {
+
+// How a grain claims and reads its row when it is activated, and gives its claim up afterwards.
+
+struct LoadedRow {
+    LoadResult result;
+    bool has_own_layout = false; ///< The row has exactly the fields that this program would write.
+    bool is_restored = false;    ///< The grain's object has the state, and the hooks may run.
+    bool is_transferred = false; ///< Unsaved changes have come with a migration.
+};
+
+/// Loads the grain's row, and repeats each request after transient failures. Any status but `done`
+/// is therefore permanent. The grain's turns poll the task. It throws PropagatedExit if the program
+/// is ending while the store is away and no message needs the grain.
+PolledTask<LoadedRow> load_row(GrainContext const& grain);
+
+/// Gives up the claim of a grain that was never stored, which has no owner while it is inactive.
+void release_claim(GrainContext const& grain, bool was_ever_stored);
+
+// RowHandover lends the row of a grain to `janusc state`, so that an operator can repair it while
+// the program runs. That happens between two activations, and so no activation ever has a state
+// that the tool has replaced. Messages wait in the mailbox until the tool gives the row back. Use
+// it only in the grain's turns.
+class RowHandover {
+public:
+    /// `owner` is the owner number of this process, and `tool` that of the tool.
+    RowHandover(GrainContext const& grain, std::uint64_t owner, std::uint64_t tool);
+    RowHandover(RowHandover const&) = delete;
+    RowHandover& operator=(RowHandover const&) = delete;
+
+    bool has_begun() const { return task_.has_value(); }
+    /// Returns whether the grain has stayed active for so long that the tool no longer waits.
+    bool is_late() const { return grain_.now() > deadline_; }
+    /// Begins or continues the handover, and returns true when it has ended. The grain must stay
+    /// inactive from the first call on.
+    bool poll();
+    /// Returns the row if the tool has given it back in time. Call it once, after the end.
+    std::optional<StoreRow> take_returned_row() { return task_->take(); }
+
+private:
+    PolledTask<std::optional<StoreRow>> run();
+
+    GrainContext const& grain_;
+    std::uint64_t const owner_;
+    std::uint64_t const tool_;
+    Duration const deadline_;
+    std::optional<PolledTask<std::optional<StoreRow>>> task_;
+};
+
+} // namespace janus::detail

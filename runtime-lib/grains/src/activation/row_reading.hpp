@@ -1,0 +1,107 @@
+#pragma once
+// Reads the rows of grains without activating them, for `exists`, listings and queries. Any thread
+// may use it.
+
+#include <functional>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include <janus/detail/grain/grain_base.hpp>
+#include <janus/detail/store/column_value.hpp>
+#include <janus/error.hpp>
+#include <janus/query.hpp>
+#include <janus/store.hpp>
+#include <janus/task.hpp>
+
+#include "activation/grain_host.hpp"
+
+namespace janus::detail {
+
+class GrainHost;
+class StoreGates;
+
+// LimitedReads reads the store for a caller that holds no permit of a StoreGate, and that may stop
+// waiting. While too many such reads are open, further ones fail at once with a transient failure.
+// Any thread may use it.
+/// The methods work like those of `Store`.
+class LimitedReads {
+public:
+    /// Throws StoreError if the host's store cannot be opened.
+    explicit LimitedReads(GrainHost& host);
+
+    void read(StoreKey key, Store::Loaded done) const;
+    void locate(StoreKey key, Store::Loaded done) const;
+    void list(StoreKey from, std::size_t limit, Store::Listed done) const;
+    void due(std::int64_t from, std::int64_t until, std::size_t limit, Store::Listed done) const;
+
+private:
+    StoreGates& gates_;
+    Store& store_;
+};
+
+// Finds out whether a grain exists, without remembering its name or claiming its row. Any thread
+// may use it.
+
+/// The values travel between a node and its clients.
+enum class GrainPresence : std::uint8_t {
+    unknown, ///< The store or the nodes cannot be reached.
+    absent,  ///< The grain would be activated in its initial state.
+    possible
+};
+
+/// Is called once on any thread, unless the node stops first.
+using PresenceFound = std::function<void(GrainPresence)>;
+
+/// Asks a node on behalf of a client, which has no store. Only a client has it in a slot.
+class RemotePresence {
+public:
+    virtual void find_presence(GrainType const& type, std::string key, PresenceFound done) = 0;
+
+protected:
+    ~RemotePresence() = default;
+};
+
+/// Returns true if this process keeps more of the grain than its name.
+bool is_grain_in_memory(GrainHost& host, GrainType const& type, std::string_view key);
+
+void find_presence(GrainHost& host, GrainType const& type, std::string key, PresenceFound done);
+
+// The errors of a query have a type that no program can name. The type tells them from errors of
+// the program that have the same names.
+
+/// Returns the error of a query with this name, such as "NotReady".
+Error query_error(std::string_view name, String text = {});
+
+// Runs a query without the types of the key and the fields. `parts/queries` implements it, and
+// other parts use it.
+
+/// A row of a query's result, with its encoded key.
+struct ViewRow {
+    std::string key;
+    ColumnValues values;
+    bool is_complete = true; ///< If it is false, some nulls stand for values that are unknown.
+};
+
+/// Fails as `grain_query` does.
+Task<Result<std::vector<ViewRow>, Error>> query_rows(GrainType const& type, std::size_t column,
+                                                     Query<ColumnValue, ViewRow> query);
+
+// A listing or a query must omit the grains whose next activation would erase their state.
+
+struct TimedRow {
+    StoreKey key;
+    RowTimes times;
+};
+
+struct RowVisibility {
+    std::vector<bool> is_visible = {};        ///< One for each row.
+    std::optional<StoreFailure> failure = {}; ///< Is set if the result is unusable.
+};
+
+/// Decides which rows of the type may be shown. It reads only those whose times leave that open.
+Task<RowVisibility> check_visibility(LimitedReads store, GrainType const& type,
+                                     std::vector<TimedRow> rows);
+
+} // namespace janus::detail
