@@ -425,7 +425,7 @@ void GrainActivation::ended(Phase phase, ExitReason const& reason)
         std::optional<Duration> const delay = incarnation_->end(phase, reason);
         set_alarm(delay, phase == Phase::starting || (alarm_ && reason.is_abnormal()));
         former_commits_ = incarnation_->committer().queue();
-        if (incarnation_->idle().frees_memory) {
+        if (incarnation_->idle().eviction == IdleTracker::Eviction::begun) {
             host().memory_guard.end_deactivation();
         }
         incarnation_.reset();

@@ -233,7 +233,7 @@ Incarnation::Step Incarnation::before_wait(Activation::Wait wait)
     Step const step = settle(wait);
     may_requests_stay_ = false;
     if (grain_.alarm_ && wait == Activation::Wait::message && step != Step::failed &&
-        grain_.phase() == Phase::running && !committer_.queue() && !is_for_maintenance())
+        grain_.phase() == Phase::running && !committer_.is_committing() && !is_for_maintenance())
         [[unlikely]] {
         grain_.alarm_.reset(); // the activation has succeeded, including its first commit
     }
@@ -265,7 +265,7 @@ try {
     case Activation::Wait::interleaved:
         committer_.end_message(Moment::mid_turn);
         committer_.collect();
-        return committer_.queue() ? Step::wait : Step::proceed;
+        return committer_.is_committing() ? Step::wait : Step::proceed;
     case Activation::Wait::independent:
     case Activation::Wait::other:
         break;
@@ -280,8 +280,8 @@ try {
         }
     }
     committer_.settle_wait(wait == Activation::Wait::independent);
-    if (grain_.phase() == Phase::starting && !committer_.queue() && grain_.route() != nullptr &&
-        grain_.route()->try_abandon_activation()) {
+    if (grain_.phase() == Phase::starting && !committer_.is_committing() &&
+        grain_.route() != nullptr && grain_.route()->try_abandon_activation()) {
         throw PropagatedExit{ExitReason{ExitReason::error{"ActivationTimeout"}}};
     }
     return Step::proceed;
@@ -370,7 +370,7 @@ void Incarnation::admit_messages()
 {
     if (!is_loaded()) {
         admit_while_stalled(grain_.cell(), grain_.is_store_away(StoreAccess::read));
-    } else if (committer_.queue() && committer_.queue()->is_retrying()) {
+    } else if (committer_.is_committing() && committer_.queue()->is_retrying()) {
         admit_while_stalled(grain_.cell(), grain_.is_store_away(StoreAccess::write));
     } else {
         refuse_new_writes(grain_);

@@ -194,7 +194,8 @@ bool MemoryGuard::request_batch(Duration now)
         auto const request = [this, since = candidates_.front().idle_since](Cell& cell) {
             GrainActivation& grain = activation_of(cell);
             if (grain.is_active() && grain.idle_since.load(std::memory_order_relaxed) == since) {
-                grain.incarnation().idle().is_memory_wanted = true;
+                IdleTracker::Eviction& eviction = grain.incarnation().idle().eviction;
+                eviction = std::max(eviction, IdleTracker::Eviction::requested);
             }
             --unhandled_requests_;
         };

@@ -18,6 +18,408 @@
 
 namespace janus::detail {
 
+void run_to_end(Behaviour coroutine)
+{
+    Behaviour::Handle const handle = coroutine.release();
+    Behaviour const owner(handle);
+    handle.resume();
+    JANUS_ASSERT(handle.done());
+    if (handle.promise().failure) {
+        std::rethrow_exception(handle.promise().failure);
+    }
+}
+
+// -- Where the grain is
+
+// The tasks of a nursery may use the state. Those that outlive their handler do not.
+bool TurnScheduler::is_in_nursery() const
+{
+    return grain_.cell().cold_state->scopes != nullptr;
+}
+
+// A grain that waits for a message may be inside a handler, which may have its own `receive`.
+bool TurnScheduler::is_between_handlers() const
+{
+    Cell const& cell = grain_.cell();
+    return cell.next == cell.root && cell.cold_state->interrupted.empty();
+}
+
+// Returns whether the grain has no handler or notification to finish before it migrates. Tasks that
+// outlive their handler do not count, because they end with the activation.
+bool TurnScheduler::may_leave() const
+{
+    ColdState const& cold_state = *grain_.cell().cold_state;
+    return is_between_handlers() && !is_in_nursery() && cold_state.pending_callbacks.empty() &&
+           !has_notices(cold_state) && grain_.phase() == Phase::running;
+}
+
+bool TurnScheduler::needs_hooks() const
+{
+    return committer_.expiry().is_due() || grain_.parts.need(PartNeed::hooks);
+}
+
+// -- The steps that have an effect of their own
+
+TurnScheduler::Step TurnScheduler::start_turn_of(GrainPart& part)
+{
+    turn_owner_ = &part;
+    return Step::begin_turn;
+}
+
+TurnScheduler::Step TurnScheduler::deactivate(DeactivationReason reason)
+{
+    idle_.set_reason(reason);
+    return Step::sleep;
+}
+
+// Returns a step after which no code of the grain runs before the next decision, so that the state
+// need not be compared with the row again.
+TurnScheduler::Step TurnScheduler::pause(Step step)
+{
+    state_.promise_no_change();
+    return step;
+}
+
+// -- The decision between two messages
+
+TurnScheduler::Step TurnScheduler::between_messages()
+{
+    Moment const moment =
+        is_between_handlers() && !is_in_nursery() ? Moment::at_rest : Moment::mid_turn;
+    // 1. The parts add to the turn that has just ended, and a workflow may continue it.
+    if (!grain_.parts.empty()) [[unlikely]] {
+        poll_parts(moment);
+        if (GrainPart* const workflow = prepare_workflow_turn(grain_)) {
+            return start_turn_of(*workflow);
+        }
+    }
+    // 2. The commit of that turn starts, and the results of earlier commits are collected.
+    commit_turn(moment);
+    // 3. A migration, the expiry, an interruption or a part may take precedence over all messages.
+    if (Decision const step = decide_before_messages()) {
+        return *step;
+    }
+    // 4. A part may offer a turn, which precedes the mailbox.
+    bool const is_committing = committer_.is_committing();
+    if (!grain_.parts.empty()) [[unlikely]] {
+        if (Decision const step = decide_for_parts(moment, is_committing)) {
+            return *step;
+        }
+    }
+    // 5. The store may be too slow for the next message, or the message must wait for the commit.
+    refuse_late_writes(grain_, is_committing);
+    if (is_committing) {
+        if (Decision const step = decide_during_commit(moment)) {
+            return *step;
+        }
+    }
+    // 6. The grain takes its next message, or is idle.
+    return step_to_next_message(moment == Moment::at_rest && !is_committing &&
+                                grain_.listeners.is_empty());
+}
+
+TurnScheduler::Step TurnScheduler::step_for_maintenance(bool is_wanted)
+{
+    GrainParts const& parts = grain_.parts;
+    auto const needs_code = [&] {
+        return is_wanted || has_message(grain_.cell()) || needs_hooks();
+    };
+    state_.promise_no_change();
+    if (!needs_code()) {
+        poll_parts(Moment::at_rest);
+    }
+    commit_turn(Moment::at_rest);
+    if (Decision const step = decide_before_messages()) {
+        JANUS_ASSERT(*step != Step::begin_turn);
+        return *step;
+    }
+    if (committer_.is_committing()) {
+        return Step::wait;
+    }
+    if (grain_.phase() != Phase::running) {
+        return Step::proceed;
+    }
+    if (needs_code()) {
+        if (!grain_.host().is_stopping()) {
+            grain_.request_reactivation();
+        }
+    } else if (parts.need(PartNeed::to_reply) ||
+               (parts.need(PartNeed::to_stay_active) && !idle_.is_deactivation_requested())) {
+        return Step::proceed;
+    }
+    return idle_.is_deactivation_requested() ? Step::sleep : deactivate(DeactivationReason::idle);
+}
+
+// -- 1 and 2: the last turn ends and is committed
+
+void TurnScheduler::finish_after_handler(Behaviour turn)
+{
+    JANUS_ASSERT(!unfinished_turn_ && is_between_handlers());
+    unfinished_turn_ = std::move(turn);
+}
+
+void TurnScheduler::poll_parts(Moment moment)
+{
+    if (unfinished_turn_ && is_between_handlers()) {
+        run_to_end(std::move(unfinished_turn_));
+    } else if (committer_.is_atomic()) {
+        panic("P004", "the handler of a post or of a call with a key cannot `receive`, because "
+                      "undoing its turn would also undo the other message; handle that message in "
+                      "an arm of its own");
+    } else if (!committer_.is_handling_message() && may_leave() && committer_.expiry().is_due()) {
+        return; // the waiting requests belong to the next incarnation
+    }
+    committer_.begin_upkeep(moment);
+    for (auto const& part : grain_.parts) {
+        part->before_commit();
+    }
+}
+
+void TurnScheduler::commit_turn(Moment moment)
+{
+    committer_.end_message(moment);
+    committer_.expiry().end_upkeep();
+    committer_.collect();
+    if (has_unstored_part_turn && !committer_.is_committing() && !committer_.awaits_interval() &&
+        is_between_handlers()) {
+        has_unstored_part_turn = false;
+    }
+}
+
+// -- 3 to 5: what precedes the mailbox
+
+// A deactivation begins only when the commits are complete.
+TurnScheduler::Decision TurnScheduler::decide_before_messages()
+{
+    bool const is_committing = committer_.is_committing();
+    if (GrainRoute* const route = grain_.route()) {
+        // The hooks of a migration could otherwise leave work that keeps the state alive.
+        bool const discards_first = committer_.expiry().is_due() && grain_.is_in_use() &&
+                                    idle_.reason() != DeactivationReason::migrating;
+        if (may_leave() && !discards_first && !grain_.parts.need(PartNeed::to_finish) &&
+            route->try_begin_migration()) {
+            idle_.set_reason(DeactivationReason::migrating);
+            return is_committing ? Step::wait : Step::sleep;
+        }
+        if (!is_committing) {
+            route->receivers().note_released();
+        }
+    }
+    if (committer_.expiry().is_due() && grain_.is_in_use() && may_leave()) {
+        return is_committing ? Step::wait : grain_.incarnation().begin_expiry();
+    }
+    if (idle_.is_interrupted() && may_leave() && !grain_.parts.need(PartNeed::to_finish)) {
+        return is_committing ? Step::wait : Step::sleep;
+    }
+    for (auto const& part : grain_.parts) {
+        if (Step const step = part->next_step(is_committing); step != Step::proceed) {
+            return step == Step::begin_turn ? start_turn_of(*part.object) : step;
+        }
+    }
+    return std::nullopt;
+}
+
+// Like an ask, an atomic turn may begin while earlier turns are being stored, because it is
+// repeated if their commit fails.
+TurnScheduler::Decision TurnScheduler::decide_for_parts(Moment moment, bool is_committing)
+{
+    Cell& cell = grain_.cell();
+    GrainPart* const offering = grain_.parts.first_with(PartNeed::turn);
+    if (offering != nullptr || grain_.parts.need(PartNeed::to_stay_active)) {
+        idle_.begin_message(); // the grain is not idle
+    }
+    if (!is_between_handlers() || grain_.phase() != Phase::running ||
+        !cell.cold_state->postponed.empty()) {
+        return std::nullopt;
+    }
+    if (offering == nullptr) {
+        if (!idle_.is_deactivation_requested() && hold_messages_for_outbox(grain_)) {
+            return pause(Step::wait);
+        }
+        return std::nullopt;
+    }
+    if (is_committing && (moment != Moment::at_rest || committer_.queue()->is_full())) {
+        return Step::wait;
+    }
+    if (++messages_ % turn_budget == 0) {
+        return Step::yield;
+    }
+    cell.messages_left.store(1, std::memory_order_relaxed);
+    if (sampled_turn != nullptr) [[unlikely]] {
+        ++sampled_turn->messages_taken;
+    }
+    has_had_turn_ = true;
+    return start_turn_of(*offering);
+}
+
+// Only an ask may begin while earlier turns are being stored. If their commit fails permanently,
+// the caller learns of it, whereas a one-way message would be lost.
+TurnScheduler::Decision TurnScheduler::decide_during_commit(Moment moment)
+{
+    Persist const persist = grain_.type().persist; // with `never`, the commit goes to a replica
+    if (moment != Moment::at_rest || (persist != Persist::turn && persist != Persist::never)) {
+        return Step::wait;
+    }
+    Cell& cell = grain_.cell();
+    if (grain_.phase() != Phase::running) {
+        return pause(Step::wait);
+    }
+    if (!has_message(cell)) {
+        return pause(Step::wait_for_message);
+    }
+    if (!is_ask(*cell.queue) || committer_.queue()->is_full()) {
+        return pause(Step::wait);
+    }
+    return std::nullopt;
+}
+
+// -- 6: the mailbox
+
+TurnScheduler::Step TurnScheduler::step_to_next_message(bool may_hibernate)
+{
+    // The budget is one message, so that every message passes through here. After `turn_budget`
+    // messages the grain yields to other actors.
+    Cell& cell = grain_.cell();
+    bool const must_yield = ++messages_ % turn_budget == 0;
+    cell.messages_left.store(must_yield ? 0 : 1, std::memory_order_relaxed);
+    idle_.end_message();
+    if (!has_message(cell)) {
+        return step_when_idle(may_hibernate);
+    }
+    if (grain_.phase() == Phase::draining && has_drained()) [[unlikely]] {
+        return Step::sleep;
+    }
+    if (cell.queue->operations->is_for_runtime) [[unlikely]] {
+        return step_to_request(); // it may be denied, so only its turn ends the idle time
+    }
+    idle_.begin_message();
+    committer_.begin_turn(TurnCause::message, !is_ask(*cell.queue));
+    has_had_turn_ = true;
+    if (sampled_turn != nullptr && !must_yield) [[unlikely]] {
+        ++sampled_turn->messages_taken;
+    }
+    return Step::proceed;
+}
+
+// A stopped grain handles the messages that were waiting when it noticed the stop. Later messages
+// wait for the next incarnation, so that they cannot delay the stop.
+bool TurnScheduler::has_drained()
+{
+    if (!taken_at_stop_) {
+        taken_at_stop_ = taken_messages_;
+        for (Envelope const* next = grain_.cell().queue; next != nullptr; next = next->next) {
+            ++*taken_at_stop_;
+        }
+    }
+    return static_cast<std::int32_t>(taken_messages_ - *taken_at_stop_) >= 0;
+}
+
+// The first message is a request that its part has left in the mailbox. The part takes it at the
+// next step, unless the grain must pause as it would before any other message.
+TurnScheduler::Step TurnScheduler::step_to_request()
+{
+    ColdState& cold_state = *grain_.cell().cold_state;
+    if (!cold_state.postponed.empty()) {
+        return Step::proceed;
+    }
+    state_.promise_no_change(); // no code of the grain runs before the next check
+    if (cold_state.full_target.cell != nullptr &&
+        !capacity_or_wait(grain_.cell(), cold_state.full_target)) {
+        return Step::wait;
+    }
+    cold_state.full_target = {};
+    return Step::yield;
+}
+
+// -- The mailbox is empty
+
+// The step `proceed` lets the grain wait in its `receive`.
+TurnScheduler::Step TurnScheduler::step_when_idle(bool may_hibernate)
+{
+    if (grain_.phase() != Phase::running) {
+        return Step::proceed;
+    }
+    if (grain_.parts.need(PartNeed::to_reply) && is_between_handlers()) {
+        return Step::proceed; // `has_message` has just accepted a request, and has woken the cell
+    }
+    if (!is_between_handlers() && !idle_.is_shutting_down()) {
+        return Step::proceed; // a handler that waits in a `receive` of its own is not idle
+    }
+    if (is_supervised(grain_) && !idle_.is_deactivation_requested()) {
+        if (grain_.route() != nullptr) {
+            idle_.wait_supervised();
+        }
+        return Step::proceed;
+    }
+    if (Decision const step = decide_deactivation()) {
+        return *step;
+    }
+    may_hibernate = may_hibernate && try_trim_state();
+    Step const step =
+        idle_.wait(grain_.host().is_under_memory_pressure() && may_hibernate &&
+                   !grain_.parts.need(PartNeed::cell) && fits_hibernation(grain_, state_));
+    if (step == Step::proceed && awaits_only_messages()) {
+        return pause(Step::wait_for_message);
+    }
+    return step;
+}
+
+TurnScheduler::Decision TurnScheduler::decide_deactivation()
+{
+    using Eviction = IdleTracker::Eviction;
+    if (grain_.parts.need(PartNeed::to_finish)) {
+        return std::nullopt;
+    }
+    if (idle_.eviction == Eviction::requested) [[unlikely]] {
+        idle_.eviction = Eviction::none;
+        if (!idle_.is_deactivation_requested() && may_leave() && !holds_resources(grain_) &&
+            !committer_.awaits_interval() && !grain_.parts.need(PartNeed::to_stay_active)) {
+            idle_.eviction = Eviction::begun;
+            grain_.host().memory_guard.count_deactivation();
+            return deactivate(DeactivationReason::memory);
+        }
+    }
+    if (idle_.is_deactivation_requested()) {
+        return Step::sleep;
+    }
+    // Grains with pending work could activate each other without end, and without any turn.
+    if (grain_.runtime().should_inject(Faults::Site::grain_deactivates) &&
+        (has_had_turn_ || !grain_.parts.need(PartNeed::to_stay_active))) {
+        return deactivate(DeactivationReason::memory);
+    }
+    if (idle_.has_timed_out()) {
+        return deactivate(DeactivationReason::idle);
+    }
+    return std::nullopt;
+}
+
+// Returns false while the grain has yet to free the copies of a large state.
+bool TurnScheduler::try_trim_state()
+{
+    std::size_t const bytes = state_.row.contents.trimmable_bytes();
+    if (bytes == 0 || bytes < GrainThresholds::min_trimmed_bytes()) {
+        return true;
+    }
+    if (!idle_.try_wait_out(milliseconds(GrainThresholds::min_trim_delay_ms.as_signed() +
+                                         static_cast<std::int64_t>(bytes / 1'000)))) {
+        return false;
+    }
+    JANUS_ASSERT(!committer_.is_atomic());
+    state_.row.contents.trim();
+    return true;
+}
+
+// Returns true if the grain has committed all its changes, and only a message can make it run
+// again. Its state then need not be compared with the row each time that its cell is woken.
+bool TurnScheduler::awaits_only_messages() const
+{
+    Cell const& cell = grain_.cell();
+    return grain_.type().persist == Persist::turn && !grain_.type().has_session && may_leave() &&
+           cell.waiter->ready == nullptr && cell.cold_state->full_target.cell == nullptr;
+}
+
+// -- IdleTracker
+
 namespace {
 
 // Messages that come in one burst find the grain still in its cell.
@@ -61,7 +463,7 @@ void IdleTracker::end_message()
 
 void IdleTracker::request_deactivation(DeactivationReason reason)
 {
-    is_deactivation_requested_ = true;
+    request_ = std::max(request_, Request::when_idle);
     is_shutting_down_ |= reason == DeactivationReason::shutdown;
     // `on_deactivate` may already have acted on the expiry, so the erasure must follow.
     if (reason_ != DeactivationReason::expired) {
@@ -73,18 +475,6 @@ void IdleTracker::request_deactivation(DeactivationReason reason)
 bool IdleTracker::has_reached(Duration time) const
 {
     return timer_.fired.load(std::memory_order_acquire) && grain_.now() >= time;
-}
-
-Activation::Step IdleTracker::step_for_deactivation()
-{
-    if (is_deactivation_requested_) {
-        return Activation::Step::sleep;
-    }
-    if (has_reached(timeout_at())) {
-        reason_ = DeactivationReason::idle;
-        return Activation::Step::sleep;
-    }
-    return Activation::Step::proceed;
 }
 
 Activation::Step IdleTracker::wait(bool may_hibernate)
@@ -123,361 +513,6 @@ void IdleTracker::wait_supervised()
         disarm(timer_);
         arm(timer_, grain_.cell(), (grain_.now() + interval).millis());
     }
-}
-
-void run_to_end(Behaviour coroutine)
-{
-    Behaviour::Handle const handle = coroutine.release();
-    Behaviour const owner(handle);
-    handle.resume();
-    JANUS_ASSERT(handle.done());
-    if (handle.promise().failure) {
-        std::rethrow_exception(handle.promise().failure);
-    }
-}
-
-void TurnScheduler::finish_after_handler(Behaviour turn)
-{
-    JANUS_ASSERT(!unfinished_turn_ && is_between_handlers());
-    unfinished_turn_ = std::move(turn);
-}
-
-// The tasks of a nursery may use the state. Those that outlive their handler do not.
-bool TurnScheduler::is_in_nursery() const
-{
-    return grain_.cell().cold_state->scopes != nullptr;
-}
-
-// A grain that waits for a message may be inside a handler, which may have its own `receive`.
-bool TurnScheduler::is_between_handlers() const
-{
-    Cell const& cell = grain_.cell();
-    return cell.next == cell.root && cell.cold_state->interrupted.empty();
-}
-
-// Returns whether the grain has no handler or notification to finish before it migrates. Tasks that
-// outlive their handler do not count, because they end with the activation.
-bool TurnScheduler::may_leave() const
-{
-    Cell const& cell = grain_.cell();
-    ColdState const& cold_state = *cell.cold_state;
-    return cell.next == cell.root && cold_state.interrupted.empty() &&
-           cold_state.scopes == nullptr && cold_state.pending_callbacks.empty() &&
-           !has_notices(cold_state) && grain_.phase() == Phase::running;
-}
-
-bool TurnScheduler::needs_hooks() const
-{
-    return committer_.expiry().is_due() || grain_.parts.need(PartNeed::hooks);
-}
-
-void TurnScheduler::poll_parts(Moment moment)
-{
-    if (unfinished_turn_ && is_between_handlers()) {
-        run_to_end(std::move(unfinished_turn_));
-    } else if (committer_.is_atomic()) {
-        panic("P004", "the handler of a post or of a call with a key cannot `receive`, because "
-                      "undoing its turn would also undo the other message; handle that message in "
-                      "an arm of its own");
-    } else if (!committer_.is_handling_message() && may_leave() && committer_.expiry().is_due()) {
-        return; // the waiting requests belong to the next incarnation
-    }
-    committer_.begin_upkeep(moment);
-    for (auto const& part : grain_.parts) {
-        part->before_commit();
-    }
-}
-
-// Returns `proceed` unless the route or a part takes precedence over all messages.
-TurnScheduler::Step TurnScheduler::commit_and_consult(Moment moment)
-{
-    committer_.end_message(moment);
-    committer_.expiry().end_upkeep();
-    committer_.collect();
-    bool const is_committing = committer_.queue() != nullptr;
-    if (has_unstored_part_turn && !is_committing && !committer_.awaits_interval()) {
-        has_unstored_part_turn = !is_between_handlers();
-    }
-    if (GrainRoute* const route = grain_.route()) {
-        // The hooks of a migration could otherwise leave work that keeps the state alive.
-        bool const discards_first = committer_.expiry().is_due() && grain_.is_in_use() &&
-                                    idle_.reason() != DeactivationReason::migrating;
-        if (may_leave() && !discards_first && !grain_.parts.need(PartNeed::to_finish) &&
-            route->try_begin_migration()) {
-            idle_.set_reason(DeactivationReason::migrating);
-            return is_committing ? Step::wait : Step::sleep;
-        }
-        if (!is_committing) {
-            route->receivers().note_released();
-        }
-    }
-    if (committer_.expiry().is_due() && grain_.is_in_use() && may_leave()) {
-        return is_committing ? Step::wait : grain_.incarnation().begin_expiry();
-    }
-    if (idle_.is_interrupted() && may_leave() && !grain_.parts.need(PartNeed::to_finish)) {
-        return is_committing ? Step::wait : Step::sleep;
-    }
-    for (auto const& part : grain_.parts) {
-        if (Step const step = part->next_step(is_committing); step != Step::proceed) {
-            turn_owner_ = part.object.get();
-            return step;
-        }
-    }
-    return Step::proceed;
-}
-
-TurnScheduler::Step TurnScheduler::between_messages()
-{
-    Moment const moment =
-        is_between_handlers() && !is_in_nursery() ? Moment::at_rest : Moment::mid_turn;
-    if (!grain_.parts.empty()) [[unlikely]] {
-        poll_parts(moment);
-        if (GrainPart* const part = prepare_workflow_turn(grain_)) {
-            turn_owner_ = part;
-            return Step::begin_turn;
-        }
-    }
-    if (Step const step = commit_and_consult(moment); step != Step::proceed) {
-        return step;
-    }
-    bool const is_committing = committer_.queue() != nullptr;
-    if (!grain_.parts.empty()) [[unlikely]] {
-        if (Step const step = step_for_parts(moment, is_committing); step != Step::proceed) {
-            return step;
-        }
-    }
-    refuse_late_writes(grain_, is_committing);
-    if (is_committing) {
-        if (Step const step = step_during_commit(moment); step != Step::proceed) {
-            return step;
-        }
-    }
-    return step_to_next_message(moment == Moment::at_rest && !is_committing &&
-                                grain_.listeners.is_empty());
-}
-
-TurnScheduler::Step TurnScheduler::step_for_maintenance(bool is_wanted)
-{
-    GrainParts const& parts = grain_.parts;
-    auto const needs_code = [&] {
-        return is_wanted || has_message(grain_.cell()) || needs_hooks();
-    };
-    Moment const moment = Moment::at_rest;
-    state_.promise_no_change();
-    if (!needs_code()) {
-        poll_parts(moment);
-    }
-    if (Step const step = commit_and_consult(moment); step != Step::proceed) {
-        JANUS_ASSERT(step != Step::begin_turn);
-        return step;
-    }
-    if (committer_.queue()) {
-        return Step::wait;
-    }
-    if (grain_.phase() != Phase::running) {
-        return Step::proceed;
-    }
-    if (needs_code()) {
-        if (!grain_.host().is_stopping()) {
-            grain_.request_reactivation();
-        }
-    } else if (parts.need(PartNeed::to_reply) ||
-               (parts.need(PartNeed::to_stay_active) && !idle_.is_deactivation_requested())) {
-        return Step::proceed;
-    }
-    if (!idle_.is_deactivation_requested()) {
-        idle_.set_reason(DeactivationReason::idle);
-    }
-    return Step::sleep;
-}
-
-// Like an ask, an atomic turn may begin while earlier turns are being stored, because it is
-// repeated if their commit fails.
-TurnScheduler::Step TurnScheduler::step_for_parts(Moment moment, bool is_committing)
-{
-    Cell& cell = grain_.cell();
-    GrainPart* const offering = grain_.parts.first_with(PartNeed::turn);
-    if (offering != nullptr || grain_.parts.need(PartNeed::to_stay_active)) {
-        idle_.begin_message(); // the grain is not idle
-    }
-    if (!is_between_handlers() || grain_.phase() != Phase::running ||
-        !cell.cold_state->postponed.empty()) {
-        return Step::proceed;
-    }
-    if (offering != nullptr) {
-        if (is_committing && (moment != Moment::at_rest || committer_.queue()->is_full())) {
-            return Step::wait;
-        }
-        if (++messages_ % turn_budget == 0) {
-            return Step::yield;
-        }
-        cell.messages_left.store(1, std::memory_order_relaxed);
-        if (sampled_turn != nullptr) [[unlikely]] {
-            ++sampled_turn->messages_taken;
-        }
-        turn_owner_ = offering;
-        has_had_turn_ = true;
-        return Step::begin_turn;
-    }
-    if (!idle_.is_deactivation_requested() && hold_messages_for_outbox(grain_)) {
-        state_.promise_no_change(); // no code of the grain runs before the next check
-        return Step::wait;
-    }
-    return Step::proceed;
-}
-
-// Only an ask may begin while earlier turns are being stored. If their commit fails permanently,
-// the caller learns of it, whereas a one-way message would be lost.
-TurnScheduler::Step TurnScheduler::step_during_commit(Moment moment)
-{
-    Persist const persist = grain_.type().persist; // with `never`, the commit goes to a replica
-    if (moment != Moment::at_rest || (persist != Persist::turn && persist != Persist::never)) {
-        return Step::wait;
-    }
-    Cell& cell = grain_.cell();
-    Step step = Step::wait;
-    if (grain_.phase() == Phase::running) {
-        if (!has_message(cell)) {
-            step = Step::wait_for_message;
-        } else if (is_ask(*cell.queue) && !committer_.queue()->is_full()) {
-            return Step::proceed;
-        }
-    }
-    state_.promise_no_change(); // no code of the grain runs before the next check
-    return step;
-}
-
-// The first message is a request that its part has left in the mailbox. The part takes it at the
-// next step, unless the grain must pause as it would before any other message.
-TurnScheduler::Step TurnScheduler::step_to_request()
-{
-    ColdState& cold_state = *grain_.cell().cold_state;
-    if (!cold_state.postponed.empty()) {
-        return Step::proceed;
-    }
-    state_.promise_no_change(); // no code of the grain runs before the next check
-    if (cold_state.full_target.cell != nullptr &&
-        !capacity_or_wait(grain_.cell(), cold_state.full_target)) {
-        return Step::wait;
-    }
-    cold_state.full_target = {};
-    return Step::yield;
-}
-
-// A stopped grain handles the messages that were waiting when it noticed the stop. Later messages
-// wait for the next incarnation, so that they cannot delay the stop.
-bool TurnScheduler::has_drained()
-{
-    if (!taken_at_stop_) {
-        taken_at_stop_ = taken_messages_;
-        for (Envelope const* next = grain_.cell().queue; next != nullptr; next = next->next) {
-            ++*taken_at_stop_;
-        }
-    }
-    return static_cast<std::int32_t>(taken_messages_ - *taken_at_stop_) >= 0;
-}
-
-TurnScheduler::Step TurnScheduler::step_for_deactivation()
-{
-    if (grain_.parts.need(PartNeed::to_finish)) {
-        return Step::proceed;
-    }
-    if (idle_.is_memory_wanted) [[unlikely]] {
-        idle_.is_memory_wanted = false;
-        if (!idle_.is_deactivation_requested() && may_leave() && !holds_resources(grain_) &&
-            !committer_.awaits_interval() && !grain_.parts.need(PartNeed::to_stay_active)) {
-            if (!std::exchange(idle_.frees_memory, true)) {
-                grain_.host().memory_guard.count_deactivation();
-            }
-            idle_.set_reason(DeactivationReason::memory);
-            return Step::sleep;
-        }
-    }
-    // Grains with pending work could activate each other without end, and without any turn.
-    if (!idle_.is_deactivation_requested() &&
-        grain_.runtime().should_inject(Faults::Site::grain_deactivates) &&
-        (has_had_turn_ || !grain_.parts.need(PartNeed::to_stay_active))) {
-        idle_.set_reason(DeactivationReason::memory);
-        return Step::sleep;
-    }
-    return idle_.step_for_deactivation();
-}
-
-TurnScheduler::Step TurnScheduler::step_to_next_message(bool may_hibernate)
-{
-    // The budget is one message, so that every message passes through here. After `turn_budget`
-    // messages the grain yields to other actors.
-    Cell& cell = grain_.cell();
-    bool const must_yield = ++messages_ % turn_budget == 0;
-    cell.messages_left.store(must_yield ? 0 : 1, std::memory_order_relaxed);
-    idle_.end_message();
-    if (has_message(cell)) {
-        if (grain_.phase() == Phase::draining && has_drained()) [[unlikely]] {
-            return Step::sleep;
-        }
-        if (cell.queue->operations->is_for_runtime) [[unlikely]] {
-            return step_to_request(); // it may be denied, so only its turn ends the idle time
-        }
-        idle_.begin_message();
-        committer_.begin_turn(TurnCause::message, !is_ask(*cell.queue));
-        has_had_turn_ = true;
-        if (sampled_turn != nullptr && !must_yield) [[unlikely]] {
-            ++sampled_turn->messages_taken;
-        }
-        return Step::proceed;
-    }
-    if (grain_.phase() != Phase::running) {
-        return Step::proceed;
-    }
-    if (grain_.parts.need(PartNeed::to_reply) && is_between_handlers()) {
-        return Step::proceed; // `has_message` has just accepted a request, and has woken the cell
-    }
-    if (!is_between_handlers() && !idle_.is_shutting_down()) {
-        return Step::proceed; // a handler that waits in a `receive` of its own is not idle
-    }
-    if (is_supervised(grain_) && !idle_.is_deactivation_requested()) {
-        if (grain_.route() != nullptr) {
-            idle_.wait_supervised();
-        }
-        return Step::proceed;
-    }
-    if (Step const step = step_for_deactivation(); step != Step::proceed) {
-        return step;
-    }
-    may_hibernate = may_hibernate && try_trim_state();
-    Step const step =
-        idle_.wait(grain_.host().is_under_memory_pressure() && may_hibernate &&
-                   !grain_.parts.need(PartNeed::cell) && fits_hibernation(grain_, state_));
-    if (step == Step::proceed && awaits_only_messages()) {
-        state_.promise_no_change(); // no code of the grain runs before the next check
-        return Step::wait_for_message;
-    }
-    return step;
-}
-
-// Returns false while the grain has yet to free the copies of a large state.
-bool TurnScheduler::try_trim_state()
-{
-    std::size_t const bytes = state_.row.contents.trimmable_bytes();
-    if (bytes == 0 || bytes < GrainThresholds::min_trimmed_bytes()) {
-        return true;
-    }
-    if (!idle_.try_wait_out(milliseconds(GrainThresholds::min_trim_delay_ms.as_signed() +
-                                         static_cast<std::int64_t>(bytes / 1'000)))) {
-        return false;
-    }
-    JANUS_ASSERT(!committer_.is_atomic());
-    state_.row.contents.trim();
-    return true;
-}
-
-// Returns true if the grain has committed all its changes, and only a message can make it run
-// again. Its state then need not be compared with the row each time that its cell is woken.
-bool TurnScheduler::awaits_only_messages() const
-{
-    Cell const& cell = grain_.cell();
-    return grain_.type().persist == Persist::turn && !grain_.type().has_session && may_leave() &&
-           cell.waiter->ready == nullptr && cell.cold_state->full_target.cell == nullptr;
 }
 
 } // namespace janus::detail

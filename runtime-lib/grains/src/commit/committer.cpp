@@ -1,6 +1,11 @@
+// This file follows a turn: it begins, runs and waits, and ends. Its changes then become a Commit,
+// which commit_queue.cpp takes to the store, and `collect` learns of the result.
+
 #include "commit/committer.hpp"
 
 #include <algorithm>
+#include <optional>
+#include <string>
 #include <utility>
 
 #include <janus/detail/grain/grain_traits.hpp>
@@ -22,6 +27,84 @@
 
 namespace janus::detail {
 
+// Verifies that an undone state encodes as it did before the turn. It covers the stored fields, the
+// session fields and the hidden fields that are not bookkeeping.
+class UndoCheck {
+public:
+    static bool is_wanted([[maybe_unused]] GrainContext const& grain)
+    {
+#ifdef NDEBUG
+        return grain.storage().state_observer != nullptr;
+#else
+        return true;
+#endif
+    }
+
+    UndoCheck(GrainContext const& grain, GrainState& state) : grain_(grain), state_(state) {}
+
+    void before_turn()
+    {
+        // A workflow's segment may share the commit of a step's outcome, and applies that outcome
+        // again after an undo.
+        bool const extends_commit = state_.hidden.any(
+            [](HiddenField const& field) { return !field.is_bookkeeping() && field.is_changed(); });
+        budget_bytes_ += budget_bytes_per_turn;
+        if (budget_bytes_ > 0 && !extends_commit) {
+            before_ = encode();
+            budget_bytes_ -= std::ssize(*before_);
+        }
+    }
+
+    // Reports a difference to the StateObserver, and aborts the process if there is no observer.
+    void after_undo() const
+    {
+        bool const is_undo_exact =
+            !before_ || without_archives(*before_) == without_archives(encode());
+        StateObserver* const observer = grain_.storage().state_observer;
+        JANUS_ASSERT(is_undo_exact || observer != nullptr);
+        if (!is_undo_exact) {
+            observer->on_inexact_undo(grain_);
+        }
+    }
+
+    void after_turn() { before_.reset(); }
+
+private:
+    // Encoding a growing state before every turn would take quadratic time. A small state is always
+    // checked, and a large one for as long as its budget lasts.
+    static constexpr std::int64_t initial_budget_bytes = 4 << 20;
+    static constexpr std::int64_t budget_bytes_per_turn = 1'024;
+
+    static std::string without_archives(std::string_view record)
+    {
+        std::string rest;
+        for (FieldCursor from(record); auto const field = from.next();) {
+            if (!may_hold_archive(field->bytes)) {
+                rest += field->bytes;
+            }
+        }
+        return rest;
+    }
+
+    std::string encode() const
+    {
+        StateWriter writer;
+        state_.object->encode(writer);
+        state_.object->encode_session(writer);
+        for (auto const& field : state_.hidden) {
+            if (!field->is_bookkeeping()) {
+                field->write(writer);
+            }
+        }
+        return writer.take();
+    }
+
+    GrainContext const& grain_;
+    GrainState& state_;
+    std::optional<std::string> before_; // nothing if the present turn is not checked
+    std::int64_t budget_bytes_ = initial_budget_bytes;
+};
+
 namespace {
 
 [[noreturn]] void panic_at_partial_turn()
@@ -37,6 +120,51 @@ try {
     return has_changed();
 } catch (EscapedError const&) {
     return true;
+}
+
+void complete_row_write(GrainContext const& grain, GrainState const& state, StoreWrite& write)
+{
+    write.key = row_of(grain);
+    write.epoch = state.row.epoch;
+    write.write_id = grain.runtime().random().next();
+    write.stored_at = RowTime(wall_time(grain));
+    write.revision = state.stores_only_bookkeeping()
+                         ? no_fields_revision
+                         : std::max(grain.type().revision, state.newer_revision);
+}
+
+// Setting the time costs the store a statement. The purge postpones only a row without obsolete
+// data, so only the write that follows such a row needs to set the time.
+void schedule_cleanup(GrainContext const& grain, GrainState& state, StoreWrite& write)
+{
+    StoredState const& contents = state.row.contents;
+    if (!write.appends && !contents.is_small()) {
+        state.row.snapshot_at = grain.now();
+    }
+    bool const needs_cleanup = !write.erase && (contents.has_written_change() ||
+                                                state.hidden.any(&HiddenField::needs_cleanup));
+    if (!std::exchange(state.row.needs_cleanup, needs_cleanup) && needs_cleanup) {
+        PurgePeriod const& period = grain.runtime().get<PurgePeriod>();
+        write.purge_at =
+            write.purge_at.or_earlier(RowTime(period.now() + period.cleanup_interval()));
+    }
+}
+
+// The span lasts until the commit has reached all its destinations, so it includes the wait for an
+// earlier commit and all retries.
+void begin_commit_span(GrainContext const& grain, Commit& commit)
+{
+    std::optional<SpanContext> context = latest_span();
+    if (!context || !context->is_sampled()) {
+        return;
+    }
+    Span span = grain.runtime().spans->begin(*context, SpanKind::internal);
+    span.set_name("commit " + std::string(shown_name(grain.type().name)));
+    span.set("janus.grain", grain.text());
+    if (commit.row) {
+        span.set("janus.commit.size", std::ssize(commit.row->bytes));
+    }
+    commit.spans.push_back(std::move(span));
 }
 
 } // namespace
@@ -60,6 +188,53 @@ Committer::~Committer()
     }
 }
 
+// Timers and tasks recognise an atomic turn by `effects_.atomic`, because they know no grains.
+void Committer::assert_invariants() const
+{
+    JANUS_DEBUG_ASSERT(is_atomic() == (effects_.atomic != nullptr));
+    JANUS_DEBUG_ASSERT(is_committing() == (queue_ != nullptr));
+    JANUS_DEBUG_ASSERT(commit_state_ != CommitState::awaited_with_tasks || tasks_ != nullptr);
+    JANUS_DEBUG_ASSERT(!is_save_requested_ || grain_.type().persist != Persist::never);
+}
+
+// -- A turn begins
+
+void Committer::begin_turn(TurnCause cause, bool is_send)
+{
+    JANUS_DEBUG_ASSERT(!is_atomic() && rules_of(cause).commit != TurnCommit::read_only);
+    turn_ = turn_state::Staged{cause, is_send};
+}
+
+void Committer::begin_atomic_turn()
+{
+    JANUS_ASSERT(std::holds_alternative<turn_state::Staged>(turn_));
+    if (!atomic_effects_) {
+        atomic_effects_ = std::make_unique<AtomicEffects>();
+        if (UndoCheck::is_wanted(grain_)) {
+            undo_check_ = std::make_unique<UndoCheck>(grain_, state_);
+        }
+    }
+    state_.row.contents.prepare_roll_back(state_);
+    if (undo_check_) {
+        undo_check_->before_turn();
+    }
+    turn_ = turn_state::Atomic{cause()};
+    effects_.atomic = atomic_effects_.get();
+    if (tasks_) {
+        tasks_->begin_atomic_turn();
+    }
+}
+
+// The end of the inner message must commit, whatever the outer one waits for.
+void Committer::begin_interleaved()
+{
+    if (commit_state_ == CommitState::awaited_with_tasks) {
+        commit_state_ = CommitState::in_flight;
+    }
+}
+
+// -- The turn runs
+
 std::shared_ptr<TaskEffectQueue> const& Committer::task_effect_queue()
 {
     if (!tasks_) {
@@ -74,8 +249,11 @@ void Committer::show_queue_to_tasks()
     if (tasks_ && queue_) {
         // A queue that has failed lives until the tasks have been ended.
         tasks_->follow_commits([known = std::weak_ptr(queue_)](EffectBuffer& effects) {
-            auto const queue = known.lock();
-            queue ? queue->add(effects) : effects.release();
+            if (auto const queue = known.lock()) {
+                queue->add(effects);
+            } else {
+                effects.release();
+            }
         });
     }
 }
@@ -85,12 +263,115 @@ bool Committer::take_task_effects()
     return tasks_ && tasks_->move_to(effects_);
 }
 
+void Committer::note_values_seen()
+{
+    if (state_.unstored_values == UnstoredValues::unseen && !expiry_.is_due()) {
+        state_.unstored_values = UnstoredValues::seen;
+    }
+}
+
+bool Committer::is_commit_forbidden(Moment moment)
+{
+    return is_atomic() && (state_.is_erased() || state_.has_changed(moment));
+}
+
+void Committer::erase()
+{
+    state_.erase(grain_.type().persist != Persist::never);
+    if (session_ != nullptr) {
+        session_->on_erase();
+    }
+}
+
+void Committer::request_save()
+{
+    is_save_requested_ = grain_.type().persist != Persist::never;
+}
+
+void Committer::save_now()
+{
+    if (grain_.cell().cold_state->has_crashed) {
+        panic("P004", "`on_crash` cannot `save()`, because that would store half of the turn that "
+                      "has crashed");
+    }
+    note_values_seen();
+    request_save();
+    if (!is_save_requested_) {
+        return;
+    }
+    if (!is_atomic()) { // an undo must not drop what older tasks have sent
+        take_task_effects();
+    }
+    if (try_commit(Moment::mid_turn, Save::all_changes)) {
+        has_committed_mid_turn_ = true;
+    }
+}
+
+// -- The turn waits in the middle of its handler
+
+// Nothing happens while commits are in flight, because their end wakes the cell for another call.
+void Committer::settle_wait(bool is_independent)
+{
+    assert_invariants();
+    if (is_atomic()) {
+        atomic_effects_->at_wait.release();
+    }
+    if (is_handling_message() || !effects_.empty()) {
+        note_values_seen();
+    }
+    for (collect(); !is_committing(); collect()) {
+        WaitAction const action = prepare_wait(is_independent);
+        if (action == WaitAction::hold) {
+            return;
+        }
+        Save const save = action == WaitAction::commit_all ? Save::all_changes : Save::erasure_only;
+        bool const has_begun = action != WaitAction::release && try_commit(Moment::mid_turn, save);
+        is_save_requested_ = false;
+        if (!has_begun) {
+            effects_.release();
+            return;
+        }
+        has_committed_mid_turn_ = true;
+    }
+}
+
+// Takes the effects of the tasks, and decides what must happen to all held effects.
+Committer::WaitAction Committer::prepare_wait(bool is_independent)
+{
+    Persist const persist = grain_.type().persist;
+    bool const has_task_effects = tasks_ && take_task_effects_at_wait();
+    bool const must_save = is_save_requested_ || (persist == Persist::turn &&
+                                                  (has_task_effects || effects_.holds_message()));
+    if (persist == Persist::turn && !must_save) {
+        return WaitAction::hold; // replies stay held until the message ends
+    }
+    // A commit for the held messages would also store this part of the turn.
+    auto const has_changes = [&] {
+        return (persist == Persist::turn &&
+                (state_.is_erased() || state_.has_changed(Moment::mid_turn))) ||
+               (session_ != nullptr && session_->has_unwritten_changes());
+    };
+    if (is_independent && !is_save_requested_ && !has_task_effects && !effects_.empty() &&
+        differs_from_last_write(has_changes)) {
+        return WaitAction::hold;
+    }
+    if (must_save) {
+        return WaitAction::commit_all;
+    }
+    // The last wait of an incarnation must at least write an `erase`. A replica is written before
+    // any effect leaves, whatever `@persist` says.
+    bool const is_last_wait = grain_.phase() == Phase::stopping;
+    bool const must_commit = session_ != nullptr ? is_last_wait || !effects_.empty()
+                                                 : is_last_wait && persist != Persist::never;
+    return must_commit ? WaitAction::commit_required : WaitAction::release;
+}
+
 // Returns whether the effects need a commit now. An atomic turn that has changed the state allows
 // none, and may be waiting for an older task. That task cannot see the state, so it needs only the
 // earlier commits, which are complete.
 bool Committer::take_task_effects_at_wait()
 {
-    JANUS_ASSERT(!queue_);
+    JANUS_ASSERT(!is_committing());
     if (tasks_->empty()) {
         return false;
     }
@@ -105,9 +386,11 @@ bool Committer::take_task_effects_at_wait()
     return false;
 }
 
+// -- The turn ends
+
 void Committer::undo_turn(AskError const& reason)
 {
-    JANUS_ASSERT(is_atomic());
+    JANUS_ASSERT(std::holds_alternative<turn_state::Atomic>(turn_));
     // Only a grain that is written in C++ can keep a nursery open between its handlers.
     if (grain_.cell().cold_state->scopes != nullptr) {
         panic("P004", "a turn cannot be undone while the grain has an open nursery, whose tasks "
@@ -130,77 +413,253 @@ void Committer::undo_turn(AskError const& reason)
     if (tasks_) {
         tasks_->undo_atomic_turn(reason);
     }
-}
-
-void Committer::erase()
-{
-    state_.erase(grain_.type().persist != Persist::never);
-    if (session_ != nullptr) {
-        session_->on_erase();
-    }
-}
-
-void Committer::close(AskError const& reason)
-{
-    effects_.drop(reason);
-    if (tasks_) {
-        tasks_->close(reason);
-    }
-}
-
-void Committer::begin_atomic_turn()
-{
-    JANUS_ASSERT(!is_atomic());
-    if (!atomic_effects_) {
-        atomic_effects_ = std::make_unique<AtomicEffects>();
-        undo_check_ = UndoCheck::make_if_wanted(grain_, state_);
-    }
-    state_.row.contents.prepare_roll_back(state_);
-    if (undo_check_) {
-        undo_check_->before_turn();
-    }
-    effects_.atomic = atomic_effects_.get();
-    if (tasks_) {
-        tasks_->begin_atomic_turn();
-    }
+    turn_ = turn_state::Undone{cause()};
 }
 
 void Committer::end_atomic_turn()
 {
+    JANUS_ASSERT(is_atomic());
+    turn_ = turn_state::Decided{cause()};
     AtomicEffects& atomic = *std::exchange(effects_.atomic, nullptr);
     if (undo_check_) {
         undo_check_->after_turn();
     }
     atomic.at_wait.release();
     atomic.at_end.release();
-    // They go first, because `merge` expects the effects without a number at the front.
+    // These effects go first, because `merge` expects the effects without a number at the front.
     atomic.at_commit.append(effects_);
     effects_.append(atomic.at_commit);
 }
 
-bool Committer::is_commit_forbidden(Moment moment)
+void Committer::note_read(TurnCause cause)
 {
-    return is_atomic() && (state_.is_erased() || state_.has_changed(moment));
-}
-
-void Committer::request_save()
-{
-    is_save_requested_ = grain_.type().persist != Persist::never;
-}
-
-void Committer::save_now()
-{
-    if (grain_.cell().cold_state->has_crashed) {
-        panic("P004", "`on_crash` cannot `save()`, because that would store half of the turn that "
-                      "has crashed");
+    if (expiry_.is_enabled() && rules_of(cause).is_use && !expiry_.is_due()) {
+        expiry_.note_use(session_);
     }
-    note_values_seen();
-    request_save();
-    if (is_save_requested_ && !is_atomic()) { // an undo must not drop what older tasks have sent
+}
+
+void Committer::begin_upkeep(Moment moment)
+{
+    if (!rules_of(cause()).is_use) {
+        expiry_.begin_upkeep(moment);
+    }
+}
+
+void Committer::end_message(Moment moment)
+{
+    assert_invariants();
+    // A task in a nursery that keeps changing the state must not keep a message out of the
+    // handler's own `receive` with one commit after another.
+    if (commit_state_ == CommitState::awaited_with_tasks && moment == Moment::mid_turn &&
+        effects_.empty()) [[unlikely]] {
+        return;
+    }
+    finish_message();
+    if (grain_.type().persist != Persist::never || session_ != nullptr) {
+        try_commit(moment, take_due_save(moment));
+    }
+    reset_turn(moment);
+    // A new commit has taken the effects along. Otherwise they follow the earlier commits.
+    if (is_committing() && !grain_.runtime().should_inject(bugs::sends_before_commit)) {
+        queue_->add(effects_);
+    } else {
+        effects_.release();
+    }
+}
+
+// Adds the effects of the tasks to the message, and lets the expiry and the parts see its end.
+void Committer::finish_message()
+{
+    // During a commit, the effects of tasks stay in their bounded queue, unless the grain's own
+    // effects would overtake them.
+    if (tasks_ && (!has_unstored_turns() || !effects_.empty())) [[unlikely]] {
         take_task_effects();
     }
-    if (is_save_requested_ && commit(Moment::mid_turn, true)) {
-        has_committed_mid_turn_ = true;
+    if (is_handling_message() || !effects_.empty() || tasks_) {
+        note_values_seen(); // a task may have got copies of them
+    }
+    if (is_atomic()) [[unlikely]] { // the message was interleaved with the atomic turn
+        atomic_effects_->at_wait.release();
+        if (session_ != nullptr && session_->has_unwritten_changes()) {
+            panic_at_partial_turn(); // another message would see changes that may be undone
+        }
+    } else if (is_handling_message()) {
+        if (expiry_.is_enabled() && rules_of(cause()).is_use) {
+            expiry_.note_use(session_);
+        }
+        for (auto const& part : parts_) {
+            part->on_message_end();
+        }
+    }
+}
+
+// Applies `@persist` at the end of a message.
+Committer::Save Committer::take_due_save(Moment moment)
+{
+    Persist const persist = grain_.type().persist;
+    if (persist == Persist::turn || state_.must_write()) {
+        return Save::all_changes;
+    }
+    if (persist == Persist::interval &&
+        grain_.storage().commits_every_turn.load(std::memory_order_relaxed)) {
+        commits_every_turn_ = true;
+        return Save::all_changes;
+    }
+    if (interval_ && interval_->fired.load(std::memory_order_acquire)) {
+        interval_.reset();
+        return Save::all_changes;
+    }
+    // Any code of the grain may have changed the state. After a message that is likely, and the
+    // comparison is left to the end of the interval.
+    if (persist == Persist::interval && !interval_ &&
+        (is_handling_message() || state_.unstored_values == UnstoredValues::seen ||
+         state_.has_changed(moment))) {
+        interval_ = std::make_unique<PooledTimer>();
+        arm(*interval_, grain_.cell(), (grain_.now() + grain_.type().persist_interval).millis());
+    }
+    return is_save_requested_ ? Save::all_changes : Save::erasure_only;
+}
+
+// Enters the states for the time after a message.
+void Committer::reset_turn(Moment moment)
+{
+    if (is_committing()) {
+        bool const is_awaited = tasks_ && has_unstored_turns() && moment == Moment::mid_turn;
+        commit_state_ = is_awaited ? CommitState::awaited_with_tasks : CommitState::in_flight;
+    }
+    if (is_atomic()) [[unlikely]] {
+        turn_ = turn_state::Atomic{TurnCause::upkeep}; // it outlives an interleaved message
+    } else {
+        turn_ = turn_state::None{};
+    }
+    if (moment == Moment::at_rest) {
+        has_committed_mid_turn_ = false;
+    }
+    is_save_requested_ = false;
+    effects_.ended_turn.reset();
+    state_.withdraw_promise();
+}
+
+// -- The commit leaves, and its result returns
+
+// Starts a commit, which takes the held effects along. Returns false if there is nothing to write.
+bool Committer::try_commit(Moment moment, Save save)
+{
+    if (is_commit_forbidden(moment)) {
+        panic_at_partial_turn();
+    }
+    Commit commit = build_commit(moment, save);
+    if (!commit.row && commit.replicas.empty()) {
+        return false;
+    }
+    if (grain_.runtime().spans != nullptr) {
+        begin_commit_span(grain_, commit);
+    }
+    commit.continues_turn = has_committed_mid_turn_;
+    if (auto const* const turn = std::get_if<turn_state::Staged>(&turn_); turn && turn->is_send) {
+        commit.send = message_number(grain_.cell());
+    }
+    if (!is_committing()) {
+        open_queue(grain_.type().persist != Persist::never ? &grain_.storage().store() : nullptr);
+    }
+    if (SimulationObserver* const sim_observer = grain_.runtime().sim_observer();
+        sim_observer != nullptr && commit.row) {
+        sim_observer->writes(grain_.cell().cold_state->grain->grain_activation(),
+                             commit.row->write_id);
+    }
+    queue_->add(std::move(commit), effects_);
+    return true;
+}
+
+// Gathers the changes of the state, the expiry, the session and the parts. All of them assume from
+// now on that the commit will succeed.
+Commit Committer::build_commit(Moment moment, Save save)
+{
+    bool const is_durable = grain_.type().persist != Persist::never;
+    bool const includes_changes = save == Save::all_changes;
+    StateObserver* const observer = grain_.storage().state_observer;
+    if (observer != nullptr && state_.is_erased()) [[unlikely]] {
+        observer->on_erase(grain_, state_.erased_fields());
+    }
+    Commit commit{is_durable ? state_.take_write(moment, includes_changes) : std::nullopt};
+    if (commit.row) {
+        complete_row_write(grain_, state_, *commit.row);
+    }
+    if (expiry_.is_enabled()) {
+        expiry_.add_to_commit(commit);
+    }
+    // The changes of an atomic turn wait for its end, because the turn may be undone or repeated.
+    if (session_ != nullptr && !is_atomic()) {
+        session_->add_changes(commit);
+    }
+    for (auto const& part : parts_) {
+        part->add_to_commit(commit);
+    }
+    if (commit.row) {
+        schedule_cleanup(grain_, state_, *commit.row);
+        state_.row.stored_at =
+            commit.stores_fields() ? commit.row->stored_at.timestamp() : Option<Timestamp>();
+    }
+    if (observer != nullptr) [[unlikely]] {
+        observer->on_commit(grain_, state_, commit,
+                            {.saves_fields = includes_changes, .has_effects = !effects_.empty()});
+    }
+    return commit;
+}
+
+void Committer::open_queue(Store* store)
+{
+    JANUS_DEBUG_ASSERT(!is_committing());
+    queue_ = std::make_shared<CommitQueue>(grain_, store, state_.row.etag);
+    commit_state_ = CommitState::in_flight;
+    show_queue_to_tasks();
+}
+
+bool Committer::has_unstored_turns() const noexcept
+{
+    return is_committing() && queue_->state() != CommitQueue::State::stored;
+}
+
+void Committer::collect()
+{
+    if (!is_committing()) {
+        return;
+    }
+    switch (queue_->state()) {
+    case CommitQueue::State::open:
+        return;
+    case CommitQueue::State::stored: {
+        CommitState const former = std::exchange(commit_state_, CommitState::settled);
+        state_.row.etag = std::exchange(queue_, nullptr)->etag();
+        if (former == CommitState::awaited_with_tasks) {
+            wake(grain_.cell()); // to commit what the tasks have done meanwhile
+        }
+        return;
+    }
+    case CommitQueue::State::failed:
+        // A cause with a text is already in the log, so the crash needs no report of its own.
+        CommitQueue::Failure const& failure = queue_->failure();
+        if (failure.cause.text.empty()) {
+            throw EscapedError(failure.error);
+        }
+        throw ReportedError(failure.error);
+    }
+}
+
+// -- Outside of turns
+
+void Committer::end_activation()
+{
+    take_task_effects();
+    if (effects_.empty()) {
+        return;
+    }
+    note_values_seen();
+    bool const must_write = grain_.type().persist == Persist::turn &&
+                            (state_.unstored_values == UnstoredValues::seen || state_.is_erased() ||
+                             state_.has_changed(Moment::mid_turn));
+    if (!must_write && !is_committing() && session_ == nullptr) {
+        effects_.release();
     }
 }
 
@@ -229,359 +688,15 @@ void Committer::remove_change_log(StoreRow folded)
                              .bytes = std::move(folded.bytes),
                              .columns = std::move(folded.columns)}};
     EffectBuffer no_effects;
-    queue_ = std::make_shared<CommitQueue>(grain_, &grain_.storage().store(), state_.row.etag);
-    show_queue_to_tasks();
+    open_queue(&grain_.storage().store());
     queue_->add(std::move(commit), no_effects);
 }
 
-void Committer::begin_turn(TurnCause cause, bool is_send)
+void Committer::close(AskError const& reason)
 {
-    turn_ = {cause, is_send};
-}
-
-void Committer::note_read(TurnCause cause)
-{
-    if (expiry_.is_enabled() && rules_of(cause).is_use && !expiry_.is_due()) {
-        expiry_.note_use(session_);
-    }
-}
-
-void Committer::begin_upkeep(Moment moment)
-{
-    if (!rules_of(turn_.cause).is_use) {
-        expiry_.begin_upkeep(moment);
-    }
-}
-
-void Committer::end_message(Moment moment)
-{
-    // A task in a nursery that keeps changing the state must not keep a message out of the
-    // handler's own `receive` with one commit after another.
-    if (is_waiting_with_tasks_ && moment == Moment::mid_turn && effects_.empty()) [[unlikely]] {
-        return;
-    }
-    // During a commit, the effects of tasks stay in their bounded queue, unless the grain's own
-    // effects would overtake them.
-    if (tasks_ && (!has_unstored_turns() || !effects_.empty())) [[unlikely]] {
-        take_task_effects();
-    }
-    if (is_handling_message() || !effects_.empty() || tasks_) {
-        note_values_seen(); // a task may have got copies of them
-    }
-    if (is_atomic()) [[unlikely]] {
-        atomic_effects_->at_wait.release();
-        if (session_ != nullptr && session_->has_unwritten_changes()) {
-            panic_at_partial_turn(); // another message would see changes that may be undone
-        }
-    } else if (is_handling_message()) {
-        if (expiry_.is_enabled() && rules_of(turn_.cause).is_use) {
-            expiry_.note_use(session_);
-        }
-        for (auto const& part : parts_) {
-            part->on_message_end();
-        }
-    }
-    if (grain_.type().persist != Persist::never || session_ != nullptr) {
-        commit(moment, take_due_save(moment));
-    }
-    is_waiting_with_tasks_ = tasks_ && has_unstored_turns() && moment == Moment::mid_turn;
-    effects_.ended_turn.reset();
-    state_.withdraw_promise();
-    is_save_requested_ = false;
-    turn_ = {};
-    has_committed_mid_turn_ = has_committed_mid_turn_ && moment == Moment::mid_turn;
-    if (queue_ && !grain_.runtime().should_inject(bugs::sends_before_commit)) {
-        queue_->add(effects_);
-    } else {
-        effects_.release();
-    }
-}
-
-// Returns whether a commit for the held messages would also store a part of the turn.
-bool Committer::has_uncommitted_changes()
-{
-    return differs_from_last_write([this] {
-        return (grain_.type().persist == Persist::turn &&
-                (state_.is_erased() || state_.has_changed(Moment::mid_turn))) ||
-               (session_ != nullptr && session_->has_unwritten_changes());
-    });
-}
-
-void Committer::settle_wait(bool is_independent)
-{
-    if (is_atomic()) {
-        atomic_effects_->at_wait.release();
-    }
-    if (is_handling_message() || !effects_.empty()) {
-        note_values_seen();
-    }
-    Persist const persist = grain_.type().persist;
-    for (collect(); !queue_; collect()) {
-        bool const has_task_effects = tasks_ && take_task_effects_at_wait();
-        bool const must_save =
-            is_save_requested_ ||
-            (persist == Persist::turn && (has_task_effects || effects_.holds_message()));
-        if (persist == Persist::turn && !must_save) {
-            return; // replies stay held until the message ends
-        }
-        if (is_independent && !is_save_requested_ && !has_task_effects && !effects_.empty() &&
-            has_uncommitted_changes()) {
-            return;
-        }
-        // The last wait of an incarnation must at least write an `erase`.
-        bool const is_due = must_save || grain_.phase() == Phase::stopping;
-        // A replica is written before any effect leaves, whatever `@persist` says.
-        bool const may_commit =
-            session_ != nullptr ? is_due || !effects_.empty() : is_due && persist != Persist::never;
-        if (!may_commit || !commit(Moment::mid_turn, must_save)) {
-            is_save_requested_ = false;
-            effects_.release();
-            return;
-        }
-        has_committed_mid_turn_ = true;
-        is_save_requested_ = false;
-    }
-}
-
-void Committer::end_activation()
-{
-    take_task_effects();
-    if (effects_.empty()) {
-        return;
-    }
-    note_values_seen();
-    bool const must_write = grain_.type().persist == Persist::turn &&
-                            (state_.unstored_values == UnstoredValues::seen || state_.is_erased() ||
-                             state_.has_changed(Moment::mid_turn));
-    if (!must_write && !queue_ && session_ == nullptr) {
-        effects_.release();
-    }
-}
-
-void Committer::note_values_seen()
-{
-    if (state_.unstored_values == UnstoredValues::unseen && !expiry_.is_due()) {
-        state_.unstored_values = UnstoredValues::seen;
-    }
-}
-
-void Committer::collect()
-{
-    if (!queue_) {
-        return;
-    }
-    switch (queue_->state()) {
-    case CommitQueue::State::open:
-        return;
-    case CommitQueue::State::stored:
-        state_.row.etag = std::exchange(queue_, nullptr)->etag();
-        if (std::exchange(is_waiting_with_tasks_, false)) {
-            wake(grain_.cell()); // to commit what the tasks have done meanwhile
-        }
-        return;
-    case CommitQueue::State::failed:
-        // A cause with a text is already in the log, so the crash needs no report of its own.
-        CommitQueue::Failure const& failure = queue_->failure();
-        if (failure.cause.text.empty()) {
-            throw EscapedError(failure.error);
-        }
-        throw ReportedError(failure.error);
-    }
-}
-
-bool Committer::has_unstored_turns() const noexcept
-{
-    return queue_ && queue_->state() != CommitQueue::State::stored;
-}
-
-// Returns whether the changes so far must be stored at the end of this message.
-bool Committer::take_due_save(Moment moment)
-{
-    Persist const persist = grain_.type().persist;
-    if (persist == Persist::turn || state_.must_write()) {
-        return true;
-    }
-    if (persist == Persist::interval &&
-        grain_.storage().commits_every_turn.load(std::memory_order_relaxed)) {
-        commits_every_turn_ = true;
-        return true;
-    }
-    if (interval_ && interval_->fired.load(std::memory_order_acquire)) {
-        interval_.reset();
-        return true;
-    }
-    // Any code of the grain may have changed the state. After a message that is likely, and the
-    // comparison is left to the end of the interval.
-    if (persist == Persist::interval && !interval_ &&
-        (is_handling_message() || state_.unstored_values == UnstoredValues::seen ||
-         state_.has_changed(moment))) {
-        interval_ = std::make_unique<PooledTimer>();
-        arm(*interval_, grain_.cell(), (grain_.now() + grain_.type().persist_interval).millis());
-    }
-    return is_save_requested_;
-}
-
-// Returns whether a commit was started. The changes for replicas are always included.
-bool Committer::commit(Moment moment, bool includes_changes)
-{
-    if (is_commit_forbidden(moment)) {
-        panic_at_partial_turn();
-    }
-    bool const is_durable = grain_.type().persist != Persist::never;
-    StateObserver* const observer = grain_.storage().state_observer;
-    if (observer != nullptr && state_.is_erased()) [[unlikely]] {
-        observer->on_erase(grain_, state_.erased_fields());
-    }
-    Commit commit{is_durable ? state_.take_write(moment, includes_changes) : std::nullopt};
-    if (commit.row) {
-        complete_row_write(*commit.row);
-    }
-    if (expiry_.is_enabled()) {
-        expiry_.add_to_commit(commit);
-    }
-    // The changes of an atomic turn wait for its end, because the turn may be undone or repeated.
-    if (session_ != nullptr && !is_atomic()) {
-        session_->add_changes(commit);
-    }
-    for (auto const& part : parts_) {
-        part->add_to_commit(commit);
-    }
-    if (commit.row) {
-        schedule_cleanup(*commit.row);
-        state_.row.stored_at =
-            commit.stores_fields() ? commit.row->stored_at.timestamp() : Option<Timestamp>();
-    }
-    if (observer != nullptr) [[unlikely]] {
-        observer->on_commit(grain_, state_, commit,
-                            {.saves_fields = includes_changes, .has_effects = !effects_.empty()});
-    }
-    if (!commit.row && commit.replicas.empty()) {
-        return false;
-    }
-    if (grain_.runtime().spans != nullptr) {
-        begin_span(commit);
-    }
-    commit.continues_turn = has_committed_mid_turn_;
-    if (turn_.is_send) {
-        commit.send = message_number(grain_.cell());
-    }
-    if (!queue_) {
-        Store* const store = is_durable ? &grain_.storage().store() : nullptr;
-        queue_ = std::make_shared<CommitQueue>(grain_, store, state_.row.etag);
-        show_queue_to_tasks();
-    }
-    if (SimulationObserver* const sim_observer = grain_.runtime().sim_observer();
-        sim_observer != nullptr && commit.row) {
-        sim_observer->writes(grain_.cell().cold_state->grain->grain_activation(),
-                             commit.row->write_id);
-    }
-    queue_->add(std::move(commit), effects_);
-    return true;
-}
-
-// The span lasts until the commit has reached all its destinations, so it includes the wait for an
-// earlier commit and all retries.
-void Committer::begin_span(Commit& commit) const
-{
-    std::optional<SpanContext> context = latest_span();
-    if (!context || !context->is_sampled()) {
-        return;
-    }
-    Span span = grain_.runtime().spans->begin(*context, SpanKind::internal);
-    span.set_name("commit " + std::string(shown_name(grain_.type().name)));
-    span.set("janus.grain", grain_.text());
-    if (commit.row) {
-        span.set("janus.commit.size", std::ssize(commit.row->bytes));
-    }
-    commit.spans.push_back(std::move(span));
-}
-
-void Committer::complete_row_write(StoreWrite& write)
-{
-    write.key = row_of(grain_);
-    write.epoch = state_.row.epoch;
-    write.write_id = grain_.runtime().random().next();
-    write.stored_at = RowTime(wall_time(grain_));
-    write.revision = state_.stores_only_bookkeeping()
-                         ? no_fields_revision
-                         : std::max(grain_.type().revision, state_.newer_revision);
-}
-
-// Setting the time costs the store a statement. The purge postpones only a row without obsolete
-// data, so only the write that follows such a row needs to set the time.
-void Committer::schedule_cleanup(StoreWrite& write)
-{
-    StoredState const& contents = state_.row.contents;
-    if (!write.appends && !contents.is_small()) {
-        state_.row.snapshot_at = grain_.now();
-    }
-    bool const needs_cleanup = !write.erase && (contents.has_written_change() ||
-                                                state_.hidden.any(&HiddenField::needs_cleanup));
-    if (!std::exchange(state_.row.needs_cleanup, needs_cleanup) && needs_cleanup) {
-        PurgePeriod const& period = grain_.runtime().get<PurgePeriod>();
-        write.purge_at =
-            write.purge_at.or_earlier(RowTime(period.now() + period.cleanup_interval()));
-    }
-}
-
-namespace {
-
-std::string without_archives(std::string_view record)
-{
-    std::string rest;
-    for (FieldCursor from(record); auto const field = from.next();) {
-        if (!may_hold_archive(field->bytes)) {
-            rest += field->bytes;
-        }
-    }
-    return rest;
-}
-
-} // namespace
-
-std::unique_ptr<UndoCheck> UndoCheck::make_if_wanted(GrainContext const& grain, GrainState& state)
-{
-#ifdef NDEBUG
-    if (grain.storage().state_observer == nullptr) {
-        return nullptr;
-    }
-#endif
-    return std::make_unique<UndoCheck>(grain, state);
-}
-
-std::string UndoCheck::encode() const
-{
-    StateWriter writer;
-    state_.object->encode(writer);
-    state_.object->encode_session(writer);
-    for (auto const& field : state_.hidden) {
-        if (!field->is_bookkeeping()) {
-            field->write(writer);
-        }
-    }
-    return writer.take();
-}
-
-void UndoCheck::before_turn()
-{
-    // A workflow's segment may share the commit of a step's outcome, and applies that outcome again
-    // after an undo.
-    bool const extends_commit = state_.hidden.any(
-        [](HiddenField const& field) { return !field.is_bookkeeping() && field.is_changed(); });
-    budget_bytes_ += budget_bytes_per_turn;
-    if (budget_bytes_ > 0 && !extends_commit) {
-        before_ = encode();
-        budget_bytes_ -= std::ssize(*before_);
-    }
-}
-
-void UndoCheck::after_undo() const
-{
-    bool const is_undo_exact = !before_ || without_archives(*before_) == without_archives(encode());
-    StateObserver* const observer = grain_.storage().state_observer;
-    JANUS_ASSERT(is_undo_exact || observer != nullptr);
-    if (!is_undo_exact) {
-        observer->on_inexact_undo(grain_);
+    effects_.drop(reason);
+    if (tasks_) {
+        tasks_->close(reason);
     }
 }
 

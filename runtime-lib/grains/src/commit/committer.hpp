@@ -4,141 +4,173 @@
 
 #include <cstdint>
 #include <memory>
-#include <optional>
-#include <string>
+#include <variant>
 
 #include <janus/detail/message/timer.hpp>
 
 #include "commit/commit_queue.hpp"
 #include "commit/expiry.hpp"
-#include "commit/grain_context.hpp"
 #include "commit/grain_part.hpp"
-#include "commit/grain_state.hpp"
 #include "commit/turn_rules.hpp"
 #include "message/effect_buffer.hpp"
 
 namespace janus::detail {
 
-class GrainContext;
-class GrainState;
-
-// UndoCheck verifies that an undone state encodes as it did before the turn. It covers the stored
-// fields, the session fields and the hidden fields that are not bookkeeping. Only the grain's turns
-// use it.
-class UndoCheck {
-public:
-    /// Returns null unless this is a debug build, or the grain has a StateObserver.
-    static std::unique_ptr<UndoCheck> make_if_wanted(GrainContext const& grain, GrainState& state);
-    UndoCheck(GrainContext const& grain, GrainState& state) : grain_(grain), state_(state) {}
-
-    void before_turn();
-    /// Reports a difference to the StateObserver, and aborts the process if there is no observer.
-    void after_undo() const;
-    void after_turn() { before_.reset(); }
-
-private:
-    // Encoding a growing state before every turn would take quadratic time. A small state is always
-    // checked, and a large one for as long as its budget lasts.
-    static constexpr std::int64_t initial_budget_bytes = 4 << 20;
-    static constexpr std::int64_t budget_bytes_per_turn = 1'024;
-
-    std::string encode() const;
-
-    GrainContext const& grain_;
-    GrainState& state_;
-    std::optional<std::string> before_; // nothing if the present turn is not checked
-    std::int64_t budget_bytes_ = initial_budget_bytes;
-};
-
 class GrainSession;
 class TaskEffectQueue;
+class UndoCheck;
+
+// The states of the turn that the next `Committer::end_message` ends:
+//
+//          begin_turn          begin_atomic_turn          undo_turn
+//     None ---------> Staged -----------------> Atomic ----------> Undone
+//      ^                |                          |                  |
+//      |  end_message   |                          | end_atomic_turn  |
+//      +----------------+-------- Decided <--------+------------------+
+//
+// `begin_turn` may also follow Staged or Decided. The new turn then shares their commit.
+namespace turn_state {
+
+/// Only hooks, tasks and the runtime's bookkeeping have run since the last `end_message`.
+struct None {
+    TurnCause cause = TurnCause::upkeep;
+};
+/// The turn cannot be undone, and may commit before it waits.
+struct Staged {
+    TurnCause cause;
+    bool is_send; ///< The message is one-way, so a failed commit makes it a dead letter.
+};
+/// The turn may still be undone, so any attempt to store its changes panics.
+struct Atomic {
+    TurnCause cause;
+};
+/// The turn's changes and effects are gone. Its part now records the outcome.
+struct Undone {
+    TurnCause cause;
+};
+/// The atomic turn has been kept or undone, and the result waits for its commit.
+struct Decided {
+    TurnCause cause;
+};
+
+} // namespace turn_state
+
+using TurnState = std::variant<turn_state::None, turn_state::Staged, turn_state::Atomic,
+                               turn_state::Undone, turn_state::Decided>;
+
+/// What a grain knows of its commits. Further turns may run in any of these states.
+enum class CommitState : std::uint8_t {
+    settled, ///< All commits are stored, and all their effects have left.
+    /// The CommitQueue has commits. It may have finished them, which `collect` finds out.
+    in_flight,
+    /// Like `in_flight`, and a grain with tasks waits for the commits to continue in the middle of
+    /// a turn. What the tasks change meanwhile is left for a later commit.
+    awaited_with_tasks
+};
 
 class Committer {
 public:
     Committer(GrainContext const& grain, GrainState& state, GrainParts const& parts);
     ~Committer();
 
-    /// Returns null unless the grain has session fields.
-    GrainSession* session() const { return session_; }
-    Expiry& expiry() { return expiry_; }
-    /// Returns what the current turn has sent.
-    EffectBuffer& effects() { return effects_; }
+    // -- A turn begins
+    /// Reports that a turn begins which may change the state. `is_send` marks a one-way message.
+    void begin_turn(TurnCause cause, bool is_send = false);
+    /// Makes the turn that has just begun atomic.
+    void begin_atomic_turn();
+    /// Reports that the grain is about to take a message in the middle of another.
+    void begin_interleaved();
+
+    // -- The turn runs
     /// Returns the queue for the effects of the grain's tasks, which is made on first use.
     std::shared_ptr<TaskEffectQueue> const& task_effect_queue();
     /// Adds what the tasks have sent to `effects()`. Returns whether they have sent anything.
     bool take_task_effects();
-    /// Undoes the atomic turn, whose handler has returned. Held replies fail with `reason`.
-    void undo_turn(AskError const& reason);
     /// Implements `erase()`.
     void erase();
-    /// Drops all effects that are not yet part of a commit, and any that tasks make later.
-    void close(AskError const& reason);
-
     /// Makes the next wait store the state, whatever `@persist` says.
     void request_save();
     /// Starts to store the state in the middle of a turn. Panics in `on_crash`.
     void save_now();
-    /// Stores `folded`, which is the grain's row as it was read, but without its change log. If the
-    /// grain has written since, its next write is a snapshot instead. A recent log is left alone.
-    /// The state in memory is not stored, so this may be called at any wait of a running grain.
-    void remove_change_log(StoreRow folded);
-    /// Between these two, any attempt to store the turn's changes panics.
-    void begin_atomic_turn();
-    void end_atomic_turn();
-    bool is_atomic() const { return effects_.atomic != nullptr; }
-    /// Returns true if every requested save is complete.
-    bool is_saved() const { return !is_save_requested_ && !state_.is_erased() && !queue_; }
-
-    /// Reports that a turn begins which may change the state. `is_send` marks a one-way message.
-    void begin_turn(TurnCause cause, bool is_send = false);
-    bool is_handling_message() const { return turn_.cause != TurnCause::upkeep; }
-    /// Reports that a turn has ended which has only read the state.
-    void note_read(TurnCause cause);
-    /// Call it before the parts add their bookkeeping to the next commit.
-    void begin_upkeep(Moment moment);
-    /// Reports that the grain is about to take a message in the middle of another.
-    void begin_interleaved() { is_waiting_with_tasks_ = false; }
-    /// Ends a message. Its changes are committed, and its effects are queued after that commit.
-    void end_message(Moment moment);
     /// Handles a wait in the middle of a message. The state is stored only if a save was requested,
     /// or if a held message must leave before the handler can continue, or for a task's effects.
     /// No message must leave for a wait that `is_independent`, so one that follows a change stays.
     void settle_wait(bool is_independent);
 
+    // -- The turn ends
+    /// Undoes the atomic turn, whose handler has returned. Held replies fail with `reason`.
+    void undo_turn(AskError const& reason);
+    void end_atomic_turn();
+    /// Reports that a turn has ended which has only read the state.
+    void note_read(TurnCause cause);
+    /// Call it before the parts add their bookkeeping to the next commit.
+    void begin_upkeep(Moment moment);
+    /// Ends a message. Its changes are committed, and its effects are queued after that commit.
+    void end_message(Moment moment);
+    /// Forgets the queue once its commits are complete. Throws if a commit has failed permanently.
+    void collect();
+
+    // -- Outside of turns
     /// Ends the hooks of an activation. Their effects leave at once if there is nothing to commit,
     /// and otherwise wait for the commit that precedes the first message.
     void end_activation();
+    /// Stores `folded`, which is the grain's row as it was read, but without its change log. If the
+    /// grain has written since, its next write is a snapshot instead. A recent log is left alone.
+    /// The state in memory is not stored, so this may be called at any wait of a running grain.
+    void remove_change_log(StoreRow folded);
+    /// Drops all effects that are not yet part of a commit, and any that tasks make later.
+    void close(AskError const& reason);
 
-    /// Forgets the queue once its commits are complete. Throws if a commit has failed permanently.
-    void collect();
-    /// Returns the queue, which is null unless a commit was in flight at the last `collect`.
-    std::shared_ptr<CommitQueue> const& queue() const { return queue_; }
+    bool is_handling_message() const { return cause() != TurnCause::upkeep; }
+    bool is_atomic() const
+    {
+        return std::holds_alternative<turn_state::Atomic>(turn_) ||
+               std::holds_alternative<turn_state::Undone>(turn_);
+    }
+    /// Returns true if a commit was in flight at the last `collect`, or has been started since.
+    bool is_committing() const { return commit_state_ != CommitState::settled; }
+    /// Asks the queue instead, which another thread may have completed meanwhile.
     bool has_unstored_turns() const noexcept;
-    /// Returns true if changes may be waiting for the end of `@persist(.interval(…))`.
-    bool awaits_interval() const { return interval_ != nullptr; }
+    /// Returns true if every requested save is complete.
+    bool is_saved() const { return !is_save_requested_ && !state_.is_erased() && !is_committing(); }
     /// Returns whether the running handler has already started a commit.
     bool has_committed_mid_turn() const { return has_committed_mid_turn_; }
+    /// Returns true if changes may be waiting for the end of `@persist(.interval(…))`.
+    bool awaits_interval() const { return interval_ != nullptr; }
     /// Returns true once the grain has begun to follow `GrainStorage::commits_every_turn`.
     bool commits_every_turn() const { return commits_every_turn_; }
 
+    /// Returns null unless the grain `is_committing`.
+    std::shared_ptr<CommitQueue> const& queue() const { return queue_; }
+    /// Returns what the current turn has sent.
+    EffectBuffer& effects() { return effects_; }
+    /// Returns null unless the grain has session fields.
+    GrainSession* session() const { return session_; }
+    Expiry& expiry() { return expiry_; }
+
 private:
     struct PooledTimer : Pooled, Timer {};
-    // The turn that the next commit ends.
-    struct OpenTurn {
-        TurnCause cause = TurnCause::upkeep;
-        bool is_send = false;
-    };
+    // What a commit writes to the row. The changes for replicas are always included.
+    enum class Save : std::uint8_t { erasure_only, all_changes };
+    // What happens to the held effects at a wait in the middle of a message.
+    enum class WaitAction : std::uint8_t { hold, release, commit_required, commit_all };
 
+    TurnCause cause() const
+    {
+        return std::visit([](auto const& turn) { return turn.cause; }, turn_);
+    }
+    void assert_invariants() const;
     void note_values_seen();
     bool is_commit_forbidden(Moment moment);
-    bool has_uncommitted_changes();
-    bool take_task_effects_at_wait();
     void show_queue_to_tasks();
-    bool take_due_save(Moment moment);
-    bool commit(Moment moment, bool includes_changes);
-    void begin_span(Commit& commit) const;
-    void complete_row_write(StoreWrite& write);
-    void schedule_cleanup(StoreWrite& write);
+    bool take_task_effects_at_wait();
+    WaitAction prepare_wait(bool is_independent);
+    void finish_message();
+    Save take_due_save(Moment moment);
+    void reset_turn(Moment moment);
+    bool try_commit(Moment moment, Save save);
+    Commit build_commit(Moment moment, Save save);
+    void open_queue(Store* store);
 
     GrainContext const& grain_;
     GrainState& state_;
@@ -152,11 +184,12 @@ private:
     std::shared_ptr<CommitQueue> queue_;
     // With `@persist(.interval(…))`, this exists from the first message or change after a save.
     std::unique_ptr<PooledTimer> interval_;
-    OpenTurn turn_;
-    bool commits_every_turn_ = false;
+    TurnState turn_;
+    CommitState commit_state_ = CommitState::settled;
+    // These do not depend on the two states, because a hook can save too.
     bool is_save_requested_ = false;
-    bool is_waiting_with_tasks_ = false; // for the commit at the end of a message
     bool has_committed_mid_turn_ = false;
+    bool commits_every_turn_ = false;
 };
 
 } // namespace janus::detail
