@@ -28,6 +28,8 @@
 
 namespace janus::detail {
 
+// -- Timers
+
 namespace {
 
 // An empty call is enough, because the grain's turn checks its own deadlines.
@@ -59,6 +61,8 @@ void ResumeTimer::start(Cell& grain_cell, Duration time, Purpose its_purpose)
     arm(*this, grain_cell, time.millis());
 }
 
+// -- Batches
+
 namespace {
 
 // Up to one batch of timers in this time wake their grains directly, even while others are queued.
@@ -71,9 +75,6 @@ constexpr Duration max_time_without_progress = seconds(1);
 constexpr Duration batch_poll_interval = milliseconds(1);
 // StoreLoad does not notice the stall of a smaller backlog.
 constexpr std::size_t min_batch_for_shard = 8;
-// Each poll of a sample reads a few rows.
-constexpr Duration min_sample_interval = milliseconds(10);
-constexpr Duration max_sample_interval = milliseconds(250);
 
 std::uint64_t requests_in_line(StoreGate& gate)
 {
@@ -93,28 +94,7 @@ Task<> wait_for_parts(GrainHost& host)
     }
 }
 
-Task<std::vector<StoreKey>> rows_still_due(Store& store, std::vector<StoreKey> rows,
-                                           std::int64_t time)
-{
-    std::vector<Completion<LoadResult>> const reads(rows.size());
-    for (std::size_t i = 0; i < rows.size(); ++i) {
-        store.read(rows[i], reads[i].callback());
-    }
-    std::vector<StoreKey> due;
-    for (std::size_t i = 0; i < rows.size(); ++i) {
-        auto waiting = reads[i].wait(no_deadline, WaitsFor::work);
-        co_await waiting;
-        LoadResult const& found = reads[i].result();
-        if (found.status != StoreStatus::done ||
-            (found.row.next_reminder.is_set() && found.row.next_reminder <= RowTime(time))) {
-            due.push_back(std::move(rows[i]));
-        }
-    }
-    co_return due;
-}
-
-} // namespace
-
+// Waits until this node can take another batch, after one that has ended with the grain `last`.
 // Only the requests that are in line now count, so that a steady load of calls cannot starve the
 // due work. One batch of them may remain, which keeps the store busy.
 Task<> wait_for_due_batch(GrainHost& host, Address last)
@@ -153,6 +133,8 @@ Task<> wait_for_due_batch(GrainHost& host, Address last)
     co_await waiting;
 }
 
+} // namespace
+
 class DueQueue::Runner final : public Body {
 public:
     explicit Runner(DueQueue& queue) : queue_(queue), host_(queue.host_) {}
@@ -165,7 +147,7 @@ public:
         while (!host_.is_stopping()) {
             auto idling = until([this] { return has_work(); }, no_deadline);
             co_await idling;
-            if (Address const last = wake_grains(queue_.take_batch()); last.cell != nullptr) {
+            if (Address const last = wake_grains(take_batch()); last.cell != nullptr) {
                 Task<> waiting = wait_for_due_batch(host_, last);
                 co_await waiting;
             }
@@ -182,6 +164,18 @@ private:
     {
         LockGuard const guard(queue_.lock_);
         return !queue_.waiting_.empty();
+    }
+
+    std::vector<std::uint32_t> take_batch()
+    {
+        std::vector<std::uint32_t> batch;
+        LockGuard const guard(queue_.lock_);
+        for (auto& waiting = queue_.waiting_;
+             batch.size() < GrainThresholds::due_batch_size() && !waiting.empty();
+             waiting.pop_front()) {
+            batch.push_back(waiting.front());
+        }
+        return batch;
     }
 
     // Returns the last grain that still needed its turn. Unlike a mere wake-up, a call also reaches
@@ -229,110 +223,7 @@ bool DueQueue::try_defer(std::uint32_t generation)
     return true;
 }
 
-std::vector<std::uint32_t> DueQueue::take_batch()
-{
-    std::vector<std::uint32_t> batch;
-    LockGuard const guard(lock_);
-    for (; batch.size() < GrainThresholds::due_batch_size() && !waiting_.empty();
-         waiting_.pop_front()) {
-        batch.push_back(waiting_.front());
-    }
-    return batch;
-}
-
-void ReportedRows::begin_page()
-{
-    of_earlier_page_ = std::exchange(of_page_, {});
-}
-
-Task<> ReportedRows::wait_for_progress(GrainHost& host, std::int64_t time)
-{
-    std::size_t const goal = of_page_.size() / 2;
-    RetryBackoff backoff(min_sample_interval, max_sample_interval);
-    for (Duration stalled; stalled < max_time_without_progress;) {
-        std::size_t const before = of_earlier_page_.size() + of_page_.size();
-        std::array const samples{&of_earlier_page_, &of_page_};
-        for (std::vector<StoreKey>* const rows : samples) {
-            if (host.is_stopping()) {
-                co_return;
-            }
-            auto reading = rows_still_due(host.store(), *rows, time);
-            *rows = co_await reading;
-        }
-        std::size_t const remaining = of_earlier_page_.size() + of_page_.size();
-        if (remaining <= goal) {
-            co_return;
-        }
-        if (remaining < before) {
-            backoff.reset();
-            stalled = Duration();
-        }
-        auto sleeping = sleep(backoff.next_without_jitter());
-        co_await sleeping;
-        stalled = stalled + backoff.last();
-    }
-}
-
-class GrainHost;
-
-// An overdue row is dormant if only another version of the program can do its work. It is left
-// unchanged, so that such a version finds it at once.
-
-/// Reads overdue rows of the type, and yields those that are not dormant. Logs once for each type
-/// that work is waiting for another version.
-Task<std::vector<StoreKey>> without_dormant_rows(GrainHost& host, GrainType const& type,
-                                                 std::span<StoreKey const> rows);
-
-namespace {
-
-// A damaged row is not dormant, because its activation reports the damage.
-bool is_dormant(GrainHost& host, GrainType const& type, StoreRow& row)
-{
-    if (!StoredState().load(row)) {
-        return false;
-    }
-    GrainState state;
-    StateReader reader(std::string_view(row.bytes), Unknown::skip);
-    read_hidden_fields(reader, state);
-    if (reader.failed() || (expires(type) && !state.has_pending_work()) ||
-        std::ranges::any_of(part_kinds(),
-                            [&](PartKind const* kind) { return kind->has_work_in(type, state); })) {
-        return false;
-    }
-    if (state.has_pending_work()) {
-        host.report_once(
-            LogLevel::warning,
-            fmt::format("grains of the type {} have overdue work for which this version has no "
-                        "hook, such as `on_reminder`. It stays stored for a version that has one",
-                        type.name));
-    }
-    return true;
-}
-
-} // namespace
-
-Task<std::vector<StoreKey>> without_dormant_rows(GrainHost& host, GrainType const& type,
-                                                 std::span<StoreKey const> rows)
-{
-    std::vector<StoreKey> live;
-    while (!rows.empty() && !host.is_stopping()) {
-        std::vector<Completion<LoadResult>> const reads(
-            std::min(rows.size(), GrainThresholds::max_dormancy_reads()));
-        for (std::size_t i = 0; i < reads.size(); ++i) {
-            host.store().read(rows[i], reads[i].callback());
-        }
-        for (std::size_t i = 0; i < reads.size(); ++i) {
-            auto waiting = reads[i].wait(no_deadline, WaitsFor::work);
-            co_await waiting;
-            LoadResult& found = reads[i].result();
-            if (found.status != StoreStatus::done || !is_dormant(host, type, found.row)) {
-                live.push_back(rows[i]);
-            }
-        }
-        rows = rows.subspan(reads.size());
-    }
-    co_return live;
-}
+// -- The scan for overdue rows
 
 ScanCursor::Query ScanCursor::next_query(std::int64_t until, std::size_t page_size) const
 {
@@ -381,6 +272,9 @@ constexpr Duration scan_margin = milliseconds(200);
 constexpr Duration max_backlog_interval = minutes(1);
 // A row can stay overdue for this time only because the death of its owner is not yet known.
 constexpr Duration min_backlog_age = seconds(30);
+// Each poll of a sample reads a few rows.
+constexpr Duration min_sample_interval = milliseconds(10);
+constexpr Duration max_sample_interval = milliseconds(250);
 
 using ScanShare = GrainRoutes::ScanShare;
 using ScanShares = std::map<GrainType const*, ScanShare>;
@@ -393,6 +287,122 @@ ScanNeed scan_need_of(GrainType const* type)
     }
     return type->persist == Persist::never ? ScanNeed::none : need;
 }
+
+// An overdue row is dormant if only another version of the program can do its work. It is left
+// unchanged, so that such a version finds it at once. A damaged row is not dormant, because its
+// activation reports the damage.
+bool is_dormant(GrainHost& host, GrainType const& type, StoreRow& row)
+{
+    if (!StoredState().load(row)) {
+        return false;
+    }
+    GrainState state;
+    StateReader reader(std::string_view(row.bytes), Unknown::skip);
+    read_hidden_fields(reader, state);
+    if (reader.failed() || (expires(type) && !state.has_pending_work()) ||
+        std::ranges::any_of(part_kinds(),
+                            [&](PartKind const* kind) { return kind->has_work_in(type, state); })) {
+        return false;
+    }
+    if (state.has_pending_work()) {
+        host.report_once(
+            LogLevel::warning,
+            fmt::format("grains of the type {} have overdue work for which this version has no "
+                        "hook, such as `on_reminder`. It stays stored for a version that has one",
+                        type.name));
+    }
+    return true;
+}
+
+// Reads overdue rows of the type, and yields those that are not dormant. Logs once for each type
+// that work is waiting for another version.
+Task<std::vector<StoreKey>> without_dormant_rows(GrainHost& host, GrainType const& type,
+                                                 std::span<StoreKey const> rows)
+{
+    std::vector<StoreKey> live;
+    while (!rows.empty() && !host.is_stopping()) {
+        std::vector<Completion<LoadResult>> const reads(
+            std::min(rows.size(), GrainThresholds::max_dormancy_reads()));
+        for (std::size_t i = 0; i < reads.size(); ++i) {
+            host.store().read(rows[i], reads[i].callback());
+        }
+        for (std::size_t i = 0; i < reads.size(); ++i) {
+            auto waiting = reads[i].wait(no_deadline, WaitsFor::work);
+            co_await waiting;
+            LoadResult& found = reads[i].result();
+            if (found.status != StoreStatus::done || !is_dormant(host, type, found.row)) {
+                live.push_back(rows[i]);
+            }
+        }
+        rows = rows.subspan(reads.size());
+    }
+    co_return live;
+}
+
+Task<std::vector<StoreKey>> rows_still_due(Store& store, std::vector<StoreKey> rows,
+                                           std::int64_t time)
+{
+    std::vector<Completion<LoadResult>> const reads(rows.size());
+    for (std::size_t i = 0; i < rows.size(); ++i) {
+        store.read(rows[i], reads[i].callback());
+    }
+    std::vector<StoreKey> due;
+    for (std::size_t i = 0; i < rows.size(); ++i) {
+        auto waiting = reads[i].wait(no_deadline, WaitsFor::work);
+        co_await waiting;
+        LoadResult const& found = reads[i].result();
+        if (found.status != StoreStatus::done ||
+            (found.row.next_reminder.is_set() && found.row.next_reminder <= RowTime(time))) {
+            due.push_back(std::move(rows[i]));
+        }
+    }
+    co_return due;
+}
+
+// Tells the scan how fast the rows that it reports are handled, by reading a sample of them. That
+// works wherever the grains live, and whatever they wait for.
+class ReportedRows {
+public:
+    // Forgets all rows but those of the last page.
+    void begin_page() { of_earlier_page_ = std::exchange(of_page_, {}); }
+    // Adds the last row of a batch.
+    void add_sample(StoreKey row) { of_page_.push_back(std::move(row)); }
+    bool has_samples() const { return !of_page_.empty(); }
+
+    // Waits until only half a page of rows is still due at `time`, which is in milliseconds since
+    // 1970, or until a second has brought no progress.
+    Task<> wait_for_progress(GrainHost& host, std::int64_t time)
+    {
+        std::size_t const goal = of_page_.size() / 2;
+        RetryBackoff backoff(min_sample_interval, max_sample_interval);
+        for (Duration stalled; stalled < max_time_without_progress;) {
+            std::size_t const before = of_earlier_page_.size() + of_page_.size();
+            std::array const samples{&of_earlier_page_, &of_page_};
+            for (std::vector<StoreKey>* const rows : samples) {
+                if (host.is_stopping()) {
+                    co_return;
+                }
+                auto reading = rows_still_due(host.store(), *rows, time);
+                *rows = co_await reading;
+            }
+            std::size_t const remaining = of_earlier_page_.size() + of_page_.size();
+            if (remaining <= goal) {
+                co_return;
+            }
+            if (remaining < before) {
+                backoff.reset();
+                stalled = Duration();
+            }
+            auto sleeping = sleep(backoff.next_without_jitter());
+            co_await sleeping;
+            stalled = stalled + backoff.last();
+        }
+    }
+
+private:
+    std::vector<StoreKey> of_page_;
+    std::vector<StoreKey> of_earlier_page_;
+};
 
 // Lets the grain that `request` names lend its row to the tool that has written the request.
 Task<> hand_over_if_wanted(GrainHost& host, Store& store, StoreKey request)

@@ -1,6 +1,9 @@
 #pragma once
 // Finds and paces the work that becomes due for inactive grains: their timers, the scan for overdue
 // rows, and the batches in which both activate the grains.
+//
+// Work that becomes due for many grains at once begins in batches, as fast as it is handled. Calls
+// thus never wait behind more than a few batches, and only those batches need cells.
 
 #include <cstddef>
 #include <cstdint>
@@ -25,10 +28,13 @@
 
 namespace janus::detail {
 
-// ResumeTimer is the timer of a grain that may have released its cell. When it fires, the grain
-// gets a cell if necessary and runs a turn.
-/// Destroying the timer takes the lock of the timer wheel. The thread that gives the grain a cell
-/// may hold that lock, so the timer must be kept until the grain's first turn.
+class Body;
+class GrainHost;
+
+/// ResumeTimer is the timer of a grain that may have released its cell. When it fires, the grain
+/// gets a cell if necessary and runs a turn. Destroying the timer takes the lock of the timer
+/// wheel. The thread that gives the grain a cell may hold that lock, so the timer must be kept
+/// until the grain's first turn.
 struct ResumeTimer : Pooled, Timer {
     enum class Purpose : std::uint8_t {
         timeout,
@@ -43,14 +49,6 @@ struct ResumeTimer : Pooled, Timer {
     std::uint32_t generation = 0;
 };
 
-class GrainHost;
-
-// Work that becomes due for many grains at once begins in batches, as fast as it is handled. Calls
-// thus never wait behind more than a few batches, and only those batches need cells.
-
-/// Waits until this node can take another batch, after one that has ended with the grain `last`.
-Task<> wait_for_due_batch(GrainHost& host, Address last);
-
 /// Queues the grains whose timers for due work have fired. Each node has one in a slot. Any thread
 /// may use it, also while timers are locked.
 class DueQueue {
@@ -64,8 +62,6 @@ public:
 private:
     class Runner;
 
-    std::vector<std::uint32_t> take_batch();
-
     GrainHost& host_;
     Lock lock_;
     std::deque<std::uint32_t> waiting_; // the generations of the grains
@@ -75,27 +71,9 @@ private:
     std::size_t fired_in_interval_ = 0;
 };
 
-/// Tells the scan how fast the rows that it reports are handled, by reading a sample of them. That
-/// works wherever the grains live, and whatever they wait for. Only the scan's actor uses it.
-class ReportedRows {
-public:
-    /// Forgets all rows but those of the last page.
-    void begin_page();
-    /// Adds the last row of a batch.
-    void add_sample(StoreKey row) { of_page_.push_back(std::move(row)); }
-    bool has_samples() const { return !of_page_.empty(); }
-    /// Waits until only half a page of rows is still due at `time`, which is in milliseconds since
-    /// 1970, or until a second has brought no progress.
-    Task<> wait_for_progress(GrainHost& host, std::int64_t time);
-
-private:
-    std::vector<StoreKey> of_page_;
-    std::vector<StoreKey> of_earlier_page_;
-};
-
-// ScanCursor pages through the overdue rows of a store, earliest first. A cursor is needed because
-// some rows stay overdue forever, such as those of a type that the program no longer has. Not
-// thread-safe.
+/// ScanCursor pages through the overdue rows of a store, earliest first. A cursor is needed because
+/// some rows stay overdue forever, such as those of a type that the program no longer has. Not
+/// thread-safe.
 class ScanCursor {
 public:
     /// The arguments of `Store::due`.
@@ -123,11 +101,6 @@ private:
     std::set<StoreKey> reported_;
 };
 
-class Body;
-
-// The scan activates the grains whose rows are overdue. It finds the due times for which no process
-// has an alarm, such as those from before a restart or those of a node that has died.
-
 /// Runs `scan` as a service of the runtime, which does not keep the program alive.
 void start_background_scan(GrainHost& host, std::unique_ptr<Body> scan);
 
@@ -138,12 +111,14 @@ bool always_needs_scan(GrainHost const& host);
 /// another version may have left work there.
 bool needs_scan(GrainHost const& host);
 
-/// Starts the scan, which runs until the node stops its grains. Call it once, from any thread.
+/// Starts the scan, which activates the grains whose rows are overdue. It finds the due times for
+/// which no process has an alarm, such as those from before a restart or those of a node that has
+/// died. It runs until the node stops its grains. Call this function once, from any thread.
 void start_due_scan(GrainHost& host);
 
-// StartupWait holds the stored work of a grain that a caller has activated on a starting node. The
-// work of inactive grains needs no such wait, because a starting node does not scan for it. Only
-// the grain's turns use it.
+/// StartupWait holds the stored work of a grain that a caller has activated on a starting node. The
+/// work of inactive grains needs no such wait, because a starting node does not scan for it. Only
+/// the grain's turns use it.
 class StartupWait {
 public:
     /// Begins to wait if the node is starting.

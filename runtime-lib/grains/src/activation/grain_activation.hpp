@@ -24,8 +24,8 @@
 
 namespace janus::detail {
 
-// ActivationListeners holds the actors that wait for a grain to become active or inactive, such as
-// its supervisor. Only the turns of the grain's cell may use it.
+/// ActivationListeners holds the actors that wait for a grain to become active or inactive, such as
+/// its supervisor. Only the turns of the grain's cell may use it.
 class ActivationListeners {
 public:
     enum class Event : std::uint8_t {
@@ -65,9 +65,9 @@ private:
     std::vector<Listener> listeners_;
 };
 
-// GrainTurnMetrics counts and times the handlers of one grain. A turn lasts from when the grain
-// takes a message, a post or a reminder until its handler returns, including the handler's waits
-// but not the commit that follows. Only the grain's own turns use it.
+/// GrainTurnMetrics counts and times the handlers of one grain. A turn lasts from when the grain
+/// takes a message, a post or a reminder until its handler returns, including the handler's waits
+/// but not the commit that follows. Only the grain's own turns use it.
 class GrainTurnMetrics {
 public:
     /// Does nothing inside a turn, because a handler may `receive` further messages.

@@ -31,6 +31,8 @@
 
 namespace janus::detail {
 
+// -- NameTable
+
 NameTable::~NameTable()
 {
     for (NameRecord* const name : by_generation_) {
@@ -120,6 +122,8 @@ void NameTable::archive_inactive()
         delete name;
     }
 }
+
+// -- GrainHost
 
 namespace {
 
@@ -573,6 +577,8 @@ std::size_t store_shard_of(GrainHost& host, std::string_view key)
     return shard_of(key, host.store_gates().shard_count());
 }
 
+// -- What generated code calls
+
 // While its shard is congested, a reference to an inactive grain names another cell, as a reference
 // from an earlier activation does. A send then takes the slow path, where its sender can be paused.
 Address find_grain(Runtime& runtime, GrainType const& type, std::string key)
@@ -608,39 +614,9 @@ void deactivate_grain(Address grain)
               }));
 }
 
-std::string encoded_key(Option<std::string> encoded)
-{
-    if (encoded.is_none()) {
-        panic("P004", "the key of a grain is nested too deeply");
-    }
-    return *std::move(encoded);
-}
+// -- Keys
 
-} // namespace janus::detail
-
-namespace janus {
-
-// Implements `cluster.sweep`, which needs grains but no cluster.
-
-void cluster::sweep(std::int64_t now_ms)
-{
-    detail::Runtime& runtime = detail::current_runtime();
-    std::int64_t const wall = runtime.clock().wall_nanoseconds() / 1'000'000;
-    detail::host_of(runtime).sweep(runtime.elapsed_milliseconds() + now_ms - wall);
-}
-
-void cluster::sweep(Timestamp now)
-{
-    sweep(now.millis());
-}
-
-} // namespace janus
-
-namespace janus::detail {
-
-// Shortens the keys of grains for the log, because a key may have any length, and builds the keys
-// of namespaces.
-
+// A key may have any length.
 std::string shorten_key_text(std::string text)
 {
     // Strings are already escaped, but the program's own `to_text` could forge a line of the log.
@@ -659,6 +635,14 @@ std::string shorten_key_text(std::string text)
     }
     return fmt::format("{}... {} more bytes, checksum {:08x})", text.substr(0, cut),
                        text.size() - cut, static_cast<std::uint32_t>(checksum_of(text)));
+}
+
+std::string encoded_key(Option<std::string> encoded)
+{
+    if (encoded.is_none()) {
+        panic("P004", "the key of a grain is nested too deeply");
+    }
+    return *std::move(encoded);
 }
 
 } // namespace janus::detail
@@ -681,6 +665,19 @@ String key_in_namespace(String const& space, String const& name)
     key += '/';
     key += name.view();
     return String(key);
+}
+
+// Despite its name, `cluster.sweep` needs grains but no cluster.
+void cluster::sweep(std::int64_t now_ms)
+{
+    detail::Runtime& runtime = detail::current_runtime();
+    std::int64_t const wall = runtime.clock().wall_nanoseconds() / 1'000'000;
+    detail::host_of(runtime).sweep(runtime.elapsed_milliseconds() + now_ms - wall);
+}
+
+void cluster::sweep(Timestamp now)
+{
+    sweep(now.millis());
 }
 
 } // namespace janus

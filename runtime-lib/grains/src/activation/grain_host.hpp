@@ -60,9 +60,9 @@ struct NameRecord : Pooled {
     State state = {};
 };
 
-// NameTable is one shard of the index of all grains that this node has ever looked up. It finds a
-// grain by type and key, or by the generation that references carry. It keeps a limited number of
-// inactive grains in memory, and moves the others to the NameArchive. The caller must hold `lock`.
+/// NameTable is one shard of the index of all grains that this node has ever looked up. It finds a
+/// grain by type and key, or by the generation that references carry. It keeps a limited number of
+/// inactive grains in memory, and moves the others to the NameArchive. The caller must hold `lock`.
 class NameTable {
 public:
     static constexpr std::uint32_t shards = 64;
@@ -80,29 +80,29 @@ public:
     NameTable(NameTable const&) = delete;
     NameTable& operator=(NameTable const&) = delete;
 
-    // Returns whether only the shard's reserve of generations is left. That never changes back.
+    /// Returns whether only the shard's reserve of generations is left. That never changes back.
     bool is_full() const noexcept { return next_generation_ % range >= max_names; }
-    // Returns null if the shard has never had the grain.
+    /// Returns null if the shard has never had the grain.
     NameRecord* find_known(GrainType const& type, std::string_view key);
-    // Adds a record if there is none. Panics if the shard has run out of generations.
+    /// Adds a record if there is none. Panics if the shard has run out of generations.
     NameRecord& find(GrainType const& type, std::string key);
     NameRecord& find(std::uint32_t generation);
-    // Returns null if the grain is unknown or archived.
+    /// Returns null if the grain is unknown or archived.
     NameRecord const* find_in_memory(GrainType const& type, std::string_view key) const
     {
         auto const known = by_identity_.find(Identity{type.name, key});
         return known != by_identity_.end() ? *known : nullptr;
     }
     void mark_active(NameRecord& name) { inactive_.erase(&name); }
-    // This may archive and delete the records of other inactive grains.
+    /// This may archive and delete the records of other inactive grains.
     void mark_inactive(NameRecord& name);
-    // Leaves the archiving to the next `mark_inactive`.
+    /// Leaves the archiving to the next `mark_inactive`.
     void mark_inactive_quickly(NameRecord& name) { inactive_.insert(&name); }
-    // Returns the records in memory. The order is the same in every run, as simulations require.
+    /// Returns the records in memory. The order is the same in every run, as simulations require.
     auto const& records() const { return by_generation_; }
 
     Lock lock;
-    // The reserve of a million names lets a process end in order. Only tests change this limit.
+    /// The reserve of a million names lets a process end in order. Only tests change this limit.
     static inline std::uint32_t max_names = grain_generation / shards / 32 * 31;
 
 private:
@@ -146,24 +146,24 @@ class FencedStore;
 
 using NameFilter = std::function<bool(NameRecord const&)>;
 
-// GrainHost maps the identities of a node's grains to cells, and owns the store that they share. An
-// inactive grain releases its cell. Only its name is kept, because references to it may still
-// exist. Any thread may use the host.
+/// GrainHost maps the identities of a node's grains to cells, and owns the store that they share.
+/// An inactive grain releases its cell. Only its name is kept, because references to it may still
+/// exist. Any thread may use the host.
 class GrainHost final : public GrainDirectory, public GrainStorage {
 public:
-    // `where` and `program` are passed to `open_store` when the store is first needed. `stores`
-    // replaces the real stores in a simulation, and is otherwise null.
+    /// `where` and `program` are passed to `open_store` when the store is first needed. `stores`
+    /// replaces the real stores in a simulation, and is otherwise null.
     GrainHost(Runtime& runtime, Stores* stores, std::string where, std::string program);
     ~GrainHost();
     GrainHost(GrainHost const&) = delete;
     GrainHost& operator=(GrainHost const&) = delete;
 
     Address find(GrainType const& type, std::string key);
-    // Finds a grain by the generation that its references carry; see `present_address`.
+    /// Finds a grain by the generation that its references carry; see `present_address`.
     Address find(std::uint32_t generation, bool for_message) override;
-    // Finds a grain that another node or the store has named. The result is null if this program
-    // has the type, but cannot read the key or lacks one of the protocols. In a cluster, a grain of
-    // an unknown type is found too; see ForeignTypes.
+    /// Finds a grain that another node or the store has named. The result is null if this program
+    /// has the type, but cannot read the key or lacks one of the protocols. In a cluster, a grain
+    /// of an unknown type is found too; see ForeignTypes.
     Address find(std::string_view type, std::string key, Protocols const& protocols) override;
     GrainName name_of(std::uint32_t generation) override;
     std::string text_of(std::uint32_t generation) override;
@@ -175,29 +175,29 @@ public:
     void accept_transferred(Address grain, OwnedEnvelope message) override;
     bool try_intercept(Cell& cell, Envelope& request) override;
     std::string name_of_request(Envelope& call) override;
-    // Wakes every grain's cell, so that it checks again where the grain is hosted.
+    /// Wakes every grain's cell, so that it checks again where the grain is hosted.
     void wake_all();
     /// Calls `is_forgotten` for each grain in one shard of which this node keeps more than the
     /// name, and drops what it keeps if the result is true. A hibernating grain then ends without a
     /// hook. The function must not use the host, and must return false for a grain that has a cell.
     void forget_if(std::uint32_t shard_number, NameFilter const& is_forgotten);
-    // Releases a grain's cell, and must run in that cell's turn. Returns false if a message or a
-    // signal has just arrived. `pack` returns the Hibernation or CachedLocation to keep, if any.
+    /// Releases a grain's cell, and must run in that cell's turn. Returns false if a message or a
+    /// signal has just arrived. `pack` returns the Hibernation or CachedLocation to keep, if any.
     bool try_release(Cell& cell, std::function<NameRecord::State()> const& pack = {});
-    // Returns true if idle grains should hibernate, because many have a cell or memory is short.
+    /// Returns true if idle grains should hibernate, because many have a cell or memory is short.
     bool is_under_memory_pressure() noexcept;
     Store& store() override;
-    // Returns the store of a node in a cluster. Throws StoreError.
+    /// Returns the store of a node in a cluster. Throws StoreError.
     FencedStore& shared_store();
-    // See `FencedStore::lossy_timeline`. It is 0 outside a cluster.
+    /// See `FencedStore::lossy_timeline`. It is 0 outside a cluster.
     std::uint64_t lossy_timeline() const noexcept;
-    // Calls `Store::release`, if the store is open.
+    /// Calls `Store::release`, if the store is open.
     void release(StoreKey key);
     StoreOutage& outage() noexcept override { return outage_; }
     StoreGates& store_gates() noexcept override { return store_gates_; }
     CompletionQueue& completions() noexcept override { return completions_; }
-    // Deactivates the grains whose idle timeout will have expired at this time of the runtime's
-    // clock.
+    /// Deactivates the grains whose idle timeout will have expired at this time of the runtime's
+    /// clock.
     void sweep(std::int64_t elapsed_milliseconds);
     /// Activates the grain, wherever it lives, unless its due work is backing off. An empty
     /// address is ignored.
@@ -210,10 +210,10 @@ public:
     void refuse_activations() noexcept { stage_ = Stage::closed; }
     bool is_stopping() const noexcept { return stage_ != Stage::running; }
     bool refuses_activations() const noexcept { return stage_ == Stage::closed; }
-    // Finishes all requests to the store, and closes it.
+    /// Finishes all requests to the store, and closes it.
     void close();
 
-    // Logs each distinct line only once, because many stored states may have the same problem.
+    /// Logs each distinct line only once, because many stored states may have the same problem.
     void report_once(LogLevel level, std::string line);
 
     /// Calls `visit` for each grain that has a cell. `visit` must not use the host.
@@ -302,10 +302,5 @@ template <class Visit> void for_each_grain(GrainHost& host, Visit visit)
         return false;
     });
 }
-
-// Returns the grain types that are linked into the program.
-std::vector<GrainType const*> program_grain_types();
-// Returns whether any of those types stores its state.
-bool program_has_durable_grains();
 
 } // namespace janus::detail

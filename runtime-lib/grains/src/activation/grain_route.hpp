@@ -13,10 +13,9 @@
 
 namespace janus::detail {
 
-// A CachedLocation is all that a node keeps of a grain on another node between two uses. It takes
-// the place of the grain's cell and route, and holds the subscription, so that the next message
-// needs no lookup.
-
+/// A CachedLocation is all that a node keeps of a grain on another node between two uses. It takes
+/// the place of the grain's cell and route, and holds the subscription, so that the next message
+/// needs no lookup.
 struct CachedLocation : ResumeTimer { // the timer fires when the subscription expires
     Cell* peer = nullptr;             // the cell that forwards to the grain's host
     std::uint64_t subscriber = 0;     // this node's member id when it subscribed
@@ -53,7 +52,7 @@ public:
     virtual void resume(std::unique_ptr<CachedLocation> location) = 0;
 
     // -- While the grain is inactive
-    // With `is_wanted`, the grain should be activated even though it has no message.
+    /// With `is_wanted`, the grain should be activated even though it has no message.
     virtual Place locate(bool is_wanted) = 0;
     /// Releases the cell if the route has nothing to keep, or only a CachedLocation. If it returns
     /// true, the activation and the route have been destroyed.
@@ -68,9 +67,9 @@ public:
     virtual bool has_row() const = 0;
 
     // -- While the grain is active
-    // Loads the grain's row.
+    /// Loads the grain's row.
     virtual void load(StoreKey key, Store::Loaded done) = 0;
-    // Returns whether this node's lease allows the grain to reply.
+    /// Returns whether this node's lease allows the grain to reply.
     virtual Permit permit() = 0;
     /// Begins a migration that has been requested, and returns true if the grain must now
     /// deactivate for it. Call it between two messages, before the mailbox is checked.
@@ -78,7 +77,7 @@ public:
     /// Returns true if `on_activate` has waited for so long that another node should try, for which
     /// the activation must now fail. Call it at each such wait. The cell is woken to call again.
     virtual bool try_abandon_activation() { return false; }
-    // Returns the name of the node that the grain is migrating to.
+    /// Returns the name of the node that the grain is migrating to.
     virtual Option<String> destination() const = 0;
     /// Returns whether a migration has begun, for which the grain is deactivating.
     virtual bool is_migrating() const = 0;
@@ -99,7 +98,7 @@ public:
     virtual std::unique_ptr<TransferredState>& transferred_state() = 0;
     virtual void on_control(GrainControl const& control) = 0;
     virtual void accept_transferred(OwnedEnvelope message) = 0;
-    // Called when an incarnation ends, or when an inactive grain is killed.
+    /// Called when an incarnation ends, or when an inactive grain is killed.
     virtual void ended(ExitReason const& reason) = 0;
 };
 
@@ -112,7 +111,7 @@ public:
         std::size_t count = 0;
     };
 
-    // Any thread may call this. It must not call back into the GrainHost.
+    /// Any thread may call this. It must not call back into the GrainHost.
     virtual std::unique_ptr<GrainRoute> open(GrainActivation& grain) = 0;
     /// Returns a number that changes when a member joins or leaves. Any thread may call it.
     virtual std::uint64_t membership_version() = 0;

@@ -22,9 +22,9 @@
 
 namespace janus::detail {
 
-namespace {
+// -- The types that are linked into the program
 
-// The list of the grain types that are linked into the program.
+namespace {
 
 constinit std::atomic<GrainTypeRegistration const*> last_registration{nullptr};
 
@@ -77,6 +77,8 @@ std::string type_name_clash()
     return {};
 }
 
+// -- The types of other versions
+
 namespace {
 
 // Both limits are far beyond any real program. They bound what a hostile node can make this one
@@ -118,9 +120,7 @@ GrainType const* ForeignTypes::find_or_add(std::string_view name)
     return &type;
 }
 
-} // namespace janus::detail
-
-namespace janus {
+// -- Schemas
 
 namespace {
 
@@ -158,10 +158,10 @@ bool bind_type_arguments(schema::Schema& generic, std::string_view arguments)
     return true;
 }
 
-std::map<detail::GrainType const*, detail::StateTypes> compute_state_types()
+std::map<GrainType const*, StateTypes> compute_state_types()
 {
-    std::map<detail::GrainType const*, detail::StateTypes> all;
-    for (detail::GrainType const* const type : detail::program_grain_types()) {
+    std::map<GrainType const*, StateTypes> all;
+    for (GrainType const* const type : program_grain_types()) {
         for (auto const& [name, json] : program_schemas()) {
             if (name == type->name || name == type->name.substr(0, type->name.find('['))) {
                 schema::Schema described{schema::parse(json)};
@@ -195,21 +195,14 @@ void renew_if_superseded(Store& store, StoreWrite write, RowTime published_at)
 
 } // namespace
 
-detail::StateTypes const* detail::state_types_of(GrainType const& type)
+StateTypes const* state_types_of(GrainType const& type)
 {
     static auto const* const all = new auto(compute_state_types()); // `exit` leaves workers running
     auto const found = all->find(&type);
     return found == all->end() ? nullptr : &found->second;
 }
 
-GrainSchema::GrainSchema(std::string_view type, std::string_view json, std::uint32_t revision,
-                         std::initializer_list<std::string_view> stored_types)
-{
-    program_schemas().emplace_back(type, json);
-    detail::declare_stored_types(type, revision, stored_types);
-}
-
-std::string_view detail::schema_of(std::string_view type)
+std::string_view schema_of(std::string_view type)
 {
     for (auto const& [known, json] : program_schemas()) {
         if (known == type && is_published(json)) {
@@ -219,7 +212,7 @@ std::string_view detail::schema_of(std::string_view type)
     return {};
 }
 
-void detail::publish_schemas(Store& store, std::int64_t now_milliseconds)
+void publish_schemas(Store& store, std::int64_t now_milliseconds)
 {
     for (auto const& [type, json] : program_schemas()) {
         if (!is_published(json)) {
@@ -246,9 +239,7 @@ void detail::publish_schemas(Store& store, std::int64_t now_milliseconds)
     }
 }
 
-} // namespace janus
-
-namespace janus::detail {
+// -- Stored state that no type reads
 
 namespace {
 
@@ -376,3 +367,11 @@ void warn_of_unread_state(Log& log, Store& store, std::string const& program)
 }
 
 } // namespace janus::detail
+
+janus::GrainSchema::GrainSchema(std::string_view type, std::string_view json,
+                                std::uint32_t revision,
+                                std::initializer_list<std::string_view> stored_types)
+{
+    detail::program_schemas().emplace_back(type, json);
+    detail::declare_stored_types(type, revision, stored_types);
+}

@@ -7,6 +7,7 @@
 #include <map>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include <janus/grain.hpp>
 #include <janus/seams.hpp>
@@ -17,21 +18,27 @@
 
 namespace janus::detail {
 
-// Finds types of one program that have the same name in stores or between nodes. `janusc` reports
-// those that it sees, but not C++ classes, separately compiled modules or generic instances.
+struct StateTypes;
 
-// Returns an error message about two such types, or an empty string if all names differ. Any thread
-// may call it once `main` has begun.
+/// Returns the grain types that are linked into the program.
+std::vector<GrainType const*> program_grain_types();
+/// Returns whether any of those types stores its state.
+bool program_has_durable_grains();
+
+/// Returns an error message if two types have the same name in stores or between nodes, and
+/// otherwise an empty string. `janusc` reports the clashes that it sees, but not those of C++
+/// classes, separately compiled modules or generic instances. Any thread may call this function
+/// once `main` has begun.
 std::string type_name_clash();
 
-// ForeignTypes represents the grain types that only other versions of the program have. A
-// reference to such a grain is just a type name and a key, so this node can give it a cell and
-// forward its messages like those of any remote grain. The node never hosts such a grain, because
-// it does not announce the type to the cluster. Any thread may use this class.
+/// ForeignTypes represents the grain types that only other versions of the program have. A
+/// reference to such a grain is just a type name and a key, so this node can give it a cell and
+/// forward its messages like those of any remote grain. The node never hosts such a grain, because
+/// it does not announce the type to the cluster. Any thread may use this class.
 class ForeignTypes {
 public:
-    // Returns the type with this name, which lives as long as this object. Returns null if the name
-    // is too long or there are too many types, because the name comes from another node.
+    /// Returns the type with this name, which lives as long as this object. Returns null if the
+    /// name is too long or there are too many types, because the name comes from another node.
     GrainType const* find_or_add(std::string_view name);
 
 private:
@@ -39,23 +46,16 @@ private:
     std::map<std::string, GrainType, std::less<>> types_;
 };
 
-struct GrainType;
-struct StateTypes;
-
-// A program stores the schemas of its grain types as rows. Each version of a schema has its own
-// row, which never changes.
-
-// Returns the schema as JSON, or an empty view if the program has none for this type.
+/// Returns the schema as JSON, or an empty view if the program has none for this type.
 std::string_view schema_of(std::string_view type);
 /// Returns null if the program has no schema for the type, as for a grain that is written in C++.
 StateTypes const* state_types_of(GrainType const& type);
-// Stores the schemas that the store lacks, without waiting. If that fails, tools show tags instead
-// of field names.
+/// Stores the schemas that the store lacks, without waiting. Each version of a schema has its own
+/// row, which never changes. If that fails, tools show tags instead of field names.
 void publish_schemas(Store& store, std::int64_t now_milliseconds);
 
-// Stored state becomes unreachable when a grain's type or file is renamed, or the type of its key
-// changes. This check warns about such state when the store is opened.
-
+/// Warns of stored state that has become unreachable, because a grain's type or file was renamed,
+/// or the type of its key has changed. Call it when the store has been opened.
 void warn_of_unread_state(Log& log, Store& store, std::string const& program);
 
 } // namespace janus::detail

@@ -1,7 +1,8 @@
 #pragma once
 // Hibernation saves memory on a node with many idle grains. A hibernating grain is still active,
 // but keeps only its object and what it knows of its row. It has no cell, coroutine, route or
-// GrainActivation. Any message restores those, without running a hook or reading the store.
+// GrainActivation. Any message restores those, without running a hook or reading the store. An
+// inactive grain that only waits for its alarm gives its cell up in the same way.
 
 #include <algorithm>
 #include <memory>
@@ -75,9 +76,9 @@ void move_into_cell(Hibernation& kept, GrainActivation& activation);
 /// Returns true if the grain has been resumed, but its `run` has not yet reached its first receive.
 bool has_yet_to_run(Cell const& cell);
 
-// ActivationAlarm activates an inactive grain when one of its parts needs it. It exists until an
-// activation has succeeded, and backs off while they fail. Only the turns of the grain's cell use
-// it.
+/// ActivationAlarm activates an inactive grain when one of its parts needs it. It exists until an
+/// activation has succeeded, and backs off while they fail. Only the turns of the grain's cell use
+/// it.
 class ActivationAlarm {
 public:
     explicit ActivationAlarm(GrainContext const& grain) : grain_(grain) {}

@@ -12,8 +12,6 @@
 
 namespace janus::detail {
 
-class GrainHost;
-
 /// Says what a request of the runtime needs from its grain.
 enum class RequestRole : std::uint8_t {
     none,     ///< The request belongs to another kind of part, or to none.
@@ -36,9 +34,8 @@ struct RowReceiver {
     std::function<bool(std::string_view)> decode; ///< Returns whether the fields could be read.
 };
 
-// A PartKind says which grains need a GrainPart of one class. Each folder of `parts/` defines one,
-// and the component registers it.
-/// Any thread may call the functions that do not take a grain or its state.
+/// Says which grains need a GrainPart of one class. Any thread may call the functions that do not
+/// take a grain or its state.
 class PartKind {
 public:
     /// Returns the grain's part of this kind, which is made on first use.
@@ -104,8 +101,9 @@ RequestRole role_of_request(Envelope const& message);
 /// Decodes the hidden fields of all kinds.
 void read_hidden_fields(StateReader& reader, GrainState& state);
 
-// The questions that only one part can answer. That part implements the function, which does
-// nothing for a grain that lacks the part. Only the turns of the grain's cell call them.
+// -- The questions that only one part can answer
+// That part implements the function, which does nothing for a grain that lacks the part. Only the
+// turns of the grain's cell call these functions.
 
 /// Returns true if the first message must stay in the mailbox, because the outbox is full. The cell
 /// is woken later. Asks may be refused instead.

@@ -15,6 +15,12 @@ namespace janus::detail {
 
 namespace {
 
+// A tool that still waits has repeated its request by then.
+constexpr Duration handover_request_lifetime = seconds(3);
+// A tool needs a fraction of this time for one row, and an ask waits for longer.
+constexpr Duration max_loan_time = seconds(3);
+constexpr Duration loan_poll_interval = milliseconds(20);
+
 // `request` takes the callback for the result.
 template <class Request>
 PolledTask<LoadResult> read_with_retries(GrainContext const& grain, Request request)
@@ -78,16 +84,6 @@ void release_claim(GrainContext const& grain, bool was_ever_stored)
         grain.host().release(row_of(grain));
     }
 }
-
-namespace {
-
-// A tool that still waits has repeated its request by then.
-constexpr Duration handover_request_lifetime = seconds(3);
-// A tool needs a fraction of this time for one row, and an ask waits for longer.
-constexpr Duration max_loan_time = seconds(3);
-constexpr Duration loan_poll_interval = milliseconds(20);
-
-} // namespace
 
 RowHandover::RowHandover(GrainContext const& grain, std::uint64_t owner, std::uint64_t tool)
     : grain_(grain), owner_(owner), tool_(tool), deadline_(grain.now() + handover_request_lifetime)

@@ -11,8 +11,6 @@
 
 namespace janus::detail {
 
-// How a grain claims and reads its row when it is activated, and gives its claim up afterwards.
-
 struct LoadedRow {
     LoadResult result;
     bool has_own_layout = false; ///< The row has exactly the fields that this program would write.
@@ -28,10 +26,10 @@ PolledTask<LoadedRow> load_row(GrainContext const& grain);
 /// Gives up the claim of a grain that was never stored, which has no owner while it is inactive.
 void release_claim(GrainContext const& grain, bool was_ever_stored);
 
-// RowHandover lends the row of a grain to `janusc state`, so that an operator can repair it while
-// the program runs. That happens between two activations, and so no activation ever has a state
-// that the tool has replaced. Messages wait in the mailbox until the tool gives the row back. Use
-// it only in the grain's turns.
+/// RowHandover lends the row of a grain to `janusc state`, so that an operator can repair it while
+/// the program runs. That happens between two activations, and so no activation ever has a state
+/// that the tool has replaced. Messages wait in the mailbox until the tool gives the row back. Use
+/// it only in the grain's turns.
 class RowHandover {
 public:
     /// `owner` is the owner number of this process, and `tool` that of the tool.

@@ -24,6 +24,8 @@
 
 namespace janus::detail {
 
+// -- LimitedReads
+
 namespace {
 
 // Reports the failure to `done` if it returns false.
@@ -83,6 +85,8 @@ void LimitedReads::due(std::int64_t from, std::int64_t until, std::size_t limit,
         store_.due(from, until, limit, std::move(done));
     }
 }
+
+// -- Whether a grain exists
 
 namespace {
 
@@ -151,35 +155,7 @@ void find_presence(GrainHost& host, GrainType const& type, std::string key, Pres
     locate(std::move(own_row), search->of_grain);
 }
 
-struct QueryError {
-    struct Refused {
-        template <class Archive> void serialize(Archive&, unsigned) {}
-    };
-    enum class Case : std::uint8_t { Refused };
-
-    Variant<Refused> value;
-};
-
-} // namespace janus::detail
-
-namespace janus {
-
-template <> struct type_info<detail::QueryError> {
-    static constexpr std::string_view name = "QueryError";
-    static constexpr bool is_error = true;
-    static ErrorCodec const codec;
-    static constexpr std::array<std::string_view, 1> cases{"Refused"};
-};
-constinit ErrorCodec const type_info<detail::QueryError>::codec = error_codec<detail::QueryError>();
-
-Error detail::query_error(std::string_view name, String text)
-{
-    return Error(String(name), text, ErrorValue(QueryError{}, text, false));
-}
-
-} // namespace janus
-
-namespace janus::detail {
+// -- Which rows may be shown
 
 namespace {
 
@@ -228,9 +204,9 @@ Task<RowVisibility> check_visibility(LimitedReads store, GrainType const& type,
     co_return result;
 }
 
-namespace {
+// -- Listing the keys of a type
 
-// Lists the keys of a grain type by reading only the store.
+namespace {
 
 // Returns the smallest key from `key` on that may have the prefix. Strings are encoded with their
 // length first, so the matching keys form one range for each length. The scan skips the gaps
@@ -359,4 +335,32 @@ Task<Result<List<Bytes>>> stored_keys(String type, String prefix, std::string af
     co_return std::move(query.keys);
 }
 
+// -- The errors of queries
+
+struct QueryError {
+    struct Refused {
+        template <class Archive> void serialize(Archive&, unsigned) {}
+    };
+    enum class Case : std::uint8_t { Refused };
+
+    Variant<Refused> value;
+};
+
 } // namespace janus::detail
+
+namespace janus {
+
+template <> struct type_info<detail::QueryError> {
+    static constexpr std::string_view name = "QueryError";
+    static constexpr bool is_error = true;
+    static ErrorCodec const codec;
+    static constexpr std::array<std::string_view, 1> cases{"Refused"};
+};
+constinit ErrorCodec const type_info<detail::QueryError>::codec = error_codec<detail::QueryError>();
+
+Error detail::query_error(std::string_view name, String text)
+{
+    return Error(String(name), text, ErrorValue(QueryError{}, text, false));
+}
+
+} // namespace janus

@@ -19,12 +19,8 @@
 
 namespace janus::detail {
 
-class GrainHost;
-class StoreGates;
-
-// LimitedReads reads the store for a caller that holds no permit of a StoreGate, and that may stop
-// waiting. While too many such reads are open, further ones fail at once with a transient failure.
-// Any thread may use it.
+/// LimitedReads reads the store for a caller that holds no permit of a StoreGate, and that may stop
+/// waiting. While too many such reads are open, further ones fail at once with a transient failure.
 /// The methods work like those of `Store`.
 class LimitedReads {
 public:
@@ -41,8 +37,7 @@ private:
     Store& store_;
 };
 
-// Finds out whether a grain exists, without remembering its name or claiming its row. Any thread
-// may use it.
+// -- Whether a grain exists
 
 /// The values travel between a node and its clients.
 enum class GrainPresence : std::uint8_t {
@@ -65,17 +60,14 @@ protected:
 
 /// Returns true if this process keeps more of the grain than its name.
 bool is_grain_in_memory(GrainHost& host, GrainType const& type, std::string_view key);
-
+/// Finds out whether a grain exists, without remembering its name or claiming its row.
 void find_presence(GrainHost& host, GrainType const& type, std::string key, PresenceFound done);
 
-// The errors of a query have a type that no program can name. The type tells them from errors of
-// the program that have the same names.
+// -- Queries and listings
 
-/// Returns the error of a query with this name, such as "NotReady".
+/// Returns the error of a query with this name, such as "NotReady". Its type is one that no program
+/// can name, which tells it from an error of the program with the same name.
 Error query_error(std::string_view name, String text = {});
-
-// Runs a query without the types of the key and the fields. `parts/queries` implements it, and
-// other parts use it.
 
 /// A row of a query's result, with its encoded key.
 struct ViewRow {
@@ -84,11 +76,10 @@ struct ViewRow {
     bool is_complete = true; ///< If it is false, some nulls stand for values that are unknown.
 };
 
-/// Fails as `grain_query` does.
+/// Runs a query without the types of the key and the fields, and fails as `grain_query` does.
+/// `parts/queries` implements it, and other parts use it.
 Task<Result<std::vector<ViewRow>, Error>> query_rows(GrainType const& type, std::size_t column,
                                                      Query<ColumnValue, ViewRow> query);
-
-// A listing or a query must omit the grains whose next activation would erase their state.
 
 struct TimedRow {
     StoreKey key;
@@ -100,7 +91,8 @@ struct RowVisibility {
     std::optional<StoreFailure> failure = {}; ///< Is set if the result is unusable.
 };
 
-/// Decides which rows of the type may be shown. It reads only those whose times leave that open.
+/// Decides which rows of the type a listing or a query may show. It must omit the grains whose next
+/// activation would erase their state. Only the rows whose times leave that open are read.
 Task<RowVisibility> check_visibility(LimitedReads store, GrainType const& type,
                                      std::vector<TimedRow> rows);
 

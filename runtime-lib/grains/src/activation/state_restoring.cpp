@@ -20,6 +20,8 @@
 
 namespace janus::detail {
 
+// -- RowDecoder
+
 namespace {
 
 std::string without_brackets(std::string place)
@@ -249,6 +251,8 @@ std::string RowDecoder::layout_to_keep() const
                : merge_layouts(types_->fields, stored_).encoded(types_->enum_cases);
 }
 
+// -- From a row to the state
+
 namespace {
 
 // Returns nothing unless the row is that of a workflow, and another version has written it.
@@ -422,6 +426,8 @@ void restore_detached(GrainType const& type, StoreRow& row, DetachedGrain& objec
         decoder.decode(object, reader);
     }
 }
+
+// -- The state that a migration transfers
 
 namespace {
 

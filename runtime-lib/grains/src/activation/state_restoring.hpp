@@ -19,12 +19,14 @@
 
 namespace janus::detail {
 
+class GrainActivation;
+
 /// Throws `StorageFailed` unless `problem` is empty.
 void throw_if_unreadable(GrainType const& type, std::string const& problem);
 
-// RowDecoder reads the program's fields from a row into a `Grain` or a `DetachedGrain`. It compares
-// the row's layout with the program's, so that no bytes are read as another type. Its constructor
-// and its methods throw `StorageFailed` if the program cannot understand the row.
+/// RowDecoder reads the program's fields from a row into a `Grain` or a `DetachedGrain`. It
+/// compares the row's layout with the program's, so that no bytes are read as another type. Its
+/// constructor and its methods throw `StorageFailed` if the program cannot understand the row.
 class RowDecoder {
 public:
     /// The row's changes must be folded, and all arguments must outlive the decoder. `types` is
@@ -124,13 +126,11 @@ private:
     StateTypes const* types_;
     StoreRow const& row_;
     Layout stored_; // is unknown if the row has no layout, or if there is nothing to compare
-    std::set<std::uint32_t>
-        written_; // the tags of the fields that the steps so far may have changed
+    // The tags of the fields that the steps so far may have changed.
+    std::set<std::uint32_t> written_;
     // Without a schema, the tags of the stored fields that neither the object nor a step has read.
     std::vector<std::uint32_t> unread_;
 };
-
-// Turns a loaded row into the state of a grain's object, with a schema migration if necessary.
 
 /// Checks the row and records its version in `state`. Throws an AskError as EscapedError if the row
 /// could not be loaded or is damaged, and as ActivationRefused if another process owns it.
@@ -149,15 +149,9 @@ void begin_tracking_changes(GrainContext const& grain, LoadedRow& loaded, GrainS
 /// the row cannot be read.
 void restore_detached(GrainType const& type, StoreRow& row, DetachedGrain& object);
 
-class GrainActivation;
-class GrainContext;
-class GrainState;
-struct GrainType;
-struct LoadedRow;
-
-// TransferredState is the state of a migrating grain whose row does not hold it, because the grain
-// has `@persist(.none)`. It is encoded like a row, so it contains no transient field. Use these
-// functions only in the grain's turns.
+/// TransferredState is the state of a migrating grain whose row does not hold it, because the grain
+/// has `@persist(.none)`. It is encoded like a row, so it contains no transient field. Use these
+/// functions only in the grain's turns.
 struct TransferredState {
     std::string bytes;
     std::uint32_t revision = 0;

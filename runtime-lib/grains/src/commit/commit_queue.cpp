@@ -1,3 +1,11 @@
+// The stages of a commit follow each other in this file:
+//
+// 1. `add` begins the commit, or merges it into the next one.
+// 2. The replicas are prepared, and the row is written.
+// 3. If that write has failed, the grain's turns repeat it.
+// 4. The replicas are written.
+// 5. `finish` releases the effects and wakes the grain, or `fail` drops them.
+
 #include "commit/commit_queue.hpp"
 
 #include <algorithm>
@@ -121,6 +129,8 @@ PolledTask<CommitResult> retry_write(GrainContext const& grain, Store& store,
 
 } // namespace
 
+// -- 1. The grain adds a commit
+
 void CommitQueue::add(Commit&& commit, EffectBuffer& effects)
 {
     {
@@ -182,6 +192,8 @@ CommitQueue::Failure const& CommitQueue::failure() const
     JANUS_ASSERT(state() == State::failed);
     return *failure_;
 }
+
+// -- 2. The row is written
 
 void CommitQueue::begin(Commit&& commit)
 {
@@ -255,6 +267,8 @@ void CommitQueue::complete()
     std::exchange(self_, nullptr)->on_row_written();
 }
 
+// -- 3. A failed write is repeated
+
 void CommitQueue::on_row_failed(CommitResult result)
 {
     Cell& cell = grain_.cell();
@@ -290,6 +304,8 @@ void CommitQueue::stop_retrying(AskError const& error)
     }
 }
 
+// -- 4. The replicas are written
+
 void CommitQueue::on_row_written()
 {
     if (sent_at_) {
@@ -319,6 +335,8 @@ void CommitQueue::write_replicas(std::size_t first)
                        }
                    });
 }
+
+// -- 5. The commit ends
 
 // The state stays `open` until the last effect is released, so that the effects of a later turn
 // cannot overtake it.
@@ -377,16 +395,26 @@ void CommitQueue::fail(Failure failure)
     runtime.end_pending();
 }
 
+// -- CompletionQueue
+
 class CompletionQueue::Runner final : public Service {
 public:
     Runner(Cell& cell, CompletionQueue& queue) : Service(cell), queue_(queue) {}
 
     std::string_view name() const noexcept override { return "commits"; }
-    bool has_work() noexcept override { return queue_.has_work(); }
+    bool has_work() noexcept override
+    {
+        LockGuard const guard(queue_.lock_);
+        return !queue_.waiting_.empty();
+    }
     Turn work() override
     {
-        queue_.swap_with(running_);
-        complete(running_);
+        {
+            LockGuard const guard(queue_.lock_);
+            queue_.waiting_.swap(running_);
+        }
+        std::ranges::for_each(running_, &CommitQueue::complete);
+        running_.clear();
         current().worker->push_back(cell()); // the grains that were just woken run first
         return Turn::over;
     }
@@ -423,27 +451,7 @@ void CompletionQueue::close()
         is_closed_ = true;
         left.swap(waiting_);
     }
-    complete(left);
-}
-
-bool CompletionQueue::has_work()
-{
-    LockGuard const guard(lock_);
-    return !waiting_.empty();
-}
-
-void CompletionQueue::swap_with(std::vector<CommitQueue*>& empty)
-{
-    LockGuard const guard(lock_);
-    waiting_.swap(empty);
-}
-
-void CompletionQueue::complete(std::vector<CommitQueue*>& all)
-{
-    for (CommitQueue* const commits : all) {
-        commits->complete();
-    }
-    all.clear();
+    std::ranges::for_each(left, &CommitQueue::complete);
 }
 
 } // namespace janus::detail

@@ -56,9 +56,9 @@ inline bool is_unstorable(AskError const& error)
     return storage != nullptr && storage->is_permanent.value;
 }
 
-// A Commit is everything that must be in a safe place before the effects of a turn may leave. It
-// goes to the grain's row in the store, and then to each replica. If it has both, the replicas are
-// prepared first, and the write of the row decides the outcome, as in a two-phase commit.
+/// A Commit is everything that must be in a safe place before the effects of a turn may leave. It
+/// goes to the grain's row in the store, and then to each replica. If it has both, the replicas are
+/// prepared first, and the write of the row decides the outcome, as in a two-phase commit.
 struct Commit {
     /// The queue fills in `expect_etag`. A commit that concerns only replicas has no row.
     std::optional<StoreWrite> row;
@@ -74,18 +74,20 @@ struct Commit {
     bool stores_fields() const { return row && !row->erase && row->revision != no_fields_revision; }
 };
 
-class CompletionQueue;
-
-// CommitQueue holds the pending commits of one grain, and the effects that wait for them. One
-// commit is in flight at a time. The commits of later turns are merged into the next one (group
-// commit), so that a busy grain does not wait for the disk after each request. A write is repeated
-// after a transient failure. After a permanent one, all later commits fail too.
-//
-// The grain's turns add commits and drive the repetitions. The store's thread or a worker completes
-// a commit and wakes the grain's cell.
+/// CommitQueue holds the pending commits of one grain, and the effects that wait for them. One
+/// commit is in flight at a time. The commits of later turns are merged into the next one (group
+/// commit), so that a busy grain does not wait for the disk after each request. A write is repeated
+/// after a transient failure. After a permanent one, all later commits fail too.
+///
+/// The grain's turns add commits and drive the repetitions. The store's thread or a worker
+/// completes a commit and wakes the grain's cell.
 class CommitQueue : public std::enable_shared_from_this<CommitQueue> {
 public:
-    enum class State : std::uint8_t { stored, open, failed };
+    enum class State : std::uint8_t {
+        stored, ///< All commits have reached their destinations, and their effects have left.
+        open,   ///< A commit is in flight, or its effects are being released.
+        failed  ///< A commit has failed permanently. This state is final.
+    };
     struct Failure {
         AskError error;             ///< what the callers get
         StoreFailure cause;         ///< for the log; its text may be empty
@@ -120,7 +122,7 @@ public:
     Failure const& failure() const;
 
 private:
-    friend CompletionQueue;
+    friend class CompletionQueue;
 
     struct Waiting {
         Commit commit;
@@ -159,26 +161,23 @@ private:
     std::unique_ptr<Waiting> next_;
 };
 
-// CompletionQueue hands finished commits from the store's thread to a worker. This pays off under
-// load, because the store's thread limits the node's write rate, and the effects to release are
-// already in the workers' CPU caches.
+/// CompletionQueue hands finished commits from the store's thread to a worker. This pays off under
+/// load, because the store's thread limits the node's write rate, and the effects to release are
+/// already in the workers' CPU caches.
 class CompletionQueue {
 public:
     explicit CompletionQueue(Runtime& runtime) : runtime_(runtime) {}
 
-    // Returns true if the node is busy enough for the handover to pay off.
+    /// Returns true if the node is busy enough for the handover to pay off.
     bool is_worthwhile() const;
-    // Completes the stored write of `commits` on a worker. Any thread may call it.
+    /// Completes the stored write of `commits` on a worker. Any thread may call it.
     void add(CommitQueue& commits);
-    // Call this after the workers have stopped. `add` then completes commits on the calling thread.
+    /// Call this after the workers have stopped. `add` then completes commits on the calling
+    /// thread.
     void close();
 
 private:
     class Runner;
-
-    bool has_work();
-    void swap_with(std::vector<CommitQueue*>& empty);
-    static void complete(std::vector<CommitQueue*>& all);
 
     Runtime& runtime_;
     Lock lock_;

@@ -20,15 +20,15 @@ class GrainSession;
 class TaskEffectQueue;
 class UndoCheck;
 
-// The states of the turn that the next `Committer::end_message` ends:
-//
-//          begin_turn          begin_atomic_turn          undo_turn
-//     None ---------> Staged -----------------> Atomic ----------> Undone
-//      ^                |                          |                  |
-//      |  end_message   |                          | end_atomic_turn  |
-//      +----------------+-------- Decided <--------+------------------+
-//
-// `begin_turn` may also follow Staged or Decided. The new turn then shares their commit.
+/// The states of the turn that the next `Committer::end_message` ends:
+///
+///          begin_turn          begin_atomic_turn          undo_turn
+///     None ---------> Staged -----------------> Atomic ----------> Undone
+///      ^                |                          |                  |
+///      |  end_message   |                          | end_atomic_turn  |
+///      +----------------+-------- Decided <--------+------------------+
+///
+/// `begin_turn` may also follow Staged or Decided. The new turn then shares their commit.
 namespace turn_state {
 
 /// Only hooks, tasks and the runtime's bookkeeping have run since the last `end_message`.

@@ -12,12 +12,16 @@
 namespace janus::detail {
 
 class CompletionQueue;
+class GrainHost;
+class GrainRoute;
 class Runtime;
 class StateObserver;
+class StoreGate;
 class StoreGates;
 class StoreOutage;
+enum class StoreAccess : std::uint8_t;
 
-// GrainStorage is what the grains of a node share to reach the store. Any thread may use it.
+/// GrainStorage is what the grains of a node share to reach the store. Any thread may use it.
 class GrainStorage {
 public:
     virtual Runtime& runtime() = 0;
@@ -35,12 +39,7 @@ protected:
     ~GrainStorage() = default;
 };
 
-class GrainHost;
-class GrainRoute;
-class StoreGate;
-enum class StoreAccess : std::uint8_t;
-
-// GrainContext says which grain a cell belongs to. Every part of a GrainActivation refers to it.
+/// GrainContext says which grain a cell belongs to. Every part of a GrainActivation refers to it.
 class GrainContext {
 public:
     GrainContext(GrainContext const&) = delete;

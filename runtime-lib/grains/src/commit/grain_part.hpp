@@ -2,7 +2,7 @@
 // A GrainPart is one optional feature of one grain. The activation and the committer consult the
 // parts in the order of their ranks. A part is made on first use, and lives as long as the grain's
 // cell. Only the turns of that cell use it. A method belongs here only if two parts implement it;
-// see activation/part_calls.hpp for the rest, and docs/internals/grains.md for the rules.
+// see activation/part_kind.hpp for the rest, and docs/internals/grains.md for the rules.
 
 #include <optional>
 

@@ -21,44 +21,18 @@ namespace {
 
 // No field of a grain can have this name.
 constexpr std::uint32_t session_layout_tag = field_tag("@layout");
-
-} // namespace
-
-std::string SessionLayout::read(StateTypes const* types, StateReader& reader)
-{
-    kept_.clear();
-    Bytes written;
-    reader.read_field(session_layout_tag, written);
-    if (types == nullptr || written.is_empty() || written.view() == types->encoded_session) {
-        return {};
-    }
-    std::optional<Layout> const stored = Layout::decode(written.view());
-    if (!stored) {
-        return "this version of Janus does not know its layout";
-    }
-    if (auto const conflict = find_conflict(*stored, types->session, LayoutUse::state)) {
-        return conflict->text();
-    }
-    kept_ = merge_layouts(types->session, *stored).encoded(Layout::EnumCases::omitted);
-    return {};
-}
-
-void SessionLayout::write(StateTypes const* types, bool has_unknown_fields,
-                          StateWriter& writer) const
-{
-    if (types != nullptr) {
-        bool const keeps = has_unknown_fields && !kept_.empty();
-        writer.write_field(session_layout_tag,
-                           Bytes(std::string_view(keeps ? kept_ : types->encoded_session)));
-    }
-}
-
-namespace {
-
 // These bits of a write id name the turn, and the tools change only the others.
 constexpr std::uint64_t turn_bits = (std::uint64_t{1} << 48) - 1;
+// Each change sends the whole session in one frame, which must stay below the limit of a link. The
+// limit also applies outside a cluster, so that a program does not start to fail when it joins one.
+constexpr std::size_t max_session_bytes = std::size_t{16} << 20;
+
+// Reading this as a record handles only the fields that the program does not know.
+struct NoKnownFields {};
 
 } // namespace
+
+// -- The two-phase commit with the row
 
 std::uint64_t write_id_of_edit(std::uint64_t before, std::uint64_t random)
 {
@@ -98,16 +72,7 @@ void TwoPhaseReplica::write(ReplicaWrite write, Done done)
     copies_->write({copies_, std::move(write.bytes)}, std::move(done));
 }
 
-namespace {
-
-// Each change sends the whole session in one frame, which must stay below the limit of a link. The
-// limit also applies outside a cluster, so that a program does not start to fail when it joins one.
-constexpr std::size_t max_session_bytes = std::size_t{16} << 20;
-
-// Reading this as a record handles only the fields that the program does not know.
-struct NoKnownFields {};
-
-} // namespace
+// -- The session of one grain
 
 // The commit queue orders all accesses, because the next incarnation waits for earlier commits.
 class GrainSession::LocalReplica final : public Replica {
@@ -151,10 +116,32 @@ PolledTask<bool> GrainSession::open(std::uint64_t write_id)
     co_return bytes.has_value();
 }
 
+// The layout is the session's first field. It keeps the session from being read as other types than
+// it was written with.
+std::string GrainSession::read_layout(StateReader& reader)
+{
+    StateTypes const* const types = state_->types;
+    kept_layout_.clear();
+    Bytes written;
+    reader.read_field(session_layout_tag, written);
+    if (types == nullptr || written.is_empty() || written.view() == types->encoded_session) {
+        return {};
+    }
+    std::optional<Layout> const stored = Layout::decode(written.view());
+    if (!stored) {
+        return "this version of Janus does not know its layout";
+    }
+    if (auto const conflict = find_conflict(*stored, types->session, LayoutUse::state)) {
+        return conflict->text();
+    }
+    kept_layout_ = merge_layouts(types->session, *stored).encoded(Layout::EnumCases::omitted);
+    return {};
+}
+
 std::string GrainSession::decode(std::string_view bytes)
 {
     StateReader reader(bytes);
-    if (std::string conflict = layout_.read(state_->types, reader); !conflict.empty()) {
+    if (std::string conflict = read_layout(reader); !conflict.empty()) {
         return conflict;
     }
     GrainState const& state = *state_;
@@ -207,7 +194,11 @@ void GrainSession::resume()
 std::string GrainSession::encoded()
 {
     StateWriter writer;
-    layout_.write(state_->types, !unknown_.is_empty(), writer);
+    if (StateTypes const* const types = state_->types) {
+        bool const keeps = !unknown_.is_empty() && !kept_layout_.empty();
+        writer.write_field(session_layout_tag,
+                           Bytes(std::string_view(keeps ? kept_layout_ : types->encoded_session)));
+    }
     std::size_t const layout_size = writer.bytes().size();
     GrainState const& state = *state_;
     state.object->encode_session(writer);

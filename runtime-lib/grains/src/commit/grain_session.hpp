@@ -20,22 +20,7 @@
 
 namespace janus::detail {
 
-struct StateTypes;
-
-// SessionLayout keeps a session from being read as other types than it was written with. The layout
-// is the session's first field.
-class SessionLayout {
-public:
-    /// Takes the layout from `reader`. Returns why the program cannot read the other fields,
-    /// or an empty string.
-    std::string read(StateTypes const* types, StateReader& reader);
-    /// Call it before the other fields are written.
-    void write(StateTypes const* types, bool has_unknown_fields, StateWriter& writer) const;
-
-private:
-    std::string kept_; // includes the unknown fields; empty if the session has the program's layout
-};
-
+/// The hidden field of a prepared session; see TwoPhaseReplica.
 struct PreparedSession {
     static constexpr std::uint32_t tag = field_tag("@prepared");
 
@@ -49,9 +34,9 @@ struct PreparedSession {
     }
 };
 
-// TwoPhaseReplica commits a session together with its grain's row. A prepared session consists of
-// the former fields and one hidden field, which holds the new ones and names the write of the row.
-// The commit queue orders all calls.
+/// TwoPhaseReplica commits a session together with its grain's row. A prepared session consists of
+/// the former fields and one hidden field, which holds the new ones and names the write of the row.
+/// The commit queue orders all calls.
 class TwoPhaseReplica final : public Replica {
 public:
     /// `found` is what `copies` holds, and `write_id` is that of the grain's row.
@@ -90,10 +75,10 @@ protected:
     ~SessionKeeper() = default;
 };
 
-// GrainSession connects the fields of one grain that are tagged `Session.Replicated` to the replica
-// that keeps them between activations. In a cluster that replica is in the memory of two nodes (see
-// docs/internals/sessions.md), and otherwise it is in this object. Only the turns of the grain's
-// cell may use it.
+/// GrainSession connects the fields of one grain that are tagged `Session.Replicated` to the
+/// replica that keeps them between activations. In a cluster that replica is in the memory of two
+/// nodes (see docs/internals/sessions.md), and otherwise it is in this object. Only the turns of
+/// the grain's cell may use it.
 class GrainSession final : public GrainPart {
 public:
     static constexpr int rank = 20;
@@ -132,7 +117,8 @@ private:
     PolledTask<bool> open(std::uint64_t write_id);
     void use_local_replica();
     bool has_local_copy() const;
-    // Returns why the bytes cannot be read, or an empty string.
+    // These two return why the bytes cannot be read, or an empty string.
+    std::string read_layout(StateReader& reader);
     std::string decode(std::string_view bytes);
 
     GrainContext const& grain_;
@@ -142,7 +128,8 @@ private:
     Timer local_expiry_;  // wakes the inactive grain, which can then release its cell
     std::string written_; // the bytes of the last write
     UnknownFieldKeeper unknown_;
-    SessionLayout layout_;
+    // This includes the unknown fields. It is empty if the session has the program's layout.
+    std::string kept_layout_;
     bool is_in_doubt_ = false; // the copies are still prepared, and depend on the row's last write
 };
 

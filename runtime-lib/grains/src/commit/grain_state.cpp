@@ -14,6 +14,8 @@
 
 namespace janus::detail {
 
+// -- StoredState
+
 bool StoredState::load(StoreRow& row)
 {
     if (row.checksum != 0 && (!row.has_state || row.checksum != checksum_of(row.bytes))) {
@@ -237,6 +239,8 @@ std::string const& StoredState::rewind()
     }
     return snapshot_;
 }
+
+// -- GrainState
 
 namespace {
 

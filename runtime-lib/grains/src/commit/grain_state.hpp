@@ -21,10 +21,12 @@
 
 namespace janus::detail {
 
-// RankedList owns at most one object of each class, in a fixed order. An empty list is one null
-// pointer. It is not thread-safe.
+class GrainContext;
+struct Commit;
+struct StateTypes;
 
-/// Each class derived from `Base` has a constant `rank`, which is different from all others.
+/// Owns at most one object of each class, in a fixed order. Each class derived from `Base` has a
+/// constant `rank`, which is different from all others. An empty list is one null pointer.
 template <class Base> class RankedList {
     struct Entry {
         int rank;
@@ -97,8 +99,8 @@ inline std::int64_t earliest_due_time(std::int64_t a, std::int64_t b)
     return a == 0 || b == 0 ? std::max(a, b) : std::min(a, b);
 }
 
-// A HiddenField is what a GrainPart keeps in the grain's row. It is committed and rolled back
-// together with the grain's own fields. Only the grain's turns use it.
+/// A HiddenField is what a GrainPart keeps in the grain's row. It is committed and rolled back
+/// together with the grain's own fields.
 class HiddenField {
 public:
     virtual ~HiddenField() = default;
@@ -121,7 +123,6 @@ public:
     virtual bool needs_cleanup() const { return false; }
     /// Returns about how many bytes the encoding has at least, without encoding the field.
     virtual std::size_t min_bytes() const { return 0; }
-
     /// Returns true if the field holds messages and replies that other grains have yet to get.
     virtual bool is_outgoing() const { return false; }
 
@@ -136,35 +137,35 @@ public:
     virtual void erase() = 0;
 };
 
-// `mid_turn` means that a handler, hook or task is running and may hold references into the state.
+/// `mid_turn` means that a handler, hook or task is running and may hold references into the state.
 enum class Moment : std::uint8_t { mid_turn, at_rest };
 
-// StoredState tracks what the store holds for a grain, and prepares the next write. A small state
-// is encoded, compared and written whole. A large state is written as changes, until these outweigh
-// the snapshot (decision 74). Every write is assumed to succeed, because it is repeated until it
-// does, and a permanent failure ends the incarnation. Only the grain's turns use it.
-//
-// A copy of the stored bytes serves to find changes until there is a baseline, and to undo a turn.
-// A large state drops that copy, and `prepare_roll_back` encodes it again when it is needed.
+/// StoredState tracks what the store holds for a grain, and prepares the next write. A small state
+/// is encoded, compared and written whole. A large state is written as changes, until these
+/// outweigh the snapshot (decision 74). Every write is assumed to succeed, because it is repeated
+/// until it does, and a permanent failure ends the incarnation.
+///
+/// A copy of the stored bytes serves to find changes until there is a baseline, and to undo a turn.
+/// A large state drops that copy, and `prepare_roll_back` encodes it again when it is needed.
 class StoredState {
 public:
-    // Folds the row's changes into one snapshot. Returns false if the row is damaged.
+    /// Folds the row's changes into one snapshot. Returns false if the row is damaged.
     bool load(StoreRow& row);
-    // Makes the present state count as unchanged. Call it once, with the bytes that `load`
-    // produced.
+    /// Makes the present state count as unchanged. Call it once, with the bytes that `load`
+    /// produced.
     void begin(LiveState& state, std::string_view loaded);
 
     /// Forgets the row. The state counts as unchanged while it equals `initial`, and its next write
     /// is a snapshot.
     void restart(std::string initial);
 
-    // Call this instead of `begin` for a huge state, which would take too long to encode. `loaded`
-    // must have the program's own layout and lack no field, because `roll_back` relies on it. The
-    // first write is then a snapshot, as it is for every state that was stored with changes.
+    /// Call this instead of `begin` for a huge state, which would take too long to encode. `loaded`
+    /// must have the program's own layout and lack no field, because `roll_back` relies on it. The
+    /// first write is then a snapshot, as it is for every state that was stored with changes.
     void adopt(LiveState& state, std::string loaded);
     bool has_changed(LiveState& state, Moment moment);
-    // Fills in the bytes to store. Call it right after `has_changed` has returned true, or
-    // after `restart`. `min_state_bytes` is a lower bound for the size of a new snapshot.
+    /// Fills in the bytes to store. Call it right after `has_changed` has returned true, or
+    /// after `restart`. `min_state_bytes` is a lower bound for the size of a new snapshot.
     void write(LiveState& state, Moment moment, StoreWrite& write, std::size_t min_state_bytes = 0);
     /// Appends a `layout_trailer` to the snapshot that `write` has just filled in.
     void add_trailer(StoreWrite& write, std::string_view trailer);
@@ -180,8 +181,8 @@ public:
     bool has_written_change() const { return log_ != nullptr && log_->count != 0; }
     /// Returns room for the next encoding of a large state, or 0 if the state is small.
     std::size_t expected_bytes() const { return size_ < large_value ? 0 : size_ + size_ / 32; }
-    // Returns the last stored state as one snapshot, and discards the change log. The state must be
-    // small, not yet stored, or prepared for `roll_back`.
+    /// Returns the last stored state as one snapshot, and discards the change log. The state must
+    /// be small, not yet stored, or prepared for `roll_back`.
     std::string const& rewind();
     /// Call it before each turn that may be undone.
     void prepare_roll_back(LiveState& state);
@@ -234,8 +235,6 @@ private:
     bool was_loaded_ = false; // the row had fields
 };
 
-struct StateTypes;
-
 /// What a grain knows of its row.
 struct KnownRow {
     StoredState contents;
@@ -255,9 +254,8 @@ enum class UnstoredValues : std::uint8_t {
     seen,   ///< The next save must write the state, even if it has not changed.
 };
 
-// GrainState is the durable state of an active grain: the fields of its object, the hidden fields
-// of its parts, and the stored fields that the program does not know. It tracks how that state
-// differs from the row, and prepares the next write. Only the grain's turns use it.
+/// The fields of a grain's object, the hidden fields of its parts, and the stored fields that the
+/// program does not know.
 class GrainState final : public LiveState {
 public:
     std::string encoded() override;
@@ -363,20 +361,8 @@ private:
     std::unique_ptr<Erasure> erased_;
 };
 
-} // namespace janus::detail
-
-namespace janus {
-struct StoreRow;
-}
-
-namespace janus::detail {
-
-class GrainContext;
-class GrainState;
-struct Commit;
-
-// A StateObserver is notified of what grains load and commit, so that tests can check that nothing
-// is left out. A real run has none. It is called in the turn of the grain concerned.
+/// A StateObserver is notified of what grains load and commit, so that tests can check that nothing
+/// is left out. A real run has none. It is called in the turn of the grain concerned.
 class StateObserver {
 public:
     /// The circumstances of a commit.

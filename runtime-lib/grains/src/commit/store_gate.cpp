@@ -12,6 +12,8 @@
 
 namespace janus::detail {
 
+// -- StoreGate
+
 Duration StoreGate::now() const noexcept
 {
     return nanoseconds(runtime_.elapsed_nanoseconds());
@@ -174,6 +176,8 @@ bool StoreGate::admit(GrainContext const& grain, ReplySlot const& request, Need 
     return false;
 }
 
+// -- StoreGates
+
 void StoreGates::set_shard_count(std::size_t count)
 {
     JANUS_ASSERT(count <= std::numeric_limits<decltype(StorePermit::shard)>::max());
@@ -228,6 +232,8 @@ void StoreGates::report_congestion(std::size_t waiting_grains)
                                          waiting_grains));
     }
 }
+
+// -- StoreRetry
 
 StoreRetry::~StoreRetry()
 {

@@ -22,10 +22,10 @@ namespace janus::detail {
 
 class StoreGates;
 
-// StoreGate limits how many lookups and activations use one shard of the store at once. The others
-// wait in line here, where they can still be cancelled, and where they do not delay commits. While
-// sends have put too much work into the line, the gate also pauses the actors that send to inactive
-// grains. Any thread may use it, but each permit belongs to the turns of one grain.
+/// StoreGate limits how many lookups and activations use one shard of the store at once. The others
+/// wait in line here, where they can still be cancelled, and where they do not delay commits. While
+/// sends have put too much work into the line, the gate also pauses the actors that send to
+/// inactive grains. Any thread may use it, but each permit belongs to the turns of one grain.
 class StoreGate {
 public:
     /// Asks are refused and senders pause while this many grains wait, which bounds their memory.
@@ -165,9 +165,9 @@ template <class Result> bool is_transient(Result const& result)
 /// time, and work continues within a second of the store's return.
 inline constexpr RetryBackoff store_backoff(milliseconds(50), seconds(1));
 
-// StoreRetry paces the repetitions of one request to the store after transient failures. From the
-// first failure until it is destroyed, it counts as pending work and as part of the StoreOutage.
-// Use it only in the turns of the grain's cell.
+/// StoreRetry paces the repetitions of one request to the store after transient failures. From the
+/// first failure until it is destroyed, it counts as pending work and as part of the StoreOutage.
+/// Use it only in the turns of the grain's cell.
 class StoreRetry {
 public:
     StoreRetry(GrainContext const& grain, StoreAccess access) : grain_(grain), access_(access) {}

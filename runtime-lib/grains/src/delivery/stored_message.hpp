@@ -15,12 +15,14 @@
 
 namespace janus::detail {
 
+class GrainActivation;
 class Runtime;
 struct SpanContext;
 struct WireType;
 
-// Converts messages to and from the form in which an outbox stores them. That is the form in which
-// they travel between nodes, so the same rules apply when the fields of a message change.
+// -- Messages and replies
+// An outbox stores them in the form in which they travel between nodes, so the same rules apply
+// when the fields of a message change.
 
 /// A message must fit into the outbox in its sender's row.
 constexpr std::size_t max_stored_message_bytes = std::size_t{4} << 20;
@@ -48,9 +50,7 @@ Option<Bytes> try_store_reply(void const* value, WireType const& type);
 /// Returns a name for the log, such as `AccountMsg.Deposit`.
 std::string text_of_message(StoredMessage const& message);
 
-class GrainActivation;
-
-// What the parts of a grain need to make calls and notices; see PostKind.
+// -- What the parts of a grain need to make calls and notices; see PostKind
 
 /// Returns the name of the error of a returned post, or an empty string. It never reveals a reply.
 std::string shown_error_of(StoredPost const& post);
@@ -74,6 +74,8 @@ void pass_receipt_to_workflow(GrainActivation const& grain, PostNumber post,
 bool workflow_has_ended(GrainActivation const& grain);
 /// Returns true if the grain is a workflow whose result was asked for while the node was starting.
 bool is_awaited_workflow(GrainActivation const& grain);
+
+// -- The stored replies to calls with a key
 
 /// Identifies a stored reply. No two callers of an exposed case share a key, and neither do they
 /// share one with the program.
@@ -149,8 +151,8 @@ struct StoredTombstones {
     }
 };
 
-// StoredReplies is the hidden field in which a grain remembers the calls with a key that it has
-// handled. It is committed together with the changes of those calls.
+/// StoredReplies is the hidden field in which a grain remembers the calls with a key that it has
+/// handled. It is committed together with the changes of those calls.
 struct StoredReplies {
     /// The tag of the hidden field. No field of a grain can have this name.
     static constexpr std::uint32_t tag = field_tag("@replies");

@@ -15,8 +15,12 @@
 
 namespace janus::detail {
 
+// -- Encoding few posts
+
 namespace {
 
+// Every write of a small state encodes all of its StoredPosts, which have dozens of tiny fields.
+// This encoder has a fixed buffer and keeps no unknown fields, so it is much faster for them.
 class SmallPostsWriter {
 public:
     template <class T> void operator&(boost::serialization::nvp<T> const& field)
@@ -142,6 +146,8 @@ Option<Bytes> try_encode_small(StoredPosts const& posts)
     const_cast<StoredPosts&>(posts).serialize(writer, 0u);
     return writer.result();
 }
+
+// -- The posts of an active grain
 
 namespace {
 
@@ -309,6 +315,8 @@ void PostState::prune_mark(GrainId const& sender, PostNumber clock)
     stored_.floor = std::max(stored_.floor, clock);
     is_changed_ = true;
 }
+
+// -- The posts in a row
 
 namespace {
 

@@ -27,11 +27,11 @@
 
 namespace janus::detail {
 
-// PostNumber is logical time. It has a type of its own, so that it cannot be mixed with wall time,
-// which is a Timestamp, or with monotonic time. Only the two conversions below relate it to the
-// wall clock.
+class GrainHost;
 
-/// A value of the sender's logical clock, which identifies a post among those of its sender.
+/// A value of the sender's logical clock, which identifies a post among those of its sender. It has
+/// a type of its own, so that it cannot be mixed with wall time or with monotonic time. Only the
+/// two conversions below relate it to the wall clock.
 enum class PostNumber : std::int64_t { none = 0, max = INT64_MAX };
 
 /// Returns the number as people see it.
@@ -59,8 +59,8 @@ constexpr Timestamp time_that_passes(PostNumber number)
     return Timestamp::from_microseconds(digits_of(number));
 }
 
-// AwaitedReport is the receiver's end of `PostReceipt::report`. The report wakes no cell, because
-// it is of use only at the receiver's next write. The receiver may therefore hibernate meanwhile.
+/// AwaitedReport is the receiver's end of `PostReceipt::report`. The report wakes no cell, because
+/// it is of use only at the receiver's next write. The receiver may therefore hibernate meanwhile.
 class AwaitedReport {
 public:
     AwaitedReport() = default;
@@ -107,8 +107,8 @@ private:
     ReplySlotOf<PostNumber>* slot_ = nullptr;
 };
 
-// TurnOutcome says how the handler of a stored message has ended. It is committed with the
-// handler's changes, so that a repetition of the message gets the same outcome.
+/// TurnOutcome says how the handler of a stored message has ended. It is committed with the
+/// handler's changes, so that a repetition of the message gets the same outcome.
 struct TurnOutcome {
     /// The handler has returned, and the sender wants no reply.
     struct Handled {
@@ -240,9 +240,9 @@ struct PostMark {
     }
 };
 
-// StoredPosts is the hidden field in which a grain keeps its outbox and remembers which posts it
-// has handled. The field is part of the grain's row, so it is committed together with the other
-// fields. docs/internals/posts.md describes the protocol.
+/// StoredPosts is the hidden field in which a grain keeps its outbox and remembers which posts it
+/// has handled. The field is part of the grain's row, so it is committed together with the other
+/// fields. docs/internals/posts.md describes the protocol.
 struct StoredPosts {
     /// The tag of the hidden field. No field of a grain can have this name.
     static constexpr std::uint32_t tag = field_tag("@posts");
@@ -284,18 +284,13 @@ struct StoredPosts {
     }
 };
 
-// Every write of a small state encodes all of its StoredPosts, which have dozens of tiny fields.
-// This encoder has a fixed buffer and keeps no unknown fields, so it is much faster for them.
-
 /// Returns what StateWriter would write as the body of this record. Returns null if the result
 /// would exceed about `large_value`, or if the posts hold a reply, an error or NewerFields. Any
 /// thread may call it.
 Option<Bytes> try_encode_small(StoredPosts const& posts);
 
-struct GrainType;
-
-// PostState holds the StoredPosts of an active grain. Every change goes through it, so that it
-// knows when a commit is needed and how large the outbox is. Only the grain's turns use it.
+/// PostState holds the StoredPosts of an active grain. Every change goes through it, so that it
+/// knows when a commit is needed and how large the outbox is. Only the grain's turns use it.
 class PostState final : public HiddenField {
 public:
     /// The field comes first in the row, because it often changes alone, and PostgreSQL does not
@@ -308,8 +303,8 @@ public:
     StoredPosts const& stored() const { return stored_; }
 
     bool is_bookkeeping() const override { return true; }
-    // A request alone must not change the encoding, because its atomic turn would take that for a
-    // change of its handler.
+    /// A request alone must not change the encoding, because its atomic turn would take that for a
+    /// change of its handler.
     bool is_empty() const override { return !is_changed_ && !is_in_row_; }
     bool is_changed() const override { return is_changed_; }
     bool has_pending_work() const override { return !stored_.outbox.is_empty(); }
@@ -320,7 +315,8 @@ public:
     void show(StateParts& parts) const override;
     void note_written() override;
     void roll_back(StateReader& written) override;
-    // Without its clock and its marks, the grain would take new posts for duplicates or vice versa.
+    /// Without its clock and its marks, the grain would take new posts for duplicates or vice
+    /// versa.
     void erase() override { is_changed_ = !is_empty(); }
 
     // -- As a sender
@@ -365,9 +361,7 @@ private:
     bool has_stored_outcome_ = false; // since this activation began, and not pruned since
 };
 
-class GrainHost;
-
-// Reads and changes the StoredPosts in the row of a grain without activating the grain.
+// -- The posts in the row of a grain, which these functions do not activate
 
 /// Returns the posts in a folded state, which are empty if it has none, or null if it is damaged.
 Option<StoredPosts> decode_posts(std::string_view state);

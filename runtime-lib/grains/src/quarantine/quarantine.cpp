@@ -21,6 +21,8 @@
 
 namespace janus::detail {
 
+// -- Attempts
+
 bool is_recovered(GrainContext const& grain, Timestamp due)
 {
     Quarantine const* const quarantine = grain.runtime().find<Quarantine>();
@@ -111,6 +113,8 @@ void Attempt::End::operator()(AttemptRequest* request) const
         runtime.end_pending();
     }
 }
+
+// -- Which attempts may run
 
 namespace {
 
@@ -411,6 +415,8 @@ void AttemptQueue::postpone()
     }
 }
 
+// -- The rounds that write the ledger
+
 namespace {
 
 // The clock that has dated a post may be ahead of this node's.
@@ -645,6 +651,8 @@ void note_stop_request(Runtime& runtime)
         quarantine->note_stop_request();
     }
 }
+
+// -- The attempt at an activation
 
 namespace {
 

@@ -44,8 +44,8 @@ bool is_recovered(GrainContext const& grain, Timestamp due);
 std::optional<LedgerEntry::State> listed_state(GrainContext const& grain, WorkKind kind,
                                                std::string_view name);
 
-// An Attempt is the permission to run work that may have ended an earlier process. It is the
-// interface of the quarantine for the parts of a grain. Only the actor that has made it uses it.
+/// An Attempt is the permission to run work that may have ended an earlier process. It is the
+/// interface of the quarantine for the parts of a grain. Only the actor that has made it uses it.
 class Attempt {
 public:
     /// Makes an empty attempt for work that needs no record. Its verdict is `run`.
@@ -96,9 +96,9 @@ struct AttemptRequest {
     bool has_begun = false; ///< The queue reads it only after the Attempt has ended.
 };
 
-// AttemptQueue decides which recovered work of one process may run, and what the ledger must say
-// before it does. It works in rounds: `plan`, a write of the ledger, and `confirm`. A round whose
-// write has failed is planned again. It is not thread-safe.
+/// AttemptQueue decides which recovered work of one process may run, and what the ledger must say
+/// before it does. It works in rounds: `plan`, a write of the ledger, and `confirm`. A round whose
+/// write has failed is planned again. It is not thread-safe.
 class AttemptQueue {
 public:
     struct Times {
@@ -142,8 +142,8 @@ private:
     std::list<AttemptRequest> ended_;    // the stored ledger may still list these
 };
 
-// Quarantine keeps the ledger in step with the attempts of one node, and reports quarantined work.
-// A simulated node has none unless a test adds it. Any thread may use it.
+/// Quarantine keeps the ledger in step with the attempts of one node, and reports quarantined work.
+/// A simulated node has none unless a test adds it. Any thread may use it.
 class Quarantine {
 public:
     explicit Quarantine(GrainHost& host);
@@ -198,9 +198,9 @@ void note_process_loss(Runtime& runtime);
 /// Calls `note_stop_request` if the node has a quarantine.
 void note_stop_request(Runtime& runtime);
 
-// The part of a grain that makes an Attempt for its activation, if recovered work is the only
-// reason for that. The attempt covers schema migration, `on_activate` and the hooks of an expiry.
-
+/// Returns the kind of the part that makes an Attempt for a grain's activation, if recovered work
+/// is the only reason for that. The attempt covers schema migration, `on_activate` and the hooks of
+/// an expiry.
 PartKind const& quarantine_kind();
 
 /// Empties `attempt`, and ends it once the commit of the present turn has begun. Encoding the state

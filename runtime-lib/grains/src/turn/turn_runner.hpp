@@ -7,7 +7,6 @@
 #include <variant>
 
 #include <janus/detail/message/reply_slot.hpp>
-#include <janus/detail/wire/wire_type.hpp>
 #include <janus/task.hpp>
 
 #include "commit/turn_rules.hpp"
@@ -24,32 +23,6 @@ struct TurnMessage {
     bool wants_reply = true;
     bool is_sender_stalled = false; ///< See `PostDelivery`.
 };
-
-// InjectedAsk puts a message at the front of a grain's mailbox, as a request whose reply the
-// runtime itself awaits. The grain then handles it like any other message. Only the grain's turns
-// use it.
-class InjectedAsk {
-public:
-    /// The grain must take the message before anything else looks at its mailbox.
-    InjectedAsk(Cell& cell, TurnMessage message);
-    InjectedAsk(InjectedAsk const&) = delete;
-    InjectedAsk& operator=(InjectedAsk const&) = delete;
-    ~InjectedAsk() { drop_owner(*slot_); }
-
-    /// Returns the outcome of a handler that has returned, which is the error `Unhandled` if no arm
-    /// has matched. Panics if a wanted reply is missing, or if that of a call cannot be stored.
-    TurnOutcome outcome() const;
-
-private:
-    void open_slot_for(Envelope& message);
-
-    ReplyWireType const* type_ = &reply_wire_type<void>;
-    ReplySlot* slot_ = nullptr;
-    bool const wants_reply_;
-};
-
-// Runs the turns that the parts of a grain offer, by the rules in commit/turn_rules.hpp. No other
-// file begins, undoes or ends an atomic turn. Only the turns of the grain's cell use it.
 
 struct TurnResult {
     TurnOutcome outcome;
