@@ -17,6 +17,8 @@
 
 namespace janus::detail {
 
+// -- SimEvents
+
 void SimEvents::mix(std::uint64_t value) noexcept
 {
     digest_ = (digest_ ^ value) * 0x9E3779B97F4A7C15U;
@@ -39,6 +41,8 @@ void SimEvents::turn(std::int64_t nanoseconds, std::size_t node, std::uint32_t a
     mix((std::uint64_t{node} << 32) + actor);
     mix(message_case);
 }
+
+// -- ReadyOrder
 
 namespace {
 
@@ -110,6 +114,8 @@ Cell& ReadyOrder::take()
     }
     return *first.cell;
 }
+
+// -- LockstepThread
 
 namespace {
 
@@ -194,6 +200,8 @@ void LockstepThread::await_resumption()
         throw LockstepThreadAbandoned{};
     }
 }
+
+// -- SimExecutor
 
 namespace {
 

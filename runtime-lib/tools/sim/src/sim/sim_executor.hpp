@@ -22,13 +22,15 @@
 
 namespace janus::detail {
 
-// SimEvents condenses a simulated run into a digest. Equal runs have equal digests in every build.
+class World;
+
+/// SimEvents condenses a simulated run into a digest. Equal runs have equal digests in every build.
 class SimEvents {
 public:
-    // Records a turn, and the case of the message that the turn receives, if any.
+    /// Records a turn, and the case of the message that the turn receives, if any.
     void turn(std::int64_t nanoseconds, std::size_t node, std::uint32_t actor,
               std::string_view message_case) noexcept;
-    // Records a line of the log or of the program's output.
+    /// Records a line of the log or of the program's output.
     void line(std::string_view text) noexcept { mix(text); }
 
     std::uint64_t digest() const noexcept { return digest_; }
@@ -42,11 +44,11 @@ private:
     std::uint64_t turns_ = 0;
 };
 
-// ReadyOrder chooses which ready actor runs next. Odd seeds choose uniformly. Even seeds run the
-// actor with the highest random priority and lower the running actor's priority at a few points,
-// which finds schedules that a uniform choice rarely produces. Priorities are redrawn periodically
-// so that no actor starves. The order depends only on the seed and on the actors' numbers, never on
-// addresses. Seed 0 runs actors in the order in which they became ready.
+/// ReadyOrder chooses which ready actor runs next. Odd seeds choose uniformly. Even seeds run the
+/// actor with the highest random priority and lower the running actor's priority at a few points,
+/// which finds schedules that a uniform choice rarely produces. Priorities are redrawn periodically
+/// so that no actor starves. The order depends only on the seed and on the actors' numbers, never
+/// on addresses. Seed 0 runs actors in the order in which they became ready.
 class ReadyOrder {
 public:
     explicit ReadyOrder(std::uint64_t seed);
@@ -54,7 +56,7 @@ public:
     bool is_empty() const noexcept { return ready_.empty(); }
     void add(Cell& cell, std::size_t node = 0);
     Cell& take();
-    // Removes and returns all ready cells of one node.
+    /// Removes and returns all ready cells of one node.
     std::vector<Cell*> remove(std::size_t node);
 
 private:
@@ -82,9 +84,9 @@ private:
     std::vector<Entry> ready_;  // a heap if `by_priority_` is set
 };
 
-// A LockstepThread lets code that blocks its thread, such as `Node::stop`, run beside a simulation.
-// The code gets a thread of its own, but that thread and the simulator's never run at the same
-// time, so the run stays deterministic.
+/// A LockstepThread lets code that blocks its thread, such as `Node::stop`, run beside a
+/// simulation. The code gets a thread of its own, but that thread and the simulator's never run at
+/// the same time, so the run stays deterministic.
 class LockstepThread {
 public:
     /// The function begins to run at the first `try_finish`.
@@ -118,25 +120,23 @@ private:
     pthread_t const thread_;
 };
 
-class World;
-
 struct SimLimits {
-    // The program is asked to end after this time
+    /// The program is asked to end after this time
     std::int64_t milliseconds = INT64_MAX / 1'000'000;
     std::uint64_t turns = UINT64_MAX; // the executor panics after this many turns
 };
 
-// Returns whether the cell is a peer or the scan for reminders, which run even in an idle program.
+/// Returns whether the cell is a peer or the scan for reminders, which run even in an idle program.
 bool is_housekeeping(Cell const& cell) noexcept;
 
-// SimExecutor runs the nodes of a simulated world on one thread in virtual time, in an order that
-// the seed determines, and injects rare but legal events. Time advances when nothing can run. With
-// several nodes it sometimes also advances between turns, so that messages can arrive while actors
-// are busy.
+/// SimExecutor runs the nodes of a simulated world on one thread in virtual time, in an order that
+/// the seed determines, and injects rare but legal events. Time advances when nothing can run. With
+/// several nodes it sometimes also advances between turns, so that messages can arrive while actors
+/// are busy.
 class SimExecutor final : public Executor {
 public:
-    // With seed 0, actors run whole turns in the order in which they became ready. Each turn is
-    // recorded in `events`. The clock and `events` must outlive the executor.
+    /// With seed 0, actors run whole turns in the order in which they became ready. Each turn is
+    /// recorded in `events`. The clock and `events` must outlive the executor.
     explicit SimExecutor(ManualClock& clock, std::uint64_t seed = 0, FaultKinds const& faults = {},
                          SimLimits limits = {}, SimEvents* events = nullptr);
 
@@ -145,32 +145,32 @@ public:
     bool others_are_idle(Scheduler const& asking) noexcept override;
 
     Timeline& timeline() noexcept { return timeline_; }
-    // Assigns the next node number. A node that was not added gets its number when it first has
-    // something to run.
+    /// Assigns the next node number. A node that was not added gets its number when it first has
+    /// something to run.
     void add(Runtime& runtime) { node_of(&runtime); }
-    // A frozen node runs no turns, while time passes and messages arrive for it.
+    /// A frozen node runs no turns, while time passes and messages arrive for it.
     void freeze(std::size_t node);
     void thaw(std::size_t node);
-    // Returns whether no node, frozen or not, has anything to run.
+    /// Returns whether no node, frozen or not, has anything to run.
     bool is_quiet() const noexcept;
-    // Runs `call` once, as soon as `is_quiet()` is true.
+    /// Runs `call` once, as soon as `is_quiet()` is true.
     void when_quiet(std::function<void()> call) { when_quiet_ = std::move(call); }
-    // Sets the observer for nodes that have none of their own. It must outlive the executor.
+    /// Sets the observer for nodes that have none of their own. It must outlive the executor.
     void observe_with(Observer& observer) { observer_ = &observer; }
     void before_each_turn(std::function<void(Cell&)> call) { before_turn_ = std::move(call); }
     void after_each_turn(std::function<void()> call) { after_turn_ = std::move(call); }
-    // A cell for which `is_halted` returns true before a turn never runs again.
+    /// A cell for which `is_halted` returns true before a turn never runs again.
     void halt_if(std::function<bool(Cell&)> is_halted) { is_halted_ = std::move(is_halted); }
-    // Discards everything that a crashed node was about to run.
+    /// Discards everything that a crashed node was about to run.
     void forget(Runtime const* runtime);
-    // Returns whether the time limit expired while no actor was waiting in `cluster::run()`.
+    /// Returns whether the time limit expired while no actor was waiting in `cluster::run()`.
     bool was_cut_off() const noexcept { return cut_off_; }
     SimLimits const& limits() const noexcept { return limits_; }
-    // Returns when a cell last ran that does more than housekeeping.
+    /// Returns when a cell last ran that does more than housekeeping.
     Duration last_program_turn() const noexcept { return last_program_turn_; }
 
     World* world = nullptr; // the owner of this executor, if it belongs to a world
-    // Rebalancing multiplies all loads by this, so that a test gets a high load from few turns.
+    /// Rebalancing multiplies all loads by this, so that a test gets a high load from few turns.
     std::uint32_t load_factor = 1;
 
 private:

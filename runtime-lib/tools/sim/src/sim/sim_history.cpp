@@ -18,6 +18,8 @@
 
 namespace janus::detail {
 
+// -- Messages as text
+
 namespace {
 
 // Keeps an event on one or two lines, and bounds the recursion into a deeply nested message.
@@ -226,6 +228,8 @@ std::string describe_value(void const* value, WireType const& type)
     write_any_value(text, value, type);
     return shorten_value_text(std::move(text));
 }
+
+// -- The history
 
 namespace {
 

@@ -1,6 +1,6 @@
 #pragma once
-// Records what the program's own actors and grains do in a simulated world, as text for the report
-// of a failure.
+// Observes what the program's own actors and grains do in a simulated world, and records it as text
+// for the report of a failure.
 
 #include <deque>
 #include <string>
@@ -17,9 +17,10 @@ namespace janus::detail {
 
 class GrainActivation;
 struct Cell;
+struct WireType;
 
-// A ProgramListener is notified of what the program's own actors and grains do in a simulated
-// world. Its methods are called in the turn of the actor concerned, and must not affect the run.
+/// A ProgramListener is notified of what the program's own actors and grains do in a simulated
+/// world. Its methods are called in the turn of the actor concerned, and must not affect the run.
 class ProgramListener {
 public:
     virtual void on_message(Cell& receiver, Envelope const& envelope) = 0;
@@ -33,8 +34,6 @@ protected:
     ~ProgramListener() = default;
 };
 
-// Attaches a SendObserver to a simulated node.
-
 /// Lets `observer` see the sends of the node's next turns. That requires the node to be tracing, so
 /// it gets a recorder. That recorder is closed, so that HTTP messages show no sign of it.
 inline void observe_sends(Runtime& node, SendObserver& observer)
@@ -47,19 +46,16 @@ inline void observe_sends(Runtime& node, SendObserver& observer)
     node.slots.set<SendObserver>(&observer);
 }
 
-struct WireType;
-
-// Shows a message with its fields. It works from the description that the message has for the wire,
-// so that programs contain no extra code for the simulator's reports.
-
 /// Returns a text such as `WalletMsg.Deposit { id: "a", amount: 10 }`. A long text is cut short,
 /// and a message that has no wire description is shown without its fields. Call it in a turn.
+/// It works from that description, so that programs contain no extra code for these reports.
 std::string describe_message(Envelope const& envelope);
 /// Does the same for any value.
 std::string describe_value(void const* value, WireType const& type);
 
-// SimHistory keeps the most recent events of a simulated program as text, for the report of a
-// failure. It leaves out the runtime's own work, such as heartbeats and the forwarding of messages.
+/// SimHistory keeps the most recent events of a simulated program as text, for the report of a
+/// failure. It leaves out the runtime's own work, such as heartbeats and the forwarding of
+/// messages.
 class SimHistory final : public ProgramListener {
 public:
     explicit SimHistory(ManualClock& clock) : clock_(clock) {}

@@ -25,39 +25,39 @@ public:
     SimNetwork(SimNetwork const&) = delete;
     SimNetwork& operator=(SimNetwork const&) = delete;
 
-    // Returns the network as the given node sees it. A crashed node's number is never reused.
+    /// Returns the network as the given node sees it. A crashed node's number is never reused.
     std::unique_ptr<Net> open(std::size_t node);
 
-    // Cuts the link in one direction. A connection that has waited ten seconds for the link fails,
-    // and even its close is lost, so that the other end learns of it only by writing.
+    /// Cuts the link in one direction. A connection that has waited ten seconds for the link fails,
+    /// and even its close is lost, so that the other end learns of it only by writing.
     void cut(std::size_t from, std::size_t to, Duration time = until_healed)
     {
         cut_.add({from, to}, time);
     }
-    // Resets the connections that `from` has opened to `to`, and refuses new ones, as a firewall or
-    // a dead proxy would. Connections that `to` opens are not affected.
+    /// Resets the connections that `from` has opened to `to`, and refuses new ones, as a firewall
+    /// or a dead proxy would. Connections that `to` opens are not affected.
     void refuse(std::size_t from, std::size_t to, Duration time = until_healed);
     bool has_cuts() const noexcept { return !cut_.empty() || !refused_.empty(); }
-    // Returns whether `from` could now open a connection to `to` and use it in both directions.
+    /// Returns whether `from` could now open a connection to `to` and use it in both directions.
     bool connects(std::size_t from, std::size_t to) const
     {
         return passes(from, to) && passes(to, from) && !refused_.contains({from, to});
     }
-    // Returns how often a fault has begun or ended.
+    /// Returns how often a fault has begun or ended.
     std::uint64_t changes() const noexcept { return cut_.changes() + refused_.changes() + resets_; }
-    // Ends all cuts and refusals.
+    /// Ends all cuts and refusals.
     void heal();
-    // Resets all streams. Bytes in transit are lost.
+    /// Resets all streams. Bytes in transit are lost.
     void reset();
-    // Disconnects a node. The other ends see their streams close, unless `is_silent` simulates the
-    // loss of the whole machine.
+    /// Disconnects a node. The other ends see their streams close, unless `is_silent` simulates the
+    /// loss of the whole machine.
     void close(std::size_t node, bool is_silent);
-    // These make an occasional write take half a second, or reset its connection.
+    /// These make an occasional write take half a second, or reset its connection.
     bool stalls = false;
     bool hangs_up = false;
-    // Makes readers see the end of each stream twice.
+    /// Makes readers see the end of each stream twice.
     bool doubles_ends = false;
-    // Returns the number of open streams; each connection has two.
+    /// Returns the number of open streams; each connection has two.
     std::size_t open_streams() const noexcept { return open_streams_; }
     std::uint64_t written_bytes() const noexcept { return written_bytes_; }
 

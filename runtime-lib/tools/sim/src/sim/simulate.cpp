@@ -24,53 +24,41 @@
 
 namespace janus::detail {
 
-// Runs a program's jobs with one seed, each in a simulated world of its own.
+// -- One run: the jobs with one seed, each in a simulated world of its own
 
-/// Describes one run of a program's jobs.
+namespace {
+
+// Describes one run of a program's jobs.
 struct SimRun {
     enum class Detail {
-        none,    ///< only finds out whether the run fails
-        history, ///< also describes the events before a failure
-        output,  ///< also shows the program's output and log
+        none,    // only finds out whether the run fails
+        history, // also describes the events before a failure
+        output,  // also shows the program's output and log
     };
 
     SimSettings const* settings = nullptr;
     Options const* options = nullptr;
     std::vector<ProgramJob> jobs;
     std::uint64_t seed = 0;
-    std::optional<FaultPlan> plan; ///< if empty, the seed chooses from `settings->faults`
+    std::optional<FaultPlan> plan; // if empty, the seed chooses from `settings->faults`
     Detail detail = Detail::none;
 };
 
 struct SimFailure {
-    std::size_t job = 0; ///< an index into `SimRun::jobs`
+    std::size_t job = 0; // an index into `SimRun::jobs`
     std::string text;
     std::string place;
-    FaultPlan plan;      ///< the faults of the failed job
-    std::string details; ///< lines that list the faults and the last events
+    FaultPlan plan;      // the faults of the failed job
+    std::string details; // lines that list the faults and the last events
 };
 
 struct SimOutcome {
     std::uint64_t digest = 0;
     std::uint64_t turns = 0;
     std::optional<SimFailure> failure;
-    /// Says why the process ended without a result, and is empty if it has one.
+    // Says why the process ended without a result, and is empty if it has one.
     std::string abnormal_end;
 };
-
-/// Runs the jobs on this thread until one fails. After a failure the process must exit without
-/// running destructors, because the failed world cannot be shut down.
-SimOutcome run_in_this_process(SimRun const& run);
-
-/// Runs the jobs in a child process, so that no state is left over for the next run.
-SimOutcome run_in_child_process(SimRun const& run);
-
-/// Plans the faults of the `armed` kinds for one job. The job is rehearsed without scheduled faults
-/// in a child process, so that most faults can be placed where the program is busy.
-FaultPlan plan_for_job(SimRun const& run, ProgramJob const& job, FaultKinds const& armed,
-                       std::uint64_t schedule_seed);
-
-namespace {
 
 // These limits end a run that spins without letting virtual time pass. Both grow with `--time`.
 constexpr std::uint64_t default_max_turns = 50'000'000;
@@ -333,8 +321,8 @@ SimOutcome decode_outcome(std::string const& text)
     return outcome;
 }
 
-} // namespace
-
+// Plans the faults of the `armed` kinds for one job. The job is rehearsed without scheduled faults
+// in a child process, so that most faults can be placed where the program is busy.
 FaultPlan plan_for_job(SimRun const& run, ProgramJob const& job, FaultKinds const& armed,
                        std::uint64_t schedule_seed)
 {
@@ -355,6 +343,8 @@ FaultPlan plan_for_job(SimRun const& run, ProgramJob const& job, FaultKinds cons
     return result.value ? FaultPlan::parse(*result.value).value() : unscheduled;
 }
 
+// Runs the jobs on this thread until one fails. After a failure the process must exit without
+// running destructors, because the failed world cannot be shut down.
 SimOutcome run_in_this_process(SimRun const& run)
 {
     FaultKinds const armed = FaultKinds::named(run.settings->faults).chosen_by(run.seed);
@@ -375,6 +365,7 @@ SimOutcome run_in_this_process(SimRun const& run)
     return outcome;
 }
 
+// Runs the jobs in a child process, so that no state is left over for the next run.
 SimOutcome run_in_child_process(SimRun const& run)
 {
     ForkedResult const result = run_forked([&] { return encode_outcome(run_in_this_process(run)); },
@@ -390,7 +381,7 @@ SimOutcome run_in_child_process(SimRun const& run)
     return outcome;
 }
 
-namespace {
+// -- All seeds, and the report of a failure
 
 // Shrinking stops after this many turns in all, so that a long test is not repeated for hours. Each
 // run counts as at least `min_turns_per_trial`, which allows 500 runs of a short test.

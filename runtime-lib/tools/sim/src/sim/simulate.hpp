@@ -28,16 +28,16 @@ struct SimSettings {
     std::string inject; // a FaultPlan, which replaces `faults` unless it is empty
     Duration time = default_sim_time;
     std::string filter; // has selected the tests, and is repeated in the command of a report
-    // The files given to janusc, for the command that reproduces a failure. The string is empty
-    // for a project, and absent if janusc did not start the program.
+    /// The files given to janusc, for the command that reproduces a failure. The string is empty
+    /// for a project, and absent if janusc did not start the program.
     std::optional<std::string> repeat_as;
     std::vector<std::string> setting_flags; // the program's settings, for that command too
-    // The socket over which a rehearsal requests its steps, which replace the seeds.
+    /// The socket over which a rehearsal requests its steps, which replace the seeds.
     std::optional<int> rehearsal_step;
 };
 
-// Returns the exit code: 0 if all seeds passed, 1 if one failed, and 2 if the program calls
-// functions that cannot be simulated.
+/// Returns the exit code: 0 if all seeds passed, 1 if one failed, and 2 if the program calls
+/// functions that cannot be simulated.
 int simulate(SimSettings const& settings, Options const& options,
              std::vector<ProgramJob> const& jobs);
 

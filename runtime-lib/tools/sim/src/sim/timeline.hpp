@@ -15,7 +15,7 @@
 
 namespace janus::detail {
 
-// ManualClock is a virtual clock that advances only when it is told to. It is not thread-safe.
+/// ManualClock is a virtual clock that advances only when it is told to.
 class ManualClock final : public Clock {
 public:
     std::int64_t boot_nanoseconds() noexcept override { return now_; }
@@ -24,13 +24,13 @@ public:
     {
         now_ = nanoseconds > now_ ? nanoseconds : now_;
     }
-    // Advances the clock by a time that does not pass for the cluster; see IdleSkipper.
+    /// Advances the clock by a time that does not pass for the cluster; see IdleSkipper.
     void skip(std::int64_t nanoseconds) noexcept
     {
         now_ += nanoseconds;
         skipped_ += nanoseconds;
     }
-    // Returns the boot time without all skipped time.
+    /// Returns the boot time without all skipped time.
     std::int64_t unskipped_nanoseconds() const noexcept { return now_ - skipped_; }
 
 private:
@@ -39,8 +39,8 @@ private:
     std::int64_t skipped_ = 0;
 };
 
-// Timeline runs scheduled calls in the order of their virtual time. Each call belongs to the node
-// on which it happens, or to no node. The calls of a crashed node are discarded.
+/// Timeline runs scheduled calls in the order of their virtual time. Each call belongs to the node
+/// on which it happens, or to no node. The calls of a crashed node are discarded.
 class Timeline {
 public:
     static constexpr std::size_t no_node = SIZE_MAX;
@@ -72,7 +72,7 @@ public:
             }
         }
     }
-    // Holds back the node's calls until `thaw`, after which they run before all other calls.
+    /// Holds back the node's calls until `thaw`, after which they run before all other calls.
     void freeze(std::size_t node) { frozen_[node]; }
     void thaw(std::size_t node)
     {
@@ -83,19 +83,19 @@ public:
         }
     }
     std::size_t size() const noexcept { return calls_.size(); }
-    // Returns the time of the next call, or INT64_MAX if there is none.
+    /// Returns the time of the next call, or INT64_MAX if there is none.
     std::int64_t next() const noexcept
     {
         return calls_.empty() ? INT64_MAX : calls_.begin()->first;
     }
-    // Returns the time of the next call of the fault schedule, or INT64_MAX if there is none.
+    /// Returns the time of the next call of the fault schedule, or INT64_MAX if there is none.
     std::int64_t next_fault() const noexcept
     {
         auto const found = std::ranges::find_if(
             calls_, [](auto const& call) { return call.second.node == fault_schedule; });
         return found == calls_.end() ? INT64_MAX : found->first;
     }
-    // Advances the clock, and postpones all calls except the faults by the same time.
+    /// Advances the clock, and postpones all calls except the faults by the same time.
     void skip(Duration time)
     {
         clock_.skip(time.nanoseconds());
@@ -128,12 +128,11 @@ private:
     std::map<std::size_t, std::vector<Entry>> frozen_;
 };
 
-// ExpiringSet holds the victims of one kind of fault, each until its fault ends. When two faults
-// overlap, the victim stays in the set until the later one has ended.
-
 /// The length of a fault that does not end by itself.
 inline constexpr Duration until_healed = days(10'000);
 
+/// ExpiringSet holds the victims of one kind of fault, each until its fault ends. When two faults
+/// overlap, the victim stays in the set until the later one has ended.
 template <class Victim> class ExpiringSet {
 public:
     /// `removed` is called after a victim has left the set.

@@ -466,6 +466,8 @@ int World::exit_code()
                : 0;
 }
 
+// -- Skipping idle time
+
 namespace {
 
 // This is not a round number, so that the checks do not always coincide with the nodes' own timers.

@@ -77,7 +77,7 @@ public:
     void supervisor_event(Cell& cell, TraceEvent const& event, bool is_grain) override;
     void resets_start_limit(Cell& cell, std::string_view child, std::int64_t limit) override;
 
-    // These are public because World also reports events to them.
+    /// These are public because World also reports events to them.
     OrderCheck order;
     CommitCheck commits;
     BackpressureCheck backpressure;

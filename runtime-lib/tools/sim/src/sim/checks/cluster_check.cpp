@@ -18,6 +18,8 @@
 
 namespace janus::detail {
 
+// -- Nodes that cannot reach a shard
+
 namespace {
 
 // The members compare their reports within 8 s, and the last two proofs can each take 10 s to time
@@ -86,26 +88,9 @@ bool ReachCheck::owns_row(std::size_t node, std::size_t shard) const
            });
 }
 
-class Peers;
-
-// Invariants of the live nodes in a simulated world, which hold for any program. Each function
-// describes the first violation that it finds, or returns an empty string. Call them only while no
-// node has anything to run.
-
-// Checks that no node has received a damaged frame or a second reply, that both nodes of each pair
-// know the same calls and monitors, that nothing is kept for a lost node, and that every monitor of
-// a remote actor can still fire.
-std::string violated_invariant(std::span<Peers* const> nodes);
-
-// Checks that no frames, monitors or links are left. Call it after all actors have ended and all
-// bytes have arrived.
-std::string leak_after_stop(std::span<Peers* const> nodes);
-// Checks that a node with a lease owns the row of every grain that it hosts.
-std::string misplaced_grain(Placement& node, std::map<StoreKey, StoreRow> const& rows);
-// Checks that none of the node's grains is in `served`, and adds them to that set.
-std::string duplicate_activation(std::set<StoreKey>& served, Placement& node);
-// Checks that no grain is still being migrated or looked up.
-std::string unsettled_route(Runtime& node);
+// -- The invariants of the live nodes, which hold for any program
+// Each function describes the first violation that it finds, or returns an empty string. Call them
+// only while no node has anything to run.
 
 namespace {
 
@@ -230,8 +215,9 @@ std::string on_node(Peers const& node, std::string const& violation)
     return fmt::format("node {}: {}", node.self(), violation);
 }
 
-} // namespace
-
+// Checks that no node has received a damaged frame or a second reply, that both nodes of each pair
+// know the same calls and monitors, that nothing is kept for a lost node, and that every monitor of
+// a remote actor can still fire.
 std::string violated_invariant(std::span<Peers* const> nodes)
 {
     for (Peers* const node : nodes) {
@@ -245,6 +231,7 @@ std::string violated_invariant(std::span<Peers* const> nodes)
     return {};
 }
 
+// Checks that a node with a lease owns the row of every grain that it hosts.
 std::string misplaced_grain(Placement& node, std::map<StoreKey, StoreRow> const& rows)
 {
     for (auto const& [key, text] : hosted_grains(node)) {
@@ -256,6 +243,7 @@ std::string misplaced_grain(Placement& node, std::map<StoreKey, StoreRow> const&
     return {};
 }
 
+// Checks that none of the node's grains is in `served`, and adds them to that set.
 std::string duplicate_activation(std::set<StoreKey>& served, Placement& node)
 {
     for (auto const& [key, text] : hosted_grains(node)) {
@@ -266,6 +254,7 @@ std::string duplicate_activation(std::set<StoreKey>& served, Placement& node)
     return {};
 }
 
+// Checks that no grain is still being migrated or looked up.
 std::string unsettled_route(Runtime& node)
 {
     std::string found;
@@ -279,6 +268,8 @@ std::string unsettled_route(Runtime& node)
     return found;
 }
 
+// Checks that no frames, monitors or links are left. Call it after all actors have ended and all
+// bytes have arrived.
 std::string leak_after_stop(std::span<Peers* const> nodes)
 {
     for (Peers* const node : nodes) {
@@ -294,7 +285,7 @@ std::string leak_after_stop(std::span<Peers* const> nodes)
     return {};
 }
 
-namespace {
+// -- When the checks run
 
 struct Question {
     std::string grain;

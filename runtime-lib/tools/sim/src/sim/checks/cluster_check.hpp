@@ -9,10 +9,11 @@
 
 namespace janus::detail {
 
+class Peers;
 class World;
 
-// ReachCheck verifies that a node which cannot reach a shard of the store gets none of its rows,
-// gives up those that it has, and is not ready while another node reaches all shards.
+/// ReachCheck verifies that a node which cannot reach a shard of the store gets none of its rows,
+/// gives up those that it has, and is not ready while another node reaches all shards.
 class ReachCheck {
 public:
     ReachCheck(World& world, Verdict& verdict) : world_(world), verdict_(verdict) {}
@@ -30,10 +31,8 @@ private:
     std::map<std::pair<std::size_t, std::size_t>, std::int64_t> outdone_since_;
 };
 
-class Peers;
-
-// ClusterCheck owns all checks of a simulated world, and runs those that compare the nodes with
-// each other and with the store.
+/// ClusterCheck owns all checks of a simulated world, and runs those that compare the nodes with
+/// each other and with the store.
 class ClusterCheck {
 public:
     /// The constructor does not use `world`, which may still be under construction.

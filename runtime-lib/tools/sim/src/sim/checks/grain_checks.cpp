@@ -12,6 +12,8 @@
 
 namespace janus::detail {
 
+// -- Activations
+
 // A node that has lost the row may still activate the grain, but it then supersedes no other node.
 void ActivationCheck::wakes(GrainActivation& grain)
 {
@@ -42,6 +44,8 @@ void ActivationCheck::takes(GrainActivation& grain)
         verdict_.record_violation(name + " replies although a later activation has started");
     }));
 }
+
+// -- Commits
 
 void CommitCheck::mark(GrainActivation& grain, std::shared_ptr<Writes> const& writes)
 {
@@ -84,6 +88,8 @@ void CommitCheck::stored(std::uint64_t write_id)
         open_.erase(writes->open.extract(++writes->stored).mapped());
     }
 }
+
+// -- Sessions
 
 bool SessionCheck::History::includes(std::string_view bytes, std::uint64_t change) const
 {
@@ -194,6 +200,8 @@ void SessionCheck::stored(StoreWrite const& write)
         history.backup = location->backup;
     }
 }
+
+// -- Progress
 
 namespace {
 

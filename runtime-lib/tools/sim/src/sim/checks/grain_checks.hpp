@@ -20,11 +20,11 @@
 
 namespace janus::detail {
 
-class ModelStore;
+class World;
 
-// ActivationCheck verifies that a superseded activation stays silent. Once a grain has been
-// activated on the node that owns its row, no turn that begins in an earlier activation may release
-// a reply or a message.
+/// ActivationCheck verifies that a superseded activation stays silent. Once a grain has been
+/// activated on the node that owns its row, no turn that begins in an earlier activation may
+/// release a reply or a message.
 class ActivationCheck {
 public:
     explicit ActivationCheck(Verdict& verdict) : verdict_(verdict) {}
@@ -41,9 +41,9 @@ private:
     std::map<StoreKey, std::map<Runtime const*, bool>> is_superseded_;
 };
 
-// CommitCheck verifies that a grain's held effects are not released before the store has
-// everything that the grain had written by then. It adds a marker to the held effects, which is
-// released or dropped together with them.
+/// CommitCheck verifies that a grain's held effects are not released before the store has
+/// everything that the grain had written by then. It adds a marker to the held effects, which is
+/// released or dropped together with them.
 class CommitCheck {
 public:
     explicit CommitCheck(Verdict& verdict) : verdict_(verdict) {}
@@ -51,7 +51,7 @@ public:
     void wakes(GrainActivation& grain) { grains_.erase(key_of(grain)); }
     void takes(GrainActivation& grain);
     void writes(GrainActivation& grain, std::uint64_t write_id);
-    // The store calls this when a write is durable, including the earlier writes merged into it.
+    /// The store calls this when a write is durable, including the earlier writes merged into it.
     void stored(std::uint64_t write_id);
 
 private:
@@ -81,12 +81,10 @@ private:
     std::unordered_map<std::uint64_t, Write> open_; // by id
 };
 
-class World;
-
-// SessionCheck verifies that a change to a session is in the copies that the row names before the
-// turn's effects are released, that each activation finds the last such change, and that a session
-// starts again only if it has expired or all nodes with a copy are gone. It is suspended after an
-// asynchronous failover, because the row may then name former copies.
+/// SessionCheck verifies that a change to a session is in the copies that the row names before the
+/// turn's effects are released, that each activation finds the last such change, and that a session
+/// starts again only if it has expired or all nodes with a copy are gone. It is suspended after an
+/// asynchronous failover, because the row may then name former copies.
 class SessionCheck {
 public:
     explicit SessionCheck(Verdict& verdict) : verdict_(verdict) {}
@@ -121,19 +119,19 @@ private:
     std::map<std::string, History> histories_;
 };
 
-// ProgressCheck verifies that a grain that is not busy receives the messages that
-// wait for it on any node, even while it migrates, and receives its reminders, but never early.
-// Time that the grain spends in its handlers depends on the program and does not count. A fault of
-// a shard excuses only the grains of that shard.
+/// ProgressCheck verifies that a grain that is not busy receives the messages that
+/// wait for it on any node, even while it migrates, and receives its reminders, but never early.
+/// Time that the grain spends in its handlers depends on the program and does not count. A fault of
+/// a shard excuses only the grains of that shard.
 class ProgressCheck {
 public:
     explicit ProgressCheck(Verdict& verdict) : verdict_(verdict) {}
 
     void wakes(GrainActivation const& grain);
-    // It is also called for a message that is refused.
+    /// It is also called for a message that is refused.
     void ends_wait_of_message(GrainActivation const& grain);
     void reminds(GrainActivation const& grain, std::int64_t due);
-    // Call it about once a second, between turns.
+    /// Call it about once a second, between turns.
     void check(std::span<Runtime* const> nodes, std::map<StoreKey, StoreRow> const& rows,
                MembershipView const& membership, ModelShards const& shards);
 
@@ -151,8 +149,8 @@ private:
     Waits reminders_;
 };
 
-// TimeCheck compares what the nodes do with the true time, which none of them can read once clocks
-// have jumped. ProgressCheck does the same for reminders.
+/// TimeCheck compares what the nodes do with the true time, which none of them can read once clocks
+/// have jumped. ProgressCheck does the same for reminders.
 class TimeCheck {
 public:
     explicit TimeCheck(Verdict& verdict) : verdict_(verdict) {}

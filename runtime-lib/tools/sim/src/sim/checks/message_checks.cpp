@@ -18,6 +18,8 @@
 
 namespace janus::detail {
 
+// -- Order
+
 namespace {
 
 // Returns a name for the receiver that is the same on all nodes.
@@ -99,6 +101,8 @@ void OrderCheck::forget_taken()
     }
 }
 
+// -- Backpressure
+
 void BackpressureCheck::arrives(Crossing const& message, std::int64_t left)
 {
     constexpr std::int64_t time_to_hear = 3'000; // allows for a slow network and reconnects
@@ -135,6 +139,8 @@ void BackpressureCheck::forget(Runtime const& node)
 {
     std::erase_if(overfull_, [&](Overfull const& one) { return one.grain.cell->runtime == &node; });
 }
+
+// -- Monitors
 
 void MonitorCheck::before_turn(Cell& cell)
 {
@@ -210,6 +216,8 @@ void MonitorCheck::forget(Runtime const& node)
     std::erase_if(missing_, is_of_node);
 }
 
+// -- Execution
+
 namespace {
 
 // Encoding a growing state before every request would take quadratic time.
@@ -275,6 +283,8 @@ void ExecutionCheck::denies(Cell& cell, ReplySlot const& request)
             has_changed ? "it has changed its state" : "one of its own asks was handled"));
     }
 }
+
+// -- Groups
 
 std::uint64_t GroupCheck::home_forwards(Runtime const& node, std::string_view group)
 {

@@ -18,26 +18,26 @@
 
 namespace janus::detail {
 
-// OrderCheck verifies that the messages from one node to one receiver are handled in order,
-// and none twice. A message gets a serial number when it is first seen, and keeps it across any
-// number of nodes. Frames do not carry the number, so an arriving message is recognized by a hash
-// of its bytes.
+/// OrderCheck verifies that the messages from one node to one receiver are handled in order,
+/// and none twice. A message gets a serial number when it is first seen, and keeps it across any
+/// number of nodes. Frames do not carry the number, so an arriving message is recognized by a hash
+/// of its bytes.
 class OrderCheck {
 public:
     explicit OrderCheck(Verdict& verdict) : verdict_(verdict) {}
 
-    // Returns the serial number of the message, or 0 if it may overtake others.
+    /// Returns the serial number of the message, or 0 if it may overtake others.
     std::uint64_t departs(Crossing const& message);
-    // Returns when the message was sent, or nothing if no simulated node has sent it.
+    /// Returns when the message was sent, or nothing if no simulated node has sent it.
     std::optional<std::int64_t> arrives(Crossing const& message);
-    // Call it after the message has arrived.
+    /// Call it after the message has arrived.
     std::uint64_t serial_of(Envelope const& envelope) const { return stamps_.at(&envelope).serial; }
     void overtakes(Envelope const& envelope) { stamps_[&envelope] = {}; }
     void takes(Cell& cell, Envelope const& envelope);
-    // It is also called for the messages of a node that crashes.
+    /// It is also called for the messages of a node that crashes.
     void drops(Envelope const& envelope) { stamps_.erase(&envelope); }
-    // Forgets which messages were handled. A failover may undo those turns, and revive a host that
-    // still holds older messages.
+    /// Forgets which messages were handled. A failover may undo those turns, and revive a host that
+    /// still holds older messages.
     void forget_taken();
 
 private:
@@ -63,18 +63,18 @@ private:
     std::map<std::tuple<NodeId, NodeId, std::string>, std::list<InFlight>> in_flight_;
 };
 
-// BackpressureCheck verifies that a node that has overfilled a grain's mailbox stops
-// sending to it once it has had time to be notified. Only grains are checked. The senders of a
-// plain actor may be unable to wait, whereas a grain's messages can always stay on the sending
-// node.
+/// BackpressureCheck verifies that a node that has overfilled a grain's mailbox stops
+/// sending to it once it has had time to be notified. Only grains are checked. The senders of a
+/// plain actor may be unable to wait, whereas a grain's messages can always stay on the sending
+/// node.
 class BackpressureCheck {
 public:
     explicit BackpressureCheck(Verdict& verdict) : verdict_(verdict) {}
 
-    // Call it before the message is put into the mailbox. `left` is when the message was sent.
+    /// Call it before the message is put into the mailbox. `left` is when the message was sent.
     void arrives(Crossing const& message, std::int64_t left);
-    // Call it after each turn, because even a moment of free capacity allows the senders to
-    // continue.
+    /// Call it after each turn, because even a moment of free capacity allows the senders to
+    /// continue.
     void drop_recovered_mailboxes();
     void forget(Runtime const& node);
 
@@ -89,9 +89,9 @@ private:
     std::vector<Overfull> overfull_;
 };
 
-// MonitorCheck verifies that a send to a grain is either handled, or fires the monitors that its
-// node had on the grain. It follows the envelopes themselves, so it also notices a loss that the
-// runtime does not report.
+/// MonitorCheck verifies that a send to a grain is either handled, or fires the monitors that its
+/// node had on the grain. It follows the envelopes themselves, so it also notices a loss that the
+/// runtime does not report.
 class MonitorCheck {
 public:
     explicit MonitorCheck(Verdict& verdict) : verdict_(verdict) {}
@@ -121,8 +121,8 @@ private:
     std::multimap<std::uint64_t, Send> missing_; // by serial
 };
 
-// ExecutionCheck verifies that a handler whose caller is told "not executed" has had no effect. It
-// trusts neither the compiler's proof nor the flag in the request's slot.
+/// ExecutionCheck verifies that a handler whose caller is told "not executed" has had no effect. It
+/// trusts neither the compiler's proof nor the flag in the request's slot.
 class ExecutionCheck {
 public:
     explicit ExecutionCheck(Verdict& verdict) : verdict_(verdict) {}
@@ -147,17 +147,17 @@ private:
     std::unordered_map<Cell const*, Handler> handlers_;
 };
 
-// GroupCheck verifies that all members of a group receive its messages in one order, and that a
-// member receives a contiguous part of one home's sequence between two gaps.
+/// GroupCheck verifies that all members of a group receive its messages in one order, and that a
+/// member receives a contiguous part of one home's sequence between two gaps.
 class GroupCheck {
 public:
     explicit GroupCheck(Verdict& verdict) : verdict_(verdict) {}
 
-    // These three are described in SimulationObserver.
+    /// These three are described in SimulationObserver.
     std::uint64_t home_forwards(Runtime const& node, std::string_view group);
     void member_starts(Runtime const& node, std::uint64_t member);
     void member_receives(Runtime const& node, std::uint64_t member, std::uint64_t stamp);
-    // Forgets a node that has ended, because a later node may get its address.
+    /// Forgets a node that has ended, because a later node may get its address.
     void forget(Runtime const& node);
 
 private:

@@ -30,12 +30,12 @@ public:
     ReferenceModel(ReferenceModel const&) = delete;
     ReferenceModel& operator=(ReferenceModel const&) = delete;
 
-    // Checks the real supervisor's next event. Throws Difference if the model expects another.
-    // `is_grain` describes the child that the event names.
+    /// Checks the real supervisor's next event. Throws Difference if the model expects another.
+    /// `is_grain` describes the child that the event names.
     void see(TraceEvent const& event, bool is_grain = false);
-    // Declares that nothing else happened until `now`. Throws Difference if an event was due.
+    /// Declares that nothing else happened until `now`. Throws Difference if an event was due.
     void must_be_calm(std::int64_t now) const;
-    // Moves the start deadline of a child that has had to wait for a grain's node or state.
+    /// Moves the start deadline of a child that has had to wait for a grain's node or state.
     void reset_start_limit(std::string_view id, std::int64_t limit);
     bool is_over() const { return over_; }
 

@@ -14,7 +14,7 @@ class Verdict {
 public:
     explicit Verdict(ManualClock& its_clock) : clock(its_clock) {}
 
-    // Records the violation if it is the first. An empty string is ignored.
+    /// Records the violation if it is the first. An empty string is ignored.
     void record_violation(std::string violation)
     {
         if (violation_.empty()) {
@@ -23,9 +23,9 @@ public:
     }
     std::string const& violation() const noexcept { return violation_; }
 
-    // Reports whether the world is calm. Time limits do not apply while nodes are cut off, frozen,
-    // joining or leaving. It is called about once a second, so a longer gap means that no node has
-    // reached the store.
+    /// Reports whether the world is calm. Time limits do not apply while nodes are cut off, frozen,
+    /// joining or leaving. It is called about once a second, so a longer gap means that no node has
+    /// reached the store.
     void see(bool is_calm)
     {
         if (!is_calm || now() - seen_ > 2'000) {
@@ -33,7 +33,7 @@ public:
         }
         seen_ = now();
     }
-    // Returns the milliseconds of uninterrupted calm that are known between the two times.
+    /// Returns the milliseconds of uninterrupted calm that are known between the two times.
     std::int64_t calm_time(std::int64_t from, std::int64_t until) const
     {
         return std::min(until, seen_) - std::max(from, calm_since_);

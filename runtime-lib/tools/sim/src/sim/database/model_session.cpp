@@ -7,6 +7,8 @@
 
 namespace janus::detail {
 
+// -- ModelQueue
+
 namespace {
 
 // These are the timeouts of the PostgreSQL store.
@@ -171,6 +173,8 @@ void ModelQueue::pause(Duration time)
     });
 }
 
+// -- ModelSession
+
 namespace {
 
 // This is the timeout of the PostgreSQL store.
@@ -282,7 +286,7 @@ void ModelSession::compare_clocks()
     }
 }
 
-// -- requests
+// -- The requests of a session
 
 ModelSession::Target ModelSession::write_to(StoreKey const& key) const
 {
@@ -488,7 +492,7 @@ void ModelSession::after(Duration time, std::size_t node, std::function<void()> 
     model_.timeline_.at((now() + time).nanoseconds(), node, std::move(call));
 }
 
-// -- faults
+// -- The faults of a session
 
 void ModelSession::stall_at_next_write(Connection connection, std::function<void()> freeze)
 {

@@ -1,5 +1,6 @@
 #pragma once
-// One node's connection to the simulated database, and the queues of its requests.
+// One node's connection to the simulated database, and the queues of its requests. Nothing here is
+// thread-safe.
 
 #include <deque>
 
@@ -11,9 +12,9 @@ namespace janus::detail {
 /// The reason for which every request to the ModelStore fails.
 inline constexpr char const* model_store_failure = "the simulated store does not answer.";
 
-// ModelQueue runs one node's requests for one part of the ModelStore. Like the PostgreSQL store, it
-// runs them in order, sets those for locked rows aside, and fails them when the server is away.
-// Without faults and service times, a request completes inside the call. It is not thread-safe.
+/// ModelQueue runs one node's requests for one part of the ModelStore. Like the PostgreSQL store,
+/// it runs them in order, sets those for locked rows aside, and fails them when the server is away.
+/// Without faults and service times, a request completes inside the call.
 class ModelQueue {
 public:
     struct Request {
@@ -60,10 +61,8 @@ private:
     bool awaits_standby_ = false; // a commit was not replicated, so the next session must wait
 };
 
-// ModelSession is one node's connection to the ModelStore. It has a queue for the coordinator. With
-// shards, it has another one for each shard, and one for the requests that need all shards. It is
-// not thread-safe.
-
+/// ModelSession is one node's connection to the ModelStore. It has a queue for the coordinator.
+/// With shards, it has another one for each shard, and one for the requests that need all shards.
 class ModelSession final : public Store,
                            public StoreViews,
                            public StoreTimelines,

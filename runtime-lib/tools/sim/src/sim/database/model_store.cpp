@@ -8,6 +8,8 @@
 
 namespace janus::detail {
 
+// -- ModelServer
+
 void ModelServer::restore(Snapshot snapshot)
 {
     rows.all() = std::move(snapshot.rows);
@@ -42,6 +44,8 @@ TableResult ModelServer::exchange(TableRequest const& request, Duration now)
     }
     return result;
 }
+
+// -- StoreCheck
 
 // An asynchronous failover may lose any write, so no member may write on both sides of it.
 void StoreCheck::on_write(ModelServer const& server, StoreWrite const& write, NodeId writer,
@@ -100,6 +104,8 @@ void StoreCheck::on_view_replaced(MembershipView const& before, MembershipView c
         violated_("a member has returned to an earlier status");
     }
 }
+
+// -- ModelShards
 
 // Each worker begins with two shards, so that shards can fail together as well as separately.
 ModelShards::ModelShards(Timeline& timeline, bool is_sharded) : timeline_(timeline)
@@ -180,6 +186,8 @@ Duration ModelShards::healthy_time(Part part) const
     }
     return std::max(shortest, Duration());
 }
+
+// -- ModelStore
 
 ModelStore::ModelStore(Timeline& timeline, std::uint64_t seed, Observers observers,
                        Replication its_replication, bool is_sharded)

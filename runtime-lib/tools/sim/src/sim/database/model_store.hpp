@@ -1,6 +1,6 @@
 #pragma once
 // The simulated database that the nodes of a world share: its servers, their row locks and shards,
-// and the invariants that a database can check.
+// and the invariants that a database can check. Nothing here is thread-safe.
 
 #include <algorithm>
 #include <array>
@@ -23,8 +23,11 @@
 
 namespace janus::detail {
 
-// ModelServer holds the data of one simulated database server: the rows of the grains and the
-// membership table. It is not thread-safe.
+class ModelQueue;
+class ModelSession;
+
+/// ModelServer holds the data of one simulated database server: the rows of the grains and the
+/// membership table.
 class ModelServer {
 public:
     /// Holds everything except the rows.
@@ -57,8 +60,8 @@ public:
     std::uint64_t timeline = 1;
 };
 
-// StoreCheck verifies the invariants that the simulated store can see: a single chain of writes,
-// rightful claims, and forward-only membership.
+/// StoreCheck verifies the invariants that the simulated store can see: a single chain of writes,
+/// rightful claims, and forward-only membership.
 class StoreCheck {
 public:
     /// `violated` must outlive the check.
@@ -83,9 +86,9 @@ private:
     std::map<NodeId, std::uint64_t> timelines_; // on which each member has first written
 };
 
-// ModelLocks holds the row locks of the simulated store. A lock belongs to a person, or to a node
-// that has stalled in the middle of a transaction. A node that is blocked ends a stalled session,
-// but never a person's.
+/// ModelLocks holds the row locks of the simulated store. A lock belongs to a person, or to a node
+/// that has stalled in the middle of a transaction. A node that is blocked ends a stalled session,
+/// but never a person's.
 class ModelLocks {
 public:
     /// A blocked node tries again after this time, and ends a stalled session that it sees twice.
@@ -150,9 +153,9 @@ enum class StoreReach : std::uint8_t {
     ignored  ///< they wait until they time out
 };
 
-// ModelShards says which of the simulated store's servers has which rows, and which of those
-// servers can be reached. Like Citus, a sharded store has workers for the rows of grains, and a
-// coordinator for the rest. A store without shards has only the coordinator. It is not thread-safe.
+/// ModelShards says which of the simulated store's servers has which rows, and which of those
+/// servers can be reached. Like Citus, a sharded store has workers for the rows of grains, and a
+/// coordinator for the rest. A store without shards has only the coordinator.
 class ModelShards {
 public:
     /// Names the rows that a request needs. It is the number of a shard, or one of the two below.
@@ -204,13 +207,10 @@ private:
     ExpiringSet<Part> moving_{timeline_};
 };
 
-class ModelQueue;
-class ModelSession;
-
-// ModelStore simulates the database that the nodes of a world share, as the PostgreSQL store
-// presents it: a primary server with an optional standby, optional workers for shards, one session
-// for each node, and row locks. Its public members inject faults. ModelSession is the other half,
-// through which a node uses it. It is not thread-safe.
+/// ModelStore simulates the database that the nodes of a world share, as the PostgreSQL store
+/// presents it: a primary server with an optional standby, optional workers for shards, one session
+/// for each node, and row locks. Its public members inject faults. ModelSession is the other half,
+/// through which a node uses it.
 class ModelStore {
 public:
     using Reach = StoreReach;

@@ -8,6 +8,8 @@
 
 namespace janus::detail {
 
+// -- Schedules
+
 namespace {
 
 // The seed of a fault is small, so that the command that reproduces a failure is short.
@@ -75,6 +77,8 @@ FaultSchedule aim_handler_crashes(std::uint64_t seed, StepCounts const& counts)
     }
     return schedule;
 }
+
+// -- Plans: their text, and how they shrink
 
 namespace {
 

@@ -16,9 +16,6 @@
 
 namespace janus::detail {
 
-// A fault schedule is a plain list of the faults that a run injects. Each fault has its own seed,
-// so any fault can be omitted without changing the choices that the others make.
-
 /// A moment in the work of the HTTP handlers, at which `HandlerCrashes` can end them. A site stands
 /// for the same moment in all requests of one shape, such as the reply to their second `ask`.
 struct HandlerStep {
@@ -39,6 +36,8 @@ struct ScheduledFault {
     std::optional<HandlerStep> step = {};
 };
 
+/// A fault schedule is a plain list of the faults that a run injects. Each fault has its own seed,
+/// so any fault can be omitted without changing the choices that the others make.
 using FaultSchedule = std::vector<ScheduledFault>;
 
 /// Records what a scheduled fault did.
@@ -62,8 +61,8 @@ FaultSchedule aim_faults(FaultKinds const& armed, std::uint64_t seed,
 /// site is equally likely, so that a rare kind of request is hit as often as a frequent one.
 FaultSchedule aim_handler_crashes(std::uint64_t seed, StepCounts const& counts);
 
-// A FaultPlan states exactly which faults a run gets, so that the run can be repeated with fewer of
-// them. Its text is the value of `--inject`.
+/// A FaultPlan states exactly which faults a run gets, so that the run can be repeated with fewer
+/// of them. Its text is the value of `--inject`.
 struct FaultPlan {
     FaultKinds kinds; ///< the armed kinds, which include those of all scheduled faults
     FaultSchedule schedule;

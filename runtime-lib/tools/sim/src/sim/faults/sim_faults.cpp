@@ -14,6 +14,8 @@
 
 namespace janus::detail {
 
+// -- The kinds of fault
+
 namespace {
 
 using Nodes = std::set<std::size_t>;
@@ -376,6 +378,8 @@ FaultKind const* find_fault_kind(std::string_view name) noexcept
     auto const found = std::ranges::find(all_fault_kinds, name, &FaultKind::name);
     return found == std::end(all_fault_kinds) ? nullptr : found;
 }
+
+// -- The faults that a seed arms
 
 namespace {
 

@@ -21,11 +21,7 @@
 
 namespace janus::detail {
 
-class SeededRandom;
 class World;
-
-// Lists every kind of fault that the simulator can inject. To add a kind, append a row to the table
-// in fault_table.cpp and, if the kind is scheduled, write the function that injects one fault.
 
 /// Describes one kind of fault. A scheduled kind has an `inject` function, which is called at the
 /// times that the fault schedule lists. A continuous kind has none, because the simulated part that
@@ -54,24 +50,24 @@ FaultKind const* find_fault_kind(std::string_view name) noexcept;
 
 std::vector<std::string_view> split_at_commas(std::string_view list);
 
-// A set of the kinds in `fault_table()`.
+/// A set of the kinds in `fault_table()`.
 class FaultKinds {
 public:
-    // A deliberate bug that is injected under every seed, to test that the simulator finds it.
+    /// A deliberate bug that is injected under every seed, to test that the simulator finds it.
     std::optional<PlantedBug> planted;
     bool always = false;
 
-    // Parses a comma-separated list of kinds and of the words `all`, `mild` and `none`. A kind with
-    // the prefix `no-` is left out.
+    /// Parses a comma-separated list of kinds and of the words `all`, `mild` and `none`. A kind
+    /// with the prefix `no-` is left out.
     static FaultKinds named(std::string_view list);
-    // Returns why the list is invalid, or an empty string.
+    /// Returns why the list is invalid, or an empty string.
     static std::string problem_with(std::string_view list);
-    // Returns the kinds that are armed for this seed. On average these are a quarter or half of
-    // the set, but at least two. If `always` is set, every kind in the set is armed.
+    /// Returns the kinds that are armed for this seed. On average these are a quarter or half of
+    /// the set, but at least two. If `always` is set, every kind in the set is armed.
     FaultKinds chosen_by(std::uint64_t seed) const;
 
     bool is_empty() const noexcept { return bits_ == 0; }
-    // Both require the name of a kind in the table.
+    /// Both require the name of a kind in the table.
     bool has(std::string_view name) const noexcept { return (bits_ & bit_of(name)) != 0; }
     void set(std::string_view name, bool is_included) noexcept;
 
@@ -81,9 +77,9 @@ private:
     std::uint64_t bits_ = 0; // one for each row of the table
 };
 
-// SimFaults decides which rare but legal events happen in a simulated run. The seed enables or
-// disables each kind of fault, and an enabled kind is then injected often. The runtime's own code
-// asks for its faults through the `Faults` seam.
+/// SimFaults decides which rare but legal events happen in a simulated run. The seed enables or
+/// disables each kind of fault, and an enabled kind is then injected often. The runtime's own code
+/// asks for its faults through the `Faults` seam.
 class SimFaults final : public Faults, public PlantedBugs {
 public:
     SimFaults(Timeline& timeline, std::uint64_t seed, FaultKinds kinds, std::size_t node = 0);

@@ -1,6 +1,7 @@
 #pragma once
 // A rehearsal needs two versions of a program, and so consists of steps, each of which runs in a
 // process of one version. This header defines the data that `janus-state` exchanges with the steps.
+// Both are always built from the same Janus. See docs/internals/rehearsal.md.
 
 #include <cstdint>
 #include <map>
@@ -13,9 +14,9 @@
 
 namespace janus::detail::rehearsal {
 
-// The data with which a rehearsal compares the outcomes of workflows. A Script is what a test does
-// to the grains, and an InstanceTrace is what one workflow does in return. Times are milliseconds
-// since 1970.
+// -- The outcomes of workflows
+// A Script is what a test does to the grains, and an InstanceTrace is what one workflow does in
+// return. Times are milliseconds since 1970.
 
 /// A workflow may loop forever, so it is halted after this many steps beyond the end of its test.
 inline constexpr std::int64_t max_steps_after_test = 100;
@@ -106,9 +107,7 @@ struct Replay {
     StoreKey subject = {};        ///< If this names a workflow, the other traces may be incomplete.
 };
 
-// A rehearsal needs two versions of a program, and so consists of steps, each of which runs in a
-// process of one version. This header defines what `janus-state` exchanges with such a process.
-// Both are always built from the same Janus. See docs/internals/rehearsal.md.
+// -- The steps, their requests and their results
 
 using Rows = std::map<StoreKey, StoreRow>;
 

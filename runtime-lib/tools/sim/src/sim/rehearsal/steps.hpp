@@ -12,9 +12,6 @@ namespace janus::detail::rehearsal {
 int serve_steps(int socket, SimSettings const& settings, Options const& options,
                 std::vector<ProgramJob> const& jobs);
 
-StepResult record_test(ProgramJob const& job, std::uint64_t seed, SimSettings const& settings,
-                       Options const& options);
-StepResult load_grains(Snapshot const& snapshot, std::uint64_t seed, Options const& options);
 StepResult finish_work(Snapshot const& snapshot, std::uint64_t seed, Options const& options);
 StepResult write_script(ProgramJob const& job, SimSettings const& settings, Options const& options);
 /// `job` is this version's test with the title of the script, or null if there is none.

@@ -21,6 +21,8 @@
 
 namespace janus::detail::rehearsal {
 
+// -- The grains in the rows
+
 namespace {
 
 std::string folded_state(StoreRow const& row)
@@ -133,6 +135,8 @@ std::string fields_of(Grain const& object)
     object.encode(writer);
     return writer.take();
 }
+
+// -- The node
 
 namespace {
 

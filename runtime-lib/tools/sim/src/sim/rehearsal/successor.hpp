@@ -17,8 +17,6 @@
 
 namespace janus::detail::rehearsal {
 
-// Finds grains and their pending work in rows, without activating them.
-
 /// A grain in a snapshot, with its type if this program has that type.
 struct StoredGrain {
     explicit StoredGrain(StoreKey const& row);
@@ -59,8 +57,8 @@ public:
     void flush() override {}
 };
 
-// Successor is a simulated node that starts on the rows of a snapshot, and runs neither a test nor
-// `main`. A step derives from it to observe the grains.
+/// Successor is a simulated node that starts on the rows of a snapshot, and runs neither a test nor
+/// `main`. A step derives from it to observe the grains.
 class Successor : public Silence, public Stores, public StateObserver, public ProgramListener {
 protected:
     Successor(Snapshot const& snapshot, std::uint64_t seed, Options const& options);

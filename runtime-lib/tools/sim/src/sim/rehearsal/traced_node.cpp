@@ -8,6 +8,7 @@
 #include <janus/detail/codec/archive_error.hpp>
 #include <janus/detail/node/run_on.hpp>
 #include <janus/detail/wire/wire_message.hpp>
+#include <janus/detail/wire/wire_type.hpp>
 
 #include "activation/grain_host.hpp"
 #include "actor/cold_state.hpp"
@@ -22,6 +23,9 @@
 #include "wire/references.hpp"
 
 namespace janus::detail::rehearsal {
+
+// -- Messages and results as Actions, which can be compared between two versions of a program
+// Call these functions in a turn.
 
 namespace {
 
@@ -106,8 +110,8 @@ ActionValues default_values_of(Envelope& message)
     return defaults;
 }
 
-} // namespace
-
+// `verb` is a word such as "posts". `receiver` is null for an actor that is not a grain. The
+// message must have a wire description.
 Action action_of_message(std::string_view verb, StoredGrain const* receiver, Envelope& message)
 {
     Action action{fmt::format("{} {}", verb, receiver != nullptr ? receiver->name.type : ""),
@@ -148,6 +152,7 @@ Action action_of_result(void const* value, WireType const& type)
     return action;
 }
 
+// Splits a text into several values, so that a random id in it does not hide an amount.
 Action action_of_text(std::string kind, std::string text, std::string_view content)
 {
     Action action{std::move(kind), std::move(text)};
@@ -160,7 +165,7 @@ Action action_of_text(std::string kind, std::string text, std::string_view conte
     return action;
 }
 
-namespace {
+// -- The traces of workflows
 
 // This is the kind of the action that stands for an effect of which nothing else can be seen.
 constexpr std::string_view silent_effect = "runs";
@@ -430,6 +435,8 @@ Traces WorkflowTracer::final_traces(bool is_at_rest) const
     }
     return traces;
 }
+
+// -- The node
 
 namespace {
 

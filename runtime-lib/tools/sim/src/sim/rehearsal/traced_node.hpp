@@ -6,27 +6,14 @@
 #include <variant>
 
 #include <janus/detail/message/envelope.hpp>
-#include <janus/detail/wire/wire_type.hpp>
 
 #include "message/observation/send_observer.hpp"
 #include "sim/rehearsal/successor.hpp"
 
 namespace janus::detail::rehearsal {
 
-// Turns messages and results into Actions, which can be compared between two versions of a program.
-// Call these functions in a turn.
-
-/// `verb` is a word such as "posts". `receiver` is null for an actor that is not a grain. The
-/// message must have a wire description.
-Action action_of_message(std::string_view verb, StoredGrain const* receiver, Envelope& message);
-Action action_of_stored_message(std::string_view verb, StoredGrain const& receiver,
-                                StoredMessage const& message);
-Action action_of_result(void const* value, WireType const& type);
-/// Splits a text into several values, so that a random id in it does not hide an amount.
-Action action_of_text(std::string kind, std::string text, std::string_view content);
-
-// WorkflowTracer keeps the trace of each workflow in a simulated node. It takes steps and posts
-// from the rows, so that an undone turn leaves nothing in a trace.
+/// WorkflowTracer keeps the trace of each workflow in a simulated node. It takes steps and posts
+/// from the rows, so that an undone turn leaves nothing in a trace.
 class WorkflowTracer {
 public:
     /// Continues the traces that have led to these rows.
@@ -87,10 +74,9 @@ private:
 /// Returns whether this program has the grain's type, and that type has `on_run`.
 bool has_on_run(StoredGrain const& grain);
 
-// TracedNode is a simulated node that notes what its workflows do, and which messages its grains
-// get from outside. Its commits take no time, so that a restart does not shift a workflow against
-// the messages of its test.
-
+/// TracedNode is a simulated node that notes what its workflows do, and which messages its grains
+/// get from outside. Its commits take no time, so that a restart does not shift a workflow against
+/// the messages of its test.
 class TracedNode : public Silence,
                    public Stores,
                    public StateObserver,
