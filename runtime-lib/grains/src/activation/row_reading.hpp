@@ -9,9 +9,7 @@
 #include <vector>
 
 #include <janus/detail/grain/grain_base.hpp>
-#include <janus/detail/store/column_value.hpp>
 #include <janus/error.hpp>
-#include <janus/query.hpp>
 #include <janus/store.hpp>
 #include <janus/task.hpp>
 
@@ -68,18 +66,6 @@ void find_presence(GrainHost& host, GrainType const& type, std::string key, Pres
 /// Returns the error of a query with this name, such as "NotReady". Its type is one that no program
 /// can name, which tells it from an error of the program with the same name.
 Error query_error(std::string_view name, String text = {});
-
-/// A row of a query's result, with its encoded key.
-struct ViewRow {
-    std::string key;
-    ColumnValues values;
-    bool is_complete = true; ///< If it is false, some nulls stand for values that are unknown.
-};
-
-/// Runs a query without the types of the key and the fields, and fails as `grain_query` does.
-/// `parts/queries` implements it, and other parts use it.
-Task<Result<std::vector<ViewRow>, Error>> query_rows(GrainType const& type, std::size_t column,
-                                                     Query<ColumnValue, ViewRow> query);
 
 struct TimedRow {
     StoreKey key;

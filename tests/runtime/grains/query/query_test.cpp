@@ -9,10 +9,10 @@
 #include "../../core/actor/virtual_world.hpp"
 #include "../store/postgresql_buckets.hpp"
 #include "activation/grain_host.hpp"
-#include "activation/rows/query_rows.hpp"
 #include "node/node.hpp"
 #include "player.hpp"
 #include "queries/column_fields.hpp"
+#include "queries/query_rows.hpp"
 #include "store/view/columns.hpp"
 
 namespace players {

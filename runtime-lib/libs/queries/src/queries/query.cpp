@@ -1,7 +1,7 @@
 // Runs a query: checks its arguments, repeats it while the store or the index is not ready, and
 // decodes the rows.
 
-#include "activation/rows/query_rows.hpp"
+#include "queries/query_rows.hpp"
 
 #include <algorithm>
 #include <set>

@@ -3,9 +3,9 @@
 #include <fmt/format.h>
 
 #include "activation/grain_host.hpp"
-#include "activation/rows/query_rows.hpp"
 #include "message/runtime.hpp"
 #include "queries/column_fields.hpp"
+#include "queries/query_rows.hpp"
 #include "values/assertion.hpp"
 #include "wire/wire_values.hpp"
 

@@ -8,10 +8,10 @@
 
 #include "activation/due_work.hpp"
 #include "activation/grain_host.hpp"
-#include "activation/rows/query_rows.hpp"
 #include "message/coalesced_pause.hpp"
 #include "message/runtime.hpp"
 #include "node/startup.hpp"
+#include "queries/query_rows.hpp"
 #include "seams/backoff.hpp"
 #include "store/grain_thresholds.hpp"
 #include "task/completion.hpp"

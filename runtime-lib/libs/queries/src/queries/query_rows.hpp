@@ -1,0 +1,21 @@
+#pragma once
+// Runs a query without the types of the key and the fields. `parts/queries` implements it, and
+// other parts use it.
+
+#include <janus/detail/store/column_value.hpp>
+#include <janus/query.hpp>
+
+namespace janus::detail {
+
+/// A row of a query's result, with its encoded key.
+struct ViewRow {
+    std::string key;
+    ColumnValues values;
+    bool is_complete = true; ///< If it is false, some nulls stand for values that are unknown.
+};
+
+/// Fails as `grain_query` does.
+Task<Result<std::vector<ViewRow>, Error>> query_rows(GrainType const& type, std::size_t column,
+                                                     Query<ColumnValue, ViewRow> query);
+
+} // namespace janus::detail
