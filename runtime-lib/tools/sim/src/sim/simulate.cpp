@@ -18,9 +18,13 @@
 #include "seams/forked.hpp"
 #include "seams/thread_stack.hpp"
 #include "sim/faults/fault_plan.hpp"
-#include "sim/rehearsal/steps.hpp"
 #include "sim/sim_history.hpp"
 #include "sim/world.hpp"
+
+// A rehearsal needs the library for workflows.
+#if __has_include(<janus/workflow.hpp>)
+#include "sim/rehearsal/steps.hpp"
+#endif
 
 namespace janus::detail {
 
@@ -551,7 +555,12 @@ int simulate(SimSettings const& settings, Options const& options,
     int code = 0;
     run_on_program_thread([&] {
         if (settings.rehearsal_step) {
+#if __has_include(<janus/workflow.hpp>)
             code = rehearsal::serve_steps(*settings.rehearsal_step, settings, options, jobs);
+#else
+            eprintln(options.program, ": cannot be rehearsed: Janus was built without workflows");
+            code = 2;
+#endif
         } else {
             code = settings.one_seed ? run_one_seed(run) : run_all_seeds(run);
         }
