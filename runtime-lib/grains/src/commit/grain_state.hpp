@@ -372,16 +372,15 @@ public:
     };
 
     /// Called when a new activation has decoded its row, before any hook runs.
-    virtual void on_restore(GrainContext const& grain, GrainState& state, StoreRow const& row) = 0;
+    virtual void on_restore(GrainContext const&, GrainState&, StoreRow const&) {}
     /// Called before the commit of an `erase`, with the encoded fields as `erase` left them.
-    virtual void on_erase(GrainContext const& grain, std::string_view initial) = 0;
+    virtual void on_erase(GrainContext const&, std::string_view /*initial*/) {}
     /// Called whenever the grain has looked for changes. The commit is empty if it has found none.
-    virtual void on_commit(GrainContext const& grain, GrainState& state, Commit const& commit,
-                           Occasion occasion) = 0;
+    virtual void on_commit(GrainContext const&, GrainState&, Commit const&, Occasion) {}
     /// Called when an undone state differs from the state before the turn; see UndoCheck.
-    virtual void on_inexact_undo(GrainContext const& /*grain*/) {}
+    virtual void on_inexact_undo(GrainContext const&) {}
     /// Called when the activation ends. Hibernation does not end it.
-    virtual void on_end(GrainContext const& grain) = 0;
+    virtual void on_end(GrainContext const&) {}
 
 protected:
     ~StateObserver() = default;

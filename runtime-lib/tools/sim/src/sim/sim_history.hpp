@@ -23,10 +23,10 @@ struct WireType;
 /// world. Its methods are called in the turn of the actor concerned, and must not affect the run.
 class ProgramListener {
 public:
-    virtual void on_message(Cell& receiver, Envelope const& envelope) = 0;
-    virtual void on_activation(GrainActivation& grain) = 0;
+    virtual void on_message(Cell& /*receiver*/, Envelope const&) {}
+    virtual void on_activation(GrainActivation&) {}
     /// Receives what `SimulationObserver::reports` does.
-    virtual void on_event(Cell& actor, std::string_view event, Envelope const* message) = 0;
+    virtual void on_event(Cell& /*actor*/, std::string_view /*event*/, Envelope const*) {}
     /// Receives what `SimulationObserver::contains_panic` does.
     virtual void on_contained_panic(std::string_view) {}
 

@@ -143,7 +143,7 @@ public:
     void stop();
     /// Lets the last bytes arrive and checks for leaks. Call it after `stop`.
     void settle();
-    /// Returns the first violated invariant (see invariants.hpp and checks/), or an empty string.
+    /// Returns the first violated invariant (see checks/), or an empty string.
     std::string const& violation() const noexcept { return check_.verdict.violation(); }
     /// Returns 1 if a root supervisor has given up, and 0 otherwise.
     int exit_code();

@@ -86,12 +86,6 @@ private:
 
     void write(LogLevel level, std::string_view line) noexcept override;
     std::unique_ptr<Store> open(std::string const&, std::string const&) override;
-    void on_erase(GrainContext const&, std::string_view) override {}
-    void on_commit(GrainContext const&, GrainState&, Commit const&, Occasion) override {}
-    void on_end(GrainContext const&) override {}
-    void on_message(Cell&, Envelope const&) override {}
-    void on_activation(GrainActivation&) override {}
-    void on_event(Cell&, std::string_view, Envelope const*) override {}
 
     MemoryRows rows_;
     ManualClock clock_;

@@ -116,11 +116,6 @@ private:
     void on_message(Cell& receiver, Envelope const& envelope) override;
     void on_commit(GrainContext const& grain, GrainState& state, Commit const&, Occasion) override;
     std::unique_ptr<Store> open(std::string const&, std::string const&) override;
-    void on_restore(GrainContext const&, GrainState&, StoreRow const&) override {}
-    void on_erase(GrainContext const&, std::string_view) override {}
-    void on_end(GrainContext const&) override {}
-    void on_activation(GrainActivation&) override {}
-    void on_event(Cell&, std::string_view, Envelope const*) override {}
 
     MemoryRows rows_;
     ManualClock clock_;
