@@ -3,11 +3,11 @@
 #include <fmt/format.h>
 
 #include "commit/grain_metrics.hpp"
+#include "delivery/grain_ids.hpp"
 #include "delivery/stored_message.hpp"
 #include "message/observation/history_event.hpp"
 #include "message/observation/request_trace.hpp"
 #include "observe/recent_events.hpp"
-#include "posts/grain_ids.hpp"
 #include "wire/required_fields.hpp"
 
 namespace janus::detail {

@@ -7,7 +7,7 @@
 
 #include <janus/actor_ref.hpp>
 
-#include "posts/grain_ids.hpp"
+#include "delivery/grain_ids.hpp"
 #include "posts/post_timing.hpp"
 
 namespace janus::detail {

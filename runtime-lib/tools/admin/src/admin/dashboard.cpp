@@ -14,8 +14,8 @@
 #include "admin/grain_json.hpp"
 #include "admin/inspector.hpp"
 #include "admin/stored_grains.hpp"
+#include "delivery/grain_ids.hpp"
 #include "posts/dead_letter_command.hpp"
-#include "posts/grain_ids.hpp"
 #include "task/completion.hpp"
 #include "workflows/workflows.hpp"
 

@@ -1,7 +1,7 @@
 #include "admin/grain_json.hpp"
 
 #include "activation/grain_types.hpp"
-#include "posts/grain_ids.hpp"
+#include "delivery/grain_ids.hpp"
 #include "posts/returned_posts.hpp"
 #include "schema/state_json.hpp"
 

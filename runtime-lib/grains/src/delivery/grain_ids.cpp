@@ -1,4 +1,4 @@
-#include "posts/grain_ids.hpp"
+#include "delivery/grain_ids.hpp"
 
 #include <janus/detail/scheduler/current.hpp>
 #include <janus/spawn.hpp>
