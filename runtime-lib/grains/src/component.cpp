@@ -14,13 +14,10 @@
 #include "parts/purge/purge_scan.hpp"
 #include "parts/reminders/grain_reminders.hpp"
 #include "platform/platform.hpp"
-#include "posts/posts_part.hpp"
 #include "quarantine/quarantine.hpp"
-#include "queries/columns_part.hpp"
 #include "seams/threads.hpp"
 #include "store/purge_period.hpp"
 #include "store/store_address.hpp"
-#include "workflows/workflows.hpp"
 
 namespace janus::detail {
 
@@ -244,9 +241,6 @@ JANUS_COMPONENT(grains)
     add_part_kind(quarantine_kind());
     add_part_kind(reminders_kind());
     add_part_kind(keys_kind());
-    add_part_kind(posts_kind());
-    add_part_kind(workflows_kind());
-    add_part_kind(columns_kind());
     add_component({.name = "grains",
                    .level = 2,
                    .make_module = &construct_module<GrainsModule>,

@@ -10,12 +10,12 @@
 #include <janus/options.hpp>
 
 #include "activation/due_work.hpp"
+#include "activation/part_kind.hpp"
 #include "activation/shutdown.hpp"
 #include "node/component.hpp"
 #include "node/node.hpp"
 #include "peer/cluster_metrics.hpp"
 #include "placement/activation_trials.hpp"
-#include "queries/backfill.hpp"
 #include "roles/cluster_member.hpp"
 
 namespace janus::detail {
@@ -235,7 +235,9 @@ ClusterMember& ClusterModule::join(Clock& clock)
     if (needs_scan(host_of(runtime))) {
         start_due_scan(host_of(runtime));
     }
-    start_backfills(host_of(runtime));
+    for (PartKind const* const kind : part_kinds()) {
+        kind->start_simulated_work(host_of(runtime));
+    }
     return runtime.get<ClusterMember>();
 }
 

@@ -637,7 +637,9 @@ private:
     {
         for (auto row = rows.begin(); row != rows.end() && !host_.is_stopping(); ++row) {
             // Waiting for the backlog would also delay the rows of other types.
-            if (has_backlog_of_effects(host_.runtime(), type)) {
+            if (std::ranges::any_of(part_kinds(), [&](PartKind const* kind) {
+                    return kind->has_backlog(host_.runtime(), type);
+                })) {
                 break;
             }
             Address const grain = host_.find(type.name, row->key, {});

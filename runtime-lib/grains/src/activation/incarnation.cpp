@@ -216,7 +216,7 @@ bool Incarnation::try_intercept(Envelope& request)
     if (is_for_maintenance() && role != RequestRole::query && role != RequestRole::command) {
         return kind->screens(grain_.type()) && may_screen() && kind->try_deny(grain_, request);
     }
-    if (may_requests_stay_ && workflow_defers_requests(grain_)) {
+    if (may_requests_stay_ && grain_.parts.need(PartNeed::turns_first)) {
         return false;
     }
     bool const is_taken = kind->ensure(grain_).accept(request, may_requests_stay_);

@@ -1,6 +1,6 @@
 #pragma once
-// How an activation finds the optional parts of a grain, and the questions that it asks of single
-// parts. Each folder of `parts/` defines one PartKind, and the component registers it.
+// How an activation finds the optional parts of a grain. The runtime's own kinds are in `parts/`. A
+// library registers its kind when the program starts.
 
 #include <functional>
 #include <optional>
@@ -69,12 +69,16 @@ public:
     /// Returns how much due work of the node waits for this kind of part, which delays further
     /// work.
     virtual std::size_t queued_work(Runtime&) const { return 0; }
+    /// Returns true if so much work of the type waits that its due rows should stay in the store.
+    virtual bool has_backlog(Runtime&, GrainType const&) const { return false; }
 
     // -- The life of a node, on the thread that starts or stops it
     /// Adds to the runtime's slots what the parts of one node share.
     virtual void attach(Runtime&) const {}
     /// Starts the kind's own background work on a real node that hosts grains.
     virtual void start_background_work(GrainHost&) const {}
+    /// Starts the share of that work which a simulated member of a cluster needs.
+    virtual void start_simulated_work(GrainHost&) const {}
     /// Makes the parts begin no further work that the node would have to wait for.
     virtual void begin_draining(Runtime&) const {}
     /// Returns an error for the log while such work is unfinished, and otherwise an empty string.
@@ -101,26 +105,8 @@ RequestRole role_of_request(Envelope const& message);
 /// Decodes the hidden fields of all kinds.
 void read_hidden_fields(StateReader& reader, GrainState& state);
 
-// -- The questions that only one part can answer
-// That part implements the function, which does nothing for a grain that lacks the part. Only the
-// turns of the grain's cell call these functions.
-
-/// Returns true if the first message must stay in the mailbox, because the outbox is full. The cell
-/// is woken later. Asks may be refused instead.
-bool hold_messages_for_outbox(GrainActivation const& grain);
-/// Returns true if an ask with this message must fail with `MailboxFull`.
-bool outbox_refuses(GrainActivation const& grain, Envelope& message, ReplySlot const& request);
-
-/// Returns the workflow's part if it needs a turn at once, which shares the next commit with what
-/// has just happened.
-GrainPart* prepare_workflow_turn(GrainActivation const& grain);
-/// Returns true if requests must stay in the mailbox until the offered turns have run.
-bool workflow_defers_requests(GrainActivation const& grain);
-/// Returns true if so many effects of the type wait that its due rows should stay in the store. Any
-/// thread may call this function.
-bool has_backlog_of_effects(Runtime& runtime, GrainType const& type);
-
-/// Writes the reminders that the next host of the inactive grain would not find in a row.
+/// Writes the reminders that the next host of the inactive grain would not find in a row. The
+/// part for reminders implements it, and writes nothing for a grain that lacks that part.
 void write_unstored_reminders(GrainActivation const& grain, StateWriter& writer);
 
 } // namespace janus::detail

@@ -86,11 +86,11 @@ TurnScheduler::Step TurnScheduler::between_messages()
 {
     Moment const moment =
         is_between_handlers() && !is_in_nursery() ? Moment::at_rest : Moment::mid_turn;
-    // 1. The parts add to the turn that has just ended, and a workflow may continue it.
+    // 1. The parts add to the turn that has just ended, and one may continue it.
     if (!grain_.parts.empty()) [[unlikely]] {
         poll_parts(moment);
-        if (GrainPart* const workflow = prepare_workflow_turn(grain_)) {
-            return start_turn_of(*workflow);
+        if (GrainPart* const part = grain_.parts.first(&GrainPart::extends_commit)) {
+            return start_turn_of(*part);
         }
     }
     // 2. The commit of that turn starts, and the results of earlier commits are collected.
@@ -233,7 +233,7 @@ TurnScheduler::Decision TurnScheduler::decide_for_parts(Moment moment, bool is_c
         return std::nullopt;
     }
     if (offering == nullptr) {
-        if (!idle_.is_deactivation_requested() && hold_messages_for_outbox(grain_)) {
+        if (!idle_.is_deactivation_requested() && grain_.parts.any(&GrainPart::hold_messages)) {
             return pause(Step::wait);
         }
         return std::nullopt;

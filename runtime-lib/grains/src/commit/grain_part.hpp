@@ -1,8 +1,7 @@
 #pragma once
 // A GrainPart is one optional feature of one grain. The activation and the committer consult the
 // parts in the order of their ranks. A part is made on first use, and lives as long as the grain's
-// cell. Only the turns of that cell use it. A method belongs here only if two parts implement it;
-// see activation/part_kind.hpp for the rest, and docs/internals/grains.md for the rules.
+// cell. Only the turns of that cell use it. See docs/internals/grains.md for the rules.
 
 #include <optional>
 
@@ -37,6 +36,8 @@ enum class PartNeed : std::uint8_t {
     to_finish,      ///< A migration or a deactivation must wait. The part wakes the cell later.
     hooks,          ///< The part has work that runs the grain's code.
     cell,           ///< The part would lose something if the grain hibernated or released its cell.
+    turns_first,    ///< Requests stay in the mailbox until the offered turns have run.
+    early_start,    ///< `main` may be waiting for the part, so no stored work may wait for `main`.
     to_back_off     ///< The part lets the row stay overdue on purpose.
 };
 
@@ -64,17 +65,25 @@ public:
     // -- Whenever the grain waits for a message outside an atomic turn, in this order
     /// Continues the part's protocol. The commit that follows releases what it sends.
     virtual void before_commit() {}
+    /// Returns true if the part needs a turn at once, which shares the next commit with what has
+    /// just happened.
+    virtual bool extends_commit() { return false; }
     /// Returns a step other than `proceed` to take precedence over all messages.
     virtual Step next_step(bool /*is_committing*/) { return Step::proceed; }
+    /// Returns true if the first message must stay in the mailbox, because the part is overloaded.
+    /// The part wakes the cell later, and may refuse asks instead.
+    virtual bool hold_messages() { return false; }
 
     // -- Turns and requests
-    /// Follows `PartNeed::turn` or the step `begin_turn`, and returns the result of `start_turn`.
+    /// Runs a turn that the part has asked for, and returns the result of `start_turn`.
     virtual Behaviour begin_turn() { return {}; }
     /// Called after each turn that may have changed the state, before its commit.
     virtual void on_message_end() {}
     /// Moves the content out of a request of the part's kind, and returns true. If `may_stay`, it
     /// may return false instead, and take the request from the mailbox in `before_commit`.
     virtual bool accept(Envelope& /*request*/, bool /*may_stay*/) { return false; }
+    /// Returns true if an ask with this message must fail with `MailboxFull`.
+    virtual bool refuses(Envelope& /*message*/, ReplySlot const&) const { return false; }
 
     /// Called whenever the grain looks for changes. The commit has no row if that is unchanged.
     virtual void add_to_commit(Commit&) {}

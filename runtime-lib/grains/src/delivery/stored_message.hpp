@@ -1,6 +1,5 @@
 #pragma once
-// Stored messages, the stored replies to calls with a key, and what the parts of a grain need to
-// make such calls.
+// The stored forms of messages, and of the replies to calls with a key.
 
 #include <cstdint>
 #include <string>
@@ -15,7 +14,6 @@
 
 namespace janus::detail {
 
-class GrainActivation;
 class Runtime;
 struct SpanContext;
 struct WireType;
@@ -50,30 +48,12 @@ Option<Bytes> try_store_reply(void const* value, WireType const& type);
 /// Returns a name for the log, such as `AccountMsg.Deposit`.
 std::string text_of_message(StoredMessage const& message);
 
-// -- What the parts of a grain need to make calls and notices; see PostKind
+// -- The errors of posts and of durable calls
 
 /// Returns the name of the error of a returned post, or an empty string. It never reveals a reply.
 std::string shown_error_of(StoredPost const& post);
 
 AskError message_too_large();
-
-/// Adds a post to the outbox of an active grain, and returns its number. Panics as `post` does. The
-/// part for posts implements it.
-PostNumber add_stored_post(GrainActivation& grain, StoredPost post);
-
-/// These two return true if the grain's workflow has taken what the next commit removes from the
-/// outbox or acknowledges. Call them between two handlers. The part for workflows implements them.
-bool pass_reply_to_workflow(GrainActivation const& grain, PostNumber call,
-                            TurnOutcome const& outcome);
-bool pass_notice_to_workflow(GrainActivation const& grain, StoredMessage const& notice);
-/// Tells the grain's workflow, if it has one, what has become of a post that is still in the
-/// outbox.
-void pass_receipt_to_workflow(GrainActivation const& grain, PostNumber post,
-                              TurnOutcome const& outcome);
-/// Returns true if the grain is a workflow that has ended.
-bool workflow_has_ended(GrainActivation const& grain);
-/// Returns true if the grain is a workflow whose result was asked for while the node was starting.
-bool is_awaited_workflow(GrainActivation const& grain);
 
 // -- The stored replies to calls with a key
 

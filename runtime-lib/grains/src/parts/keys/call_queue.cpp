@@ -7,7 +7,6 @@
 #include "activation/admission.hpp"
 #include "activation/grain_route.hpp"
 #include "activation/incarnation.hpp"
-#include "activation/part_kind.hpp"
 #include "actor/cold_state.hpp"
 #include "message/call_chain.hpp"
 #include "message/observation/history_event.hpp"
@@ -243,7 +242,7 @@ Option<AskError> CallQueue::find_overload(QueuedCall const& call, Envelope& mess
     if (call.request->is_abandoned()) {
         return AskError{AskError::Timeout{}};
     }
-    if (outbox_refuses(grain_, message, *call.request)) {
+    if (grain_.parts.any([&](GrainPart& part) { return part.refuses(message, *call.request); })) {
         return AskError{AskError::MailboxFull{}};
     }
     return none;

@@ -15,7 +15,6 @@
 #include "activation/part_kind.hpp"
 #include "calendar/schedule.hpp"
 #include "commit/grain_metrics.hpp"
-#include "delivery/stored_message.hpp"
 #include "message/observation/history_event.hpp"
 #include "message/observation/simulation_observer.hpp"
 #include "message/runtime.hpp"
@@ -253,7 +252,7 @@ GrainPart::Step RemindersPart::next_step(bool is_committing)
         return Step::wait;
     }
     startup_.poll(grain_);
-    if (startup_.is_waiting() && is_awaited_workflow(grain_)) {
+    if (startup_.is_waiting() && grain_.parts.need(PartNeed::early_start)) {
         startup_.end();
     }
     if (!has_hook() || grain_.phase() != Phase::running || grain_.host().is_stopping() ||

@@ -26,7 +26,7 @@ public:
     /// Reports that the running turn has added a post. Panics if the outbox is far too large.
     void on_post();
     void on_message_end();
-    /// These two implement the functions in activation/part_calls.hpp.
+    /// These two implement the methods of `GrainPart`.
     bool refuses(Envelope& message, ReplySlot const& request) const;
     bool hold_messages();
 

@@ -194,7 +194,8 @@ std::optional<PostReceipt> PostReceiver::examine_new_post(DeliveredPost const& p
 
 std::optional<PostReceipt> PostReceiver::pass_notice_on(PostNumber mark)
 {
-    if (!pass_notice_to_workflow(activation_of(grain_.cell()), chosen_->message)) {
+    auto* const caller = activation_of(grain_.cell()).parts.find<DurableCaller>();
+    if (caller == nullptr || !caller->accept_notice(chosen_->message)) {
         return PostReceipt{PostReceipt::blocked, mark, {}, String("it does not accept that post")};
     }
     finish_turn({});

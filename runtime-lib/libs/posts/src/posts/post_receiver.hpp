@@ -11,6 +11,7 @@
 #include "delivery/stored_posts.hpp"
 #include "message/owned_envelope.hpp"
 #include "posts/crashed_posts.hpp"
+#include "posts/durable_caller.hpp"
 #include "posts/post_messages.hpp"
 #include "turn/turn_runner.hpp"
 

@@ -11,6 +11,7 @@
 #include "delivery/grain_ids.hpp"
 #include "delivery/stored_message.hpp"
 #include "delivery/stored_posts.hpp"
+#include "posts/durable_caller.hpp"
 #include "posts/runtime_ask.hpp"
 #include "store/grain_thresholds.hpp"
 #include "values/assertion.hpp"
@@ -108,7 +109,9 @@ PolledTask<> PostSequence::return_recalled_posts()
 
 void PostSequence::acknowledge(PostNumber number, TurnOutcome const& outcome)
 {
-    pass_receipt_to_workflow(activation_of(grain_.cell()), number, outcome);
+    if (auto* const caller = activation_of(grain_.cell()).parts.find<DurableCaller>()) {
+        caller->on_receipt(number, outcome);
+    }
     if (!outcome.is_handled()) {
         StoredPost post = state_.stored().outbox.at(number);
         post.crashes = 0;

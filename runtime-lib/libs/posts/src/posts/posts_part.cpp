@@ -1,5 +1,3 @@
-#include "posts/posts_part.hpp"
-
 #include <vector>
 
 #include <fmt/format.h>
@@ -13,6 +11,7 @@
 #include "commit/grain_bugs.hpp"
 #include "delivery/stored_message.hpp"
 #include "message/observation/request_trace.hpp"
+#include "node/component.hpp"
 #include "posts/crashed_posts.hpp"
 #include "posts/dead_letter_command.hpp"
 #include "posts/early_effects.hpp"
@@ -58,12 +57,6 @@ public:
     explicit PostsPart(GrainActivation& grain) : grain_(grain) {}
 
     PostNumber add(StoredPost post);
-    // Returns null unless the incarnation has used posts.
-    static PostProtocol* protocol_of(GrainActivation const& grain)
-    {
-        auto const* const part = grain.parts.find<PostsPart>();
-        return part != nullptr ? part->active_.get() : nullptr;
-    }
     Option<String> id_of_turn() const
     {
         return is_in_post() ? Option<String>(active_->receiver.id_of_turn()) : none;
@@ -104,6 +97,11 @@ public:
         }
     }
     bool accept(Envelope& request, bool) override;
+    bool hold_messages() override { return active_ && active_->backpressure.hold_messages(); }
+    bool refuses(Envelope& message, ReplySlot const& request) const override
+    {
+        return active_ && active_->backpressure.refuses(message, request);
+    }
 
 private:
     PostProtocol& protocol();
@@ -191,14 +189,15 @@ void PostsPart::before_commit()
     posts.startup.poll(grain_);
     // A grain whose outbox is full takes no call.
     if (posts.startup.is_waiting() &&
-        (is_awaited_workflow(grain_) || posts.state.is_full(grain_.type()))) {
+        (grain_.parts.need(PartNeed::early_start) || posts.state.is_full(grain_.type()))) {
         posts.startup.end();
     }
     // The deliveries of a node that is ending wait in the store for the next start.
     bool const sends = may_send() && !grain_.host().is_stopping() && !posts.startup.is_waiting();
     if (sends) {
         EarlyEffects const planted(grain_.runtime(), bugs::delivers_post_early);
-        if (workflow_has_ended(grain_)) {
+        if (auto* const caller = grain_.parts.find<DurableCaller>();
+            caller && caller->has_ended()) {
             posts.sender.expect_no_post();
         }
         posts.sender.poll();
@@ -246,7 +245,8 @@ void PostsPart::before_commit()
 bool PostsPart::try_end_call(PostNumber number)
 {
     StoredPost const& post = active_->state.stored().outbox.at(number);
-    if (post.kind != PostKind::call || !pass_reply_to_workflow(grain_, number, *post.outcome)) {
+    auto* const caller = grain_.parts.find<DurableCaller>();
+    if (post.kind != PostKind::call || !caller || !caller->accept_reply(number, *post.outcome)) {
         return false;
     }
     active_->state.remove(number);
@@ -403,22 +403,12 @@ public:
 
 } // namespace
 
-PartKind const& posts_kind()
+// Any grain may receive a post, or have an outbox that an earlier release has left. Every program
+// with grains is therefore linked with `-u janus_component_posts`, even if it never posts.
+JANUS_COMPONENT(posts)
 {
     static constexpr PostsKind kind{};
-    return kind;
-}
-
-bool hold_messages_for_outbox(GrainActivation const& grain)
-{
-    PostProtocol* const posts = PostsPart::protocol_of(grain);
-    return posts != nullptr && posts->backpressure.hold_messages();
-}
-
-bool outbox_refuses(GrainActivation const& grain, Envelope& message, ReplySlot const& request)
-{
-    PostProtocol const* const posts = PostsPart::protocol_of(grain);
-    return posts != nullptr && posts->backpressure.refuses(message, request);
+    add_part_kind(kind);
 }
 
 PostNumber add_stored_post(GrainActivation& grain, StoredPost post)

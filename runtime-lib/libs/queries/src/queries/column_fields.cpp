@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <limits>
 
-#include <janus/detail/grain/column_writer.hpp>
-
 #include "wire/wire_values.hpp"
 
 namespace janus::detail {
@@ -115,17 +113,6 @@ bool from_column(ColumnValue const& value, void* field, WireType const& type)
     default:
         return false;
     }
-}
-
-ColumnWriter::ColumnWriter(ColumnValues& values, void const* key, WireType const& key_type)
-    : values_(values)
-{
-    visit_fields(key, key_type, [&](WireField const& part) { append(part.value, part.type); });
-}
-
-void ColumnWriter::append(void const* field, WireType const& type)
-{
-    values_.push_back(to_column(field, type));
 }
 
 } // namespace janus::detail

@@ -1,11 +1,15 @@
-#include "queries/columns_part.hpp"
-
 #include <map>
 
+#include <janus/detail/grain/column_writer.hpp>
+
 #include "activation/incarnation.hpp"
+#include "activation/part_kind.hpp"
 #include "message/runtime.hpp"
+#include "node/component.hpp"
 #include "queries/backfill.hpp"
+#include "queries/column_fields.hpp"
 #include "store/view/columns.hpp"
+#include "wire/wire_values.hpp"
 
 namespace janus::detail {
 
@@ -58,14 +62,28 @@ public:
     bool belongs_to(GrainType const& type) const override { return type.exposed != nullptr; }
     void attach(Runtime& runtime) const override { runtime.slots.emplace<ColumnEncoders>(); }
     void start_background_work(GrainHost& host) const override { start_backfills(host); }
+    void start_simulated_work(GrainHost& host) const override { start_backfills(host); }
 };
 
 } // namespace
 
-PartKind const& columns_kind()
+// The code of every grain type with exposed fields calls ColumnWriter, which makes the linker add
+// this file to exactly the programs that need the part.
+JANUS_COMPONENT(queries)
 {
     static constexpr ColumnsKind kind{};
-    return kind;
+    add_part_kind(kind);
+}
+
+ColumnWriter::ColumnWriter(ColumnValues& values, void const* key, WireType const& key_type)
+    : values_(values)
+{
+    visit_fields(key, key_type, [&](WireField const& part) { append(part.value, part.type); });
+}
+
+void ColumnWriter::append(void const* field, WireType const& type)
+{
+    values_.push_back(to_column(field, type));
 }
 
 } // namespace janus::detail

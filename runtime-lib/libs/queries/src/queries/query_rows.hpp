@@ -1,6 +1,5 @@
 #pragma once
-// Runs a query without the types of the key and the fields. `parts/queries` implements it, and
-// other parts use it.
+// Runs a query without the types of the key and the fields.
 
 #include <janus/detail/store/column_value.hpp>
 #include <janus/query.hpp>

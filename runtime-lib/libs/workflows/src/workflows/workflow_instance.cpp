@@ -7,6 +7,7 @@
 #include "delivery/stored_message.hpp"
 #include "delivery/stored_posts.hpp"
 #include "message/observation/history_event.hpp"
+#include "posts/durable_caller.hpp"
 #include "seams/backoff.hpp"
 #include "spans/span_recorder.hpp"
 #include "values/assertion.hpp"

@@ -4,7 +4,6 @@
 
 #include "activation/grain_host.hpp"
 #include "activation/incarnation.hpp"
-#include "activation/part_kind.hpp"
 #include "delivery/stored_message.hpp"
 #include "delivery/stored_posts.hpp"
 #include "message/runtime.hpp"
@@ -478,70 +477,40 @@ bool WorkflowPart::needs(PartNeed what) const
                (attempt_ || stored().has_untested_condition() || active_->instance.is_due());
     case PartNeed::cell:
         return active_ || attempt_;
+    case PartNeed::turns_first:
+        // A stream of posts or of calls with a key could otherwise delay a timeout forever.
+        return active_ && active_->before_timeout && active_->before_timeout->are_taken();
+    case PartNeed::early_start:
+        return active_ && active_->is_awaited;
     default:
         return false;
     }
 }
 
-ActiveWorkflow* WorkflowPart::active_in(GrainActivation const& grain)
+bool WorkflowPart::accept_reply(PostNumber call, TurnOutcome const& outcome)
 {
-    auto* const part = grain.parts.find<WorkflowPart>();
-    return part != nullptr && part->active_ ? &*part->active_ : nullptr;
-}
-
-GrainPart* prepare_workflow_turn(GrainActivation const& grain)
-{
-    auto* const part = grain.parts.find<WorkflowPart>();
-    return part != nullptr && part->extends_commit() ? part : nullptr;
-}
-
-// A stream of posts or of calls with a key could otherwise delay a timeout forever.
-bool workflow_defers_requests(GrainActivation const& grain)
-{
-    ActiveWorkflow const* const active = WorkflowPart::active_in(grain);
-    return active != nullptr && active->before_timeout && active->before_timeout->are_taken();
-}
-
-bool pass_reply_to_workflow(GrainActivation const& grain, PostNumber call,
-                            TurnOutcome const& outcome)
-{
-    ActiveWorkflow* const active = WorkflowPart::active_in(grain);
-    if (active != nullptr) {
-        active->instance.on_reply(call, outcome);
+    if (active_) {
+        active_->instance.on_reply(call, outcome);
     }
-    return active != nullptr;
+    return active_.has_value();
 }
 
-void pass_receipt_to_workflow(GrainActivation const& grain, PostNumber post,
-                              TurnOutcome const& outcome)
+bool WorkflowPart::accept_notice(StoredMessage const& notice)
 {
-    if (ActiveWorkflow* const active = WorkflowPart::active_in(grain)) {
-        active->instance.on_receipt(post, outcome);
-    }
-}
-
-bool workflow_has_ended(GrainActivation const& grain)
-{
-    ActiveWorkflow const* const active = WorkflowPart::active_in(grain);
-    return active != nullptr && active->instance.stored().has_ended();
-}
-
-bool is_awaited_workflow(GrainActivation const& grain)
-{
-    ActiveWorkflow const* const active = WorkflowPart::active_in(grain);
-    return active != nullptr && active->is_awaited;
-}
-
-bool pass_notice_to_workflow(GrainActivation const& grain, StoredMessage const& notice)
-{
-    ActiveWorkflow* const active = WorkflowPart::active_in(grain);
-    if (active == nullptr || !active->instance.on_notice(notice)) {
+    if (!active_ || !active_->instance.on_notice(notice)) {
         return false;
     }
-    if (!active->instance.stored().joiners.is_empty()) {
-        grain.parts.find<WorkflowPart>()->note_awaited();
+    if (!stored().joiners.is_empty()) {
+        note_awaited();
     }
     return true;
+}
+
+void WorkflowPart::on_receipt(PostNumber post, TurnOutcome const& outcome)
+{
+    if (active_) {
+        active_->instance.on_receipt(post, outcome);
+    }
 }
 
 } // namespace janus::detail

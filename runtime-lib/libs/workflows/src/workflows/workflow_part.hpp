@@ -5,6 +5,7 @@
 #include <optional>
 
 #include "activation/due_work.hpp"
+#include "posts/durable_caller.hpp"
 #include "quarantine/quarantine.hpp"
 #include "workflows/earlier_messages.hpp"
 #include "workflows/effect_attempt.hpp"
@@ -41,19 +42,12 @@ struct ActiveWorkflow {
     bool has_progressed = false; ///< A segment or an attempt has begun in this incarnation.
 };
 
-class WorkflowPart final : public GrainPart, public Pooled {
+class WorkflowPart final : public DurableCaller, public Pooled {
 public:
-    // It follows the posts, so that it sees a reply before the commit that stores it.
-    static constexpr int rank = 55;
-
     explicit WorkflowPart(GrainActivation& grain) : grain_(grain), waiters_(grain) {}
 
     ActiveWorkflow& active() { return *active_; }
     ResultWaiters& waiters() { return waiters_; }
-    /// Returns null unless the grain is an active workflow.
-    static ActiveWorkflow* active_in(GrainActivation const& grain);
-    /// Implements `prepare_workflow_turn`.
-    bool extends_commit();
     /// Lets an attempt that waits for a permit start. A caller of `Result` is the reason, because
     /// that caller may be an effect with a permit.
     void skip_queue_of_effects();
@@ -65,6 +59,7 @@ public:
     void on_leave() override { attempt_.reset(); }
 
     void before_commit() override;
+    bool extends_commit() override;
     Step next_step(bool is_committing) override;
     Behaviour begin_turn() override;
     void on_message_end() override;
@@ -72,6 +67,11 @@ public:
     bool accept(Envelope& request, bool) override;
 
     bool needs(PartNeed what) const override;
+
+    bool accept_reply(PostNumber call, TurnOutcome const& outcome) override;
+    bool accept_notice(StoredMessage const& notice) override;
+    void on_receipt(PostNumber post, TurnOutcome const& outcome) override;
+    bool has_ended() const override { return active_ && stored().has_ended(); }
 
 private:
     StoredWorkflow const& stored() const { return active_->instance.stored(); }

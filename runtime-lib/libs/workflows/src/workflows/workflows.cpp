@@ -5,10 +5,10 @@
 #include <fmt/format.h>
 
 #include "activation/incarnation.hpp"
-#include "activation/part_kind.hpp"
 #include "delivery/stored_message.hpp"
 #include "message/observation/request_trace.hpp"
 #include "message/runtime.hpp"
+#include "node/component.hpp"
 #include "store/grain_thresholds.hpp"
 #include "values/error_text.hpp"
 #include "wire/required_fields.hpp"
@@ -65,6 +65,11 @@ public:
         auto const& command = *static_cast<WorkflowCommand const*>(request.payload());
         return command.action == WorkflowCommand::test_condition ? std::optional(Timestamp())
                                                                  : std::nullopt;
+    }
+    bool has_backlog(Runtime& runtime, GrainType const& type) const override
+    {
+        return runtime.get<EffectGate>().waiting_count(type) >
+               GrainThresholds::max_unpaced_effects();
     }
 
     void attach(Runtime& runtime) const override
@@ -141,15 +146,12 @@ std::int64_t whole_milliseconds(Duration time)
 
 } // namespace
 
-PartKind const& workflows_kind()
+// The code of every workflow calls functions of this file, which makes the linker add the file to
+// the programs that need the part.
+JANUS_COMPONENT(workflows)
 {
     static constexpr WorkflowsKind kind{};
-    return kind;
-}
-
-bool has_backlog_of_effects(Runtime& runtime, GrainType const& type)
-{
-    return runtime.get<EffectGate>().waiting_count(type) > GrainThresholds::max_unpaced_effects();
+    add_part_kind(kind);
 }
 
 StepOutcome encode_outcome(void const* value, WireType const& type)

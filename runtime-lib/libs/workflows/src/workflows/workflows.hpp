@@ -10,8 +10,6 @@
 
 namespace janus::detail {
 
-PartKind const& workflows_kind();
-
 /// The request of an operator or of a scan. It never reaches the grain's own code.
 struct WorkflowCommand {
     enum Action : std::uint8_t {

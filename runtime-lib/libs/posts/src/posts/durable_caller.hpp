@@ -1,0 +1,29 @@
+#pragma once
+// What another part of a grain needs to make durable calls and to send notices; see PostKind.
+
+#include "commit/grain_part.hpp"
+#include "delivery/stored_posts.hpp"
+
+namespace janus::detail {
+
+/// Adds a post to the outbox of an active grain, and returns its number. Panics as `post` does.
+PostNumber add_stored_post(GrainActivation& grain, StoredPost post);
+
+/// The part that receives a grain's notices and the replies to its durable calls. The library for
+/// workflows implements it. Only the turns of the grain's cell use it.
+class DurableCaller : public GrainPart {
+public:
+    /// The part follows the posts, so that it sees a reply before the commit that stores the reply.
+    static constexpr int rank = 55;
+
+    /// These two return true if the part has taken what the next commit removes from the outbox or
+    /// acknowledges. Call them between two handlers.
+    virtual bool accept_reply(PostNumber call, TurnOutcome const& outcome) = 0;
+    virtual bool accept_notice(StoredMessage const& notice) = 0;
+    /// Reports what has become of a post that is still in the outbox.
+    virtual void on_receipt(PostNumber post, TurnOutcome const& outcome) = 0;
+    /// Returns true if the part's work has ended, so that no further post is to be expected.
+    virtual bool has_ended() const = 0;
+};
+
+} // namespace janus::detail
