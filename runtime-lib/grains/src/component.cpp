@@ -16,8 +16,8 @@
 #include "platform/platform.hpp"
 #include "quarantine/quarantine.hpp"
 #include "seams/threads.hpp"
-#include "store/purge_period.hpp"
-#include "store/store_address.hpp"
+#include "store/purging.hpp"
+#include "store/store_engine.hpp"
 
 namespace janus::detail {
 

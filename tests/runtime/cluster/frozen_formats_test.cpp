@@ -32,7 +32,7 @@
 #include "quarantine/attempt_ledger.hpp"
 #include "rebalancing/load_balancer.hpp"
 #include "session/session_frame.hpp"
-#include "store/copy_location.hpp"
+#include "store/runtime_rows.hpp"
 #include "wire/value_codec.hpp"
 #include "workflows/join_notice.hpp"
 #include "workflows/stored_workflow.hpp"

@@ -14,7 +14,7 @@
 #include "sample_grains.hpp"
 #include "session/session_primary.hpp"
 #include "session_workload.hpp"
-#include "store/checksum.hpp"
+#include "store/hashes.hpp"
 #include "workflows/stored_workflow.hpp"
 
 namespace newer_fields_test {

@@ -9,8 +9,8 @@
 #include "delivery/stored_posts.hpp"
 #include "delivery_ask.hpp"
 #include "message/program_types.hpp"
-#include "store/copy_location.hpp"
 #include "store/purging.hpp"
+#include "store/runtime_rows.hpp"
 
 namespace purge_test {
 

@@ -10,7 +10,7 @@
 #include "membership/membership_view.hpp"
 #include "peer/cluster_metrics.hpp"
 #include "peer/peers.hpp"
-#include "store/fenced_store.hpp"
+#include "store/store_decorators.hpp"
 
 namespace janus::detail {
 

@@ -5,7 +5,7 @@
 #include <fmt/format.h>
 
 #include "message/runtime.hpp"
-#include "store/key_hash.hpp"
+#include "store/hashes.hpp"
 
 namespace janus::detail {
 

@@ -5,7 +5,7 @@
 
 #include "placement/hosting.hpp"
 #include "placement/route_context.hpp"
-#include "store/store_permit.hpp"
+#include "store/store_health.hpp"
 
 namespace janus::detail {
 

@@ -7,8 +7,8 @@
 #include "peer/cluster_bugs.hpp"
 #include "peer/cluster_thresholds.hpp"
 #include "placement/route.hpp"
-#include "store/fenced_store.hpp"
-#include "store/key_hash.hpp"
+#include "store/hashes.hpp"
+#include "store/store_decorators.hpp"
 
 namespace janus::detail {
 

@@ -7,7 +7,7 @@
 
 #include "platform/platform.hpp"
 #include "seams/machine.hpp"
-#include "store/store_address.hpp"
+#include "store/store_engine.hpp"
 #include "transport/certificate_monitor.hpp"
 #include "transport/open_file_limit.hpp"
 #include "transport/tcp_net.hpp"

@@ -10,7 +10,7 @@
 #include "message/observation/simulation_observer.hpp"
 #include "peer/cluster_bugs.hpp"
 #include "session/sessions.hpp"
-#include "store/checksum.hpp"
+#include "store/hashes.hpp"
 #include "store/purging.hpp"
 #include "task/completion.hpp"
 

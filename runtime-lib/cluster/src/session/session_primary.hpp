@@ -3,7 +3,7 @@
 
 #include "commit/grain_session.hpp"
 #include "session/session_context.hpp"
-#include "store/copy_location.hpp"
+#include "store/runtime_rows.hpp"
 
 namespace janus::detail {
 

@@ -9,7 +9,7 @@
 
 #include "commit/grain_context.hpp"
 #include "message/mailbox/delay_predictor.hpp"
-#include "store/store_permit.hpp"
+#include "store/store_health.hpp"
 
 namespace janus::detail {
 

@@ -21,7 +21,7 @@
 #include "message/signal.hpp"
 #include "seams/backoff.hpp"
 #include "store/grain_thresholds.hpp"
-#include "store/key_hash.hpp"
+#include "store/hashes.hpp"
 #include "store/runtime_rows.hpp"
 #include "store/store_call.hpp"
 #include "task/completion.hpp"

@@ -20,7 +20,7 @@
 #include "commit/grain_part.hpp"
 #include "message/runtime.hpp"
 #include "message/signal.hpp"
-#include "store/store_permit.hpp"
+#include "store/store_health.hpp"
 
 namespace janus::detail {
 

@@ -22,11 +22,9 @@
 #include "message/program_types.hpp"
 #include "message/runtime.hpp"
 #include "message/signal.hpp"
-#include "store/checksum.hpp"
-#include "store/faulty_store.hpp"
-#include "store/fenced_store.hpp"
-#include "store/key_hash.hpp"
-#include "store/purge_period.hpp"
+#include "store/hashes.hpp"
+#include "store/purging.hpp"
+#include "store/store_decorators.hpp"
 #include "store/view/view_request.hpp"
 
 namespace janus::detail {

@@ -30,7 +30,7 @@
 #include "seams/lock.hpp"
 #include "store/grain_thresholds.hpp"
 #include "store/name_archive.hpp"
-#include "store/store_outage.hpp"
+#include "store/store_health.hpp"
 
 namespace janus::detail {
 

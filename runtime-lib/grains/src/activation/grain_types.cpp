@@ -15,7 +15,7 @@
 #include "activation/grain_host.hpp"
 #include "schema/schema.hpp"
 #include "schema/state_types.hpp"
-#include "store/checksum.hpp"
+#include "store/hashes.hpp"
 #include "values/assertion.hpp"
 #include "wire/required_fields.hpp"
 #include "wire/type_registry.hpp"

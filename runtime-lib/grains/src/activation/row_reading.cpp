@@ -17,7 +17,7 @@
 #include "message/observation/request_trace.hpp"
 #include "message/runtime.hpp"
 #include "store/grain_thresholds.hpp"
-#include "store/key_hash.hpp"
+#include "store/hashes.hpp"
 #include "store/runtime_rows.hpp"
 #include "store/store_call.hpp"
 #include "task/completion.hpp"

@@ -17,8 +17,8 @@
 #include "commit/store_gate.hpp"
 #include "message/runtime.hpp"
 #include "store/grain_thresholds.hpp"
-#include "store/purge_period.hpp"
-#include "store/store_outage.hpp"
+#include "store/purging.hpp"
+#include "store/store_health.hpp"
 #include "task/completion.hpp"
 
 namespace janus::detail {

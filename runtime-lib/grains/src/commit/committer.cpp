@@ -22,7 +22,7 @@
 #include "message/runtime.hpp"
 #include "message/task_effects.hpp"
 #include "spans/span_recorder.hpp"
-#include "store/purge_period.hpp"
+#include "store/purging.hpp"
 #include "values/assertion.hpp"
 
 namespace janus::detail {

@@ -5,7 +5,7 @@
 #include "commit/grain_session.hpp"
 #include "message/observation/simulation_observer.hpp"
 #include "message/runtime.hpp"
-#include "store/checksum.hpp"
+#include "store/hashes.hpp"
 #include "values/assertion.hpp"
 
 namespace janus::detail {

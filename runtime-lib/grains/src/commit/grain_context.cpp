@@ -7,8 +7,8 @@
 #include "commit/store_gate.hpp"
 #include "message/dead_letter.hpp"
 #include "message/runtime.hpp"
-#include "store/key_hash.hpp"
-#include "store/store_outage.hpp"
+#include "store/hashes.hpp"
+#include "store/store_health.hpp"
 
 namespace janus::detail {
 

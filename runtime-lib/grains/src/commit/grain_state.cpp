@@ -9,7 +9,7 @@
 #include "codec/change_log.hpp"
 #include "commit/kept_fields.hpp"
 #include "schema/state_types.hpp"
-#include "store/checksum.hpp"
+#include "store/hashes.hpp"
 #include "values/assertion.hpp"
 
 namespace janus::detail {

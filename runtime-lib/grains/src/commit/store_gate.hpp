@@ -13,10 +13,7 @@
 #include "commit/grain_context.hpp"
 #include "message/countdown.hpp"
 #include "seams/backoff.hpp"
-#include "store/request_limit.hpp"
-#include "store/store_load.hpp"
-#include "store/store_outage.hpp"
-#include "store/store_permit.hpp"
+#include "store/store_health.hpp"
 
 namespace janus::detail {
 

@@ -9,7 +9,7 @@
 #include "activation/grain_host.hpp"
 #include "activation/row_reading.hpp"
 #include "codec/change_log.hpp"
-#include "store/checksum.hpp"
+#include "store/hashes.hpp"
 #include "task/completion.hpp"
 #include "values/assertion.hpp"
 

@@ -22,7 +22,7 @@
 #include <janus/values/time_values.hpp>
 
 #include "commit/grain_state.hpp"
-#include "store/purge_period.hpp"
+#include "store/purging.hpp"
 #include "task/polled_task.hpp"
 
 namespace janus::detail {

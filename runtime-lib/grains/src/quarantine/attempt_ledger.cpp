@@ -5,7 +5,7 @@
 #include <janus/codec.hpp>
 #include <janus/list.hpp>
 
-#include "store/checksum.hpp"
+#include "store/hashes.hpp"
 
 namespace janus::detail {
 

@@ -1,18 +1,26 @@
 #pragma once
-// BatchingStore is the base of the database stores. It turns each call into a Request, which the
-// subclass passes to the BatchQueue of one of its connections.
+// The base of the database stores, which run the requests of each connection in batches on a
+// thread of that connection.
 
+#include <atomic>
+#include <functional>
 #include <span>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include <janus/store.hpp>
 
+#include "seams/busy_poll.hpp"
 #include "seams/lock.hpp"
+#include "seams/work_thread.hpp"
+#include "store/member_table.hpp"
 #include "store/purging.hpp"
 
 namespace janus::detail {
 
+// BatchingStore is the base of the database stores. It turns each call into a Request, which the
+// subclass passes to the BatchQueue of one of its connections.
 class BatchingStore : public Store, public StorePurging {
 public:
     void read(StoreKey key, Loaded done) final;
@@ -101,6 +109,83 @@ private:
     std::string const name_;
     std::size_t const max_value_;
     mutable Lock report_lock_;
+};
+
+// BatchQueue is the queue and the thread of one connection to a database. The thread passes all
+// requests that have queued up to one transaction, so that many grains share one disk sync (group
+// commit). Any thread may add requests.
+class BatchQueue {
+public:
+    using Request = BatchingStore::Request;
+    using Requests = BatchingStore::Requests;
+    /// Says how the queued requests are divided into batches.
+    enum class Order : std::uint8_t {
+        arrival,
+        route ///< Requests with the same `route` come together, in the order of their arrival.
+    };
+
+    /// `run` must carry out a batch and call its callbacks.
+    explicit BatchQueue(std::function<void(Requests)> run, Order order = Order::arrival)
+        : run_(std::move(run)), order_(order)
+    {}
+
+    void add(Request&& request);
+    /// Works like `add`, but builds the request in place.
+    void add_commit(StoreWrite&& write, Store::Committed&& done);
+    /// Waits until the queue is empty, and ends the thread.
+    void stop() { thread_.stop(); }
+    /// Runs the queued requests, and returns false if there were none. Call it only after `stop`.
+    bool run_queued();
+
+private:
+    template <class Fill> void fill_next_slot(Fill fill);
+
+    std::function<void(Requests)> const run_;
+    Order const order_;
+    Lock lock_;
+    std::vector<Request> queue_;
+    std::size_t queued_ = 0;       // the later elements of queue_ are free slots
+    std::vector<Request> running_; // swapped with queue_ to reuse memory
+    std::atomic<bool> has_queued_{false};
+    std::atomic<bool> is_polling_{false};
+    BusyPoll polling_;
+    WorkThread thread_{[this] { return run_queued(); }};
+};
+
+// Implements MemberTable by calling an engine's blocking `TableResult run(TableRequest const&)` on
+// a dedicated thread.
+
+template <class Engine> class ThreadedMemberTable final : public MemberTable {
+public:
+    template <class... Arguments>
+    explicit ThreadedMemberTable(Arguments const&... arguments) : engine_(arguments...)
+    {}
+
+    void exchange(TableRequest request, Done done) override
+    {
+        LockGuard const guard(lock_);
+        next_ = {std::move(request), std::move(done)};
+        thread_.notify();
+    }
+
+private:
+    bool run_next()
+    {
+        std::pair<TableRequest, Done> next;
+        {
+            LockGuard const guard(lock_);
+            next.swap(next_);
+        }
+        if (next.second) {
+            next.second(engine_.run(next.first));
+        }
+        return bool(next.second);
+    }
+
+    Engine engine_;
+    Lock lock_;
+    std::pair<TableRequest, Done> next_;
+    WorkThread thread_{[this] { return run_next(); }};
 };
 
 } // namespace janus::detail

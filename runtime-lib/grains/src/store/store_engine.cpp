@@ -1,7 +1,21 @@
 #include "store/store_engine.hpp"
 
 #include <algorithm>
+#include <cerrno>
+#include <cstdlib>
 
+#include <fcntl.h>
+#include <pwd.h>
+#include <unistd.h>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <janus/string.hpp>
+#include <janus/values/print.hpp>
+
+#include "platform/platform.hpp"
+#include "store/hashes.hpp"
 #include "values/assertion.hpp"
 
 namespace janus::detail {
@@ -36,6 +50,256 @@ void add_store_engine(StoreEngine engine)
 std::span<StoreEngine const> store_engines()
 {
     return store_engine_list();
+}
+
+namespace {
+
+bool is_file_name(std::string_view address)
+{
+    if (address.find("://") != address.npos || address.find('\0') != address.npos) {
+        return false;
+    }
+    if (address.starts_with('/') || address.starts_with("./") || address.starts_with("../")) {
+        return true;
+    }
+    // `postgres:/db`, `file:shop.db`, which SQLite would read as a URI, and `host=db`.
+    bool const has_scheme_or_keyword = address.find_first_of(":=") < address.find('/');
+    // `postgresql//ann:secret@db` and `db/shop?password=secret`.
+    bool const has_password = address.find('@', address.find(':')) != address.npos ||
+                              String(address).to_ascii_lowercase().contains("password=");
+    // In `--store $UNSET --serve`, the next option takes the place of the value.
+    bool const is_option = address.starts_with("--");
+    return !has_scheme_or_keyword && !has_password && !is_option;
+}
+
+// Returns the empty string unless `address` is a URL.
+std::string_view store_scheme_of(std::string_view address)
+{
+    std::size_t const end = address.find("://");
+    return address.substr(0, end == address.npos ? 0 : end);
+}
+
+StoreEngine const* find_store_engine(std::string_view address, std::span<StoreEngine const> engines)
+{
+    auto const found = std::ranges::find_if(engines, [&](StoreEngine const& engine) {
+        if (address == "memory" || address == ":memory:") {
+            return engine.name == "memory";
+        }
+        return is_file_name(address)
+                   ? engine.takes_paths
+                   : std::ranges::count(engine.schemes, store_scheme_of(address)) != 0;
+    });
+    return found != engines.end() ? &*found : nullptr;
+}
+
+// A component that is not linked cannot describe itself, so this list exists for the error message.
+std::vector<StoreEngine> shipped_store_engines()
+{
+    return {{.name = "sqlite", .schemes = {"sqlite"}, .takes_paths = true, .usage = {}},
+            {.name = "postgresql", .schemes = {"postgresql", "postgres"}, .usage = {}}};
+}
+
+[[noreturn]] void refuse_store_address(std::string_view address,
+                                       std::span<StoreEngine const> engines)
+{
+    std::vector<std::string_view> usages;
+    for (StoreEngine const& engine : engines) {
+        usages.push_back(engine.usage);
+    }
+    std::ranges::sort(usages); // the order of registration depends on the linker
+    std::vector<StoreEngine> const shipped = shipped_store_engines();
+    if (StoreEngine const* const absent = find_store_engine(address, shipped)) {
+        throw StoreError(fmt::format(
+            "the {0} needs the component '{1}', which this program was built without\n"
+            "Add \"{1}\" to `components = [...]` in janus.toml. With CMake, add it to COMPONENTS "
+            "or link janus::{1}. Otherwise, set --store to {2}.",
+            address.empty() ? "default store" : "store", absent->name, fmt::join(usages, ", or ")));
+    }
+    throw StoreError(fmt::format("the store is neither a file nor a URL of a known engine\n"
+                                 "Write {}.",
+                                 fmt::join(usages, ", or ")));
+}
+
+} // namespace
+
+StoreAddress parse_store_address(std::string_view address, std::span<StoreEngine const> engines)
+{
+    StoreEngine const* const engine = find_store_engine(address, engines);
+    if (engine == nullptr) {
+        refuse_store_address(address, engines);
+    }
+    if (std::string_view const scheme = store_scheme_of(address);
+        engine->kind == StoreKind::file && !scheme.empty()) {
+        address.remove_prefix(scheme.size() + std::string_view("://").size());
+        if (address.empty() || !is_file_name(address) || address.find('?') != address.npos) {
+            throw StoreError(fmt::format("the store's URL does not name a file\n"
+                                         "Write {}://PATH, without a user or parameters.",
+                                         scheme));
+        }
+    }
+    return {*engine, std::string(address)};
+}
+
+bool is_remote_store(std::string_view address)
+{
+    StoreEngine const* const engine = find_store_engine(address, store_engines());
+    return engine != nullptr ? engine->kind == StoreKind::remote
+                             : !store_scheme_of(address).empty();
+}
+
+std::optional<std::string> store_without_passwords(std::string const& address)
+{
+    try {
+        auto const hide = parse_store_address(address).engine.without_passwords;
+        return hide != nullptr ? hide(address) : address;
+    } catch (StoreError const&) {
+        return may_contain_password(address) ? std::nullopt : std::optional(address);
+    }
+}
+
+} // namespace janus::detail
+
+namespace janus {
+
+namespace {
+
+std::filesystem::path state_folder()
+{
+    if (char const* const folder = std::getenv("XDG_STATE_HOME"); folder && folder[0] == '/') {
+        return folder;
+    }
+    char const* home = std::getenv("HOME");
+    if (!home || home[0] != '/') {
+        passwd const* const entry = ::getpwuid(::getuid());
+        home = entry ? entry->pw_dir : nullptr;
+    }
+    if (!home) {
+        throw StoreError("cannot choose a default store: neither XDG_STATE_HOME nor HOME is set\n"
+                         "Name a file with --store PATH, or use --store memory.");
+    }
+    return std::filesystem::path(home) / ".local" / "state";
+}
+
+std::string default_path(std::string const& program)
+{
+    std::filesystem::path const folder = state_folder() / "janus" / program;
+    if (std::error_code const error = detail::create_synced_folders(folder)) {
+        throw StoreError(fmt::format("cannot create the folder '{}' for the store: {}\n"
+                                     "Name a file with --store PATH, or use --store memory.",
+                                     folder.string(), error.message()));
+    }
+    return (folder / "store.db").string();
+}
+
+} // namespace
+
+detail::StoreAddress detail::resolve_store_address(std::string const& address,
+                                                   std::string const& program)
+{
+    auto const [engine, location] = parse_store_address(address);
+    return {engine, location.empty() ? default_path(program) : location};
+}
+
+std::unique_ptr<Store> open_store(std::string const& where, std::string const& program)
+{
+    auto const [engine, location] = detail::resolve_store_address(where, program);
+    return engine.open(location);
+}
+
+} // namespace janus
+
+namespace janus::detail {
+
+// A file system that cannot sync folders reports EINVAL.
+std::error_code sync_folder(std::filesystem::path const& folder)
+{
+    int const opened = ::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    if (opened < 0) {
+        return {errno, std::generic_category()};
+    }
+    int const reason = platform::sync_file(opened) || errno == EINVAL ? 0 : errno;
+    ::close(opened);
+    return {reason, std::generic_category()};
+}
+
+std::error_code create_synced_folders(std::filesystem::path const& folder)
+{
+    std::error_code error;
+    std::filesystem::path const whole = std::filesystem::absolute(folder, error);
+    if (error || std::filesystem::is_directory(whole, error)) {
+        return error;
+    }
+    error = create_synced_folders(whole.parent_path());
+    if (!error) {
+        std::filesystem::create_directory(whole, error);
+    }
+    return error ? error : sync_folder(whole.parent_path());
+}
+
+void require_store_format(std::string_view name, std::int64_t found)
+{
+    if (found > store_format) {
+        throw StoreError(fmt::format(
+            "cannot use store '{}': it was written by a newer Janus (store format {}, this program "
+            "knows {})\nIt was not changed. Build the program with that Janus, or choose another "
+            "store with --store.",
+            name, found, store_format));
+    }
+    if (found < store_format) {
+        throw StoreError(fmt::format(
+            "cannot use store '{0}': its format is older than {1}, which this program needs\n"
+            "It was not changed. To move it, stop its programs, and run `janusc state dump --store "
+            "'{0}' > store.dump` with the janusc that built them. Then run `janusc state restore "
+            "store.dump --store NEW_STORE` with the new janusc.",
+            name, store_format));
+    }
+}
+
+std::string table_name_of(std::string_view type)
+{
+    // PostgreSQL cuts a name after 63 bytes, and Citus appends the number of a shard.
+    constexpr std::size_t max_label = 24;
+    std::string label;
+    for (char const byte : type.substr(0, max_label)) {
+        char const lower = byte >= 'A' && byte <= 'Z' ? static_cast<char>(byte - 'A' + 'a') : byte;
+        label += (lower >= 'a' && lower <= 'z') || (lower >= '0' && lower <= '9') ? lower : '_';
+    }
+    return fmt::format("grains_{}_{:08x}", label, checksum_of(type) & 0xFFFF'FFFF);
+}
+
+namespace {
+
+constexpr std::string_view unfinished_restore_cause =
+    "its restore is unfinished, so it may lack grains";
+constexpr std::string_view unfinished_restore_hint =
+    "Wait for `janusc state restore` to end, or repeat it with the same dump.";
+
+} // namespace
+
+void require_finished_restore(std::string_view store, RestoreMark mark)
+{
+    if (mark != no_restore) {
+        throw StoreError(fmt::format("cannot use store '{}': {}\n{}", store,
+                                     unfinished_restore_cause, unfinished_restore_hint));
+    }
+}
+
+std::string unfinished_restore_line(std::string_view store)
+{
+    return fmt::format("store '{}': {}. {}", store, unfinished_restore_cause,
+                       unfinished_restore_hint);
+}
+
+void exit_for_replaced_store(Log& log, std::string_view store, std::string_view reason)
+{
+    log.write(LogLevel::error,
+              fmt::format("store '{}' was replaced or set back while this process was running: {}. "
+                          "The process ends, so that it does not mix its newer state into the "
+                          "store. Stop all nodes before you restore a backup, and then start them "
+                          "again",
+                          store, reason));
+    output().flush();
+    std::_Exit(1);
 }
 
 } // namespace janus::detail

@@ -1,19 +1,29 @@
 #pragma once
-// The store engines that this program is linked with; see docs/internals/store-engines.md.
+// The store engines of this program: how `--store` chooses and opens one, and the conventions that
+// all of them follow. See docs/internals/store-engines.md.
 
 #include <cstdint>
+#include <filesystem>
 #include <memory>
 #include <optional>
 #include <span>
 #include <string>
 #include <string_view>
+#include <system_error>
 #include <vector>
 
+#include <janus/seams.hpp>
 #include <janus/store.hpp>
+#include <janus/values/time_values.hpp>
+
+#include "seams/real_world.hpp"
+#include "values/error_text.hpp"
 
 namespace janus::detail {
 
 class SqlDialect;
+
+// The store engines that this program is linked with; see docs/internals/store-engines.md.
 
 /// Says where an engine keeps its rows.
 enum class StoreKind : std::uint8_t {
@@ -72,5 +82,96 @@ void add_store_engine(StoreEngine engine);
 
 /// Returns the engines, beginning with `memory`, which is always present.
 std::span<StoreEngine const> store_engines();
+
+// What the value of `--store` names, and how to show it without a password. Any thread may call
+// these functions.
+
+struct StoreAddress {
+    StoreEngine const& engine;
+    std::string location; ///< The argument for `engine.open`, or empty for the default file.
+};
+
+/// Finds the engine for `address`. The empty string names the default file. Throws StoreError,
+/// which does not quote `address`, if the engine is not linked, or if the address looks like a
+/// misspelt URL or a connection string. Such an address must not become the name of a new, empty
+/// file.
+StoreAddress parse_store_address(std::string_view address,
+                                 std::span<StoreEngine const> engines = store_engines());
+
+/// Works like `parse_store_address`, but also finds the default file of `program`, and creates its
+/// folder.
+StoreAddress resolve_store_address(std::string const& address, std::string const& program);
+
+/// Returns whether nodes on other machines can use the store. A URL without an engine counts as
+/// remote, because the seam `Stores` may open it.
+bool is_remote_store(std::string_view address);
+
+/// Returns `address` without its passwords, so that the result still names the same store. Returns
+/// nothing if `address` is invalid and may contain a password, whose extent is then unknown.
+std::optional<std::string> store_without_passwords(std::string const& address);
+
+// A synced file survives a loss of power only if the folders that lead to it are synced too.
+
+/// Waits until the entries of a folder are on the disk, and returns the error if there is one.
+std::error_code sync_folder(std::filesystem::path const& folder);
+/// Creates a folder and its missing parents, and syncs the entry of each.
+std::error_code create_synced_folders(std::filesystem::path const& folder);
+
+// The number of the format in which all engines store their tables and rows. Raise it for a change
+// that an older reader must not ignore; see docs/reference/compatibility.md.
+
+inline constexpr std::int64_t store_format = 8;
+
+/// Throws StoreError unless `found` is `store_format`. Call it before anything is written to the
+/// store. `name` is its address without passwords.
+void require_store_format(std::string_view name, std::int64_t found);
+
+// Names the table in which a database keeps the rows of one grain type (decision 230).
+
+/// Returns a name such as `grains_bank_account_1a2b3c4d`, which needs no quotes in SQL. Stores
+/// depend on the result, so the function must never change.
+std::string table_name_of(std::string_view type);
+
+// A store records that `janusc state restore` has begun and not finished, because a program would
+// take the grains that are still missing for new ones. See docs/internals/restores.md.
+
+/// Is one of the two constants below, or else identifies the dump that is being restored.
+using RestoreMark = std::uint64_t;
+
+inline constexpr RestoreMark no_restore = 0;
+/// Marks a store that a restore has created, and to which it has not written any row yet.
+inline constexpr RestoreMark restore_of_any_dump = 1;
+
+/// Reads and changes the mark of a store. The methods block, and throw StoreError.
+class RestoreMarking {
+public:
+    virtual RestoreMark read_restore_mark() = 0;
+    /// Replaces the mark durably, if it is `expected`, and returns the mark that the store has
+    /// afterwards. Every claim that begins later sees the change.
+    virtual RestoreMark replace_restore_mark(RestoreMark expected, RestoreMark wanted) = 0;
+
+protected:
+    ~RestoreMarking() = default;
+};
+
+/// Throws StoreError unless the mark is `no_restore`.
+void require_finished_restore(std::string_view store, RestoreMark mark);
+/// Returns the line for the log of a program that was running when the restore began.
+std::string unfinished_restore_line(std::string_view store);
+
+// What a program does when its store has been replaced or set back.
+
+/// Logs the reason, and ends the process with the code 1. There is no orderly shutdown, because the
+/// grains, their posts and their hooks would carry a later instant into the store.
+[[noreturn]] void exit_for_replaced_store(Log& log, std::string_view store,
+                                          std::string_view reason);
+
+// The clock of the database stores, which never run in a simulation.
+
+/// Returns the time on the monotonic clock.
+inline Duration time_since_boot()
+{
+    return nanoseconds(RealClock().boot_nanoseconds());
+}
 
 } // namespace janus::detail

@@ -15,7 +15,7 @@
 #include "commands.hpp"
 #include "platform/platform.hpp"
 #include "seams/real_world.hpp"
-#include "store/synced_folders.hpp"
+#include "store/store_engine.hpp"
 
 namespace janus::tool {
 

@@ -27,7 +27,7 @@
 #include "commands.hpp"
 #include "platform/platform.hpp"
 #include "schema_diff.hpp"
-#include "store/synced_folders.hpp"
+#include "store/store_engine.hpp"
 #include "store_census.hpp"
 
 namespace janus::tool {

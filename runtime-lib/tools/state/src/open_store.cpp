@@ -22,11 +22,10 @@
 #include "schema/state_types.hpp"
 #include "seams/real_world.hpp"
 #include "seams/threads.hpp"
-#include "store/checksum.hpp"
-#include "store/key_hash.hpp"
+#include "store/hashes.hpp"
 #include "store/purging.hpp"
 #include "store/runtime_rows.hpp"
-#include "store/store_address.hpp"
+#include "store/store_engine.hpp"
 
 namespace janus::tool {
 

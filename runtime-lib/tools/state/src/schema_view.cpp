@@ -9,7 +9,7 @@
 #include "schema/state_json.hpp"
 #include "store/store_engine.hpp"
 #include "store/view/columns.hpp"
-#include "store/view/view_script.hpp"
+#include "store/view/view_sql.hpp"
 
 namespace janus::tool {
 

@@ -24,10 +24,10 @@
 #include "open_store.hpp"
 #include "schema/state_json.hpp"
 #include "schema_diff.hpp"
-#include "store/checksum.hpp"
+#include "store/hashes.hpp"
 #include "store/purging.hpp"
-#include "store/restore_mark.hpp"
 #include "store/runtime_rows.hpp"
+#include "store/store_engine.hpp"
 #include "store_census.hpp"
 
 namespace janus::tool {

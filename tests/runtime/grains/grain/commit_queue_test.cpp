@@ -8,7 +8,7 @@
 
 #include "../../core/actor/virtual_world.hpp"
 #include "sample_grains.hpp"
-#include "store/forwarding_store.hpp"
+#include "store/store_decorators.hpp"
 
 namespace commit_queue_test {
 

@@ -9,7 +9,7 @@
 #include "commit/grain_state.hpp"
 #include "parts/reminders/reminders.hpp"
 #include "sim/seeded_random.hpp"
-#include "store/memory_row.hpp"
+#include "store/memory_store.hpp"
 
 namespace reminders_test {
 

@@ -9,7 +9,7 @@
 #include "commit/commit_queue.hpp"
 #include "message/after_commit.hpp"
 #include "sample_grains.hpp"
-#include "store/forwarding_store.hpp"
+#include "store/store_decorators.hpp"
 
 namespace store_retry_test {
 

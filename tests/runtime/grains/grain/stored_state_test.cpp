@@ -10,7 +10,7 @@
 #include "codec/unknown_field_keeper.hpp"
 #include "commit/grain_state.hpp"
 #include "sim/seeded_random.hpp"
-#include "store/memory_row.hpp"
+#include "store/memory_store.hpp"
 
 namespace stored_state_test {
 

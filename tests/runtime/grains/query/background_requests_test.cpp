@@ -8,7 +8,7 @@
 #include "../../sim/sample_cluster.hpp"
 #include "codec/change_log.hpp"
 #include "player.hpp"
-#include "store/forwarding_store.hpp"
+#include "store/store_decorators.hpp"
 #include "store/view/view_request.hpp"
 
 template <> struct janus::actor_traits<players::Player<4>> : players::PlayerTraits {

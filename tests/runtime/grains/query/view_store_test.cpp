@@ -6,7 +6,7 @@
 
 #include "../store/providers.hpp"
 #include "sample_view.hpp"
-#include "store/view/sql_dialect.hpp"
+#include "store/view/view_sql.hpp"
 
 namespace sample_view {
 

@@ -4,7 +4,7 @@
 
 #include <boost/crc.hpp>
 
-#include "store/checksum.hpp"
+#include "store/hashes.hpp"
 
 TEST_CASE("a checksum is the CRC-32 of the bytes, however they are split", "[store]")
 {

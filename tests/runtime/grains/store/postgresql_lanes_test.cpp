@@ -1,7 +1,7 @@
 // Tests a store that has several connections: to one server, or to the workers of a fixed map.
 
 #include "postgresql_buckets.hpp"
-#include "store/key_hash.hpp"
+#include "store/hashes.hpp"
 
 namespace postgresql_lanes_test {
 

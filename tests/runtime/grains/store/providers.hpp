@@ -8,7 +8,7 @@
 #include "failing_disk.hpp"
 #include "postgresql_buckets.hpp"
 #include "sim/database/model_store.hpp"
-#include "store/faulty_store.hpp"
+#include "store/store_decorators.hpp"
 #include "temporary_folder.hpp"
 
 // Makes an in-memory store lose the response to a commit, by the simulator's fault injection.

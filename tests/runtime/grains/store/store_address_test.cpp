@@ -4,7 +4,7 @@
 
 #include <janus/store.hpp>
 
-#include "store/store_address.hpp"
+#include "store/store_engine.hpp"
 
 namespace store_address_test {
 

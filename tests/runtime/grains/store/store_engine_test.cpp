@@ -5,9 +5,8 @@
 #include <filesystem>
 
 #include "providers.hpp"
-#include "store/fenced_store.hpp"
-#include "store/forwarding_store.hpp"
-#include "store/store_address.hpp"
+#include "store/store_decorators.hpp"
+#include "store/store_engine.hpp"
 
 namespace store_engine_test {
 

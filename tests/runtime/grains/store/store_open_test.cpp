@@ -13,7 +13,7 @@
 #include <janus/store.hpp>
 
 #include "sqlite/sqlite_connection.hpp"
-#include "store/store_format.hpp"
+#include "store/store_engine.hpp"
 #include "store_calls.hpp"
 #include "temporary_folder.hpp"
 

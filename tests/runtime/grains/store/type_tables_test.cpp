@@ -6,7 +6,7 @@
 #include "postgresql/type_tables.hpp"
 #include "postgresql_buckets.hpp"
 #include "sqlite/sqlite_connection.hpp"
-#include "store/table_names.hpp"
+#include "store/store_engine.hpp"
 
 namespace type_tables_test {
 

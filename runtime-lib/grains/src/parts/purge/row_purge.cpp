@@ -10,8 +10,8 @@
 #include "commit/grain_metrics.hpp"
 #include "delivery/stored_posts.hpp"
 #include "message/signal.hpp"
-#include "store/checksum.hpp"
-#include "store/copy_location.hpp"
+#include "store/hashes.hpp"
+#include "store/runtime_rows.hpp"
 #include "task/completion.hpp"
 #include "values/assertion.hpp"
 

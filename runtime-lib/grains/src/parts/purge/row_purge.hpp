@@ -8,7 +8,7 @@
 #include "delivery/stored_message.hpp"
 #include "delivery/stored_posts.hpp"
 #include "store/purging.hpp"
-#include "store/request_limit.hpp"
+#include "store/store_health.hpp"
 
 namespace janus::detail {
 

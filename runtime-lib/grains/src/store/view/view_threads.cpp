@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "store/boot_time.hpp"
+#include "store/store_engine.hpp"
 
 namespace janus::detail {
 

@@ -8,7 +8,7 @@
 #include "api/conversion/api_json.hpp"
 #include "api/instrumentation.hpp"
 #include "message/runtime.hpp"
-#include "store/store_outage.hpp"
+#include "store/store_health.hpp"
 
 namespace janus::detail {
 

@@ -13,9 +13,9 @@
 #include "message/runtime.hpp"
 #include "posts/early_effects.hpp"
 #include "quarantine/quarantine.hpp"
-#include "store/checksum.hpp"
 #include "store/grain_thresholds.hpp"
-#include "store/purge_period.hpp"
+#include "store/hashes.hpp"
+#include "store/purging.hpp"
 #include "values/assertion.hpp"
 
 namespace janus::detail {

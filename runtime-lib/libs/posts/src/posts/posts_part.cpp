@@ -20,7 +20,7 @@
 #include "posts/post_receiver.hpp"
 #include "posts/post_sender.hpp"
 #include "posts/returned_posts.hpp"
-#include "store/purge_period.hpp"
+#include "store/purging.hpp"
 
 namespace janus::detail {
 

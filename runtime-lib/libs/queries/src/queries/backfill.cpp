@@ -11,9 +11,9 @@
 #include "message/coalesced_pause.hpp"
 #include "message/runtime.hpp"
 #include "queries/row_columns.hpp"
-#include "store/key_hash.hpp"
+#include "store/hashes.hpp"
 #include "store/store_call.hpp"
-#include "store/view/view_script.hpp"
+#include "store/view/view_sql.hpp"
 
 namespace janus::detail {
 

@@ -10,7 +10,6 @@
 #include "sqlite/sqlite_connection.hpp"
 #include "sqlite/sqlite_dialect.hpp"
 #include "store/view/view_request.hpp"
-#include "store/view/view_script.hpp"
 #include "store/view/view_sql.hpp"
 #include "task/completion.hpp"
 

@@ -7,7 +7,7 @@
 #include "seams/blocking_pool.hpp"
 #include "sql/errors.hpp"
 #include "sql/memory_views.hpp"
-#include "store/store_address.hpp"
+#include "store/store_engine.hpp"
 #include "store/view/view_request.hpp"
 #include "task/completion.hpp"
 

@@ -21,7 +21,7 @@
 #include "sql/statement_rules.hpp"
 #include "sql/value_text.hpp"
 #include "sqlite/store_file.hpp"
-#include "store/boot_time.hpp"
+#include "store/store_engine.hpp"
 
 namespace janus::detail {
 

@@ -8,7 +8,7 @@
 #include <janus/values/print.hpp>
 
 #include "postgresql/server_clock.hpp"
-#include "store/replaced_store.hpp"
+#include "store/store_engine.hpp"
 
 namespace janus::detail {
 

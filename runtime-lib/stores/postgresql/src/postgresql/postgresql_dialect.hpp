@@ -1,7 +1,7 @@
 #pragma once
 // The SQL for views that is specific to PostgreSQL.
 
-#include "store/view/sql_dialect.hpp"
+#include "store/view/view_sql.hpp"
 
 namespace janus::detail {
 

@@ -10,8 +10,8 @@
 #include "postgresql/connection/pipeline.hpp"
 #include "postgresql/database_watch.hpp"
 #include "postgresql/schema.hpp"
+#include "store/batching_store.hpp"
 #include "store/member_table.hpp"
-#include "store/threaded_member_table.hpp"
 
 namespace janus::detail {
 

@@ -3,7 +3,7 @@
 // reference table, so each worker has a copy.
 
 #include "postgresql/connection/session.hpp"
-#include "store/restore_mark.hpp"
+#include "store/store_engine.hpp"
 
 namespace janus::detail {
 

@@ -15,8 +15,8 @@
 #include "postgresql/postgresql_views.hpp"
 #include "postgresql/schema.hpp"
 #include "postgresql/server_problems.hpp"
-#include "store/request_limit.hpp"
 #include "store/runtime_rows.hpp"
+#include "store/store_health.hpp"
 
 namespace janus::detail {
 

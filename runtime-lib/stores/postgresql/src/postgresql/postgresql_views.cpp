@@ -9,7 +9,7 @@
 #include "postgresql/postgresql_dialect.hpp"
 #include "postgresql/stored_keys.hpp"
 #include "postgresql/type_tables.hpp"
-#include "store/key_hash.hpp"
+#include "store/hashes.hpp"
 #include "store/view/columns.hpp"
 #include "store/view/view_sql.hpp"
 

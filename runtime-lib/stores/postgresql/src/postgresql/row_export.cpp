@@ -12,7 +12,7 @@
 #include "postgresql/postgresql_restore_mark.hpp"
 #include "postgresql/schema.hpp"
 #include "postgresql/stored_keys.hpp"
-#include "store/checksum.hpp"
+#include "store/hashes.hpp"
 
 namespace janus::detail {
 

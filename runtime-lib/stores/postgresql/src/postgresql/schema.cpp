@@ -3,7 +3,7 @@
 #include <unistd.h>
 
 #include "postgresql/type_tables.hpp"
-#include "store/store_format.hpp"
+#include "store/store_engine.hpp"
 
 namespace janus::detail {
 

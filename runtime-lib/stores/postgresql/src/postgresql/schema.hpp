@@ -6,7 +6,7 @@
 
 #include "postgresql/connection/pipeline.hpp"
 #include "postgresql/tables.hpp"
-#include "store/restore_mark.hpp"
+#include "store/store_engine.hpp"
 
 namespace janus::detail {
 

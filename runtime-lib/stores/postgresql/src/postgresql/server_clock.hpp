@@ -3,7 +3,7 @@
 
 #include "postgresql/connection/pipeline.hpp"
 #include "seams/node_clock.hpp"
-#include "store/boot_time.hpp"
+#include "store/store_engine.hpp"
 
 namespace janus::detail {
 

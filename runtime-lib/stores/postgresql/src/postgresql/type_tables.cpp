@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "store/table_names.hpp"
+#include "store/store_engine.hpp"
 #include "store/view/view_sql.hpp"
 
 namespace janus::detail {

@@ -8,7 +8,7 @@
 #include "sqlite/error_text.hpp"
 #include "sqlite/row_tables.hpp"
 #include "sqlite/store_file.hpp"
-#include "store/checksum.hpp"
+#include "store/hashes.hpp"
 
 namespace janus::detail {
 

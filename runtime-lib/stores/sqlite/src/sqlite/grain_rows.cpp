@@ -4,9 +4,8 @@
 
 #include <sqlite3.h>
 
-#include "store/checksum.hpp"
-#include "store/key_hash.hpp"
-#include "store/memory_row.hpp"
+#include "store/hashes.hpp"
+#include "store/memory_store.hpp"
 #include "store/view/columns.hpp"
 
 namespace janus::detail {

@@ -7,8 +7,7 @@
 #include <sqlite3.h>
 
 #include "sqlite/sqlite_restore_mark.hpp"
-#include "store/boot_time.hpp"
-#include "store/replaced_store.hpp"
+#include "store/store_engine.hpp"
 
 namespace janus::detail {
 

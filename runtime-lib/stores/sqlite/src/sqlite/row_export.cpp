@@ -9,7 +9,7 @@
 #include "sqlite/row_tables.hpp"
 #include "sqlite/sqlite_restore_mark.hpp"
 #include "sqlite/store_file.hpp"
-#include "store/checksum.hpp"
+#include "store/hashes.hpp"
 
 namespace janus::detail {
 

@@ -2,7 +2,7 @@
 
 #include <map>
 
-#include "store/checksum.hpp"
+#include "store/hashes.hpp"
 
 namespace janus::detail {
 

@@ -7,7 +7,7 @@
 
 #include <janus/string.hpp>
 
-#include "store/table_names.hpp"
+#include "store/store_engine.hpp"
 #include "store/view/view_sql.hpp"
 
 namespace janus::detail {

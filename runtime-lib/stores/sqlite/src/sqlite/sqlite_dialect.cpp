@@ -6,7 +6,7 @@
 #include <fmt/format.h>
 
 #include "sqlite/row_tables.hpp"
-#include "store/table_names.hpp"
+#include "store/store_engine.hpp"
 #include "store/view/view_sql.hpp"
 
 namespace janus::detail {

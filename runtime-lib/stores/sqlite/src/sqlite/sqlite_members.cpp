@@ -5,7 +5,7 @@
 
 #include "sqlite/error_text.hpp"
 #include "sqlite/sqlite_store.hpp"
-#include "store/threaded_member_table.hpp"
+#include "store/batching_store.hpp"
 
 namespace janus::detail {
 

@@ -3,7 +3,7 @@
 // the mark therefore changes the schema version, which running programs read in every transaction.
 
 #include "sqlite/sqlite_connection.hpp"
-#include "store/restore_mark.hpp"
+#include "store/store_engine.hpp"
 
 namespace janus::detail {
 

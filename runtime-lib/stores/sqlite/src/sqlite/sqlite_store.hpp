@@ -8,7 +8,7 @@
 #include "sqlite/sqlite_restore_mark.hpp"
 #include "sqlite/sqlite_views.hpp"
 #include "sqlite/store_file.hpp"
-#include "store/batch_queue.hpp"
+#include "store/batching_store.hpp"
 
 namespace janus::detail {
 

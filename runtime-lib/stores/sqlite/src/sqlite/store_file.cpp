@@ -17,7 +17,7 @@
 #include "sqlite/error_text.hpp"
 #include "sqlite/row_tables.hpp"
 #include "sqlite/sqlite_restore_mark.hpp"
-#include "store/store_format.hpp"
+#include "store/store_engine.hpp"
 
 namespace janus::detail {
 

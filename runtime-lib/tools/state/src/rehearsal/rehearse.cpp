@@ -28,8 +28,8 @@
 #include "rehearsal.hpp"
 #include "seams/process_start.hpp"
 #include "seams/real_world.hpp"
-#include "store/checksum.hpp"
-#include "store/store_address.hpp"
+#include "store/hashes.hpp"
+#include "store/store_engine.hpp"
 
 namespace janus::tool {
 

@@ -12,7 +12,7 @@
 #include "api/part/exposed_calls.hpp"
 #include "delivery/stored_message.hpp"
 #include "message/countdown.hpp"
-#include "store/checksum.hpp"
+#include "store/hashes.hpp"
 #include "task/task_group.hpp"
 #include "turn/turn_runner.hpp"
 

@@ -5,7 +5,7 @@
 #include <cstdint>
 
 #include "postgresql/connection/session.hpp"
-#include "store/restore_mark.hpp"
+#include "store/store_engine.hpp"
 
 namespace janus::detail {
 

@@ -6,7 +6,7 @@
 
 #include "postgresql/citus/merged_listing.hpp"
 #include "postgresql/citus/worker_lane.hpp"
-#include "store/key_hash.hpp"
+#include "store/hashes.hpp"
 #include "store/runtime_rows.hpp"
 
 namespace janus::detail {

@@ -6,7 +6,7 @@
 
 #include "postgresql/citus/citus_schema.hpp"
 #include "postgresql/statements.hpp"
-#include "store/key_hash.hpp"
+#include "store/hashes.hpp"
 
 namespace janus::detail {
 

@@ -12,7 +12,7 @@
 
 #include "postgresql/connection/pipeline.hpp"
 #include "seams/lock.hpp"
-#include "store/boot_time.hpp"
+#include "store/store_engine.hpp"
 
 namespace janus::detail {
 

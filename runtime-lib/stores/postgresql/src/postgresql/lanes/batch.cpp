@@ -6,7 +6,7 @@
 #include "postgresql/connection/session.hpp"
 #include "postgresql/schema.hpp"
 #include "postgresql/statements.hpp"
-#include "store/checksum.hpp"
+#include "store/hashes.hpp"
 #include "store/view/columns.hpp"
 
 namespace janus::detail {

@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 
 #include "postgresql/lanes/batch.hpp"
-#include "store/checksum.hpp"
+#include "store/hashes.hpp"
 
 namespace janus::detail {
 

@@ -14,7 +14,7 @@
 #include "postgresql/lanes/batch.hpp"
 #include "postgresql/lanes/locked_rows.hpp"
 #include "seams/threads.hpp"
-#include "store/batch_queue.hpp"
+#include "store/batching_store.hpp"
 
 namespace janus::detail {
 

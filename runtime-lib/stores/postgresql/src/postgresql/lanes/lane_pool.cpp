@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "store/key_hash.hpp"
+#include "store/hashes.hpp"
 
 namespace janus::detail {
 

@@ -1,8 +1,8 @@
 #include "sim/database/model_session.hpp"
 
 #include "seams/node_clock.hpp"
-#include "store/key_hash.hpp"
-#include "store/memory_row.hpp"
+#include "store/hashes.hpp"
+#include "store/memory_store.hpp"
 #include "store/view/view_request.hpp"
 
 namespace janus::detail {

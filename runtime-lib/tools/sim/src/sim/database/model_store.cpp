@@ -3,7 +3,7 @@
 #include "activation/grain_types.hpp"
 #include "quarantine/attempt_ledger.hpp"
 #include "sim/database/model_session.hpp"
-#include "store/key_hash.hpp"
+#include "store/hashes.hpp"
 #include "values/assertion.hpp"
 
 namespace janus::detail {

@@ -22,7 +22,7 @@
 #include "seams/forked.hpp"
 #include "sim/rehearsal/successor.hpp"
 #include "sim/world.hpp"
-#include "store/checksum.hpp"
+#include "store/hashes.hpp"
 
 namespace janus::detail::rehearsal {
 

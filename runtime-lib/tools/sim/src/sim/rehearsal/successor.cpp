@@ -16,7 +16,7 @@
 #include "delivery/stored_message.hpp"
 #include "delivery/stored_posts.hpp"
 #include "queries/backfill.hpp"
-#include "store/forwarding_store.hpp"
+#include "store/store_decorators.hpp"
 #include "store/view/view_request.hpp"
 
 namespace janus::detail::rehearsal {

@@ -18,7 +18,7 @@
 #include "parts/keys/keyed_call.hpp"
 #include "parts/keys/normal_form.hpp"
 #include "sim/sim_history.hpp"
-#include "store/forwarding_store.hpp"
+#include "store/store_decorators.hpp"
 #include "wire/message_codec.hpp"
 #include "wire/references.hpp"
 

@@ -1,4 +1,4 @@
-#include "store/checksum.hpp"
+#include "store/hashes.hpp"
 
 #include <array>
 
