@@ -10,7 +10,7 @@
 #include "message/node_directory.hpp"
 #include "node/component.hpp"
 #include "node/node.hpp"
-#include "parts/keys/keyed_calls.hpp"
+#include "parts/keys/call_queue.hpp"
 #include "parts/purge/purge_scan.hpp"
 #include "parts/reminders/grain_reminders.hpp"
 #include "platform/platform.hpp"

@@ -6,7 +6,7 @@
 #include <janus/keyed_ask.hpp>
 
 #include "delivery/stored_posts.hpp"
-#include "parts/keys/tombstones.hpp"
+#include "parts/keys/reply_state.hpp"
 #include "site.hpp"
 
 namespace api_test {

@@ -8,7 +8,7 @@
 #include "group_workload.hpp"
 #include "message/program_types.hpp"
 #include "newer_fields.hpp"
-#include "parts/reminders/reminder_list.hpp"
+#include "parts/reminders/reminders.hpp"
 #include "quarantine/attempt_ledger.hpp"
 #include "remote_workers.hpp"
 #include "sample_grains.hpp"

@@ -84,4 +84,8 @@ protected:
     ~CallKind() = default;
 };
 
+// The grain's side of `ask` with a key. This kind also loads the stored replies of exposed calls.
+
+PartKind const& keys_kind();
+
 } // namespace janus::detail

@@ -8,8 +8,7 @@
 #include "delivery/stored_message.hpp"
 #include "message/call_chain.hpp"
 #include "message/runtime.hpp"
-#include "parts/keys/key_observer.hpp"
-#include "parts/keys/keyed_call.hpp"
+#include "parts/keys/keyed_ask.hpp"
 #include "seams/backoff.hpp"
 
 namespace janus::detail {

@@ -1,28 +1,224 @@
 #include "parts/reminders/grain_reminders.hpp"
 
 #include <algorithm>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <utility>
 
 #include <fmt/format.h>
 
 #include <janus/codec.hpp>
 #include <janus/error.hpp>
 #include <janus/grain.hpp>
+#include <janus/mailbox.hpp>
 #include <janus/values/panic.hpp>
+#include <janus/values/time_values.hpp>
 
 #include "activation/due_work.hpp"
 #include "activation/grain_host.hpp"
 #include "activation/incarnation.hpp"
 #include "activation/part_kind.hpp"
 #include "calendar/schedule.hpp"
+#include "commit/grain_bugs.hpp"
+#include "commit/grain_context.hpp"
 #include "commit/grain_metrics.hpp"
 #include "message/observation/history_event.hpp"
 #include "message/observation/simulation_observer.hpp"
 #include "message/runtime.hpp"
-#include "parts/reminders/reminder_timer.hpp"
+#include "parts/reminders/reminders.hpp"
+#include "seams/backoff.hpp"
 #include "turn/turn_runner.hpp"
 #include "values/assertion.hpp"
 
 namespace janus::detail {
+
+// ReminderTimer decides when the reminders of one grain fire. It outlives the grain's activations,
+// so that it can back off after a failure. Only the turns of the
+// grain's cell may use it. All times are milliseconds since 1970.
+class ReminderTimer {
+public:
+    explicit ReminderTimer(Cell& cell) : cell_(cell) {}
+
+    /// Returns the reminder that should fire before the next message, if there is one. Reminders
+    /// fire one at a time, and in rounds: one waiting message is handled between two rounds, so
+    /// that slow or failing hooks cannot starve the mailbox.
+    std::optional<Reminder> next_to_fire(Reminders const& reminders)
+    {
+        auto const first = firing_ ? std::nullopt : first_of(reminders);
+        if (!first) {
+            return std::nullopt;
+        }
+        auto const& [time, reminder] = *first;
+        if (time > round_time_) {
+            if (std::exchange(round_has_fired_, false) && has_message(cell_)) {
+                return std::nullopt;
+            }
+            round_time_ = wall_milliseconds(cell_);
+        }
+        if (time > round_time_ && !cell_.runtime->should_inject(bugs::reminds_early)) {
+            return std::nullopt;
+        }
+        return reminder;
+    }
+
+    /// Keeps the reminders of this name from firing for a while.
+    void hold(Reminder const& reminder, Duration time)
+    {
+        Failure& failure = failures_[reminder.name];
+        failure.reminder = reminder;
+        failure.pause.until = wall_milliseconds(cell_) + time.millis();
+    }
+
+    void begin_firing(Reminder reminder)
+    {
+        firing_ = Firing{std::move(reminder)};
+        round_has_fired_ = true;
+    }
+
+    void complete_firing() { firing_->is_complete = true; }
+    /// Returns true from `begin_firing` until the completion is confirmed.
+    bool is_firing() const { return firing_.has_value(); }
+    Reminder const& firing() const { return firing_->reminder; }
+
+    /// Reports that no commit is in flight, which confirms a completed hook.
+    void confirm(Reminders const& reminders)
+    {
+        if (firing_ && firing_->is_complete) {
+            firing_.reset();
+        }
+        std::erase_if(failures_, [&](auto const& entry) {
+            return !reminders.contains(entry.second.reminder);
+        });
+    }
+
+    /// Makes sure that the cell is woken when the next of `reminders` may fire.
+    void set_for(Reminders const& reminders)
+    {
+        // While a hook runs, its reminder is still due and would wake the cell again and again.
+        if (auto const first = firing_ ? std::nullopt : first_of(reminders)) {
+            wake_at(first->first);
+        } else {
+            wake_time_.reset();
+            disarm(timer_);
+        }
+    }
+
+    /// Returns the time until the first of `reminders` may fire, which is negative if it is late.
+    std::optional<Duration> time_until_first(Reminders const& reminders) const
+    {
+        auto const first = first_of(reminders);
+        if (!first) {
+            return std::nullopt;
+        }
+        return milliseconds(
+            std::min(milliseconds_until(cell_, first->first), max_timer_delay.millis()));
+    }
+
+    struct Retry {
+        String name;
+        Duration delay;
+    };
+
+    /// Stops the timer when an activation ends. An unconfirmed firing counts as a failure, and the
+    /// result then says when that reminder is tried again.
+    std::optional<Retry> end_activation(bool is_commit_unknown)
+    {
+        std::int64_t const now = wall_milliseconds(cell_);
+        std::optional<Retry> retry;
+        if (std::optional<Firing> const firing = std::exchange(firing_, std::nullopt);
+            firing && (stored.contains(firing->reminder) || is_commit_unknown)) {
+            Failure& failure = failures_[firing->reminder.name];
+            failure.reminder = firing->reminder;
+            failure.pause.extend(now);
+            retry = Retry{failure.reminder.name, failure.pause.backoff.last()};
+        }
+        set_for({});
+        return retry;
+    }
+
+    /// Returns true while a reminder is being delayed after a failure.
+    bool is_backing_off() const
+    {
+        std::int64_t const now = wall_milliseconds(cell_);
+        return std::ranges::any_of(
+            failures_, [now](auto const& entry) { return now < entry.second.pause.until; });
+    }
+
+    /// Returns true until each reminder that has failed has completed or is gone.
+    bool has_failures() const { return !failures_.empty(); }
+
+    /// The reminders that the next activation is expected to start with. It is empty while the
+    /// grain has a restored state.
+    Reminders stored;
+
+private:
+    struct Pause {
+        // A transient failure is retried soon, and a permanent one costs one log entry per minute.
+        RetryBackoff backoff{seconds(1), seconds(60)};
+        std::int64_t until = 0;
+
+        void extend(std::int64_t now);
+    };
+    struct Failure {
+        Reminder reminder;
+        Pause pause;
+    };
+    struct Firing {
+        Reminder reminder;
+        bool is_complete = false;
+    };
+
+    /// Returns the reminder that may fire first, and when.
+    std::optional<std::pair<std::int64_t, Reminder>> first_of(Reminders const& reminders) const
+    {
+        std::optional<std::pair<std::int64_t, Reminder>> first;
+        for (ReminderList const* const list : reminders.lists()) {
+            for (auto [time, position] : list->by_time()) {
+                if (first && time >= first->first) {
+                    break;
+                }
+                Reminder const& reminder = (*list)[position];
+                if (auto const failed = failures_.find(reminder.name);
+                    failed != failures_.end() && reminders.contains(failed->second.reminder)) {
+                    time = std::max(time, failed->second.pause.until);
+                }
+                if (!first || time < first->first) {
+                    first.emplace(time, reminder);
+                }
+            }
+        }
+        return first;
+    }
+
+    // Timers use the monotonic clock and reminders the wall clock, so a timer that has fired may
+    // have to be armed again.
+    void wake_at(std::int64_t time)
+    {
+        if (std::exchange(wake_time_, time) == time &&
+            !timer_.fired.load(std::memory_order_acquire)) {
+            return;
+        }
+        disarm(timer_);
+        std::int64_t const left =
+            std::clamp<std::int64_t>(milliseconds_until(cell_, time), 1, max_timer_delay.millis());
+        timer_.start(cell_, milliseconds(now_milliseconds(cell_) + left),
+                     ResumeTimer::Purpose::due_work_in_cell);
+    }
+
+    Cell& cell_;
+    ResumeTimer timer_;
+    std::optional<std::int64_t> wake_time_;
+    std::optional<Firing> firing_;
+    std::int64_t round_time_ = 0; // the current round fires what was due at this time
+    bool round_has_fired_ = false;
+    std::map<String, Failure> failures_; // by the name of the reminder
+};
+
+void ReminderTimer::Pause::extend(std::int64_t now)
+{
+    until = now + backoff.next_without_jitter().millis();
+}
 
 namespace {
 

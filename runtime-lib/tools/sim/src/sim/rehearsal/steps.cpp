@@ -17,7 +17,7 @@
 #include "commit/grain_state.hpp"
 #include "delivery/stored_message.hpp"
 #include "message/runtime.hpp"
-#include "parts/keys/key_observer.hpp"
+#include "parts/keys/keyed_ask.hpp"
 #include "program/test_run.hpp"
 #include "seams/forked.hpp"
 #include "sim/rehearsal/successor.hpp"

@@ -1,12 +1,16 @@
 #pragma once
-// The request that the runtime makes for an `ask` with a key. The grain's own code never sees it.
+// The caller's side of an `ask` with a key, which repeats the call until it has an outcome.
 
 #include <janus/actor_ref.hpp>
+#include <janus/detail/message/address.hpp>
 #include <janus/reply.hpp>
+#include <janus/string.hpp>
 
 #include "delivery/stored_posts.hpp"
 
 namespace janus::detail {
+
+// The request that the runtime makes for an `ask` with a key. The grain's own code never sees it.
 
 /// Carries the message of an `ask` with a key. If the ask itself fails, the grain has not stored an
 /// outcome for it, or its commit is in doubt.
@@ -36,3 +40,20 @@ template <> struct janus::type_info<janus::detail::KeyedCall> {
     static constexpr bool is_for_runtime = true;
     static WireMessage const wire;
 };
+
+namespace janus::detail {
+
+struct StoredMessage;
+
+// A KeyObserver in a slot of the runtime is notified of each `ask` with a key, so that a rehearsal
+// can repeat the call in another version of the program. A real run has none.
+class KeyObserver {
+public:
+    /// Called in the turn of the caller, before the first attempt.
+    virtual void on_call(Address grain, String const& key, StoredMessage const& message) = 0;
+
+protected:
+    ~KeyObserver() = default;
+};
+
+} // namespace janus::detail
