@@ -8,7 +8,7 @@
 #include "parts/purge/purge_scan.hpp"
 #include "sample_grains.hpp"
 #include "store/grain_thresholds.hpp"
-#include "workflows/effect_gate.hpp"
+#include "workflows/effects.hpp"
 
 namespace idle_node_test {
 

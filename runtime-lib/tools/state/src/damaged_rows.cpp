@@ -6,7 +6,6 @@
 
 #include "codec/change_log.hpp"
 #include "delivery/stored_posts.hpp"
-#include "workflows/join_notice.hpp"
 #include "workflows/stored_workflow.hpp"
 
 namespace janus::tool {

@@ -22,7 +22,7 @@
 #include "schema/state_json.hpp"
 #include "schema/state_types.hpp"
 #include "store_census.hpp"
-#include "workflows/workflow_json.hpp"
+#include "workflows/stored_workflow.hpp"
 
 namespace janus::tool {
 

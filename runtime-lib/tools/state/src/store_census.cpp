@@ -7,7 +7,6 @@
 #include "schema/state_types.hpp"
 #include "schema_diff.hpp"
 #include "store/runtime_rows.hpp"
-#include "workflows/stored_frame.hpp"
 #include "workflows/stored_workflow.hpp"
 
 namespace janus::tool {

@@ -9,7 +9,7 @@
 #include "open_store.hpp"
 #include "schema/state_types.hpp"
 #include "schema_diff.hpp"
-#include "workflows/upgrade_proof.hpp"
+#include "workflows/stored_workflow.hpp"
 
 namespace janus::tool {
 

@@ -10,7 +10,7 @@
 #include "commands.hpp"
 #include "schema_diff.hpp"
 #include "store_census.hpp"
-#include "workflows/upgrade_proof.hpp"
+#include "workflows/stored_workflow.hpp"
 
 namespace janus::tool {
 

@@ -12,7 +12,7 @@
 #include "node/node.hpp"
 #include "player.hpp"
 #include "queries/column_fields.hpp"
-#include "queries/query_rows.hpp"
+#include "queries/query.hpp"
 #include "store/view/columns.hpp"
 
 namespace players {

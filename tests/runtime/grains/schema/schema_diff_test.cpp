@@ -15,7 +15,6 @@
 #include "schema/state_types.hpp"
 #include "wire/references.hpp"
 #include "wire/value_codec.hpp"
-#include "workflows/stored_frame.hpp"
 #include "workflows/stored_workflow.hpp"
 
 namespace runtime_record {

@@ -1,7 +1,5 @@
 #include "posts/post_messages.hpp"
 
-#include "posts/dead_letter_command.hpp"
-
 janus::WireMessage const janus::type_info<janus::detail::PostDelivery>::wire =
     janus::wire_message<janus::detail::PostDelivery>();
 

@@ -1,6 +1,6 @@
 #pragma once
-// PostReceiver decides which delivered posts a grain must handle, records them in its marks, and
-// sends the receipts. It works on one delivery at a time. Only the grain's turns use it.
+// The receiver's side of posts, which handles each post once by keeping a mark for each sender.
+// Only the grain's turns use these classes. See docs/internals/posts.md.
 
 #include <list>
 #include <memory>
@@ -10,13 +10,40 @@
 #include "delivery/stored_message.hpp"
 #include "delivery/stored_posts.hpp"
 #include "message/owned_envelope.hpp"
-#include "posts/crashed_posts.hpp"
 #include "posts/durable_caller.hpp"
 #include "posts/post_messages.hpp"
+#include "task/polled_task.hpp"
 #include "turn/turn_runner.hpp"
 
 namespace janus::detail {
 
+// CrashedPosts remembers which posts have crashed a grain, until their senders have counted that.
+// It outlives the incarnation, because the first receipt may be lost. It always is if a grain has
+// posted to itself. Only the turns of the grain's cell use it.
+class CrashedPosts {
+public:
+    /// Identifies one run of the handler of a sender's post.
+    struct Run {
+        PostNumber number = {};
+        std::uint32_t crashes = 0; ///< Before this run.
+    };
+
+    void add(GrainId const& sender, Run run) { runs_.set(sender, run); }
+    bool is_empty() const { return runs_.is_empty(); }
+    void remove(GrainId const& sender) { runs_.remove(sender); }
+    /// Returns true if the post's count of crashes lacks the latest one.
+    bool is_uncounted(GrainId const& sender, DeliveredPost const& post) const
+    {
+        Option<Run> const failed = runs_.get(sender);
+        return failed.is_some() && failed->number == post.number && failed->crashes >= post.crashes;
+    }
+
+private:
+    HashMap<GrainId, Run> runs_;
+};
+
+// PostReceiver decides which delivered posts a grain must handle, records them in its marks, and
+// sends the receipts. It works on one delivery at a time. Only the grain's turns use it.
 class PostReceiver {
 public:
     /// All arguments must outlive the receiver.
@@ -102,5 +129,32 @@ private:
     std::optional<BegunPost> written_;   // the last post that has had a write of its own
     bool is_in_turn_ = false;
 };
+
+// Pruning removes the marks of senders that have fallen silent, so that a grain's row grows with
+// the number of its active senders and not with its history. A mark never expires by age, because a
+// copy of a post can arrive arbitrarily late.
+
+class MarkPruning {
+public:
+    /// Both arguments must outlive this object.
+    MarkPruning(GrainContext const& grain, PostState& state) : grain_(grain), state_(state) {}
+
+    /// Prunes in rounds while there are many marks. Call it between two turns, just before a
+    /// commit.
+    void poll();
+    /// Removes the marks whose senders have reported, if there are few marks and the row must be
+    /// written anyway. Call it like `poll`.
+    void prune_with_write();
+
+private:
+    GrainContext const& grain_;
+    PostState& state_;
+    std::optional<PolledTask<>> rounds_;
+    bool was_polled_ = false;
+};
+
+/// Returns true if the marks are worth queries and a write of their own, because there are many or
+/// because the purge has found an outcome in them.
+bool needs_pruning(PostState const& state);
 
 } // namespace janus::detail

@@ -1,12 +1,357 @@
 #include "posts/post_sender.hpp"
 
+#include <algorithm>
+#include <atomic>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "activation/grain_activation.hpp"
 #include "activation/grain_host.hpp"
 #include "commit/grain_bugs.hpp"
-#include "posts/early_effects.hpp"
-#include "posts/post_timing.hpp"
+#include "commit/grain_metrics.hpp"
+#include "delivery/grain_ids.hpp"
+#include "delivery/stored_message.hpp"
+#include "delivery/stored_posts.hpp"
+#include "message/observation/history_event.hpp"
+#include "message/observation/request_trace.hpp"
+#include "message/runtime.hpp"
+#include "observe/recent_events.hpp"
+#include "posts/durable_caller.hpp"
 #include "store/grain_thresholds.hpp"
+#include "values/assertion.hpp"
+#include "wire/required_fields.hpp"
 
 namespace janus::detail {
+
+struct SequenceWaker::Event final : ReplyListener, Pooled {
+    Event(std::shared_ptr<EventStack> to, GrainId const& about)
+        : stack(std::move(to)), receiver(about)
+    {}
+    void answered() noexcept override;
+
+    std::shared_ptr<EventStack> stack; // null once the stack owns the event
+    GrainId receiver;
+    Event* next = nullptr;
+};
+
+struct SequenceWaker::EventStack {
+    explicit EventStack(Cell& woken) : cell(woken) {}
+    ~EventStack()
+    {
+        for (Event* event = top.load(std::memory_order_acquire); event != nullptr;) {
+            delete std::exchange(event, event->next);
+        }
+    }
+
+    Cell& cell;
+    std::atomic<Event*> top{nullptr};
+};
+
+void SequenceWaker::Event::answered() noexcept
+{
+    std::shared_ptr<EventStack> const to = std::move(stack);
+    while (!to->top.compare_exchange_weak(next, this, std::memory_order_release,
+                                          std::memory_order_relaxed)) {
+    }
+    wake(to->cell);
+}
+
+// The time is rounded up, because part of the current millisecond has passed.
+SequenceWaker::Alarm::Alarm(SequenceWaker& waker, GrainId const& receiver, Duration time)
+    : waker_(waker), receiver_(receiver),
+      entry_(waker.alarms_.emplace_hint(
+          waker.alarms_.end(), milliseconds(waker.grain_.now().millis() + time.millis() + 1), this))
+{
+    if (!waker.timer_ || entry_->first.millis() < waker.timer_->due) {
+        waker.arm_timer(entry_->first);
+    }
+}
+
+SequenceWaker::Alarm::~Alarm()
+{
+    if (!has_ended()) {
+        waker_.alarms_.erase(entry_);
+    }
+}
+
+std::shared_ptr<SequenceWaker::EventStack> const& SequenceWaker::events()
+{
+    if (!events_) {
+        events_ = std::make_shared<EventStack>(grain_.cell());
+    }
+    return events_;
+}
+
+ReplyListener* SequenceWaker::make_listener(GrainId const& receiver)
+{
+    return new Event(events(), receiver);
+}
+
+std::function<void()> SequenceWaker::make_notifier(GrainId const& receiver)
+{
+    return [stack = events(), receiver] { (new Event(stack, receiver))->answered(); };
+}
+
+void SequenceWaker::take_ready(std::vector<GrainId>& receivers)
+{
+    if (events_ && events_->top.load(std::memory_order_relaxed) != nullptr) {
+        for (Event* event = events_->top.exchange(nullptr, std::memory_order_acquire);
+             event != nullptr;) {
+            receivers.push_back(std::move(event->receiver));
+            delete std::exchange(event, event->next);
+        }
+    }
+    if (!timer_ || !timer_->fired.load(std::memory_order_acquire)) {
+        return;
+    }
+    Duration const now = std::max(grain_.now(), milliseconds(timer_->due));
+    timer_.reset();
+    for (; !alarms_.empty() && alarms_.begin()->first <= now; alarms_.erase(alarms_.begin())) {
+        Alarm& alarm = *alarms_.begin()->second;
+        alarm.entry_ = alarms_.end();
+        receivers.push_back(alarm.receiver_);
+    }
+    if (!alarms_.empty()) {
+        arm_timer(alarms_.begin()->first);
+    }
+}
+
+void SequenceWaker::arm_timer(Duration due)
+{
+    arm(timer_.emplace(), grain_.cell(), due.millis());
+}
+
+void SequenceWaker::stop_timer()
+{
+    JANUS_ASSERT(alarms_.empty());
+    timer_.reset();
+}
+
+namespace {
+
+// The timeout doubles whenever it expires, so that the receipt of a slow handler is seen in the
+// end.
+constexpr Duration min_delivery_timeout = seconds(5);
+constexpr Duration max_delivery_timeout = minutes(60);
+// A migration delays a post only briefly, and a receiver that is away costs one attempt a minute.
+constexpr Duration min_delivery_backoff = milliseconds(50);
+constexpr Duration max_delivery_backoff = minutes(1);
+// In a cycle of full outboxes, only the oldest delivery can advance, and each takes one backoff.
+constexpr Duration max_backoff_while_full = seconds(1);
+constexpr Duration min_logged_delay = minutes(1);
+
+} // namespace
+
+PostSequence::PostSequence(Sender sender, GrainId const& receiver)
+    : grain_(sender.grain), state_(sender.state), progress_(sender.progress), waker_(sender.waker),
+      receiver_(receiver), timeout_(min_delivery_timeout),
+      backoff_(min_delivery_backoff, max_delivery_backoff), task_(deliver_all())
+{}
+
+PolledTask<> PostSequence::deliver_all()
+{
+    bool is_receiver_full = false;
+    while (!pending().empty()) {
+        report_delay();
+        if (Duration const left = time_until(grain_, oldest().retry_at); left > Duration()) {
+            SequenceWaker::Alarm const after_crash(waker_, receiver_, left);
+            co_await until([&] { return after_crash.has_ended(); });
+        }
+        Option<String> failure;
+        bool is_undeliverable = false;
+        {
+            PostDelivery delivery = next_delivery(backoff_.has_begun() && !is_receiver_full);
+            PostNumber const last = std::prev(delivery.posts.end())->number;
+            RuntimeAsk<PostReceipt> const ask(grain_, oldest().receiver, std::move(delivery),
+                                              timeout_, waker_.make_listener(receiver_));
+            SequenceWaker::Alarm const timeout(waker_, receiver_, timeout_);
+            co_await until([&] { return ask.has_reply() || timeout.has_ended(); });
+            Result<PostReceipt> const receipt = ask.result();
+            is_receiver_full = receipt.is_ok() && receipt->kind == PostReceipt::full;
+            if (receipt.is_ok()) {
+                failure = on_receipt(*receipt, last);
+                is_undeliverable = receipt->kind == PostReceipt::blocked;
+            } else {
+                failure = on_failure(receipt.error());
+                is_undeliverable = which(receipt.error()) == AskError::Case::ActorDead ||
+                                   which(receipt.error()) == AskError::Case::NoCapableNode;
+            }
+        }
+        if (is_undeliverable) {
+            PolledTask<> returning = return_recalled_posts();
+            co_await returning;
+        }
+        if (failure.is_some() && !pending().empty()) {
+            Duration const max_backoff =
+                is_receiver_full ? max_backoff_while_full : max_delivery_backoff;
+            SequenceWaker::Alarm const pause(waker_, receiver_,
+                                             next_backoff(*failure, max_backoff));
+            report_delay();
+            co_await until([&] { return pause.has_ended(); });
+        }
+    }
+}
+
+// No receiver can answer for these posts, so its row tells whether it has handled them earlier.
+PolledTask<> PostSequence::return_recalled_posts()
+{
+    std::vector<PostNumber> const numbers(pending().begin(), pending().end());
+    for (PostNumber const number : numbers) {
+        if (!state_.stored().outbox.at(number).is_recalled) {
+            continue;
+        }
+        StoredPost const post = state_.stored().outbox.at(number);
+        auto reading = read_posts_of(grain_.host(), post.receiver, waker_.make_notifier(receiver_));
+        Option<StoredPosts> const receiver = co_await reading;
+        if (receiver.is_none()) {
+            co_return;
+        }
+        PostMark const mark = receiver->marks.get(id_of(grain_)).unwrap_or(PostMark());
+        TurnOutcome outcome = number == mark.number ? mark.outcome : TurnOutcome();
+        if (number > mark.number) {
+            outcome = TurnOutcome::refused(AskError{AskError::ActorCrashed{}});
+        }
+        acknowledge(number, outcome);
+        std::erase(numbers_, number);
+    }
+}
+
+void PostSequence::acknowledge(PostNumber number, TurnOutcome const& outcome)
+{
+    if (auto* const caller = activation_of(grain_.cell()).parts.find<DurableCaller>()) {
+        caller->on_receipt(number, outcome);
+    }
+    if (!outcome.is_handled()) {
+        StoredPost post = state_.stored().outbox.at(number);
+        post.crashes = 0;
+        post.retry_at = {};
+        post.is_recalled = false;
+        post.outcome = outcome;
+        state_.update(number, std::move(post));
+        progress_.returned.push_back(number);
+    } else {
+        progress_.handled.push_back(number);
+    }
+    ++progress_.acknowledged;
+}
+
+// A post that has crashed its handler travels alone, and so does the first one after a failure.
+PostDelivery PostSequence::next_delivery(bool follows_failure) const
+{
+    StoredPosts const& stored = state_.stored();
+    PostDelivery delivery{id_of(grain_), stored.clock};
+    delivery.is_sender_stalled = progress_.is_stalled;
+    delivery.lossy_timeline = grain_.host().lossy_timeline();
+    if (grain_.runtime().should_inject(bugs::delivers_unstored_clock)) {
+        delivery.clock = std::max(delivery.clock, lowest_number_at(wall_time(grain_)));
+    }
+    bool const is_alone = follows_failure || oldest().crashes != 0;
+    std::size_t bytes = 0;
+    for (PostNumber const number : pending()) {
+        StoredPost const& post = stored.outbox.at(number);
+        bytes += post.message.bytes.view().size();
+        bool const fits = !is_alone &&
+                          delivery.posts.len() < GrainThresholds::max_delivery_posts.as_signed() &&
+                          bytes <= GrainThresholds::max_delivery_bytes() && post.crashes == 0;
+        if (!fits && !delivery.posts.is_empty()) {
+            break;
+        }
+        // The receiver's mark covers all lower numbers, and a returned post is not delivered again.
+        JANUS_ASSERT(delivery.posts.is_empty() || std::prev(delivery.posts.end())->number < number);
+        JANUS_DEBUG_ASSERT(post.outcome.is_none());
+        delivery.posts.push(DeliveredPost::of(number, post));
+    }
+    if (delivery.posts.len() > 1 && grain_.runtime().should_inject(bugs::skips_post)) {
+        delivery.posts.remove(0);
+    }
+    return delivery;
+}
+
+// Returns why the sequence must back off, or nothing if it can continue at once.
+Option<String> PostSequence::on_receipt(PostReceipt const& receipt, PostNumber last_delivered)
+{
+    if (receipt.kind == PostReceipt::stale) {
+        state_.raise_clock(successor_of(receipt.floor));
+        return none;
+    }
+    if (receipt.kind == PostReceipt::crashed) {
+        count_crash(receipt.number, receipt.was_last_attempt);
+        return none;
+    }
+    PostNumber const first = pending().front();
+    while (!pending().empty() && pending().front() <= std::min(receipt.number, last_delivered)) {
+        acknowledge(pending().front(),
+                    pending().front() == receipt.number ? receipt.outcome : TurnOutcome());
+        ++acknowledged_;
+    }
+    if (acknowledged_ >= pending().size()) {
+        numbers_.erase(numbers_.begin(), numbers_.end() - std::ssize(pending()));
+        acknowledged_ = 0;
+    }
+    if (receipt.number < first) {
+        return receipt.reason;
+    }
+    // With another mode, a reply does not wait for the commit.
+    if (receipt.report && receipt.number <= last_delivered &&
+        grain_.type().persist == Persist::turn) {
+        progress_.reports.push_back(receipt.report);
+    }
+    timeout_ = min_delivery_timeout;
+    backoff_.reset();
+    return none;
+}
+
+String PostSequence::on_failure(AskError const& error)
+{
+    switch (which(error)) {
+    case AskError::Case::Timeout:
+        timeout_ = exponential_delay(timeout_, max_delivery_timeout, 1);
+        break;
+    case AskError::Case::ActorDead:
+        return String("this program has no such grain type");
+    default:
+        break;
+    }
+    return String(fmt::format("the delivery fails with {}", error.name().view()));
+}
+
+void PostSequence::report_delay()
+{
+    delayed_post_.reset();
+    if (backoff_.has_begun() || oldest().crashes != 0) {
+        delayed_post_.emplace(grain_.runtime().get<GrainMetrics>().oldest_post, oldest().made_at);
+    }
+}
+
+void PostSequence::count_crash(PostNumber number, bool was_last_attempt)
+{
+    if (!std::ranges::binary_search(pending(), number)) {
+        return;
+    }
+    StoredPost post = state_.stored().outbox.at(number);
+    ++post.crashes;
+    post.retry_at = was_last_attempt ? Timestamp() : retry_time_after(grain_, post.crashes);
+    state_.update(number, std::move(post));
+}
+
+Duration PostSequence::next_backoff(String const& reason, Duration max_backoff)
+{
+    Runtime& runtime = grain_.runtime();
+    runtime.get<GrainMetrics>().posts.increment("delayed");
+    if (!backoff_.has_begun()) {
+        log_at_ = grain_.now() + min_logged_delay;
+    }
+    if (log_at_ && grain_.now() >= *log_at_) {
+        log_at_.reset();
+        runtime.warn(fmt::format("the post {} from {} cannot be delivered to {}, because {}. It is "
+                                 "kept and retried; `janusc state outbox ls` lists such posts",
+                                 text_of_message(oldest().message), grain_.text(),
+                                 text_of_id(grain_.host(), oldest().receiver), reason.view()));
+    }
+    backoff_.set_max(max_backoff);
+    return backoff_.next(runtime.random());
+}
 
 namespace {
 
@@ -181,6 +526,134 @@ OutboxReport PostSender::report_for(OutboxQuery const& query)
         report.oldest = std::min(report.oldest, sequence->second.pending().front());
     }
     return report;
+}
+
+DeadPostEvent describe_dead_post(GrainHost const& host, StoreKey const& sender, PostNumber number,
+                                 StoredPost const& post)
+{
+    return {sender.type,
+            sender.key,
+            digits_of(number),
+            post.made_at.millis(),
+            text_of_id(host, post.receiver),
+            text_of_message(post.message),
+            shown_error_of(post)};
+}
+
+void ReturnedPosts::prepare_turn()
+{
+    std::optional<Duration> shortest_wait;
+    for (auto next = waiting_.begin(); next != waiting_.end() && !has_turn();) {
+        PostNumber const number = *next;
+        Duration const wait = time_until(grain_, state_.stored().outbox.at(number).retry_at);
+        if (wait > Duration()) {
+            shortest_wait = std::min(wait, shortest_wait.value_or(wait));
+            ++next;
+        } else {
+            request_attempt(number);
+            if (attempt_.is_waiting()) {
+                break;
+            }
+            next = waiting_.erase(next);
+            try_to_choose(number);
+        }
+    }
+    if (shortest_wait) {
+        retry_.emplace(grain_.cell(), *shortest_wait);
+    }
+}
+
+void ReturnedPosts::request_attempt(PostNumber number)
+{
+    if (attempt_.covers(digits_of(number))) {
+        return;
+    }
+    attempt_ = {};
+    if (needs_hook()) {
+        std::string const name = std::to_string(digits_of(number));
+        StoredPost const& post = state_.stored().outbox.at(number);
+        TurnWork const work{TurnCause::returned, name, post.made_at, digits_of(number),
+                            digits_of(number)};
+        ask_quarantine(grain_, attempt_, work, [&] {
+            return fmt::format("`on_returned` for the post {} of", text_of_message(post.message));
+        });
+    }
+}
+
+void ReturnedPosts::try_to_choose(PostNumber number)
+{
+    GrainType const& type = grain_.type();
+    StoredPost post = state_.stored().outbox.at(number);
+    LoadedMessage loaded;
+    if (type.returned_protocols == nullptr) {
+        loaded.reason = "the grain has no such hook";
+    } else if (post.kind == PostKind::call || post.outcome->refusal() == nullptr) {
+        loaded.reason = "it is the call of a workflow, which this version lacks";
+    } else if (attempt_.verdict() != AttemptVerdict::run) {
+        loaded.reason = "it is quarantined";
+    } else if (post.crashes >= type.max_post_attempts) {
+        loaded.reason = "it keeps crashing";
+    } else {
+        loaded = load_message(grain_.runtime(), post.message, type.returned_protocols());
+    }
+    // The post stays in the outbox, and the grain's next activation chooses it again.
+    if (loaded.reason.ends_with(lacks_required_field)) {
+        attempt_ = {};
+        return grain_.runtime().warn(
+            fmt::format("a returned post waits in {}, because {}", grain_.text(), loaded.reason));
+    }
+    if (loaded.envelope == nullptr) {
+        grain_.runtime().get<GrainMetrics>().posts.increment("dead");
+        grain_.runtime().warn(fmt::format(
+            "dead letter: {} has returned the post {} to {} with {}, and `on_returned` cannot take "
+            "it, because {}. The post stays stored; see `janusc state dead ls`",
+            text_of_id(grain_.host(), post.receiver), text_of_message(post.message), grain_.text(),
+            shown_error_of(post), loaded.reason));
+        if (RecentEvents* const events = grain_.runtime().recent_events.load()) {
+            StoreKey const sender{std::string(type.name), grain_.key()};
+            events->dead_posts.add(describe_dead_post(grain_.host(), sender, number, post));
+        }
+        attempt_ = {};
+        state_.move_to_dead_letters(number);
+        discard_oldest_dead_letters();
+        return;
+    }
+    bool const is_last_attempt = ++post.crashes == type.max_post_attempts;
+    post.retry_at = is_last_attempt ? Timestamp() : retry_time_after(grain_, post.crashes);
+    state_.update(number, std::move(post));
+    chosen_ = number;
+    message_ = std::move(loaded.envelope);
+    remove_trace_mark(*message_); // a hook has no request that could hold the trace
+}
+
+void ReturnedPosts::discard_oldest_dead_letters()
+{
+    while (state_.has_too_many_dead_letters()) {
+        PostNumber const number = std::get<0>(*state_.stored().dead_letters.begin());
+        StoredPost const post = *state_.take_dead_letter(number);
+        grain_.runtime().get<GrainMetrics>().posts.increment("discarded");
+        grain_.runtime().log().write(
+            LogLevel::error,
+            fmt::format("{} has too many dead letters, and discards the oldest, which is the post "
+                        "{} to {}. Handle returned posts in `on_returned`",
+                        grain_.text(), text_of_message(post.message),
+                        text_of_id(grain_.host(), post.receiver)));
+    }
+}
+
+GrainTurn ReturnedPosts::take_turn(Grain& object)
+{
+    StoredPost const& post = state_.stored().outbox.at(chosen_);
+    auto const describe = [&] {
+        return fmt::format("gets a returned post from {} with {}",
+                           text_of_id(grain_.host(), post.receiver), shown_error_of(post));
+    };
+    add_to_history(grain_.cell(), describe, message_.get());
+    return {.cause = TurnCause::returned,
+            .code = object.on_returned(post.receiver, message_.release(), *post.outcome->refusal()),
+            .record = [this](TurnResult) { state_.remove(chosen_); },
+            .attempt = &attempt_,
+            .number = digits_of(chosen_)};
 }
 
 } // namespace janus::detail

@@ -11,7 +11,7 @@
 #include "message/coalesced_pause.hpp"
 #include "message/runtime.hpp"
 #include "node/startup.hpp"
-#include "queries/query_rows.hpp"
+#include "queries/query.hpp"
 #include "seams/backoff.hpp"
 #include "store/grain_thresholds.hpp"
 #include "task/completion.hpp"

@@ -7,10 +7,244 @@
 #include "message/observation/request_trace.hpp"
 #include "message/observation/simulation_observer.hpp"
 #include "message/runtime.hpp"
-#include "workflows/effect_attempt.hpp"
+#include "schema/state_types.hpp"
+#include "workflows/effects.hpp"
 #include "workflows/workflows.hpp"
 
 namespace janus::detail {
+
+namespace {
+
+bool is_among(StoredNames names, std::string_view name)
+{
+    return std::ranges::find(names, name) != names.end();
+}
+
+bool has_step(DeferredBlock const& block, std::string_view name)
+{
+    return is_among(block.steps, name) || is_among(block.retired_steps, name);
+}
+
+bool is_used_at(WorkflowStep const& step, std::string_view variable)
+{
+    return is_among(step.needs, variable) || is_among(step.optional, variable) ||
+           is_among(step.optional_in_loop, variable);
+}
+
+bool is_in_scope_at(WorkflowStep const* step, std::string_view variable)
+{
+    return step != nullptr && (is_used_at(*step, variable) || is_among(step->unused, variable));
+}
+
+[[noreturn]] void report_other_version(std::string reason)
+{
+    throw WorkflowStuck{std::move(reason), StuckCause::other_version};
+}
+
+[[noreturn]] void report_missing_variable(StoredWorkflow const& workflow, std::string_view name)
+{
+    report_other_version(
+        fmt::format("this version needs the variable '{}', which the instance {}", name,
+                    workflow.variables.contains(String(name)) ? "has set to a value of another type"
+                                                              : "has not set"));
+}
+
+} // namespace
+
+StoredScope::StoredScope(GrainActivation& grain, WorkflowInstance& workflow)
+    : state_(grain.incarnation().state()), type_(*workflow_type_of(grain.type())),
+      workflow_(workflow)
+{}
+
+WorkflowStep const* StoredScope::open()
+{
+    StoredStep const& present = stored().step;
+    if (present.kind == StepKind::start) {
+        return nullptr;
+    }
+    auto const& steps = type_.table.steps;
+    step_ = std::ranges::find(steps, present.name.view(), &WorkflowStep::stored_name);
+    if (step_ == steps.end()) {
+        report_other_version(fmt::format("this version has no step '{}'", present.name.view()));
+    }
+    if (step_->kind != present.kind) {
+        report_other_version(
+            fmt::format("it has entered that step as `step.{}`, but this version has `step.{}`",
+                        name_of_step_kind(present.kind), name_of_step_kind(step_->kind)));
+    }
+    for (String const& name : stored().deferred) {
+        if (!is_pending(*step_, name.view())) {
+            report_other_version(fmt::format(
+                "the instance has deferred the step '{}', which this version would not run",
+                name.view()));
+        }
+    }
+    require_variables(*step_);
+    return step_;
+}
+
+WorkflowStep const& StoredScope::step_named(std::string_view name) const
+{
+    auto const found = std::ranges::find(type_.table.steps, name, &WorkflowStep::name);
+    if (found == type_.table.steps.end()) {
+        panic("P004", fmt::format("the table of this workflow has no step '{}'", name));
+    }
+    return *found;
+}
+
+DeferredBlock const& StoredScope::block_named(std::string_view name) const
+{
+    auto const found = std::ranges::find_if(
+        type_.table.deferred, [&](DeferredBlock const& block) { return has_step(block, name); });
+    if (found == type_.table.deferred.end()) {
+        panic("P004", fmt::format("the table of this workflow has no deferred step '{}'", name));
+    }
+    return *found;
+}
+
+bool StoredScope::is_registered(DeferredBlock const& block) const
+{
+    for (String const& name : stored().deferred) {
+        if (has_step(block, name.view())) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool StoredScope::is_pending(WorkflowStep const& step, std::string_view deferred_step) const
+{
+    return std::ranges::any_of(step.pending, [&](WorkflowStep::PendingBlock const& pending) {
+        return has_step(block_named(pending.name), deferred_step);
+    });
+}
+
+bool StoredScope::has_value(String const& name) const
+{
+    return stored().variables.contains(name) && !stored().foreign.contains(name);
+}
+
+// A variable that is not in scope at the first step has been declared since.
+template <class Place> void StoredScope::require_variables(Place const& place)
+{
+    auto const is_missing = [&](std::string_view name) {
+        return !has_value(String(name)) && is_in_scope_at(step_, name);
+    };
+    for (std::string_view const name : place.needs) {
+        if (is_missing(name)) {
+            report_missing_variable(stored(), name);
+        }
+    }
+    for (StoredNames const* const options : {&place.optional, &place.optional_in_loop}) {
+        for (std::string_view const name : *options) {
+            if (!is_missing(name)) {
+                continue;
+            }
+            String const key(name);
+            bool const is_set_aside = stored().set_aside.contains(key);
+            if (stored().variables.contains(key) ||
+                (is_set_aside && options == &place.optional_in_loop)) {
+                report_missing_variable(stored(), name);
+            }
+            if (!is_set_aside) {
+                set_to_null(name);
+            }
+            define(name);
+        }
+    }
+}
+
+void StoredScope::set_to_null(std::string_view name)
+{
+    type_.clear_variables(*state_.object,
+                          {[&](std::string_view member) { return member == name; }});
+}
+
+void StoredScope::define(std::string_view name)
+{
+    if (String const key(name); !has_value(key)) {
+        workflow_.field().edit().variables.insert(key);
+        workflow_.field().edit().set_aside.remove(key);
+        workflow_.field().edit().foreign.remove(key);
+    }
+}
+
+// The code that registers a block needs its variables, so they have values even if the instance has
+// lacked them in an earlier iteration of a loop. That iteration may also have left retired steps.
+void StoredScope::register_block(std::string_view name)
+{
+    DeferredBlock const& block = block_named(name);
+    Set<String>& deferred = workflow_.field().edit().deferred;
+    for (std::string_view const step : block.retired_steps) {
+        deferred.remove(String(step));
+    }
+    for (std::string_view const step : block.steps) {
+        deferred.insert(String(step));
+    }
+    if (block.steps.size() != 0) {
+        for (StoredNames const names : {block.needs, block.optional, block.optional_in_loop}) {
+            std::ranges::for_each(names, [&](std::string_view variable) { define(variable); });
+        }
+    }
+}
+
+bool StoredScope::prepare_block(std::string_view name)
+{
+    DeferredBlock const& block = block_named(name);
+    if (!is_registered(block)) {
+        return false;
+    }
+    require_variables(block);
+    return true;
+}
+
+void StoredScope::close(WorkflowStep const* next)
+{
+    StoredWorkflow& workflow = workflow_.field().edit();
+    for (Set<String> const registered = workflow.deferred; String const& name : registered) {
+        if (next == nullptr || !is_pending(*next, name.view())) {
+            workflow.deferred.remove(name);
+        }
+    }
+    auto const should_clear = [&](std::string_view member) {
+        if (is_in_scope_at(next, member)) {
+            if (is_used_at(*next, member) || !is_in_scope_at(step_, member)) {
+                define(member);
+            }
+            return false;
+        }
+        String const name(member);
+        workflow.variables.remove(name);
+        workflow.set_aside.remove(name);
+        workflow.foreign.remove(name);
+        // Only a snapshot removes the fields that another version has added to the value.
+        if (state_.unknown.forget(StateTypes::frame_tag, field_tag(member))) {
+            state_.row.contents.require_snapshot();
+        }
+        return true;
+    };
+    type_.clear_variables(*state_.object, {should_clear});
+    for (Set<String> const defined = workflow.variables; String const& name : defined) {
+        if (!is_in_scope_at(next, name.view()) || !has_value(name)) {
+            workflow.variables.remove(name);
+            workflow.set_aside.insert(name);
+        }
+    }
+    if (next == nullptr) {
+        workflow.set_aside = {};
+        workflow.foreign = {};
+    }
+}
+
+CodeHashes StoredScope::hashes_at(WorkflowStep const& step) const
+{
+    CodeHashes hashes{type_.table.hash, step.hashes.before, step.hashes.step, step.hashes.after};
+    for (WorkflowStep::PendingBlock const& pending : step.pending) {
+        DeferredBlock const& block = block_named(pending.name);
+        hashes.add_block(pending.hash, block.steps.size() == 0, is_registered(block));
+    }
+    return hashes;
+}
 
 Segment::Segment(GrainActivation& grain, WorkflowInstance& workflow,
                  std::function<void()> assign_input)

@@ -1,5 +1,8 @@
 #include "workflows/stored_workflow.hpp"
 
+#include <algorithm>
+#include <map>
+
 #include <fmt/format.h>
 
 #include "codec/encoded_fields.hpp"
@@ -154,6 +157,214 @@ void WorkflowField::erase()
     stored_.joiners = erased.joiners;
     is_changed_ = !is_empty();
     ++resets;
+}
+
+namespace {
+
+std::string_view content_of_field(std::string_view record, std::uint32_t tag)
+{
+    return find_encoded_field(record, tag).content.value_or("");
+}
+
+bool has_foreign_variables(std::string_view state)
+{
+    std::string_view const map = content_of_field(content_of_field(state, StoredWorkflow::tag),
+                                                  field_tag(StoredWorkflow::foreign_key));
+    return !map.empty() && !encoded_elements(map).empty();
+}
+
+class FrameFitter {
+public:
+    FrameFitter(StateTypes const& types, RowReceiver const& receiver, Layout stored)
+        : own_frame_(LayoutType(types.fields).member(StateTypes::frame_tag)), receiver_(receiver),
+          initial_fields_(receiver.encode ? receiver.encode() : std::string()),
+          stored_(std::move(stored))
+    {
+        readable_.root = readable_.add(LayoutForm::record);
+    }
+
+    StoreRow run(StoreRow row, StoredWorkflow workflow)
+    {
+        std::string_view const frame = content_of_field(row.bytes, StateTypes::frame_tag);
+        HashMap<String, StoredVariable> const foreign = std::exchange(workflow.foreign, {});
+        for (Set<String> const& names : {workflow.variables, workflow.set_aside}) {
+            for (String const& name : names) {
+                std::uint32_t const tag = field_tag(name.view());
+                StoredVariable const variable =
+                    foreign.get(name).unwrap_or(variable_in_frame(frame, tag));
+                if (variable.field.view().empty()) {
+                    workflow.variables.remove(name);
+                } else if (!try_take(tag, variable)) {
+                    workflow.foreign.set(name, variable);
+                }
+            }
+        }
+        row.bytes = fitted_bytes(row.bytes, workflow);
+        row.layout = fitted_layout();
+        return row;
+    }
+
+private:
+    StoredVariable variable_in_frame(std::string_view frame, std::uint32_t tag) const
+    {
+        LayoutType const type = LayoutType(stored_).member(StateTypes::frame_tag).member(tag);
+        return {Bytes(find_encoded_field(frame, tag).bytes),
+                Bytes(std::string_view(merge_layouts(type, type).encoded()))};
+    }
+
+    bool try_take(std::uint32_t tag, StoredVariable const& variable)
+    {
+        std::optional<Layout> const layout = Layout::decode(variable.layout.view());
+        if (!layout || !own_frame_.has_member(tag) ||
+            find_conflict(*layout, own_frame_.member(tag), LayoutUse::state)) {
+            return false;
+        }
+        std::string fields;
+        append_counted_field(fields, StateTypes::frame_tag, variable.field.view());
+        if (receiver_.decode && !receiver_.decode(fields)) {
+            return false;
+        }
+        taken_[tag] = variable.field.view();
+        Layout::Id const type = readable_.add_copy(*layout);
+        readable_.members_of(readable_.root).push_back({tag, type});
+        return true;
+    }
+
+    std::string fitted_bytes(std::string_view state, StoredWorkflow const& workflow) const
+    {
+        std::string frame;
+        std::string_view const initial = content_of_field(initial_fields_, StateTypes::frame_tag);
+        for (Layout::Member const& member : own_frame_.members()) {
+            auto const taken = taken_.find(member.tag);
+            frame += taken != taken_.end() ? std::string_view(taken->second)
+                                           : find_encoded_field(initial, member.tag).bytes;
+        }
+        std::string bytes;
+        FieldCursor fields(state);
+        while (auto const field = fields.next()) {
+            if (field->tag == StateTypes::frame_tag) {
+                append_counted_field(bytes, field->tag, frame);
+            } else if (field->tag == StoredWorkflow::tag) {
+                StateWriter writer;
+                writer.write_field(field->tag, workflow);
+                bytes += writer.bytes();
+            } else {
+                bytes += field->bytes;
+            }
+        }
+        return bytes.append(fields.rest());
+    }
+
+    // The frame gets the program's types, and keeps those of the unknown fields inside variables.
+    std::string fitted_layout()
+    {
+        if (LayoutType(stored_).has_member(StateTypes::frame_tag)) {
+            Layout::Id const frame = stored_.add_copy(merge_layouts(own_frame_, readable_));
+            std::ranges::find(stored_.members_of(stored_.root), StateTypes::frame_tag,
+                              &Layout::Member::tag)
+                ->type = frame;
+        }
+        return merge_layouts(stored_, stored_).encoded();
+    }
+
+    LayoutType const own_frame_;
+    RowReceiver const& receiver_;
+    std::string const initial_fields_;
+    Layout stored_;
+    Layout readable_;                            // a record with the stored types of `taken_`
+    std::map<std::uint32_t, std::string> taken_; // the encoded variables that the program can read
+};
+
+} // namespace
+
+std::optional<StoreRow> fit_frame(StoreRow const& row, StateTypes const& types,
+                                  RowReceiver const& receiver)
+{
+    if (!types.is_workflow ||
+        (row.layout == types.encoded_fields && !has_foreign_variables(row.bytes))) {
+        return std::nullopt;
+    }
+    std::optional<Layout> stored = Layout::decode(row.layout);
+    Option<StoredWorkflow> workflow;
+    StateReader hidden(std::string_view(row.bytes), Unknown::skip);
+    hidden.read_hidden_field(StoredWorkflow::tag, workflow);
+    if (!stored || hidden.failed()) {
+        return std::nullopt;
+    }
+    return FrameFitter(types, receiver, *std::move(stored))
+        .run(row, std::move(workflow).unwrap_or(StoredWorkflow()));
+}
+
+namespace {
+
+schema::json::object step_json(PastStep const& step)
+{
+    return {{"name", step.name.view()},        {"kind", name_of_step_kind(step.kind)},
+            {"is_deferred", step.is_deferred}, {"entered_at_ms", step.entered_at},
+            {"attempts", step.attempts},       {"error", step.error.view()}};
+}
+
+schema::json::object present_step_json(StoredWorkflow const& workflow)
+{
+    StoredStep const& step = workflow.step;
+    String const error = step.outcome.error.is_some() ? step.outcome.error->name() : String();
+    schema::json::object described = step_json(
+        {step.shown_name(), step.kind, step.is_deferred, step.entered_at, 0, step.attempts, error});
+    described["id"] = workflow.effect_id().view();
+    described["max_attempts"] = step.max_attempts;
+    bool const has_deadline = step.phase == StepPhase::waiting && step.kind != StepKind::join;
+    if ((workflow.is_paused() || has_deadline) && workflow.due_time() != 0) {
+        described["due_at_ms"] = workflow.due_time();
+    }
+    return described;
+}
+
+// Removes the members of the frame that have no value.
+void trim_frame(StoredWorkflow const& workflow, schema::Type type, schema::json::object& frame)
+{
+    schema::json::object variables;
+    for (schema::Member const& member : type.members()) {
+        std::string const& stored_name =
+            member.stored_name.empty() ? member.name : member.stored_name;
+        if (frame.contains(member.name) && workflow.variables.contains(String(stored_name)) &&
+            !workflow.foreign.contains(String(stored_name))) {
+            variables[member.name] = frame.at(member.name);
+        }
+    }
+    frame = std::move(variables);
+}
+
+} // namespace
+
+schema::json::value extract_workflow_json(std::string_view bytes, schema::Type type,
+                                          schema::json::object& fields)
+{
+    Option<StoredWorkflow> workflow;
+    StateReader(bytes, Unknown::skip).read_field(StoredWorkflow::tag, workflow);
+    if (workflow.is_none()) {
+        return nullptr;
+    }
+    fields.erase(fmt::format("#{}", StoredWorkflow::tag));
+    schema::json::array steps;
+    for (PastStep const& step : workflow->past_steps()) {
+        steps.emplace_back(step_json(step)).get_object()["duration_ms"] = step.duration_ms;
+    }
+    if (workflow->is_live()) {
+        steps.emplace_back(present_step_json(*workflow));
+    }
+    schema::json::object described{
+        {"status", enum_name(workflow->status())}, {"error", workflow->error_text().view()},
+        {"is_cancelled", workflow->is_cancelled},  {"started_at_ms", workflow->started_at},
+        {"ended_at_ms", workflow->ended_at},       {"step_count", workflow->counter}};
+    described["steps"] = std::move(steps);
+    if (auto* const frame = fields.if_contains("frame"); frame != nullptr && frame->is_object()) {
+        trim_frame(*workflow, type.type_of(*type.find_named("frame")), frame->get_object());
+    }
+    schema::json::array& deferred = described["deferred"].emplace_array();
+    for (String const& name : workflow->deferred) {
+        deferred.emplace_back(name.view());
+    }
+    return described;
 }
 
 } // namespace janus::detail

@@ -1,16 +1,84 @@
 #pragma once
-// StoredWorkflow is the hidden field that says where a workflow is. The variables are ordinary
-// fields of the grain. All times are in milliseconds since 1970, and the enums' values are stored.
+// What the store holds of a workflow, and how another version of the program or a tool reads it.
+// See docs/internals/workflow-runtime.md.
 
+#include <compare>
+#include <cstdint>
+#include <tuple>
 #include <vector>
 
+#include <janus/codec.hpp>
+#include <janus/detail/codec/newer_fields.hpp>
+#include <janus/detail/codec/stored_field.hpp>
 #include <janus/workflow.hpp>
 
+#include "activation/part_kind.hpp"
 #include "commit/grain_state.hpp"
 #include "delivery/stored_posts.hpp"
-#include "workflows/upgrade_proof.hpp"
+#include "schema/schema.hpp"
+#include "schema/state_types.hpp"
 
 namespace janus::detail {
+
+// Decides whether an instance that continues in another version of its workflow still makes a whole
+// run of one version. The runtime and `janusc schema diff` both use it. Pure; any thread.
+
+/// The hashes of the code around a step, as they apply to one instance.
+struct CodeHashes {
+    std::uint64_t whole = 0;
+    /// It is 0 if what the instance has done is not the beginning of a run of that version.
+    std::uint64_t before = 0;
+    std::uint64_t step = 0;
+    std::uint64_t after = 0; ///< Includes the deferred blocks that the instance has registered.
+    NewerFields newer = {};  ///< Comparisons ignore these fields.
+
+    /// Accounts for a deferred block that is pending at the step. Call it for each, in order.
+    void add_block(std::uint64_t hash, bool is_retired, bool is_registered)
+    {
+        constexpr std::uint64_t odd_factor = 0x9e3779b97f4a7c15;
+        if (is_registered) {
+            after = after * odd_factor + hash;
+        }
+        if (is_registered == is_retired) {
+            before = 0;
+        }
+    }
+
+    std::strong_ordering operator<=>(CodeHashes const& other) const
+    {
+        return std::tie(whole, before, step, after) <=>
+               std::tie(other.whole, other.before, other.step, other.after);
+    }
+    bool operator==(CodeHashes const& other) const { return std::is_eq(*this <=> other); }
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& stored_field("whole", whole, "#1");
+        archive& stored_field("before", before, "#2");
+        archive& stored_field("step", step, "#3");
+        archive& stored_field("after", after, "#4");
+        newer.serialize_with(archive);
+    }
+};
+
+enum class Proof : std::uint8_t {
+    none,
+    as_stored, ///< The instance ends as it would have in the version whose hashes it has.
+    as_running ///< All that it has done, it would also have done in the running version.
+};
+
+/// `restarts` says whether the running version evaluates the arguments of the step again.
+inline Proof prove_continuation(CodeHashes const& stored, CodeHashes const& running, bool restarts)
+{
+    bool const is_same_code = stored.whole == running.whole;
+    bool const is_same_step = stored.step == running.step;
+    if (stored.before != 0 && running.before != 0 &&
+        (is_same_code || (stored.before == running.before && (is_same_step || restarts)))) {
+        return Proof::as_running;
+    }
+    return is_same_code || (stored.after == running.after && (is_same_step || !restarts))
+               ? Proof::as_stored
+               : Proof::none;
+}
 
 enum class StepPhase : std::uint8_t {
     waiting,   ///< For a time, a condition, a child or the next attempt. `Cancel` ends the wait.
@@ -134,6 +202,8 @@ struct StoredVariable {
     }
 };
 
+// StoredWorkflow is the hidden field that says where a workflow is. The variables are ordinary
+// fields of the grain. All times are in milliseconds since 1970, and the enums' values are stored.
 struct StoredWorkflow {
     /// The tag of the hidden field. No field of a grain can have this name.
     static constexpr std::uint32_t tag = field_tag("@workflow");
@@ -258,5 +328,56 @@ private:
     StoredWorkflow stored_;
     bool is_changed_ = false;
 };
+
+// The posts with which a parent waits for another workflow; see docs/internals/workflow-runtime.md.
+
+inline constexpr std::string_view join_protocol = "@Workflow";
+
+/// The content of the notices `Join` and `JoinAgain`, which have the parent, and of `Joined`, which
+/// has the outcome.
+struct JoinNotice {
+    String step_id;
+    GrainId parent;
+    StepOutcome outcome = {};
+
+    /// Returns the post that fails the join of a parent whose child has lost its state.
+    static StoredPost of_removed_child(GrainId const& parent, String const& step_id)
+    {
+        JoinNotice const notice{step_id, {}, {Error(AskError{AskError::ActorDead{}})}};
+        return notice.to_post(parent, "Joined");
+    }
+    StoredPost to_post(GrainId const& receiver, char const* case_name) const
+    {
+        std::string const bytes = encode(*this).unwrap();
+        return {receiver,
+                {String(join_protocol), 1, String(case_name), Bytes(std::string_view(bytes))},
+                PostKind::notice};
+    }
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& stored_field("step_id", step_id, "#1");
+        archive& stored_field("parent", parent, "#2");
+        archive& stored_field("outcome", outcome, "#3");
+    }
+};
+
+// Fits the variables in the row of a workflow to the program, before that row is decoded. Releases
+// add, remove and retype variables as a matter of course, so each variable is judged by itself, and
+// none can make a row unreadable. Pure; any thread.
+
+/// Returns a copy of the folded row, whose frame has exactly the program's variables. Each variable
+/// that has a value is either in that frame or in `StoredWorkflow::foreign`. Returns nothing if the
+/// row needs no change, or is damaged. Without `receiver.decode`, variables are judged by their
+/// types alone. Without `receiver.encode`, the frame lacks the variables that have no value.
+std::optional<StoreRow> fit_frame(StoreRow const& row, StateTypes const& types,
+                                  RowReceiver const& receiver);
+
+// Describes a workflow for the dashboard and for `janusc state`. Any thread may call it.
+
+/// Returns the progress of the workflow in an encoded state, or null if it has none. The result
+/// holds no values of the program. `fields` is the JSON of that state, which has the type `type`.
+/// It loses the hidden field, and the variables that have no value at the present step.
+schema::json::value extract_workflow_json(std::string_view bytes, schema::Type type,
+                                          schema::json::object& fields);
 
 } // namespace janus::detail

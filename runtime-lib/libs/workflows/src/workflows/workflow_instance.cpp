@@ -11,7 +11,7 @@
 #include "seams/backoff.hpp"
 #include "spans/span_recorder.hpp"
 #include "values/assertion.hpp"
-#include "workflows/effect_attempt.hpp"
+#include "workflows/effects.hpp"
 #include "workflows/segment.hpp"
 #include "workflows/workflows.hpp"
 

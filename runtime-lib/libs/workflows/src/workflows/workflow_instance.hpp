@@ -5,7 +5,6 @@
 #include "activation/grain_activation.hpp"
 #include "observe/metrics.hpp"
 #include "seams/limited_warnings.hpp"
-#include "workflows/join_notice.hpp"
 #include "workflows/stored_workflow.hpp"
 
 namespace janus::detail {

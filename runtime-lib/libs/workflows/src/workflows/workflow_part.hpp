@@ -2,18 +2,70 @@
 // WorkflowPart decides when the segments and the effects of a workflow run, and when its grain may
 // leave memory. Only the turns of the grain's cell use it.
 
+#include <cstdint>
+#include <memory>
 #include <optional>
+#include <vector>
 
 #include "activation/due_work.hpp"
 #include "posts/durable_caller.hpp"
 #include "quarantine/quarantine.hpp"
-#include "workflows/earlier_messages.hpp"
-#include "workflows/effect_attempt.hpp"
-#include "workflows/result_waiters.hpp"
+#include "workflows/effects.hpp"
 #include "workflows/segment.hpp"
+#include "workflows/workflow_instance.hpp"
 #include "workflows/workflows.hpp"
 
 namespace janus::detail {
+
+class GrainActivation;
+
+// EarlierMessages makes the timeout of a condition take its place in the mailbox, so that it
+// neither overtakes a signal nor waits for later messages. Only the grain's turns use it.
+class EarlierMessages {
+public:
+    /// Notes the messages that are waiting now.
+    explicit EarlierMessages(GrainActivation& grain);
+
+    /// Returns true once those messages, and the posts and calls in them, have had their turns.
+    /// Call it between two turns, after the parts have been polled. It may take requests from the
+    /// mailbox, in which case the cell is woken.
+    bool try_finish();
+    /// Returns true if they have left the mailbox. No further request may then be taken from it.
+    bool are_taken() const;
+
+private:
+    GrainActivation& grain_;
+    std::uint32_t const first_; // the value of `taken_messages` at the beginning
+    std::uint32_t count_ = 0;
+};
+
+// ResultWaiters holds the requests for the result of a workflow that has not ended. Only the turns
+// of the grain's cell use it.
+class ResultWaiters {
+public:
+    explicit ResultWaiters(GrainContext const& grain) : grain_(grain) {}
+
+    void add(ReplySlot& request);
+    /// Returns true if any caller still wants its reply.
+    bool has_callers() const;
+    /// Replies to all requests. The workflow must have ended.
+    void reply(WorkflowInstance const& workflow);
+    /// Puts the requests back into the mailbox, from which they follow the grain to its next host.
+    void ask_again();
+    void fail(AskError const& error);
+
+private:
+    struct Drop {
+        void operator()(ReplySlot* slot) const { drop_sender(*slot); }
+    };
+    using Request = std::unique_ptr<ReplySlot, Drop>;
+
+    bool is_wanted(Request const& request) const;
+    void remove_unwanted();
+
+    GrainContext const& grain_;
+    std::vector<Request> requests_;
+};
 
 /// What the part knows from the restoring of the state until the end of the incarnation.
 struct ActiveWorkflow {

@@ -13,7 +13,7 @@
 #include "values/error_text.hpp"
 #include "wire/required_fields.hpp"
 #include "workflows/condition_scan.hpp"
-#include "workflows/stored_frame.hpp"
+#include "workflows/stored_workflow.hpp"
 #include "workflows/workflow_part.hpp"
 
 namespace janus::detail {

@@ -15,7 +15,7 @@
 #include "admin/inspector.hpp"
 #include "admin/stored_grains.hpp"
 #include "delivery/grain_ids.hpp"
-#include "posts/dead_letter_command.hpp"
+#include "posts/post_messages.hpp"
 #include "task/completion.hpp"
 #include "workflows/workflows.hpp"
 

@@ -2,7 +2,7 @@
 
 #include "activation/grain_types.hpp"
 #include "delivery/grain_ids.hpp"
-#include "posts/returned_posts.hpp"
+#include "posts/post_sender.hpp"
 #include "schema/state_json.hpp"
 
 namespace janus::detail {

@@ -15,7 +15,6 @@
 #include "schema/state_json.hpp"
 #include "schema/state_types.hpp"
 #include "workflows/stored_workflow.hpp"
-#include "workflows/workflow_json.hpp"
 
 namespace janus::detail {
 

@@ -12,7 +12,7 @@
 #include "admin/api_request.hpp"
 #include "admin/node_reporter.hpp"
 #include "delivery/stored_posts.hpp"
-#include "queries/query_rows.hpp"
+#include "queries/query.hpp"
 #include "schema/schema.hpp"
 
 namespace janus::detail {

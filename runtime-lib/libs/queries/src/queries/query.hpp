@@ -1,10 +1,12 @@
 #pragma once
-// Runs a query without the types of the key and the fields.
+// Runs the queries of a grain type's exposed fields. See docs/internals/queries.md.
 
 #include <janus/detail/store/column_value.hpp>
 #include <janus/query.hpp>
 
 namespace janus::detail {
+
+// Runs a query without the types of the key and the fields.
 
 /// A row of a query's result, with its encoded key.
 struct ViewRow {
