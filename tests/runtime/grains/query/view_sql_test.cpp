@@ -13,7 +13,7 @@
 #include "postgresql/postgresql_dialect.hpp"
 #include "sample_view.hpp"
 #include "sqlite/sqlite_connection.hpp"
-#include "sqlite/sqlite_dialect.hpp"
+#include "sqlite/sqlite_views.hpp"
 #include "store/view/view_sql.hpp"
 #include "store/view/view_threads.hpp"
 

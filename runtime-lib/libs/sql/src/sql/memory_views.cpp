@@ -8,7 +8,7 @@
 #include "sql/errors.hpp"
 #include "sql/pool.hpp"
 #include "sqlite/sqlite_connection.hpp"
-#include "sqlite/sqlite_dialect.hpp"
+#include "sqlite/sqlite_views.hpp"
 #include "store/view/view_request.hpp"
 #include "store/view/view_sql.hpp"
 #include "task/completion.hpp"

@@ -1,8 +1,7 @@
 #include "node/component.hpp"
-#include "sqlite/damage_search.hpp"
-#include "sqlite/row_export.hpp"
-#include "sqlite/sqlite_dialect.hpp"
+#include "sqlite/inspection.hpp"
 #include "sqlite/sqlite_store.hpp"
+#include "sqlite/sqlite_views.hpp"
 #include "store/store_engine.hpp"
 
 namespace janus::detail {

@@ -1,14 +1,187 @@
 #include "sqlite/grain_rows.hpp"
 
+#include <set>
 #include <utility>
 
+#include <fmt/format.h>
 #include <sqlite3.h>
+
+#include <janus/string.hpp>
 
 #include "store/hashes.hpp"
 #include "store/memory_store.hpp"
+#include "store/store_engine.hpp"
 #include "store/view/columns.hpp"
+#include "store/view/view_sql.hpp"
 
 namespace janus::detail {
+
+namespace {
+
+// A listing has one part for each table, and SQLite allows 500 parts.
+constexpr std::int64_t max_own_tables = 490;
+
+std::string for_table(std::string_view sql, std::string_view table)
+{
+    return String(sql).replace("grains", String(table)).to_std();
+}
+
+// The index for the purge uses no column that a plain write assigns.
+void create_row_indexes(SqliteConnection& connection, std::string_view table)
+{
+    constexpr char const* sql = R"(
+        CREATE INDEX janus_grains_due ON grains (next_reminder) WHERE next_reminder > 0;
+        CREATE INDEX janus_grains_purge ON grains (purge_at, type, key)
+            WHERE purge_at > 0 OR indexed_fields = '{}')";
+    connection.run(for_table(sql, table).c_str());
+}
+
+// The list reveals a table that was dropped, and the indexes reveal a table that a damaged list
+// lacks.
+std::set<std::string> own_table_names(SqliteConnection& connection)
+{
+    std::set<std::string> names;
+    SqliteStatement indexed(connection, "SELECT tbl_name FROM sqlite_master WHERE tbl_name <> "
+                                        "'grains' AND name = 'janus_' || tbl_name || '_purge'");
+    while (indexed.step()) {
+        names.insert(indexed.bytes(0));
+    }
+    try {
+        for (SqliteStatement types(connection, "SELECT type FROM janus_types"); types.step();) {
+            names.insert(table_name_of(types.bytes(0)));
+        }
+    } catch (SqliteError const& error) {
+        if (error.code() != SQLITE_CORRUPT && error.code() != SQLITE_ERROR) {
+            throw;
+        }
+    }
+    return names;
+}
+
+} // namespace
+
+std::string create_row_table_sql(std::string_view table)
+{
+    return for_table(R"(CREATE TABLE IF NOT EXISTS grains (
+    type TEXT NOT NULL, key BLOB NOT NULL, etag INTEGER NOT NULL, epoch INTEGER NOT NULL,
+    owner INTEGER NOT NULL, write_id INTEGER NOT NULL, revision INTEGER NOT NULL,
+    stored_at INTEGER NOT NULL, bytes BLOB, checksum INTEGER NOT NULL DEFAULT 0,
+    next_reminder INTEGER NOT NULL DEFAULT 0, indexed_fields TEXT, plain_fields TEXT,
+    purge_at INTEGER NOT NULL DEFAULT 0, PRIMARY KEY (type, key)))",
+                     table);
+}
+
+void create_shared_table(SqliteConnection& connection)
+{
+    connection.run(create_row_table_sql("grains").c_str());
+    create_row_indexes(connection, "grains");
+    connection.run(
+        "CREATE TABLE janus_types (type TEXT PRIMARY KEY, name TEXT NOT NULL) WITHOUT ROWID");
+}
+
+bool has_own_table(SqliteConnection& connection, std::string_view type)
+{
+    return own_table_names(connection).contains(table_name_of(type));
+}
+
+bool has_more_shared_rows(SqliteConnection& connection, std::string_view type, std::int64_t count)
+{
+    return SqliteStatement(connection, "SELECT 1 FROM grains WHERE type = ? LIMIT 1 OFFSET ?")
+        .bind(1, type)
+        .bind(2, count)
+        .step();
+}
+
+// `janusc schema sql` may have created the empty table already. Creating its indexes always changes
+// the schema version, by which other connections notice the move.
+void move_to_own_table(SqliteConnection& connection, std::string_view type)
+{
+    constexpr char const* move = R"(
+        INSERT INTO janus_types VALUES ({0}, '{1}');
+        INSERT INTO {1} SELECT type, key, etag, epoch, owner, write_id, revision, stored_at, bytes,
+            checksum, next_reminder, indexed_fields, plain_fields, purge_at
+            FROM grains WHERE type = {0};
+        DELETE FROM grains WHERE type = {0})";
+    connection.run("BEGIN IMMEDIATE");
+    if (!has_own_table(connection, type)) {
+        if (connection.number("SELECT count(*) FROM janus_types") >= max_own_tables) {
+            throw SqliteError(SQLITE_ERROR,
+                              fmt::format("at most {} types can expose fields", max_own_tables));
+        }
+        std::string const table = table_name_of(type);
+        connection.run(create_row_table_sql(table).c_str());
+        connection.run(fmt::format(move, quote_sql(type, '\''), table).c_str());
+        create_row_indexes(connection, table);
+    }
+    connection.run("COMMIT");
+}
+
+RowTables::RowTables(SqliteConnection& connection)
+    : connection_(connection), read_schema_version_(connection, "PRAGMA schema_version")
+{}
+
+void RowTables::refresh()
+{
+    read_schema_version_.step();
+    std::int64_t const version = read_schema_version_.number(0);
+    read_schema_version_.reset();
+    if (version == schema_version_) {
+        return;
+    }
+    std::map<std::string, Table, std::less<>> listed;
+    for (std::string const& name : own_table_names(connection_)) {
+        listed[name].name = name;
+    }
+    by_type_.clear();
+    own_.swap(listed);
+    unions_.clear();
+    schema_version_ = version;
+}
+
+SqliteStatement& RowTables::statement(std::string_view type, char const* sql)
+{
+    auto known = by_type_.find(type);
+    if (known == by_type_.end()) {
+        auto const own = own_.find(table_name_of(type));
+        known = by_type_.emplace(type, own != own_.end() ? &own->second : &shared_).first;
+    }
+    Table& table = *known->second;
+    auto found = table.statements.find(sql);
+    if (found == table.statements.end()) {
+        std::string const text = for_table(sql, table.name);
+        found = table.statements.try_emplace(sql, connection_, text.c_str()).first;
+    }
+    return found->second;
+}
+
+SqliteStatement& RowTables::union_of(char const* select, std::string_view ending)
+{
+    auto found = unions_.find(select);
+    if (found == unions_.end()) {
+        std::string text = select;
+        for (auto const& [name, table] : own_) {
+            text += " UNION ALL " + for_table(select, table.name);
+        }
+        text.append(" ").append(ending);
+        found = unions_.try_emplace(select, connection_, text.c_str()).first;
+    }
+    return found->second;
+}
+
+void RowTables::reset() noexcept
+{
+    auto const reset_all = [](Statements& statements) {
+        for (auto& [sql, statement] : statements) {
+            statement.reset();
+        }
+    };
+    read_schema_version_.reset();
+    reset_all(shared_.statements);
+    for (auto& [name, table] : own_) {
+        reset_all(table.statements);
+    }
+    reset_all(unions_);
+}
 
 namespace {
 
@@ -339,6 +512,120 @@ void GrainRows::reset() noexcept
         statement->reset();
     }
     tables_.reset();
+}
+
+namespace {
+
+std::string if_unchanged(std::string const& statement)
+{
+    return statement + " WHERE type = ?1 AND key = ?2 AND owner = ?3 AND epoch = ?4"
+                       " AND etag = ?5 AND write_id = ?6";
+}
+
+SqliteStatement& for_row(SqliteStatement& statement, StoreKey const& key)
+{
+    return statement.bind(1, std::string_view(key.type)).bind_blob(2, key.key);
+}
+
+} // namespace
+
+RowPurging::RowPurging(StoreFile& file, RowTables& tables)
+    : file_(file), tables_(tables),
+      remove_claim_(
+          file.connection(),
+          "DELETE FROM claims WHERE type = ?1 AND key = ?2 AND owner = ?3 AND epoch = ?4"),
+      drop_pieces_(file.connection(), "DELETE FROM pieces WHERE type = ?1 AND key = ?2"),
+      record_deletion_(file.connection(),
+                       "INSERT INTO janus_deletions VALUES (1, ?1) ON CONFLICT"
+                       " DO UPDATE SET logical_time = ?1 WHERE logical_time < ?1")
+{}
+
+std::vector<PurgeCandidate> RowPurging::list(CandidateQuery const& query)
+{
+    constexpr char const* rows = R"(
+        SELECT purge_at, type, key, stored_at, owner FROM grains INDEXED BY janus_grains_purge
+        WHERE (purge_at > 0 OR indexed_fields = '{}') AND purge_at <= ?4
+            AND (purge_at, type, key) > (?3, ?1, ?2))";
+    SqliteStatement& list = tables_.union_of(rows, R"(
+        UNION ALL SELECT * FROM (
+            SELECT 0, type, key, 0, owner FROM claims
+            WHERE ?3 = 0 AND (type, key) > (?1, ?2) ORDER BY 2, 3 LIMIT ?5)
+        ORDER BY 1, 2, 3 LIMIT ?5)");
+    for_row(list, query.after.stored_key)
+        .bind(3, query.after.purge_at.millis())
+        .bind(4, query.until.millis());
+    list.bind(5, std::uint64_t{query.limit});
+    std::vector<PurgeCandidate> found;
+    std::map<std::int64_t, bool> is_alive{{0, false}}; // saves a system call for each row
+    while (list.step()) {
+        StoreKey const key{list.bytes(1), list.bytes(2)};
+        std::int64_t const owner = list.number(4);
+        if (!is_alive.contains(owner)) {
+            is_alive[owner] = file_.is_alive(owner);
+        }
+        found.push_back({key,
+                         {RowTime(list.number(0)), key},
+                         RowTime(list.number(3)),
+                         static_cast<std::uint64_t>(owner),
+                         is_alive[owner]});
+    }
+    list.reset();
+    return found;
+}
+
+SqliteStatement& RowPurging::statement_for(RowEdit const& change)
+{
+    static auto const& remove = *new std::string(if_unchanged("DELETE FROM grains"));
+    static auto const& postpone = *new std::string(if_unchanged("UPDATE grains SET purge_at = ?7"));
+    static auto const& rewrite =
+        *new std::string(if_unchanged("UPDATE grains SET purge_at = ?7, bytes = ?8, checksum = ?9,"
+                                      " revision = ?10, stored_at = ?11, etag = etag + 1"));
+    StoreRow const& row = change.row;
+    auto const prepared = [&](std::string const& sql) -> SqliteStatement& {
+        return tables_.statement(change.key.type, sql.c_str())
+            .bind(5, row.etag)
+            .bind(6, row.write_id);
+    };
+    if (change.kind == RowEdit::Kind::remove) {
+        return row.etag == 0 ? remove_claim_ : prepared(remove);
+    }
+    if (change.kind == RowEdit::Kind::postpone) {
+        return prepared(postpone).bind(7, row.purge_at.millis());
+    }
+    return prepared(rewrite)
+        .bind(7, row.purge_at.millis())
+        .bind_blob(8, row.bytes)
+        .bind(9, stored_checksum_of_rewrite(change.key, row))
+        .bind(10, std::uint64_t{row.revision})
+        .bind(11, row.stored_at.millis());
+}
+
+CommitResult RowPurging::edit(RowEdit const& change)
+{
+    if (change.kind == RowEdit::Kind::remove) { // a restore relies on this despite a conflict
+        record_deletion_.bind(1, change.logical_time.micros()).run();
+    }
+    auto const owner = static_cast<std::int64_t>(change.row.owner);
+    if (change.only_if_owner_dead && owner != 0 && file_.is_alive(owner)) {
+        return {StoreStatus::conflict};
+    }
+    for_row(statement_for(change), change.key).bind(3, owner).bind(4, change.row.epoch).run();
+    if (file_.connection().changes() != 1) {
+        return {StoreStatus::conflict};
+    }
+    if (change.kind != RowEdit::Kind::postpone && change.row.etag != 0) {
+        for_row(drop_pieces_, change.key).run();
+    }
+    return {StoreStatus::done};
+}
+
+void RowPurging::schedule(StoreWrite const& write)
+{
+    constexpr char const* sql = "UPDATE grains SET purge_at = ?3 WHERE type = ?1 AND key = ?2"
+                                " AND purge_at NOT BETWEEN 1 AND ?3";
+    for_row(tables_.statement(write.key.type, sql), write.key)
+        .bind(3, write.purge_at.millis())
+        .run();
 }
 
 } // namespace janus::detail

@@ -3,13 +3,18 @@
 #include <algorithm>
 #include <cerrno>
 #include <filesystem>
+#include <sstream>
 #include <system_error>
 
 #include <fcntl.h>
 #include <unistd.h>
 
+#include <fmt/format.h>
+
 #include "platform/platform.hpp"
 #include "seams/forked.hpp"
+#include "seams/node_clock.hpp"
+#include "seams/real_world.hpp"
 
 namespace janus::detail {
 
@@ -75,6 +80,28 @@ void ProcessLock::write_note(std::string note)
     note.resize(lock_note_size - 1, ' ');
     note += '\n';
     [[maybe_unused]] ssize_t const written = ::pwrite(fd_, note.data(), note.size(), 0);
+}
+
+ClockRecord::ClockRecord(ProcessLock& file) : file_(file)
+{
+    RealClock clock;
+    std::int64_t written_at = 0;
+    std::int64_t booted_at = 0;
+    std::string boot;
+    if (std::istringstream record(file.read_note()); record >> written_at >> booted_at) {
+        bool const is_same_boot = record >> boot && boot == platform::boot_identity();
+        jump_ = is_same_boot
+                    ? clock_difference(wall_nanoseconds_at_boot(clock), booted_at)
+                    : std::min(clock_difference(clock.wall_nanoseconds(), written_at), Duration());
+    }
+    write();
+}
+
+void ClockRecord::write()
+{
+    RealClock clock;
+    file_.write_note(fmt::format("{} {} {}", clock.wall_nanoseconds(),
+                                 wall_nanoseconds_at_boot(clock), platform::boot_identity()));
 }
 
 } // namespace janus::detail

@@ -1,10 +1,11 @@
 #pragma once
-// ProcessLock lets the processes that share a store see which of them are alive. Each process locks
-// one byte of a file, at the offset of its number. The operating system releases the lock when the
-// process ends, even after a crash. Any thread may use it.
+// What the processes that share an SQLite store record in the file beside it: which of them are
+// alive, and what the machine's clock last showed.
 
 #include <cstdint>
 #include <string>
+
+#include <janus/values/time_values.hpp>
 
 namespace janus::detail {
 
@@ -12,6 +13,9 @@ namespace janus::detail {
 /// not next to a symbolic link, so that all names of a store share it.
 std::string lock_path_of(std::string const& store_path);
 
+// ProcessLock lets the processes that share a store see which of them are alive. Each process locks
+// one byte of a file, at the offset of its number. The operating system releases the lock when the
+// process ends, even after a crash. Any thread may use it.
 class ProcessLock {
 public:
     // Throws std::system_error if the file cannot be opened or created.
@@ -32,6 +36,28 @@ public:
 
 private:
     int fd_ = -1;
+};
+
+// ClockRecord remembers what the machine's clock showed when a process last used an SQLite store,
+// so that the next process can report a jump. The record describes the machine and not the data, so
+// it is kept in the lock file. Losing it loses only a warning.
+class ClockRecord {
+public:
+    /// Reads the former record, and replaces it. `file` must outlive this object.
+    explicit ClockRecord(ProcessLock& file);
+    ~ClockRecord() { write(); }
+    ClockRecord(ClockRecord const&) = delete;
+    ClockRecord& operator=(ClockRecord const&) = delete;
+
+    /// Returns how far the clock had jumped since the former record. After a restart of the
+    /// machine, a jump forwards looks like downtime, and the result is then zero.
+    Duration jump() const { return jump_; }
+
+private:
+    void write();
+
+    ProcessLock& file_;
+    Duration jump_;
 };
 
 } // namespace janus::detail

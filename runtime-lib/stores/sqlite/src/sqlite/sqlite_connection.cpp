@@ -1,10 +1,13 @@
 #include "sqlite/sqlite_connection.hpp"
 
 #include <cerrno>
+#include <cstring>
 #include <memory>
+#include <utility>
 
-#include <sqlite3.h>
 #include <unistd.h>
+
+#include <fmt/format.h>
 
 #include "memory/prefault.hpp"
 #include "seams/c_names.hpp"
@@ -224,6 +227,139 @@ void SqliteStatement::check(int code) const
 {
     if (code != SQLITE_OK) {
         fail(connection_.handle(), code);
+    }
+}
+
+namespace {
+
+Explanation explain_system_error(SqliteError const& error)
+{
+    switch (error.system_error()) {
+    case 0:
+        break;
+    case EFBIG:
+        return {"its file has reached the limit on file sizes",
+                "Raise the limit (`ulimit -f`, `LimitFSIZE=` of systemd)."};
+    default:
+        return {fmt::format("{}: {}", error.what(), std::strerror(error.system_error())),
+                "Check the disk, or choose another file with --store PATH."};
+    }
+    return {error.what(), "Choose another file with --store PATH, or --store memory."};
+}
+
+} // namespace
+
+Explanation explain(SqliteError const& error)
+{
+    switch (error.code()) {
+    case SQLITE_NOTADB:
+        return {"the file is not an SQLite database",
+                "It was not changed. Choose another file with --store PATH, or --store memory."};
+    case SQLITE_CORRUPT:
+        return {"the file is damaged", damage_hint};
+    case SQLITE_BUSY:
+    case SQLITE_LOCKED:
+        return {"it is locked by another program",
+                "Stop that program, or resume it if it is suspended, or choose another file with "
+                "--store PATH."};
+    case SQLITE_READONLY:
+    case SQLITE_PERM:
+    case SQLITE_AUTH:
+    case SQLITE_CANTOPEN:
+        return {"it cannot be opened for writing",
+                "Check the permissions of the file and of its folder, or choose another file with "
+                "--store PATH."};
+    case SQLITE_TOOBIG:
+        return {fmt::format("it cannot hold the state: {}", error.what()), "Split the grain."};
+    case SQLITE_FULL:
+        return {"the disk is full", "Free some space, or choose another disk with --store."};
+    default:
+        return explain_system_error(error);
+    }
+}
+
+std::string log_line_for(std::string const& path, SqliteError const& error)
+{
+    Explanation const explained = explain(error);
+    return fmt::format("store '{}': {}. {}", path, explained.why, explained.hint);
+}
+
+namespace {
+
+constexpr std::size_t max_write_bytes = 0x1FFFF; // the limit of SQLite's file layer
+constexpr sqlite3_int64 header_size = 32;
+
+} // namespace
+
+GatheredWrites& GatheredWrites::of(sqlite3_file* log)
+{
+    return static_cast<GatheredWrites&>(const_cast<sqlite3_io_methods&>(*log->pMethods));
+}
+
+// Restores the real method table during the call, because the file may identify itself by it.
+int GatheredWrites::call(auto method, auto... arguments)
+{
+    sqlite3_io_methods const* const before = std::exchange(log_->pMethods, real_);
+    int const code = method(log_, arguments...);
+    log_->pMethods = before;
+    return code;
+}
+
+// Any other operation on the file ends the buffering, unless no page has been written yet. The
+// exception is needed because a log that restarts syncs its header first.
+template <auto method, class... Arguments>
+int GatheredWrites::flush_and_call(sqlite3_file* log, Arguments... arguments)
+{
+    GatheredWrites& self = of(log);
+    int const code = self.flush();
+    if (self.end_ > header_size) {
+        self.end();
+    }
+    return code != SQLITE_OK ? code : self.call(self.real_->*method, arguments...);
+}
+
+GatheredWrites::GatheredWrites(sqlite3* database, std::string& buffer) : buffer_(buffer)
+{
+    buffer_.clear();
+    buffer_.reserve(max_write_bytes);
+    sqlite3_file_control(database, "main", SQLITE_FCNTL_JOURNAL_POINTER, &log_);
+    if (log_ == nullptr || log_->pMethods == nullptr) { // no log is open
+        return;
+    }
+    sqlite3_io_methods& own = *this;
+    own = *(real_ = std::exchange(log_->pMethods, &own));
+    xWrite = [](sqlite3_file* log, auto... what) { return of(log).write(what...); };
+    xSync = &flush_and_call<&sqlite3_io_methods::xSync>;
+    xRead = &flush_and_call<&sqlite3_io_methods::xRead>;
+    xFileSize = &flush_and_call<&sqlite3_io_methods::xFileSize>;
+    xTruncate = &flush_and_call<&sqlite3_io_methods::xTruncate>;
+}
+
+int GatheredWrites::write(void const* bytes, int size, sqlite3_int64 offset)
+{
+    auto const count = static_cast<std::size_t>(size);
+    if (offset != end_ || buffer_.size() + count > max_write_bytes) {
+        if (int const code = flush(); code != SQLITE_OK) {
+            return code;
+        }
+    }
+    buffer_.append(static_cast<char const*>(bytes), count);
+    end_ = offset + size;
+    return SQLITE_OK;
+}
+
+int GatheredWrites::flush()
+{
+    auto const size = static_cast<int>(buffer_.size());
+    int const code = size == 0 ? SQLITE_OK : call(real_->xWrite, buffer_.data(), size, end_ - size);
+    buffer_.clear();
+    return code;
+}
+
+void GatheredWrites::end()
+{
+    if (real_ != nullptr && log_->pMethods == this) {
+        log_->pMethods = real_;
     }
 }
 

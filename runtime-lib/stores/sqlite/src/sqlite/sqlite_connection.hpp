@@ -8,6 +8,8 @@
 #include <string_view>
 #include <vector>
 
+#include <sqlite3.h>
+
 struct sqlite3;
 struct sqlite3_stmt;
 
@@ -101,6 +103,51 @@ private:
     SqliteConnection& connection_;
     sqlite3_stmt* statement_ = nullptr;
     std::vector<Binding> bindings_; // by the index of the parameter
+};
+
+// Explains an SQLite error to the person who runs the program, with its cause and a hint.
+
+inline constexpr char const* damage_hint =
+    "Restore it from a backup. `janusc state verify` names the damaged grains, and `janusc state "
+    "dump` rescues the others.";
+
+struct Explanation {
+    std::string why;
+    std::string hint;
+};
+
+Explanation explain(SqliteError const& error);
+
+// Returns the path and the explanation as one line for the log.
+std::string log_line_for(std::string const& path, SqliteError const& error);
+
+// SQLite makes two system calls for each page that a commit adds to its write-ahead log. While a
+// GatheredWrites object exists, adjacent writes are buffered until the sync and written in one
+// call. Use it only around a COMMIT that syncs. That is safe because SQLite shows the pages to
+// other connections only after the sync, and a commit that does not reach the sync has failed.
+
+class GatheredWrites : sqlite3_io_methods {
+public:
+    // The caller provides `buffer`, so that its memory is reused between commits.
+    GatheredWrites(sqlite3* database, std::string& buffer);
+    ~GatheredWrites() { end(); }
+    GatheredWrites(GatheredWrites const&) = delete;
+    GatheredWrites& operator=(GatheredWrites const&) = delete;
+
+private:
+    static GatheredWrites& of(sqlite3_file* log);
+    template <auto method, class... Arguments>
+    static int flush_and_call(sqlite3_file* log, Arguments... arguments);
+
+    int call(auto method, auto... arguments);
+    int write(void const* bytes, int size, sqlite3_int64 offset);
+    int flush();
+    void end();
+
+    sqlite3_file* log_ = nullptr;
+    sqlite3_io_methods const* real_ = nullptr;
+    std::string& buffer_;
+    sqlite3_int64 end_ = 0; // the file offset at which the buffered bytes end
 };
 
 } // namespace janus::detail

@@ -1,20 +1,137 @@
 #include "sqlite/sqlite_store.hpp"
 
 #include <algorithm>
+#include <cstdio>
 #include <filesystem>
 #include <new>
 #include <optional>
 #include <utility>
 
+#include <fmt/format.h>
 #include <sqlite3.h>
 
 #include "seams/node_clock.hpp"
-#include "sqlite/error_text.hpp"
-#include "sqlite/gathered_writes.hpp"
-#include "sqlite/stored_types.hpp"
+#include "sqlite/inspection.hpp"
+#include "sqlite/sqlite_connection.hpp"
+#include "store/store_engine.hpp"
 #include "values/assertion.hpp"
 
 namespace janus::detail {
+
+namespace {
+
+// The process is about to end, so it waits only briefly for other connections.
+void try_empty_log(SqliteConnection& connection)
+{
+    constexpr int timeout_ms = 200;
+    sqlite3_busy_timeout(connection.handle(), timeout_ms);
+    connection.try_run("PRAGMA wal_checkpoint(TRUNCATE)");
+}
+
+} // namespace
+
+// A checkpoint follows each commit of the counter, because a counter that stayed in the log would
+// survive a copy over the file. The commit needs no sync, because a power cut ends the process too.
+RestoreWatch::RestoreWatch(StoreFile& file, std::string const& path, Log& log)
+    : file_(file), path_(path), log_(log),
+      resolved_path_(sqlite3_db_filename(file.connection().handle(), "main")),
+      read_schema_version_(file.connection(), "PRAGMA schema_version"), connection_(path),
+      alarm_([] { return time_since_boot().nanoseconds(); }, [this] { raise_counter(); })
+{
+    connection_.wait_when_busy();
+    connection_.run("PRAGMA synchronous=NORMAL; PRAGMA fullfsync=ON; PRAGMA wal_autocheckpoint=1");
+    raise_counter();
+}
+
+RestoreWatch::~RestoreWatch()
+{
+    alarm_.stop();
+    if (!find_replaced_file(connection_).empty()) {
+        sqlite3_db_config(file_.connection().handle(), SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, 1,
+                          nullptr);
+    }
+}
+
+std::string RestoreWatch::find_replaced_file(SqliteConnection& connection) const
+{
+    bool const has_same_log = FileId::of(log_path_).value_or(log_id_) == log_id_;
+    if (FileId::of(path_).value_or(file_id_) == file_id_) {
+        return has_same_log ? "" : "its write-ahead log was deleted or replaced";
+    }
+    // The former file may still exist under another name, and should then be complete.
+    try_empty_log(connection);
+    // SQLite would apply whatever reaches the former log to the new file, and so corrupt that file.
+    if (has_same_log && FileId::of(resolved_path_) != file_id_) {
+        std::remove((resolved_path_ + "-shm").c_str());
+        std::rename(log_path_.c_str(), (log_path_ + ".replaced").c_str());
+    }
+    return "its file was deleted, moved or replaced";
+}
+
+void RestoreWatch::check_files(SqliteConnection& connection) const
+{
+    if (std::string const change = find_replaced_file(connection); !change.empty()) {
+        exit_for_replaced_store(log_, path_, change);
+    }
+}
+
+bool RestoreWatch::has_lost_counter()
+try {
+    SqliteStatement find(connection_, "SELECT 1 FROM processes WHERE number = ? AND counter >= ?");
+    return !find.bind(1, file_.process_number()).bind(2, counter_).step();
+} catch (SqliteError const& error) {
+    // Other errors, such as a lock or a failing disk, say nothing about the contents of the store.
+    return error.code() == SQLITE_ERROR || error.code() == SQLITE_CORRUPT ||
+           error.code() == SQLITE_NOTADB;
+}
+
+void RestoreWatch::check_store()
+{
+    LockGuard const guard(connection_lock_);
+    check_files(connection_);
+    sqlite3_db_release_memory(connection_.handle()); // cached pages would hide a copy over the file
+    if (has_lost_counter()) {
+        // After a copy over the file, the next process would apply the former log to that copy.
+        try_empty_log(connection_);
+        exit_for_replaced_store(log_, path_,
+                                "the counter of this process is missing or has gone back");
+    }
+}
+
+// The condition keeps the update from hiding a restore that has followed the check. After an error
+// the next attempt follows in a second, and the requests of grains report the outage.
+void RestoreWatch::raise_counter()
+{
+    alarm_.set((time_since_boot() + seconds(1)).millis());
+    try {
+        check_store();
+        LockGuard const guard(connection_lock_);
+        SqliteStatement raise(
+            connection_,
+            "UPDATE processes SET counter = ?2 + 1 WHERE number = ?1 AND counter >= ?2");
+        raise.bind(1, file_.process_number()).bind(2, counter_).run();
+        counter_ += connection_.changes();
+    } catch (SqliteError const&) {
+    } catch (std::bad_alloc const&) {
+    }
+}
+
+void RestoreWatch::follow_schema()
+try {
+    read_schema_version_.step();
+    std::int64_t const version = read_schema_version_.number(0);
+    read_schema_version_.reset();
+    if (version != schema_version_) {
+        is_restore_unfinished_ = read_sqlite_mark(file_.connection()) != no_restore;
+    }
+    schema_version_ = version;
+} catch (SqliteError const& error) {
+    read_schema_version_.reset();
+    // A damaged page must fail only the requests that need it.
+    if (error.code() != SQLITE_CORRUPT) {
+        throw;
+    }
+}
 
 namespace {
 
@@ -269,3 +386,128 @@ std::unique_ptr<janus::Store> janus::open_sqlite_store(std::string const& path)
 {
     return std::make_unique<detail::SqliteStore>(path, detail::StoreFile::Mode::write);
 }
+
+namespace janus::detail {
+
+namespace {
+
+// The table of members in an SQLite file. All members run on one machine, so a free process lock
+// proves that a member is dead, and nothing here needs to survive a power cut.
+
+class SqliteMembers {
+public:
+    SqliteMembers(std::string const& path, bool only_reads)
+        : path_(path), connection_(path), processes_(lock_path_of(path))
+    {
+        connection_.wait_when_busy();
+        if (only_reads) {
+            connection_.forbid_changes();
+            has_tables_ =
+                connection_.number("SELECT count(*) FROM pragma_table_info('members')") != 0;
+            return;
+        }
+        connection_.run("PRAGMA synchronous=NORMAL; BEGIN IMMEDIATE");
+        create_tables();
+        connection_.run("COMMIT");
+    }
+
+    TableResult run(TableRequest const& request)
+    try {
+        bool const is_read_only = request.heartbeat_node == 0 && request.document.empty();
+        connection_.run(is_read_only ? "BEGIN" : "BEGIN IMMEDIATE");
+        if (!is_read_only && std::exchange(has_failed_, false)) {
+            create_tables();
+        }
+        TableResult result{.was_replaced = !is_read_only && write(request)};
+        if (has_tables_) {
+            read(result);
+        }
+        connection_.run("COMMIT");
+        return result;
+    } catch (SqliteError const& error) {
+        connection_.try_run("ROLLBACK");
+        has_failed_ = true;
+        return {log_line_for(path_, error)};
+    }
+
+private:
+    // The tables hold nothing that the nodes cannot write again, so they may have been dropped.
+    void create_tables()
+    {
+        connection_.run("CREATE TABLE IF NOT EXISTS members (version INTEGER, document BLOB);"
+                        "CREATE TABLE IF NOT EXISTS heartbeats"
+                        " (node INTEGER PRIMARY KEY, counter INTEGER, day REAL, report BLOB)");
+    }
+
+    bool write(TableRequest const& request)
+    {
+        if (request.heartbeat_node != 0) {
+            SqliteStatement heartbeat(
+                connection_,
+                "INSERT INTO heartbeats VALUES (?1, 1, julianday(), ?2) ON CONFLICT"
+                " DO UPDATE SET counter = counter + 1, day = julianday(), report = ?2");
+            heartbeat.bind(1, request.heartbeat_node).bind_blob(2, request.report).step();
+        }
+        bool const was_replaced = try_replace_document(request);
+        for (std::uint64_t const node : request.forgotten) {
+            SqliteStatement(connection_, "DELETE FROM heartbeats WHERE node = ?")
+                .bind(1, node)
+                .step();
+        }
+        return was_replaced;
+    }
+
+    bool try_replace_document(TableRequest const& request)
+    {
+        for (auto const& [node, counter] : request.silent) {
+            SqliteStatement risen(connection_,
+                                  "SELECT 1 FROM heartbeats WHERE node = ?1 AND counter <> ?2");
+            if (risen.bind(1, node).bind(2, counter).step()) {
+                return false;
+            }
+        }
+        if (request.version == 0 && !request.document.empty()) {
+            connection_.run(
+                "INSERT INTO members SELECT 0, x'' WHERE NOT EXISTS (SELECT 1 FROM members)");
+        }
+        SqliteStatement replace(connection_,
+                                "UPDATE members SET version = version + 1, document = ?1"
+                                " WHERE version = ?2 AND length(?1) > 0");
+        replace.bind_blob(1, request.document).bind(2, request.version).step();
+        return connection_.changes() == 1;
+    }
+
+    void read(TableResult& result)
+    {
+        SqliteStatement members(connection_, "SELECT version, document FROM members");
+        while (members.step()) {
+            result.version = static_cast<std::uint64_t>(members.number(0));
+            result.document = members.bytes(1);
+        }
+        SqliteStatement all(connection_, "SELECT node, counter, (julianday() - day) * 86400000,"
+                                         " report FROM heartbeats");
+        while (all.step()) {
+            result.heartbeats.push_back({static_cast<std::uint64_t>(all.number(0)),
+                                         static_cast<std::uint64_t>(all.number(1)), all.number(2),
+                                         !processes_.is_held(all.number(0)), all.bytes(3)});
+        }
+    }
+
+    std::string const path_;
+    SqliteConnection connection_;
+    ProcessLock const processes_;
+    bool has_tables_ = true;  // false if a reader has found a store that no cluster has used
+    bool has_failed_ = false; // since the tables were last created
+};
+
+} // namespace
+
+std::unique_ptr<MemberTable> SqliteStore::open_members()
+try {
+    before_connecting();
+    return std::make_unique<ThreadedMemberTable<SqliteMembers>>(name(), file_.is_read_only());
+} catch (SqliteError const& error) {
+    throw StoreError(log_line_for(name(), error));
+}
+
+} // namespace janus::detail

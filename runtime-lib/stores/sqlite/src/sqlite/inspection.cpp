@@ -1,0 +1,337 @@
+#include "sqlite/inspection.hpp"
+
+#include <algorithm>
+#include <filesystem>
+#include <set>
+
+#include <fmt/format.h>
+#include <sqlite3.h>
+
+#include "sqlite/grain_rows.hpp"
+#include "sqlite/sqlite_connection.hpp"
+#include "store/hashes.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+// Type names never contain a line break.
+std::string lines_of(std::vector<std::string> const& names)
+{
+    std::string lines;
+    for (std::string const& name : names) {
+        lines += name + '\n';
+    }
+    return lines;
+}
+
+void add_lines(std::string const& lines, std::set<std::string>& names)
+{
+    std::size_t begin = 0;
+    for (std::size_t end = 0; (end = lines.find('\n', begin)) != std::string::npos;) {
+        names.insert(lines.substr(begin, end - begin));
+        begin = end + 1;
+    }
+}
+
+// Returns the grain types of the other programs that share this store. Each process records its
+// program, the program's types, and the number of the program's first process. Another program
+// counts only if it has started since this program's first process, because otherwise it may be
+// this program under a former name.
+std::set<std::string> types_of_others(SqliteConnection& connection, StoreFile const& file,
+                                      StoreUser const& user)
+{
+    std::string const types = lines_of(user.types);
+    SqliteStatement note(connection,
+                         "UPDATE processes SET program = ?1, types = ?2, first = coalesce("
+                         "(SELECT min(first) FROM processes WHERE program = ?1), number)"
+                         " WHERE number = ?3");
+    note.bind(1, std::string_view(user.program)).bind(2, std::string_view(types));
+    note.bind(3, file.process_number()).run();
+    file.forget_ended_processes(connection, user.program);
+    SqliteStatement others(connection,
+                           "SELECT DISTINCT types FROM processes WHERE program <> ?1 AND number >"
+                           " (SELECT first FROM processes WHERE number = ?2)");
+    others.bind(1, std::string_view(user.program)).bind(2, file.process_number());
+    std::set<std::string> known;
+    while (others.step()) {
+        add_lines(others.bytes(0), known);
+    }
+    return known;
+}
+
+// Samples both ends of the key range, because old and new keys sort to different ends if the key's
+// type has changed. A type counts as gone if all sampled rows are erased.
+std::vector<std::string> some_keys(RowTables& tables, std::string const& type)
+{
+    std::vector<std::string> keys;
+    for (char const* const query :
+         {"SELECT key FROM (SELECT key, typeof(bytes) AS kind FROM grains WHERE type = ?"
+          " ORDER BY key LIMIT 16) WHERE kind <> 'null' LIMIT 1",
+          "SELECT key FROM (SELECT key, typeof(bytes) AS kind FROM grains WHERE type = ?"
+          " ORDER BY key DESC LIMIT 16) WHERE kind <> 'null' LIMIT 1"}) {
+        SqliteStatement& statement = tables.statement(type, query);
+        if (statement.bind(1, std::string_view(type)).step()) {
+            keys.push_back(statement.bytes(0));
+        }
+        statement.reset();
+    }
+    return keys;
+}
+
+} // namespace
+
+std::vector<StoredType> types_in(std::string const& path, StoreFile const& file,
+                                 StoreUser const& user)
+{
+    SqliteConnection connection(path);
+    connection.wait_when_busy();
+    // This record need not be durable. It shares a page with the counter of `RestoreWatch`, which
+    // must not stay in the log.
+    connection.run("PRAGMA synchronous=NORMAL; PRAGMA fullfsync=ON; PRAGMA wal_autocheckpoint=1");
+    connection.run("BEGIN IMMEDIATE");
+    std::set<std::string> const others = types_of_others(connection, file, user);
+    connection.run("COMMIT");
+    std::vector<StoredType> types;
+    connection.run("BEGIN");
+    RowTables tables(connection);
+    tables.refresh();
+    SqliteStatement& next =
+        tables.union_of("SELECT type FROM grains WHERE type > ?1", "ORDER BY 1 LIMIT 1");
+    std::string name;
+    while (next.bind(1, std::string_view(name)).step()) {
+        name = next.bytes(0);
+        next.reset();
+        std::vector<std::string> keys = some_keys(tables, name);
+        if (!keys.empty()) {
+            types.push_back({name, std::move(keys), others.contains(name)});
+        }
+    }
+    return types;
+}
+
+namespace {
+
+constexpr char const* exported_rows_sql =
+    "SELECT type, key, bytes, etag, stored_at, revision, checksum, next_reminder FROM grains";
+
+class RowExport {
+public:
+    RowExport(SqliteConnection& connection, RowVisitor const& visit)
+        : connection_(connection), visit_(visit)
+    {}
+
+    void run()
+    {
+        tables_.refresh();
+        visit_all(tables_.union_of(exported_rows_sql));
+        if (error_) {
+            visit_by_keys();
+            throw *error_;
+        }
+    }
+
+private:
+    // A scan ends at the first damaged page, but the index still leads to the rows after that page.
+    void visit_by_keys()
+    {
+        static std::string const sql =
+            std::string(exported_rows_sql) + " WHERE type = ? AND key = ?";
+        SqliteStatement& keys = tables_.union_of("SELECT type, key FROM grains", "ORDER BY 1, 2");
+        while (try_step(keys)) {
+            StoreKey const key{keys.bytes(0), keys.bytes(1)};
+            SqliteStatement& row = tables_.statement(key.type, sql.c_str());
+            visit_all(row.bind(1, std::string_view(key.type)).bind_blob(2, key.key));
+        }
+    }
+
+    void visit_all(SqliteStatement& rows)
+    {
+        while (try_step(rows)) {
+            StoreKey const key{rows.bytes(0), rows.bytes(1)};
+            StoreRow row{.has_state = !rows.is_null(2),
+                         .bytes = rows.bytes(2),
+                         .etag = static_cast<std::uint64_t>(rows.number(3)),
+                         .stored_at = RowTime(rows.number(4)),
+                         .revision = static_cast<std::uint32_t>(rows.number(5)),
+                         .checksum = static_cast<std::uint64_t>(rows.number(6)),
+                         .next_reminder = RowTime(rows.number(7))};
+            row.checksum = written_checksum(key, row);
+            if (row.has_state && row.bytes.empty()) {
+                pieces_.bind(1, std::string_view(key.type)).bind_blob(2, key.key);
+                while (try_step(pieces_)) {
+                    row.bytes += pieces_.bytes(0);
+                }
+            }
+            visit_(key, std::move(row));
+        }
+    }
+
+    // Resets the statement at its end, and at a damaged page.
+    bool try_step(SqliteStatement& statement)
+    {
+        try {
+            if (statement.step()) {
+                return true;
+            }
+        } catch (SqliteError const& error) {
+            if (error.code() != SQLITE_CORRUPT) {
+                throw;
+            }
+            error_ = error;
+        }
+        statement.reset();
+        return false;
+    }
+
+    SqliteConnection& connection_;
+    RowVisitor const& visit_;
+    RowTables tables_{connection_};
+    SqliteStatement pieces_{connection_,
+                            "SELECT bytes FROM pieces WHERE type = ? AND key = ? ORDER BY etag"};
+    std::optional<SqliteError> error_;
+};
+
+} // namespace
+
+void export_sqlite_rows(std::string const& address, RowVisitor const& visit)
+try {
+    if (!std::filesystem::is_regular_file(address)) {
+        throw StoreError(fmt::format("there is no store '{}'", address));
+    }
+    SqliteConnection connection(address);
+    connection.wait_when_busy();
+    connection.only_read();
+    connection.run("BEGIN");
+    require_sqlite_store(connection, address);
+    require_finished_restore(address, read_sqlite_mark(connection));
+    RowExport(connection, visit).run();
+} catch (SqliteError const& error) {
+    throw StoreError(log_line_for(address, error));
+}
+
+namespace {
+
+class DamageSearch {
+public:
+    explicit DamageSearch(SqliteConnection& connection) : connection_(connection) {}
+
+    std::vector<StoreDamage> run()
+    {
+        for (auto const check : {&DamageSearch::check_parts, &DamageSearch::check_pages,
+                                 &DamageSearch::check_keys, &DamageSearch::check_rows}) {
+            try {
+                tables_.refresh();
+                (this->*check)();
+            } catch (SqliteError const& error) {
+                tables_.reset();
+                found_.push_back({fmt::format("a check could not finish: {}", error.what())});
+            }
+        }
+        return std::move(found_);
+    }
+
+private:
+    void check_parts()
+    {
+        if (std::string const part = find_unfitting_part(connection_); !part.empty()) {
+            found_.push_back({fmt::format("the store is damaged: {}", part)});
+        }
+    }
+
+    // This compares each index with its table too.
+    void check_pages()
+    {
+        for (SqliteStatement check(connection_, "PRAGMA integrity_check(10)"); check.step();) {
+            if (std::string line = check.bytes(0); line != "ok") {
+                std::ranges::replace(line, '\n', ' ');
+                found_.push_back({fmt::format("the file is damaged: {}", line)});
+            }
+        }
+    }
+
+    bool can_find_row(StoreKey const& key)
+    {
+        SqliteStatement& find = tables_.statement(
+            key.type, "SELECT 1 FROM grains AS found WHERE type = ?1 AND key = ?2 AND"
+                      " (SELECT type = ?1 AND key = ?2 FROM grains WHERE rowid = found.rowid)");
+        bool is_found = false;
+        try {
+            is_found = find.bind(1, std::string_view(key.type)).bind_blob(2, key.key).step();
+        } catch (SqliteError const&) { // the lookup has met a damaged page
+        }
+        find.reset();
+        return is_found;
+    }
+
+    // This order makes SQLite read only the index, which still has the keys of a damaged page.
+    void check_keys()
+    {
+        SqliteStatement& keys = tables_.union_of("SELECT type, key FROM grains", "ORDER BY 1, 2");
+        while (keys.step()) {
+            if (StoreKey key{keys.bytes(0), keys.bytes(1)}; !can_find_row(key)) {
+                found_.push_back({"the store cannot find its row", std::move(key)});
+            }
+        }
+        keys.reset();
+    }
+
+    // A listing leaves out the erased rows, so their checksums are checked here.
+    void check_rows()
+    {
+        SqliteStatement& rows = tables_.union_of(
+            "SELECT type, key, typeof(bytes) = 'null', etag, stored_at, revision, checksum,"
+            " next_reminder FROM grains NOT INDEXED");
+        while (rows.step()) {
+            StoreKey const key{rows.bytes(0), rows.bytes(1)};
+            StoreRow const row{.bytes = {},
+                               .etag = static_cast<std::uint64_t>(rows.number(3)),
+                               .stored_at = RowTime(rows.number(4)),
+                               .revision = static_cast<std::uint32_t>(rows.number(5)),
+                               .checksum = static_cast<std::uint64_t>(rows.number(6)),
+                               .next_reminder = RowTime(rows.number(7))};
+            if (rows.number(2) != 0 && written_checksum(key, row) != 0) {
+                found_.push_back({false_erasure_text, key});
+            } else if (!can_find_row(key)) {
+                found_.push_back({"the index does not lead to its row", key});
+            }
+        }
+        rows.reset();
+    }
+
+    SqliteConnection& connection_;
+    RowTables tables_{connection_};
+    std::vector<StoreDamage> found_;
+};
+
+bool can_open(SqliteConnection& connection)
+try {
+    connection.run("SELECT count(*) FROM sqlite_master");
+    return true;
+} catch (SqliteError const& error) {
+    if (error.code() != SQLITE_CORRUPT) {
+        throw;
+    }
+    return false;
+}
+
+} // namespace
+
+std::vector<StoreDamage> find_sqlite_damage(std::string const& address)
+try {
+    SqliteConnection connection(address);
+    connection.wait_when_busy();
+    connection.forbid_changes();
+    bool const opens = can_open(connection);
+    connection.only_read();
+    connection.run("BEGIN");
+    std::vector<StoreDamage> found = DamageSearch(connection).run();
+    if (!opens) {
+        found.push_back({"the file is cut off, or one of its definitions is damaged"});
+    }
+    return found;
+} catch (SqliteError const& error) {
+    throw StoreError(log_line_for(address, error));
+}
+
+} // namespace janus::detail
