@@ -12,7 +12,7 @@
 #include <unistd.h>
 
 #include "../store/postgresql_clients.hpp"
-#include "postgresql/type_tables.hpp"
+#include "postgresql/schema.hpp"
 #include "sample_view.hpp"
 #include "store/view/view_threads.hpp"
 

@@ -9,8 +9,8 @@
 #include <sqlite3.h>
 
 #include "../store/postgresql_clients.hpp"
-#include "postgresql/connection/shared_session.hpp"
-#include "postgresql/postgresql_dialect.hpp"
+#include "postgresql/connection/session.hpp"
+#include "postgresql/postgresql_views.hpp"
 #include "sample_view.hpp"
 #include "sqlite/sqlite_connection.hpp"
 #include "sqlite/sqlite_views.hpp"

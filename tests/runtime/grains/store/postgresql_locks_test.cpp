@@ -1,7 +1,7 @@
 // Tests a store that shares its server with other clients. The checks of a test case share one
 // server, because starting it takes longer than most of them.
 
-#include "postgresql/type_tables.hpp"
+#include "postgresql/schema.hpp"
 #include "postgresql_clients.hpp"
 
 namespace postgresql_locks_test {

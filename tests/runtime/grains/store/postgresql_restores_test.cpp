@@ -5,7 +5,7 @@
 #include <catch2.hpp>
 #include <fmt/format.h>
 
-#include "postgresql/type_tables.hpp"
+#include "postgresql/schema.hpp"
 #include "postgresql_buckets.hpp"
 
 namespace postgresql_restores_test {

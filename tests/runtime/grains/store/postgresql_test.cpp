@@ -5,7 +5,6 @@
 #include "postgresql/connection/session.hpp"
 #include "postgresql/schema.hpp"
 #include "postgresql/statements.hpp"
-#include "postgresql/type_tables.hpp"
 #include "postgresql_clients.hpp"
 #include "store/member_table.hpp"
 #include "store_calls.hpp"

@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 
 #include "../query/sample_view.hpp"
-#include "postgresql/type_tables.hpp"
+#include "postgresql/schema.hpp"
 #include "postgresql_buckets.hpp"
 #include "sqlite/sqlite_connection.hpp"
 #include "store/store_engine.hpp"

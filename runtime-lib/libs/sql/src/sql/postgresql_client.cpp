@@ -6,9 +6,9 @@
 #include <fcntl.h>
 #include <unistd.h>
 
-#include "postgresql/connection/connection_url.hpp"
+#include "postgresql/connection/pipeline.hpp"
 #include "postgresql/connection/primary_finder.hpp"
-#include "postgresql/connection/search_path.hpp"
+#include "postgresql/connection/session.hpp"
 #include "seams/poller.hpp"
 #include "sql/connection.hpp"
 #include "sql/errors.hpp"

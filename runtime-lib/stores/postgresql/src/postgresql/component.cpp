@@ -1,7 +1,7 @@
 #include "node/component.hpp"
-#include "postgresql/connection/connection_url.hpp"
-#include "postgresql/postgresql_dialect.hpp"
+#include "postgresql/connection/pipeline.hpp"
 #include "postgresql/postgresql_store.hpp"
+#include "postgresql/postgresql_views.hpp"
 #include "postgresql/row_export.hpp"
 #include "store/store_engine.hpp"
 

@@ -1,19 +1,64 @@
 #pragma once
-// DatabaseWatch notices that a server has lost what this process has committed. The process raises
-// a counter of its own in `janus_processes`, and a restore or a failover takes that counter back
-// together with the rows. See docs/internals/restores.md. All lanes to a server share one watch.
-// Any thread may use it.
+// What a process checks of its server once a second: that the server is still the primary, that it
+// has lost no commit, and what its clock shows.
 
 #include <atomic>
 #include <set>
 #include <string>
 
+#include "postgresql/connection/pipeline.hpp"
 #include "postgresql/connection/session.hpp"
-#include "postgresql/tables.hpp"
+#include "postgresql/schema.hpp"
 #include "seams/node_clock.hpp"
+#include "store/batching_store.hpp"
+#include "store/store_engine.hpp"
 
 namespace janus::detail {
 
+// Reads the clock of a server, for the comparison that NodeClock makes.
+
+/// An expression that yields the server's time in microseconds since 1970.
+inline constexpr char const* server_time_sql =
+    "(date_part('epoch', clock_timestamp()) * 1000000)::bigint";
+
+/// Returns the reading for a value of `server_time_sql` that has just arrived.
+inline ClockReading clock_reading_of(std::uint64_t value, Duration asked_at)
+{
+    return {asked_at, Timestamp::from_microseconds(static_cast<std::int64_t>(value)),
+            time_since_boot()};
+}
+
+/// Reads the server's clock in a round trip of its own. Throws PostgresError.
+inline ClockReading read_server_clock(Pipeline& server)
+{
+    Duration const asked_at = time_since_boot();
+    server.queue((std::string("SELECT ") + server_time_sql).c_str());
+    return clock_reading_of(server.run().back().number(0), asked_at);
+}
+
+// A former primary can still be read, but it can commit nothing once its synchronous standby has
+// been promoted. A process without the heartbeats of a cluster therefore commits something before
+// it trusts a query or a listing. See docs/internals/queries.md.
+
+class PrimaryProof {
+public:
+    /// Finds out whether the commits of the open session wait for a standby. Throws PostgresError.
+    void check_standbys(Session& session);
+    /// Returns whether a commit proves anything, as of the last check. Any thread may call it.
+    bool is_possible() const { return has_synchronous_standby_; }
+    /// Returns whether one of the requests lists grains.
+    static bool is_wanted_by(BatchingStore::Requests requests);
+    /// Queues one statement that makes its transaction wait for the standby.
+    static void queue(Pipeline& server, bool has_buckets);
+
+private:
+    std::atomic<bool> has_synchronous_standby_{false};
+};
+
+// DatabaseWatch notices that a server has lost what this process has committed. The process raises
+// a counter of its own in `janus_processes`, and a restore or a failover takes that counter back
+// together with the rows. See docs/internals/restores.md. All lanes to a server share one watch.
+// Any thread may use it.
 class DatabaseWatch {
 public:
     /// `store` names the store in the log, and `process` is a random number for this process.

@@ -8,10 +8,9 @@
 #include <fmt/format.h>
 
 #include "postgresql/citus/shard_router.hpp"
-#include "postgresql/connection/connection_url.hpp"
+#include "postgresql/connection/pipeline.hpp"
 #include "postgresql/lanes/lane_pool.hpp"
 #include "postgresql/postgresql_members.hpp"
-#include "postgresql/postgresql_restore_mark.hpp"
 #include "postgresql/postgresql_views.hpp"
 #include "postgresql/schema.hpp"
 #include "postgresql/server_problems.hpp"

@@ -1,13 +1,23 @@
 #pragma once
-// Carries out view requests in a session that they share on the primary.
+// The views of a PostgreSQL store: their dialect of SQL, and the requests that use them.
 
 #include <atomic>
 #include <memory>
 
-#include "postgresql/connection/shared_session.hpp"
+#include "postgresql/connection/session.hpp"
+#include "store/view/view_sql.hpp"
 #include "store/view/view_threads.hpp"
 
 namespace janus::detail {
+
+// The SQL for views that is specific to PostgreSQL.
+
+/// Returns the dialect, which is never destroyed, because a store may still be open at exit.
+SqlDialect const& postgresql_dialect();
+/// Returns the dialect of a store with buckets. Its indexes are those of `postgresql_dialect`.
+SqlDialect const& citus_dialect();
+
+// Carries out view requests in a session that they share on the primary.
 
 /// Requests fail while the server is on another timeline than `wanted_timeline`, unless that is 0.
 /// The variable and `shared` must outlive the engine.

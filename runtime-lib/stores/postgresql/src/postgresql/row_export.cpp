@@ -7,11 +7,10 @@
 #include <fmt/format.h>
 
 #include "postgresql/citus/coordinator.hpp"
-#include "postgresql/connection/connection_url.hpp"
+#include "postgresql/connection/pipeline.hpp"
 #include "postgresql/connection/session.hpp"
-#include "postgresql/postgresql_restore_mark.hpp"
 #include "postgresql/schema.hpp"
-#include "postgresql/stored_keys.hpp"
+#include "postgresql/statements.hpp"
 #include "store/hashes.hpp"
 
 namespace janus::detail {

@@ -2,10 +2,209 @@
 
 #include <unistd.h>
 
-#include "postgresql/type_tables.hpp"
-#include "store/store_engine.hpp"
+#include <fmt/format.h>
+
+#include <janus/store.hpp>
+#include <janus/string.hpp>
+
+#include "store/view/view_sql.hpp"
+#include "values/assertion.hpp"
 
 namespace janus::detail {
+
+Tables Tables::with_partition(std::string partition) const
+{
+    JANUS_ASSERT(kind_ != Kind::catalog);
+    Tables narrowed(kind_, bucket_);
+    narrowed.partition_ = std::move(partition);
+    return narrowed;
+}
+
+std::string Tables::sql(std::string_view statement) const
+{
+    String const bucket(kind_ == Kind::all_buckets ? "g.bucket" : std::to_string(bucket_));
+    std::string adapted;
+    for (std::size_t begin; (begin = statement.find("/*")) != statement.npos;) {
+        std::size_t const end = statement.find("*/", begin);
+        JANUS_ASSERT(end != statement.npos);
+        adapted += statement.substr(0, begin);
+        if ((statement[begin + 2] == '+') == has_buckets()) {
+            adapted +=
+                String(statement.substr(begin + 3, end - begin - 3)).replace("?", bucket).view();
+        }
+        statement.remove_prefix(end + 2);
+    }
+    adapted += statement;
+    if (!partition_.empty()) {
+        return String(adapted).replace("janus_grains", String(partition_)).to_std();
+    }
+    if (kind_ != Kind::catalog) {
+        return adapted;
+    }
+    return String(adapted)
+        .replace("janus_grains", "janus_catalog")
+        .replace("janus_changes", "janus_catalog_changes")
+        .replace("janus_processes", "janus_catalog_processes")
+        .to_std();
+}
+
+std::string Tables::key_of(std::string_view statement) const
+{
+    return fmt::format("{} {} {} {}", statement, static_cast<int>(kind_), bucket_, partition_);
+}
+
+namespace {
+
+// The function runs with the rights of the store's creator, so a program needs only the right to
+// insert into `janus_types`. It refuses the tables of another role, whose constraints would run
+// with those rights. The new table gets the grants of `janus_grains`, and no others. Unlike
+// CREATE TABLE ... PARTITION OF, attaching a table takes no lock that readers or writers wait for.
+// No plain write changes a column of the index for the purge, so it stays a heap-only update.
+constexpr char const* creating_function_sql = R"(
+    CREATE OR REPLACE FUNCTION janus_create_type_table() RETURNS trigger LANGUAGE plpgsql
+    SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+    DECLARE
+        parent regclass := format('%I.janus_grains', TG_TABLE_SCHEMA);
+        own text := format('%I.%I', TG_TABLE_SCHEMA, NEW.name);
+        step text;
+    BEGIN
+        IF EXISTS (SELECT FROM pg_class WHERE oid IN (parent, TG_RELID)
+                       AND pg_get_userbyid(relowner) <> current_user) THEN
+            RAISE insufficient_privilege USING MESSAGE =
+                'janus_grains, janus_types and janus_create_type_table() must have the same owner';
+        END IF;
+        EXECUTE format('CREATE TABLE %s (LIKE %s INCLUDING ALL EXCLUDING INDEXES'
+                       || ' EXCLUDING IDENTITY, PRIMARY KEY (type, key/*+, bucket*/))'
+                       || ' WITH (fillfactor = 70)', own, parent);
+        EXECUTE format('CREATE INDEX %I ON %s (next_reminder) WHERE next_reminder > 0',
+                       NEW.name || '_due', own);
+        EXECUTE format('CREATE INDEX %I ON %s (purge_at, type, key)'
+                       || ' WHERE purge_at > 0 OR indexed_fields = %L',
+                       NEW.name || '_purge', own, '{}');
+        FOR step IN
+            SELECT format(CASE oid WHEN parent THEN 'GRANT %s ON %s TO %s'
+                                   ELSE 'REVOKE %s ON %s FROM %s' END, privilege_type, own,
+                          CASE grantee WHEN 0 THEN 'PUBLIC' ELSE grantee::regrole::text END)
+            FROM pg_class, aclexplode(relacl)
+            WHERE oid IN (parent, own::regclass) AND grantee <> relowner ORDER BY oid = parent
+        LOOP
+            EXECUTE step;
+        END LOOP;
+        EXECUTE format('ALTER TABLE %s ATTACH PARTITION %s FOR VALUES IN (%L)',
+                       parent, own, NEW.type);
+        RETURN NULL;
+    END $$)";
+
+// Unlike `to_regclass`, this condition uses the same snapshot as the rest of its statement.
+std::string is_attached_sql(std::string_view name)
+{
+    return fmt::format(R"(EXISTS (
+        SELECT FROM pg_class c JOIN pg_inherits ON inhrelid = c.oid
+        WHERE relname = {}::name AND inhparent = 'janus_grains'::regclass
+            AND NOT inhdetachpending))",
+                       name);
+}
+
+bool needs_table(BatchingStore::Request const& request)
+{
+    return request.call == BatchingStore::Call::load ||
+           request.call == BatchingStore::Call::prove || request.call == BatchingStore::Call::claim;
+}
+
+PostgresError missing_table(std::string_view type)
+{
+    return {fmt::format("its table {} with the grains of {} is missing or detached",
+                        table_of_type(type), type),
+            PostgresError::Kind::refused,
+            "Restore the store from a backup. To give these grains up instead, delete the row of "
+            "their type from janus_types."};
+}
+
+} // namespace
+
+std::string table_of_type(std::string_view type)
+{
+    return "janus_" + table_name_of(type);
+}
+
+void queue_type_list(Pipeline& server, Tables const& tables)
+{
+    server.queue(tables.sql(creating_function_sql).c_str());
+    server.queue("REVOKE ALL ON FUNCTION janus_create_type_table() FROM PUBLIC");
+    server.queue(R"(
+        CREATE TABLE IF NOT EXISTS janus_types (
+            type text COLLATE "C" PRIMARY KEY,
+            name text COLLATE "C" NOT NULL CHECK (name ~ '^janus_grains_[a-z0-9_]+$')))");
+    server.queue(R"(
+        CREATE OR REPLACE TRIGGER janus_create_type_table AFTER INSERT ON janus_types
+        FOR EACH ROW EXECUTE FUNCTION janus_create_type_table())");
+}
+
+std::string create_type_table_sql(std::string_view type)
+{
+    return fmt::format("INSERT INTO janus_types VALUES ({}, '{}') ON CONFLICT DO NOTHING",
+                       quote_sql(type, '\''), table_of_type(type));
+}
+
+// If two programs create the same table, the second waits for the row of the first. A session
+// for views commits asynchronously, after which the servers of Citus could disagree on the table.
+// The last statement undoes the row if the trigger has been dropped or disabled.
+void create_type_table(Pipeline& server, std::string_view type)
+{
+    std::string const name = table_of_type(type);
+    server.queue("SELECT set_config('synchronous_commit', NULL, true)");
+    server.queue("INSERT INTO janus_types VALUES ($1, $2) ON CONFLICT DO NOTHING", {type, name});
+    server.queue("SELECT $1::text::regclass", {name});
+    server.run();
+}
+
+bool has_type_table(Pipeline& server, std::string_view type)
+{
+    server.queue(("SELECT " + is_attached_sql("$1::text")).c_str(), {table_of_type(type)});
+    return server.run().back().number(0) != 0;
+}
+
+// A partition that `janus_types` has lost still has the right rows.
+bool find_type_table(Pipeline& server, std::string_view type)
+{
+    std::string const sql = fmt::format(
+        "SELECT {}, EXISTS (SELECT FROM janus_types WHERE type = $2)", is_attached_sql("$1::text"));
+    server.queue(sql.c_str(), {table_of_type(type), type});
+    Pipeline::Rows const found = server.run().back();
+    if (found.number(0) == 0 && found.number(1) != 0) {
+        throw missing_table(type);
+    }
+    return found.number(0) != 0;
+}
+
+void require_type_tables(Pipeline& server)
+{
+    server.queue(("SELECT type FROM janus_types WHERE NOT " + is_attached_sql("name")).c_str());
+    if (Pipeline::Rows const missing = server.run().back(); missing.count() != 0) {
+        throw missing_table(missing.bytes(0));
+    }
+}
+
+std::map<std::string, bool> TypeTables::find_unknown(Tables const& all,
+                                                     BatchingStore::Requests requests) const
+{
+    std::map<std::string, bool> unknown;
+    if (all == Tables::catalog()) {
+        return unknown;
+    }
+    for (BatchingStore::Request const& request : requests) {
+        if (!request.listed && !contains(request.write.key.type)) {
+            unknown[request.write.key.type] |= needs_table(request);
+        }
+    }
+    return unknown;
+}
+
+Tables TypeTables::narrow(Tables const& all, std::string_view type) const
+{
+    auto const found = partitions_.find(type);
+    return found != partitions_.end() ? all.with_partition(found->second) : all;
+}
 
 namespace {
 
@@ -148,6 +347,84 @@ std::uint64_t next_owner(std::uint64_t owner)
 std::int64_t process_of(std::uint64_t owner)
 {
     return static_cast<std::int64_t>(owner & ((1U << process_bits) - 1));
+}
+
+namespace {
+
+constexpr Duration marking_timeout = seconds(10);
+
+RestoreMark read_postgresql_mark(Pipeline& server)
+{
+    server.queue("SELECT max(restore) FROM janus_format");
+    return server.run().back().number(0);
+}
+
+} // namespace
+
+// `pg_restore` and the script of `pg_dump` create the index of a table after they have loaded its
+// rows.
+void require_whole_store(Pipeline& server, std::string_view name)
+{
+    require_finished_restore(name, read_postgresql_mark(server));
+    server.queue(R"(
+        SELECT id::text FROM (
+            SELECT unnest('{janus_changes, janus_format, janus_processes, janus_types}'::regclass[])
+            UNION SELECT inhrelid FROM pg_inherits WHERE inhparent = 'janus_grains'::regclass) t(id)
+        WHERE NOT EXISTS (SELECT FROM pg_index WHERE indrelid = id AND indisprimary))");
+    if (Pipeline::Rows const found = server.run().back(); found.count() != 0) {
+        throw PostgresError(
+            fmt::format("its restore is unfinished, because {} has no primary key", found.bytes(0)),
+            PostgresError::Kind::refused,
+            "Wait for pg_restore or psql to end, or restore into a new database.");
+    }
+}
+
+// The root of a negative number fails with a code that no other statement of the store causes.
+void queue_restore_guard(Pipeline& server)
+{
+    auto const make_sql = [] {
+        return "SELECT sqrt(-count(*)::float8) FROM janus_format WHERE restore <> 0";
+    };
+    server.queue_cached("guard_restore", make_sql, {});
+}
+
+bool is_from_restore_guard(PostgresError const& error)
+{
+    return error.sqlstate() == "2201F";
+}
+
+void PostgresqlMarking::open(Session& session)
+{
+    session.open();
+    if (timeline_.value_or(session.timeline()) != session.timeline()) {
+        throw PostgresError("its server has failed over, and may have lost restored grains",
+                            PostgresError::Kind::refused, "Repeat the restore.");
+    }
+    timeline_ = session.timeline();
+}
+
+RestoreMark PostgresqlMarking::read_restore_mark()
+try {
+    Session session(group_, marking_timeout);
+    open(session);
+    return read_postgresql_mark(session.server());
+} catch (PostgresError const& error) {
+    throw StoreError(log_line_for(group_->finder.url(), error));
+}
+
+RestoreMark PostgresqlMarking::replace_restore_mark(RestoreMark expected, RestoreMark wanted)
+try {
+    Session session(group_, marking_timeout);
+    open(session);
+    Pipeline& server = session.server();
+    server.queue("BEGIN");
+    server.queue("SET LOCAL lock_timeout = '5s'");
+    server.queue("UPDATE janus_format SET restore = $2 WHERE restore = $1", {expected, wanted});
+    server.queue("SELECT max(restore) FROM janus_format");
+    server.queue("COMMIT");
+    return server.commit()[3].number(0);
+} catch (PostgresError const& error) {
+    throw StoreError(log_line_for(group_->finder.url(), error));
 }
 
 } // namespace janus::detail

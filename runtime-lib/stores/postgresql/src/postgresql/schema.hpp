@@ -2,13 +2,96 @@
 // The tables of the PostgreSQL store. A process is identified by a random owner
 // number, and counts as alive while its session holds the advisory lock of that number.
 
+#include <compare>
 #include <cstdint>
+#include <map>
+#include <string>
+#include <string_view>
 
 #include "postgresql/connection/pipeline.hpp"
-#include "postgresql/tables.hpp"
+#include "postgresql/connection/session.hpp"
+#include "store/batching_store.hpp"
 #include "store/store_engine.hpp"
 
 namespace janus::detail {
+
+// Tables says which rows a statement works on, so that each statement is written only once.
+// `janus_grains` has a partition for each type, which a statement can address directly. A store on
+// Citus has a column `bucket` in its tables of rows, and a second set of tables without that
+// column or partitions for the runtime's own records. See docs/internals/citus.md.
+class Tables {
+public:
+    /// The tables of a store without buckets.
+    static Tables plain() { return {Kind::plain, 0}; }
+    /// The tables on the coordinator of a store with buckets.
+    static Tables catalog() { return {Kind::catalog, 0}; }
+    static Tables of_bucket(std::uint64_t bucket) { return {Kind::one_bucket, bucket}; }
+    /// All buckets, for a statement in which `janus_grains` has the alias `g`.
+    static Tables all_buckets() { return {Kind::all_buckets, 0}; }
+
+    /// Returns the same tables, but with `partition` in the place of `janus_grains`.
+    Tables with_partition(std::string partition) const;
+
+    bool has_buckets() const { return kind_ >= Kind::one_bucket; }
+    /// Adapts a statement that names `janus_grains`, `janus_changes` or `janus_processes`. The text
+    /// of a comment that begins with `+` applies only with buckets, and that of one with `-` only
+    /// without them. A question mark there stands for the bucket.
+    std::string sql(std::string_view statement) const;
+    /// Returns the key for `Pipeline::queue_cached` that a statement has for these tables.
+    std::string key_of(std::string_view statement) const;
+
+    friend auto operator<=>(Tables const&, Tables const&) = default;
+
+private:
+    enum class Kind : std::uint8_t { plain, catalog, one_bucket, all_buckets };
+
+    Tables(Kind kind, std::uint64_t bucket) : kind_(kind), bucket_(bucket) {}
+
+    Kind kind_;
+    std::uint64_t bucket_;
+    std::string partition_; // empty for all types
+};
+
+// Each grain type has its own partition of `janus_grains`, so that its statements never open the
+// indexes of another type. The table `janus_types` lists the partitions, and inserting a row there
+// creates one. See docs/internals/postgresql.md. The functions that take a server throw
+// PostgresError.
+
+/// Returns the name of the type's partition.
+std::string table_of_type(std::string_view type);
+
+/// Queues the creation of `janus_types` and its trigger, which may exist already.
+void queue_type_list(Pipeline& server, Tables const& tables);
+/// Returns a statement that creates the type's partition, unless `janus_types` lists it.
+std::string create_type_table_sql(std::string_view type);
+/// Creates the type's partition in a transaction of its own, unless the partition exists.
+void create_type_table(Pipeline& server, std::string_view type);
+
+/// Returns whether the server has the type's partition. It also works on a worker of Citus.
+bool has_type_table(Pipeline& server, std::string_view type);
+/// Returns whether the type has a partition. Throws if the type has had one that is now missing,
+/// because its grains must not be taken for new ones.
+bool find_type_table(Pipeline& server, std::string_view type);
+/// Throws if any partition that `janus_types` lists is missing.
+void require_type_tables(Pipeline& server);
+
+/// Remembers the types whose partitions one session has seen. A failover can undo the creation of
+/// a partition, so a new session must start without any. Not thread-safe.
+class TypeTables {
+public:
+    bool contains(std::string_view type) const { return partitions_.contains(type); }
+    void add(std::string const& type) { partitions_.emplace(type, table_of_type(type)); }
+    /// Returns the other types among requests for the tables `all`, which are none for the catalog.
+    /// A type maps to true if one of its requests may insert a row, and so needs a partition.
+    std::map<std::string, bool> find_unknown(Tables const& all,
+                                             BatchingStore::Requests requests) const;
+    /// Narrows `all` down to the type's partition. If none is known, it returns `all`, on which any
+    /// statement except an INSERT has the same effect.
+    Tables narrow(Tables const& all, std::string_view type) const;
+
+private:
+    std::map<std::string, std::string, std::less<>> partitions_;
+};
 
 // Makes the transaction wait for other programs that create tables, because IF NOT EXISTS alone
 // fails for one of two programs that start together.
@@ -35,5 +118,33 @@ std::uint64_t new_owner(Pipeline& server);
 std::uint64_t next_owner(std::uint64_t owner);
 // Returns the owner's process id, which may belong to another machine.
 std::int64_t process_of(std::uint64_t owner);
+
+// A PostgreSQL store has the mark of an unfinished restore in `janus_format`. On Citus, that is a
+// reference table, so each worker has a copy.
+
+/// Throws StoreError or PostgresError if `janusc state restore` or `pg_restore` has not finished.
+/// The store must have the present format.
+void require_whole_store(Pipeline& server, std::string_view name);
+/// Queues a statement that fails its transaction while the store has the mark.
+void queue_restore_guard(Pipeline& server);
+/// Returns whether that statement has caused the error.
+bool is_from_restore_guard(PostgresError const& error);
+
+/// Opens a session for each call. One thread at a time may use it.
+class PostgresqlMarking final : public RestoreMarking {
+public:
+    explicit PostgresqlMarking(std::shared_ptr<SessionGroup> group) : group_(std::move(group)) {}
+
+    RestoreMark read_restore_mark() override;
+    /// Also throws if the server has failed over since the first call, because the promoted standby
+    /// may lack rows that the restore has written.
+    RestoreMark replace_restore_mark(RestoreMark expected, RestoreMark wanted) override;
+
+private:
+    void open(Session& session);
+
+    std::shared_ptr<SessionGroup> const group_;
+    std::optional<std::uint64_t> timeline_;
+};
 
 } // namespace janus::detail

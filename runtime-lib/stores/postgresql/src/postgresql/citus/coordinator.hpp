@@ -1,14 +1,16 @@
 #pragma once
-// Coordinator asks the coordinator of Citus what the workers cannot know. It has a session of its
-// own, so that a lane to a worker need not wait in the queue of another lane. Any thread may use
-// it, and its methods block.
+// What a process asks of the coordinator of Citus: where the shards are, and new tables.
 
+#include <atomic>
 #include <functional>
 #include <map>
+#include <optional>
 #include <set>
+#include <string>
 #include <vector>
 
 #include "postgresql/connection/session.hpp"
+#include "seams/threads.hpp"
 
 namespace janus::detail {
 
@@ -28,6 +30,9 @@ struct ShardMap {
     Endpoint coordinator;                      ///< Its address in its own metadata.
 };
 
+// Coordinator asks the coordinator of Citus what the workers cannot know. It has a session of its
+// own, so that a lane to a worker need not wait in the queue of another lane. Any thread may use
+// it, and its methods block.
 class Coordinator {
 public:
     explicit Coordinator(std::shared_ptr<SessionGroup> group);
@@ -54,6 +59,34 @@ private:
     std::shared_ptr<SessionGroup> const group_;
     Lock lock_;
     Session session_;
+};
+
+// TableCreator creates the tables of new types on Citus. That involves every worker and can take
+// seconds, so it has a thread and a temporary session of its own, and no lane waits for it. Any
+// thread may use it.
+class TableCreator {
+public:
+    /// `group` leads to the coordinator. `on_created` is called after each new table.
+    TableCreator(std::shared_ptr<SessionGroup> group, std::function<void()> on_created);
+
+    /// Has the type's table created soon. If the last attempt has failed, it throws that attempt's
+    /// PostgresError instead, with the kind `refused`, and the next call starts another attempt.
+    void request(std::string const& type);
+    /// Ends the thread, without waiting for the server.
+    void stop();
+
+private:
+    void create_wanted();
+    std::optional<std::string> next_wanted();
+
+    std::shared_ptr<SessionGroup> const group_;
+    std::function<void()> const on_created_;
+    std::atomic<bool> is_stopping_{false};
+    Lock lock_;
+    std::set<std::string> wanted_; // includes the type whose table is being created
+    std::map<std::string, PostgresError> failures_;
+    AlarmThread thread_{[] { return time_since_boot().nanoseconds(); },
+                        [this] { create_wanted(); }};
 };
 
 } // namespace janus::detail

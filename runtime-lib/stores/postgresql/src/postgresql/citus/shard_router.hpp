@@ -8,7 +8,6 @@
 #include <vector>
 
 #include "postgresql/citus/coordinator.hpp"
-#include "postgresql/citus/table_creator.hpp"
 #include "postgresql/lanes/lane.hpp"
 
 namespace janus::detail {

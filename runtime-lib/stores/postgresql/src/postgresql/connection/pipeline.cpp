@@ -1,13 +1,313 @@
 #include "postgresql/connection/pipeline.hpp"
 
+#include <algorithm>
+#include <array>
 #include <cstdlib>
 #include <utility>
 
-#include "postgresql/connection/libpq.hpp"
+#include <dlfcn.h>
+#include <netdb.h>
+
+#include <fmt/format.h>
+#include <libpq-fe.h>
+
+#include <janus/list.hpp>
+#include <janus/store.hpp>
+#include <janus/string.hpp>
+
+#include "platform/platform.hpp"
 #include "seams/forked.hpp"
 #include "values/assertion.hpp"
 
 namespace janus::detail {
+
+// Loads libpq when a program first uses PostgreSQL. It depends on some twenty other libraries,
+// which other programs should neither need nor spend time loading. Any thread may use it.
+
+class Libpq {
+    struct Symbol {
+        void* address;
+
+        template <class F> operator F*() const { return reinterpret_cast<F*>(address); }
+    };
+
+    Symbol find(char const* name) const
+    {
+        void* const address = library_ != nullptr ? ::dlsym(library_, name) : nullptr;
+        if (address == nullptr) {
+            throw StoreError(
+                fmt::format("cannot use PostgreSQL: {} is missing or older than version 14\n"
+                            "Install it (Debian: apt-get install libpq5).",
+                            platform::libpq_name));
+        }
+        return {address};
+    }
+
+    // In a static executable, dlsym finds not even the C library. Loading libpq there would bring a
+    // second C library into the process.
+    static void* load()
+    {
+        if (::dlsym(RTLD_DEFAULT, "malloc") == nullptr) {
+            throw StoreError("cannot use PostgreSQL: a static executable cannot load libpq\n"
+                             "Build the program without --static, and install libpq where it runs "
+                             "(Debian: apt-get install libpq5).");
+        }
+        return ::dlopen(platform::libpq_name, RTLD_NOW);
+    }
+
+    void* const library_ = load();
+
+public:
+    decltype(&PQconnectStartParams) const connectStartParams = find("PQconnectStartParams");
+    decltype(&PQconnectPoll) const connectPoll = find("PQconnectPoll");
+    decltype(&PQconninfo) const conninfo = find("PQconninfo");
+    decltype(&PQconninfoParse) const conninfoParse = find("PQconninfoParse");
+    decltype(&PQconninfoFree) const conninfoFree = find("PQconninfoFree");
+    decltype(&PQfinish) const finish = find("PQfinish");
+    decltype(&PQstatus) const status = find("PQstatus");
+    decltype(&PQtransactionStatus) const transactionStatus = find("PQtransactionStatus");
+    decltype(&PQerrorMessage) const errorMessage = find("PQerrorMessage");
+    decltype(&PQbackendPID) const backendPID = find("PQbackendPID");
+    decltype(&PQparameterStatus) const parameterStatus = find("PQparameterStatus");
+    decltype(&PQsocket) const socket = find("PQsocket");
+    decltype(&PQsetnonblocking) const setnonblocking = find("PQsetnonblocking");
+    decltype(&PQsetNoticeReceiver) const setNoticeReceiver = find("PQsetNoticeReceiver");
+    decltype(&PQenterPipelineMode) const enterPipelineMode = find("PQenterPipelineMode");
+    decltype(&PQsendPrepare) const sendPrepare = find("PQsendPrepare");
+    decltype(&PQsendQueryParams) const sendQueryParams = find("PQsendQueryParams");
+    decltype(&PQsendQueryPrepared) const sendQueryPrepared = find("PQsendQueryPrepared");
+    decltype(&PQpipelineSync) const pipelineSync = find("PQpipelineSync");
+    decltype(&PQflush) const flush = find("PQflush");
+    decltype(&PQconsumeInput) const consumeInput = find("PQconsumeInput");
+    decltype(&PQisBusy) const isBusy = find("PQisBusy");
+    decltype(&PQgetResult) const getResult = find("PQgetResult");
+    decltype(&PQresultStatus) const resultStatus = find("PQresultStatus");
+    decltype(&PQresultErrorField) const resultErrorField = find("PQresultErrorField");
+    decltype(&PQntuples) const ntuples = find("PQntuples");
+    decltype(&PQnfields) const nfields = find("PQnfields");
+    decltype(&PQfname) const fname = find("PQfname");
+    decltype(&PQftype) const ftype = find("PQftype");
+    decltype(&PQcmdTuples) const cmdTuples = find("PQcmdTuples");
+    decltype(&PQgetisnull) const getisnull = find("PQgetisnull");
+    decltype(&PQgetvalue) const getvalue = find("PQgetvalue");
+    decltype(&PQgetlength) const getlength = find("PQgetlength");
+    decltype(&PQclear) const clear = find("PQclear");
+};
+
+// Returns the functions of libpq. Throws StoreError if it cannot be loaded.
+inline Libpq const& pq()
+{
+    static Libpq const loaded;
+    return loaded;
+}
+
+namespace {
+
+// These URLs are not those of RFC 3986: they may list several hosts, and `#` is an ordinary
+// character. The text is therefore split where libpq splits it.
+
+[[noreturn]] void refuse_url(std::string_view reason)
+{
+    throw StoreError(fmt::format(
+        "cannot use the store's URL, which is not shown because it may contain a password: {}\n"
+        "Write postgresql://USER:PASSWORD@HOST:PORT/DATABASE. In a name or a password, write @ as "
+        "%40, / as %2F, ? as %3F, & as %26, = as %3D and % as %25.",
+        reason));
+}
+
+// `hosts` is a list such as `db1:5432,[::1]:5433,db3`.
+bool has_numeric_ports(std::string_view hosts)
+{
+    return std::ranges::all_of(String(hosts).split(","), [](std::string_view host) {
+        std::size_t const colon = host.find(':', host.starts_with('[') ? host.find(']') : 0);
+        return colon == host.npos || host.find_first_not_of("0123456789", colon + 1) == host.npos;
+    });
+}
+
+// libpq marks the options that a connection dialog must hide.
+bool is_secret(std::string_view name, PQconninfoOption const* options)
+{
+    for (PQconninfoOption const* option = options; option->keyword != nullptr; ++option) {
+        if (name == option->keyword) {
+            return option->dispchar[0] != '\0';
+        }
+    }
+    return name.find('%') != name.npos; // an encoded name could be that of a secret
+}
+
+// Returns the parameters that are not secret, after a `?` if there are any.
+std::string public_parameters(std::string_view query, PQconninfoOption const* options)
+{
+    std::string kept;
+    for (std::string_view const parameter : String(query).split("&")) {
+        // libpq would take a second URL or connection string for a plain name, and quote it.
+        String const lower = String(parameter).to_ascii_lowercase();
+        if (lower.starts_with("dbname=") &&
+            (lower.contains(":") || lower.contains("%3a") || lower.contains("%3d"))) {
+            refuse_url("dbname must be the name of a database, not another URL");
+        }
+        if (!parameter.empty() && !is_secret(parameter.substr(0, parameter.find('=')), options)) {
+            kept.append(kept.empty() ? "?" : "&").append(parameter);
+        }
+    }
+    return kept;
+}
+
+} // namespace
+
+std::string url_without_passwords(std::string const& url)
+{
+    // libpq is not asked for its reason, which would quote the text that it stumbled over.
+    std::unique_ptr<PQconninfoOption, void (*)(PQconninfoOption*)> const options(
+        pq().conninfoParse(url.c_str(), nullptr), pq().conninfoFree);
+    if (options == nullptr || url.find('\0') != url.npos) {
+        refuse_url("it has a malformed escape or address, or a malformed or unknown parameter");
+    }
+
+    std::string_view rest = url;
+    std::string shown(rest.substr(0, rest.find("://") + 3));
+    rest.remove_prefix(shown.size());
+    if (std::size_t const at = rest.find('@'); at < rest.find('/')) {
+        std::string_view const credentials = rest.substr(0, at);
+        std::string_view const user = credentials.substr(0, credentials.find(':'));
+        // In `db?password=a@b`, libpq would take `b` for the host.
+        if (credentials.find('=', credentials.find('?')) != credentials.npos ||
+            user.find('=') != user.npos) {
+            refuse_url("it is unclear whether an @ ends the password or belongs to a parameter");
+        }
+        if (String(user).to_ascii_lowercase().contains("%3a")) {
+            refuse_url("the user name contains an encoded colon");
+        }
+        shown.append(user).append("@");
+        rest.remove_prefix(at + 1);
+    }
+
+    std::string_view const hosts_and_database = rest.substr(0, rest.find('?'));
+    if (hosts_and_database.find_first_of("@=") != rest.npos) {
+        refuse_url("the host or the database contains @ or =");
+    }
+    if (!has_numeric_ports(hosts_and_database.substr(0, rest.find('/')))) {
+        refuse_url("a port is not a number");
+    }
+    rest.remove_prefix(std::min(hosts_and_database.size() + 1, rest.size()));
+    return shown.append(hosts_and_database) + public_parameters(rest, options.get());
+}
+
+namespace {
+
+// Returns the value that libpq would use for a parameter. Only a connection merges the URL with the
+// environment and the service file, so this makes one that fails before it uses the network.
+std::string effective_parameter(std::string const& url, std::string_view name)
+{
+    std::array<char const*, 3> const keys{"dbname", "target_session_attrs", nullptr};
+    std::array<char const*, 3> const values{url.c_str(), "invalid", nullptr};
+    std::unique_ptr<PGconn, void (*)(PGconn*)> const failed(
+        pq().connectStartParams(keys.data(), values.data(), 1), pq().finish);
+    std::unique_ptr<PQconninfoOption, void (*)(PQconninfoOption*)> const options(
+        pq().conninfo(failed.get()), pq().conninfoFree);
+    for (PQconninfoOption const* one = options.get(); one && one->keyword != nullptr; ++one) {
+        if (name == one->keyword && one->val != nullptr) {
+            return one->val;
+        }
+    }
+    return {};
+}
+
+std::vector<std::string> effective_list(std::string const& url, std::string_view name)
+{
+    std::vector<std::string> items;
+    for (String const& item : String(effective_parameter(url, name)).split(",")) {
+        items.push_back(item.to_std());
+    }
+    return items;
+}
+
+std::vector<std::string> numeric_addresses_of(std::string const& host)
+{
+    addrinfo wanted{};
+    wanted.ai_socktype = SOCK_STREAM;
+    addrinfo* first = nullptr;
+    if (::getaddrinfo(host.c_str(), nullptr, &wanted, &first) != 0) {
+        return {};
+    }
+    std::unique_ptr<addrinfo, void (*)(addrinfo*)> const found(first, &::freeaddrinfo);
+    std::vector<std::string> addresses;
+    for (addrinfo const* one = first; one != nullptr; one = one->ai_next) {
+        std::array<char, NI_MAXHOST> text{};
+        if (::getnameinfo(one->ai_addr, one->ai_addrlen, text.data(), text.size(), nullptr, 0,
+                          NI_NUMERICHOST) == 0) {
+            addresses.emplace_back(text.data());
+        }
+    }
+    return addresses;
+}
+
+// libpq would try the addresses of a name one after the other, and stop at a standby.
+void append_resolved(std::vector<Endpoint>& endpoints, Endpoint const& given)
+{
+    bool const is_socket = given.host.empty() || given.host[0] == '/' || given.host[0] == '@';
+    std::vector<std::string> addresses;
+    if (!is_socket && given.address.empty()) {
+        addresses = numeric_addresses_of(given.host);
+    }
+    if (addresses.empty()) {
+        endpoints.push_back(given);
+    }
+    for (std::string& address : addresses) {
+        endpoints.push_back({given.host, std::move(address), given.port});
+    }
+}
+
+} // namespace
+
+std::vector<Endpoint> endpoints_of(std::string const& url)
+{
+    std::vector<std::string> hosts = effective_list(url, "host");
+    std::vector<std::string> addresses = effective_list(url, "hostaddr");
+    std::vector<std::string> ports = effective_list(url, "port");
+    std::size_t const count = std::max({hosts.size(), addresses.size(), std::size_t{1}});
+    if (ports.size() > 1 && ports.size() != count) {
+        return {Endpoint{}}; // libpq then sees the URL's own lists, and explains the mismatch
+    }
+    hosts.resize(count);
+    addresses.resize(count);
+    ports.resize(count, ports.size() == 1 ? std::string(ports[0]) : std::string());
+    std::vector<Endpoint> endpoints;
+    for (std::size_t i = 0; i < count; ++i) {
+        // An empty port would not override the URL's list of ports.
+        append_resolved(endpoints, {hosts[i], addresses[i], ports[i].empty() ? "5432" : ports[i]});
+    }
+    return endpoints;
+}
+
+std::vector<Endpoint> endpoints_of(Endpoint const& host)
+{
+    std::vector<Endpoint> endpoints;
+    append_resolved(endpoints, host);
+    return endpoints;
+}
+
+int connect_timeout_of(std::string const& url)
+{
+    return std::max(0, std::atoi(effective_parameter(url, "connect_timeout").c_str()));
+}
+
+// The URL overrides the parameters before `dbname`, and those after `dbname` override the URL.
+// `target_session_attrs` is switched off, because it trusts the role that is announced at login.
+pg_conn* start_connecting(std::string const& url, Endpoint const& endpoint)
+{
+    std::array<char const*, 7> const keys{
+        "fallback_application_name", "dbname", "host", "hostaddr", "port",
+        "target_session_attrs",      nullptr};
+    std::array<char const*, 7> const values{"janus",
+                                            url.c_str(),
+                                            endpoint.host.c_str(),
+                                            endpoint.address.c_str(),
+                                            endpoint.port.c_str(),
+                                            "any",
+                                            nullptr};
+    return pq().connectStartParams(keys.data(), values.data(), 1);
+}
 
 namespace {
 

@@ -18,8 +18,50 @@
 
 #include <janus/values/time_values.hpp>
 
-#include "postgresql/connection/endpoint.hpp"
 #include "postgresql/connection/postgres_error.hpp"
+
+namespace janus::detail {
+
+// The passwords in a `postgresql://` URL. Any thread may call this function.
+
+/// Returns `url` without the password after the user and without secret parameters such as
+/// `password` and `sslpassword`. Everything else stays as it was written.
+///
+/// Throws StoreError, which quotes nothing of `url`, if libpq cannot read the URL or might take a
+/// piece of a password for a host, a port or a database. For a URL that passes, libpq's own
+/// messages therefore contain no password.
+std::string url_without_passwords(std::string const& url);
+
+} // namespace janus::detail
+
+struct pg_conn;
+
+namespace janus::detail {
+
+// An Endpoint is one address at which a PostgreSQL server or a pooler may listen.
+/// Holds libpq's parameters `host`, `hostaddr` and `port`. An empty one has libpq's default.
+struct Endpoint {
+    std::string host;
+    std::string address;
+    std::string port;
+
+    friend bool operator==(Endpoint const&, Endpoint const&) = default;
+};
+
+/// Returns every address of every host that `url`, the environment or a service file names, in
+/// their order. It blocks while it resolves names. A name that is unknown has no `address`.
+std::vector<Endpoint> endpoints_of(std::string const& url);
+
+/// Returns every address of one host in the same way.
+std::vector<Endpoint> endpoints_of(Endpoint const& host);
+
+/// Returns the number of seconds that the parameter `connect_timeout` gives, or 0 if it is not set.
+int connect_timeout_of(std::string const& url);
+
+/// Begins to connect to `endpoint`, with the other parameters of `url`. The caller owns the result.
+pg_conn* start_connecting(std::string const& url, Endpoint const& endpoint);
+
+} // namespace janus::detail
 
 struct pg_result;
 

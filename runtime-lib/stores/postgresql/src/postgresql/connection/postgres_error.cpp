@@ -6,7 +6,7 @@
 
 #include <fmt/format.h>
 
-#include "postgresql/connection/connection_url.hpp"
+#include "postgresql/connection/pipeline.hpp"
 
 namespace janus::detail {
 

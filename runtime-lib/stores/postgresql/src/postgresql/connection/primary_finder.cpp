@@ -6,7 +6,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "postgresql/connection/server_access.hpp"
+#include "postgresql/connection/session.hpp"
 
 namespace janus::detail {
 

@@ -5,10 +5,183 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "postgresql/connection/connection_url.hpp"
 #include "values/assertion.hpp"
 
 namespace janus::detail {
+
+std::optional<Pipeline::Rows> run_if_offered(Pipeline& server, char const* sql)
+try {
+    server.queue(sql);
+    return server.run().back();
+} catch (PostgresError const& error) {
+    // A missing privilege or object, an unsupported feature or configuration, or an error that the
+    // provider's replacement of a function has raised.
+    for (char const* const prefix : {"42", "0A", "55000", "P0", "XX000"}) {
+        if (error.sqlstate().starts_with(prefix)) {
+            return std::nullopt;
+        }
+    }
+    throw;
+}
+
+ServerAccess ServerAccess::probe(Pipeline& server, bool has_seen_timeline)
+{
+    auto const offers = [&](char const* sql) { return run_if_offered(server, sql).has_value(); };
+    ServerAccess access{.sees_timeline = has_seen_timeline};
+    std::string const standbys = "SELECT EXISTS (SELECT FROM pg_stat_replication), ";
+    access.sees_standbys = offers((standbys + has_standby_sql).c_str());
+    access.sees_locks =
+        offers("SELECT EXISTS (SELECT FROM pg_locks), EXISTS (SELECT FROM pg_stat_activity)");
+    // The server checks the privilege although the function is called for no row.
+    access.can_end_sessions =
+        access.sees_locks &&
+        offers("SELECT pg_terminate_backend(pid) FROM generate_series(1, 0) AS pid");
+    return access;
+}
+
+std::vector<std::string> ServerAccess::warnings() const
+{
+    std::vector<std::string> lines;
+    if (!sees_timeline) {
+        lines.emplace_back(
+            "without pg_current_wal_lsn and pg_walfile_name, Janus cannot check whether a failover "
+            "has happened, so grains may keep states that it has lost. Allow these functions, or "
+            "make sure that the server replicates synchronously");
+    }
+    if (!sees_standbys) {
+        lines.emplace_back(
+            "without pg_stat_replication and pg_replication_slots, Janus cannot check whether a "
+            "failover to an asynchronous standby could lose acknowledged writes. Allow these "
+            "views, or make sure that the server replicates synchronously");
+    }
+    if (!sees_locks) {
+        lines.emplace_back(
+            "without pg_locks and pg_stat_activity, Janus cannot check which session holds a lock, "
+            "so a frozen process can block grains until you end its session. Allow these views");
+    } else if (!can_end_sessions) {
+        lines.emplace_back(
+            "without pg_terminate_backend, Janus cannot end the session of a frozen process, which "
+            "can block grains until you end it. Allow this function");
+    }
+    return lines;
+}
+
+namespace {
+
+// `current_schema()` would skip a schema that is misspelled or that the role may not use. Only
+// "$user" may be missing, because it begins the default path.
+constexpr char const* first_schema_query = R"sql(
+    WITH entries AS (
+        SELECT coalesce(replace(part[1], '""', '"'), lower(part[2] COLLATE "C")) AS entry, place
+        FROM regexp_matches(current_setting('search_path'), '"((?:[^"]|"")*)"|([^",\s]+)', 'g')
+            WITH ORDINALITY AS parts(part, place))
+    SELECT coalesce(nspname::text, entry), has_schema_privilege(oid, 'USAGE')
+    FROM entries LEFT JOIN pg_namespace
+        ON nspname = CASE entry WHEN '$user' THEN current_user ELSE entry::name END
+    WHERE entry NOT IN ('pg_catalog', 'pg_temp') AND (entry <> '$user' OR oid IS NOT NULL)
+    ORDER BY place LIMIT 1)sql";
+
+constexpr char const* visible_tables_query = R"(
+    SELECT relname::text, nspname::text FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
+    WHERE c.oid IN (to_regclass('janus_format'), to_regclass('janus_members'))
+        AND has_table_privilege(c.oid, 'SELECT'))";
+
+} // namespace
+
+SearchPath::SearchPath(Pipeline& server)
+{
+    server.queue(first_schema_query);
+    server.queue(visible_tables_query);
+    std::vector<Pipeline::Rows> const results = server.run();
+    Pipeline::Rows const& first = results[0];
+    if (first.count() == 0) {
+        throw PostgresError("its search_path names no schema", PostgresError::Kind::refused,
+                            "Set search_path to the schema of the store.");
+    }
+    schema_ = first.bytes(0);
+    if (first.number(1) == 0) {
+        throw PostgresError(
+            fmt::format("its search_path begins with the schema '{}', which {}", schema_,
+                        first.is_null(1) ? "does not exist" : "the user may not use"),
+            PostgresError::Kind::refused,
+            "Create that schema and grant USAGE on it, or change the search_path.");
+    }
+    Pipeline::Rows const& tables = results[1];
+    for (int row = 0; row < tables.count(); ++row) {
+        if (tables.bytes(1, row) != schema_) {
+            later_schemas_.emplace(tables.bytes(0, row), tables.bytes(1, row));
+        }
+    }
+}
+
+void SearchPath::queue_restriction(Pipeline& server) const
+{
+    server.queue("SELECT set_config('search_path', quote_ident($1), false)", {schema_});
+}
+
+void SearchPath::require_unambiguous(std::string const& table) const
+{
+    if (auto const later = later_schemas_.find(table); later != later_schemas_.end()) {
+        throw PostgresError(
+            fmt::format("its search_path begins with the schema '{}', but the table {} is in the "
+                        "schema '{}', which may belong to another service",
+                        schema_, table, later->second),
+            PostgresError::Kind::refused,
+            "Name only the schema that you mean, with options=-csearch_path%3DNAME in the URL.");
+    }
+}
+
+namespace {
+
+// No two servers start in the same microsecond, and a copy cannot inherit this value.
+constexpr char const* server_start_sql = "SELECT pg_postmaster_start_time()";
+constexpr Duration proof_timeout = seconds(3);
+
+PostgresError not_the_coordinator(std::string const& reason)
+{
+    return {fmt::format("it may be a copy of the coordinator, because {}", reason),
+            PostgresError::Kind::refused,
+            "A copy would change the live workers, so restore a dump for a drill. If this server "
+            "is the coordinator, as after a failover, run SELECT citus_set_coordinator_host(HOST, "
+            "PORT) on it, with an address at which every node can log in."};
+}
+
+std::string start_of_server_at(Endpoint const& address, std::string const& url)
+try {
+    PrimaryFinder finder(url);
+    finder.pin_to(address);
+    Primary const found = finder.find({proof_timeout});
+    found.connection->queue(server_start_sql);
+    return std::string(found.connection->run().back().bytes(0));
+} catch (PostgresError const& error) {
+    throw not_the_coordinator(
+        fmt::format("the coordinator's address in pg_dist_node, {}:{}, cannot be used: {}",
+                    address.host, address.port, error.cause()));
+}
+
+} // namespace
+
+void CoordinatorProof::require(Pipeline& server, std::string const& url)
+{
+    server.queue(server_start_sql);
+    server.queue(coordinator_address_sql);
+    std::vector<Pipeline::Rows> const found = server.run();
+    std::string const start(found[0].bytes(0));
+    if (LockGuard const guard(lock_); start == proven_start_) {
+        return;
+    }
+    if (found[1].count() == 0) {
+        throw not_the_coordinator("pg_dist_node has no address for the coordinator");
+    }
+    Endpoint const address{std::string(found[1].bytes(0)), "", std::string(found[1].bytes(1))};
+    if (start_of_server_at(address, url) != start) {
+        throw not_the_coordinator(
+            fmt::format("another server runs at the coordinator's address in pg_dist_node, {}:{}",
+                        address.host, address.port));
+    }
+    LockGuard const guard(lock_);
+    proven_start_ = start;
+}
 
 namespace {
 
@@ -203,6 +376,132 @@ bool Session::is_superseded() const
 void queue_minimal_lock_timeout(Pipeline& server)
 {
     server.queue("SELECT set_config('lock_timeout', '1ms', true)");
+}
+
+namespace {
+
+// A query or a page of the backfill normally takes far less time.
+constexpr Duration max_wait_for_shared_session = milliseconds(250);
+
+// A further session stays open for this long, so that each slow query need not open one.
+constexpr Duration extra_session_timeout = seconds(5);
+
+void open_for_views(Session& session, bool has_buckets)
+{
+    session.open();
+    // The backfill repeats whatever a crash has undone, so it does not keep rows locked until a
+    // standby has responded. Building an index waits for all older transactions. A generic plan
+    // does not know how small a page is, and might start parallel workers for it.
+    for (char const* const setting :
+         {"SET synchronous_commit = off", "SET lock_timeout = 0", "SET statement_timeout = 0",
+          "SET enable_sort = off", "SET enable_bitmapscan = off",
+          "SET max_parallel_workers_per_gather = 0"}) {
+        session.server().queue(setting);
+    }
+    if (!has_buckets) { // gives a batch of queries one snapshot without BEGIN and COMMIT
+        session.server().queue("SET default_transaction_isolation = 'repeatable read'");
+    }
+    session.server().run();
+}
+
+} // namespace
+
+void SharedSession::Return::operator()(Session* session) const
+{
+    std::unique_ptr<Session> returned(session);
+    LockGuard const guard(lender->lock_);
+    --lender->loan_count_;
+    if (returned->is_usable()) {
+        lender->idle_.push_back({std::move(returned), time_since_boot()});
+    }
+    lender->schedule_closing();
+    lender->changes_.wake_all();
+}
+
+// The caller holds the lock.
+void SharedSession::schedule_closing()
+{
+    if (idle_.size() <= 1) {
+        return;
+    }
+    if (!closing_alarm_) {
+        closing_alarm_.emplace([] { return time_since_boot().nanoseconds(); },
+                               [this] { close_extra_session(); });
+    }
+    closing_alarm_->set((idle_.front().since + extra_session_timeout).millis() + 1);
+}
+
+void SharedSession::close_extra_session()
+{
+    Idle closed;
+    LockGuard const guard(lock_);
+    if (idle_.size() + loan_count_ > 1 && !idle_.empty() &&
+        time_since_boot() - idle_.front().since >= extra_session_timeout) {
+        closed = std::move(idle_.front());
+        idle_.erase(idle_.begin());
+    }
+    schedule_closing();
+}
+
+SharedSession::Loan SharedSession::borrow(ViewEngine::TimeLeft const& time_left)
+{
+    for (bool is_first_attempt = true;; is_first_attempt = false) {
+        Loan session = wait_for_session(time_left, is_first_attempt);
+        try {
+            if (!session->is_usable()) {
+                open_for_views(*session, group_->has_buckets);
+            }
+            return session;
+        } catch (PostgresError const& error) {
+            PostgresError const explained = session->close_after(error);
+            if (!is_first_attempt || !has_other_session()) {
+                throw explained;
+            }
+        }
+    }
+}
+
+// The session that this returns may be closed.
+SharedSession::Loan SharedSession::wait_for_session(ViewEngine::TimeLeft const& time_left,
+                                                    bool may_add_session)
+{
+    constexpr Duration precision = milliseconds(50); // of the two deadlines below
+    auto const since = [this] {
+        LockGuard const guard(lock_);
+        return waiting_since_.insert(waiting_since_.end(), time_since_boot());
+    }();
+    for (;;) {
+        std::uint32_t const epoch = changes_.epoch();
+        {
+            LockGuard const guard(lock_);
+            bool const is_free =
+                since == waiting_since_.begin() && (!idle_.empty() || loan_count_ == 0);
+            if (is_free ||
+                (may_add_session && time_since_boot() - *since >= max_wait_for_shared_session)) {
+                waiting_since_.erase(since);
+                ++loan_count_;
+                if (idle_.empty()) {
+                    return {new Session(group_, view_request_timeout), Return{this}};
+                }
+                Loan session(idle_.back().session.release(), Return{this});
+                idle_.pop_back();
+                return session;
+            }
+            if (time_left() <= Duration()) {
+                waiting_since_.erase(since);
+                throw PostgresError("the connection for queries is busy",
+                                    PostgresError::Kind::exhausted,
+                                    "Allow one more connection while an index is built.");
+            }
+        }
+        changes_.sleep_for(epoch, precision.nanoseconds() / 1'000);
+    }
+}
+
+bool SharedSession::has_other_session()
+{
+    LockGuard const guard(lock_);
+    return !idle_.empty() || loan_count_ > 1;
 }
 
 } // namespace janus::detail

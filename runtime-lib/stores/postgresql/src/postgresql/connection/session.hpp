@@ -4,19 +4,101 @@
 // thread-safe.
 
 #include <atomic>
+#include <list>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include <janus/seams.hpp>
 
-#include "postgresql/connection/coordinator_proof.hpp"
+#include "postgresql/connection/pipeline.hpp"
 #include "postgresql/connection/primary_finder.hpp"
-#include "postgresql/connection/search_path.hpp"
-#include "postgresql/connection/server_access.hpp"
 #include "postgresql/lock_holders.hpp"
+#include "seams/lock.hpp"
+#include "seams/threads.hpp"
+#include "store/view/view_threads.hpp"
 
 namespace janus::detail {
+
+// A rented server may hide its internals: it revokes a privilege, lacks a function, or lets the
+// function fail. The store works without each of them, and tells the operator what that costs.
+
+/// Runs one statement, and returns nothing if the server does not offer what the statement uses.
+/// Throws PostgresError for any other error. No statement may be queued.
+std::optional<Pipeline::Rows> run_if_offered(Pipeline& server, char const* sql);
+
+/// An SQL condition that holds if the server has a standby, even one that is not connected. A role
+/// without special rights sees the rows of these views, but not `sync_state`. The senders of
+/// logical replication and of backups are left out, because their receivers cannot be promoted. A
+/// logical sender is connected to a database, but has no slot while Citus copies a shard. The view
+/// `pg_stat_replication` would copy the status of all sessions, even if there is no sender.
+inline constexpr char const* has_standby_sql = R"(
+    EXISTS (SELECT FROM pg_replication_slots WHERE slot_type = 'physical' AND NOT temporary)
+    OR EXISTS (SELECT FROM pg_stat_get_wal_senders() s, pg_stat_get_activity(s.pid) activity
+               WHERE activity.application_name NOT IN ('pg_basebackup', 'pg_receivewal')
+                   AND activity.datid IS NULL))";
+
+/// An SQL condition that holds if the server is set up to wait for a standby.
+inline constexpr char const* is_synchronous_sql =
+    "current_setting('synchronous_standby_names') <> ''";
+
+/// Lists the internals that a session can use.
+struct ServerAccess {
+    bool sees_timeline = false;
+    bool sees_standbys = false;
+    bool sees_locks = false;
+    bool can_end_sessions = false; ///< Implies `sees_locks`.
+
+    /// Tries the internals other than the timeline. Throws PostgresError.
+    static ServerAccess probe(Pipeline& server, bool has_seen_timeline);
+    /// Returns a line for each missing internal, which names the guarantee that depends on it.
+    std::vector<std::string> warnings() const;
+};
+
+// A store is in the first schema of the `search_path`. PostgreSQL looks for a table in all schemas
+// of the path, and would find the tables of another store there.
+
+/// Holds what the `search_path` meant when the store was opened.
+class SearchPath {
+public:
+    /// Reads the path of a new connection. Throws PostgresError, also if the first schema of the
+    /// path cannot be used.
+    explicit SearchPath(Pipeline& server);
+
+    /// Queues a statement that hides all schemas except that of the store from the session.
+    void queue_restriction(Pipeline& server) const;
+    /// Throws PostgresError if the store's schema lacks `table`, and a later schema has a table of
+    /// that name which the role may read. The operator may have meant either schema: using the
+    /// later one could change another service's grains, and a new table would hide existing grains.
+    void require_unambiguous(std::string const& table) const;
+
+private:
+    std::string schema_;
+    std::map<std::string, std::string> later_schemas_; // by the name of the table
+};
+
+// A physical copy of the coordinator of Citus has every identifier of the original, and its
+// metadata names the live workers. Only the address that this metadata records for the coordinator
+// tells the two apart. See docs/internals/citus.md.
+
+/// Selects the host and the port that a server of Citus has recorded for its coordinator.
+inline constexpr char const* coordinator_address_sql =
+    "SELECT nodename, nodeport::text FROM pg_dist_node WHERE groupid = 0 AND noderole = 'primary'";
+
+/// Remembers which run of which server has been proved to be the coordinator. Any thread may use
+/// it.
+class CoordinatorProof {
+public:
+    /// Throws PostgresError unless the recorded address leads to `server`. It connects to that
+    /// address, with the other parameters of `url`, once for each start of the server.
+    void require(Pipeline& server, std::string const& url);
+
+private:
+    Lock lock_;
+    std::string proven_start_;
+};
 
 /// Says whether a store may create and alter its tables.
 enum class SchemaChanges : std::uint8_t { allowed, forbidden };
@@ -118,5 +200,43 @@ private:
 
 /// Queues one statement that makes the rest of the transaction fail almost at once on a lock.
 void queue_minimal_lock_timeout(Pipeline& server);
+
+// SharedSession lets queries and the backfill use one connection, because a rented server allows
+// few. A further connection exists only while slow requests, such as the build of an index, would
+// delay the others, and only if the server allows it. Any thread may use it.
+class SharedSession {
+public:
+    struct Return {
+        SharedSession* lender;
+        void operator()(Session* session) const;
+    };
+    /// Gives the session back when it is destroyed.
+    using Loan = std::unique_ptr<Session, Return>;
+
+    explicit SharedSession(std::shared_ptr<SessionGroup> group) : group_(std::move(group)) {}
+
+    /// Blocks until it can lend an open session. Callers are served in order. Throws PostgresError
+    /// if no session can be opened, or if no time is left.
+    Loan borrow(ViewEngine::TimeLeft const& time_left);
+
+private:
+    struct Idle {
+        std::unique_ptr<Session> session;
+        Duration since;
+    };
+
+    Loan wait_for_session(ViewEngine::TimeLeft const& time_left, bool may_add_session);
+    bool has_other_session();
+    void schedule_closing();
+    void close_extra_session();
+
+    std::shared_ptr<SessionGroup> const group_;
+    EventCount changes_;
+    Lock lock_;
+    std::vector<Idle> idle_; // the last one was returned last, and is lent first
+    std::size_t loan_count_ = 0;
+    std::list<Duration> waiting_since_; // one entry for each caller that waits, the oldest first
+    std::optional<AlarmThread> closing_alarm_; // is created with the first extra session
+};
 
 } // namespace janus::detail

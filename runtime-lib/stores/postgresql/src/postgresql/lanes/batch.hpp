@@ -10,8 +10,8 @@
 #include <vector>
 
 #include "postgresql/connection/pipeline.hpp"
-#include "postgresql/stored_keys.hpp"
-#include "postgresql/type_tables.hpp"
+#include "postgresql/schema.hpp"
+#include "postgresql/statements.hpp"
 #include "store/batching_store.hpp"
 
 namespace janus::detail {
