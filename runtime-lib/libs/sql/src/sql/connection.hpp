@@ -1,14 +1,57 @@
 #pragma once
-// SqlConnection is what an engine implements. See docs/internals/sql.md.
+// What the engines of `std.sql` implement, and the errors and rules that they share. See
+// docs/internals/sql.md.
 
 #include <atomic>
 #include <functional>
 #include <memory>
 #include <string>
+#include <string_view>
 
+#include <fmt/format.h>
+
+#include <janus/detail/sql/sql_error.hpp>
 #include <janus/sql.hpp>
+#include <janus/string.hpp>
 
 namespace janus::detail {
+
+// Makes the errors of this component, which throws them until a public function returns one.
+
+template <class Case, class... Arguments>
+SqlError sql_error(fmt::format_string<Arguments...> format, Arguments&&... arguments)
+{
+    return {Case{fmt::format(format, std::forward<Arguments>(arguments)...)}};
+}
+
+/// Returns the same case, with `context` and a colon before its message.
+SqlError in_sql_context(std::string_view context, SqlError error);
+
+// SqlSession is the exclusive use of a connection, or of a stand-in.
+/// Destroying a session abandons its statement and rolls its transaction back, without waiting.
+class SqlSession {
+public:
+    virtual ~SqlSession() = default;
+    /// Runs a statement. Throws SqlError and Cancelled. The session must outlive the task.
+    virtual Task<SqlRows> run(SqlStatement statement) = 0;
+};
+
+/// A pool or a stand-in. Any thread may use it.
+class SqlSource : public std::enable_shared_from_this<SqlSource> {
+public:
+    virtual ~SqlSource() = default;
+    /// Waits for a session. Throws SqlError and Cancelled. The source must outlive the task.
+    virtual Task<std::unique_ptr<SqlSession>> acquire(SqlOptions options) = 0;
+};
+
+/// Returns the error for a statement whose reply was lost. Only a statement that may commit has an
+/// unknown outcome.
+SqlError lost_sql_reply(bool may_commit, std::string_view cause);
+
+inline bool may_commit(SqlStatement const& statement, SqlOptions const& options)
+{
+    return !options.read_only && (statement.transaction_number == 0 || statement.code == "COMMIT");
+}
 
 class Poller;
 class SqliteConnection;
@@ -19,6 +62,7 @@ struct SqlOutcome {
     bool is_in_transaction = false; ///< The state of the connection after the statement.
 };
 
+// SqlConnection is what an engine implements. See docs/internals/sql.md.
 /// One connection of a pool. It runs one statement at a time. The methods that block are called on
 /// a thread that belongs to the connection, and the others on any thread.
 class SqlConnection {
@@ -57,5 +101,20 @@ SqlConnector memory_connector(bool is_simulated);
 /// `update` throws SqliteError, its next call gets an empty database.
 SqlConnector copy_connector(std::function<void(SqliteConnection&)> update, SqlOptions options,
                             bool is_simulated);
+
+// The statements that a program must not run on a connection which it shares with others.
+
+/// Throws `SqlError::Rejected` if the statement is empty, controls a transaction or changes the
+/// session. With `is_read_only`, it also throws unless the statement begins like a query.
+void check_sql_statement(std::string_view text, bool is_read_only);
+
+/// Returns whether the statement begins like one that selects, inserts, updates or deletes rows.
+bool is_sql_data_statement(std::string_view text);
+
+/// Returns the first word of the statement in upper case, or an empty string.
+String first_sql_keyword(std::string_view text);
+
+/// Returns the text from its first token on, without spaces, semicolons and comments before it.
+std::string_view skip_sql_spaces(std::string_view text);
 
 } // namespace janus::detail

@@ -6,10 +6,8 @@
 
 #include "message/observation/request_trace.hpp"
 #include "message/observation/send_observer.hpp"
-#include "sql/errors.hpp"
+#include "sql/connection.hpp"
 #include "sql/node_databases.hpp"
-#include "sql/sql_scope.hpp"
-#include "sql/statement_rules.hpp"
 #include "sql/transaction.hpp"
 #include "task/earlier_commits.hpp"
 #include "task/until.hpp"

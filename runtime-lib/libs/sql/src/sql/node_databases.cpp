@@ -5,13 +5,221 @@
 #include "activation/grain_host.hpp"
 #include "actor/pledge.hpp"
 #include "seams/blocking_pool.hpp"
-#include "sql/errors.hpp"
-#include "sql/memory_views.hpp"
-#include "store/store_engine.hpp"
+#include "sqlite/sqlite_connection.hpp"
+#include "sqlite/sqlite_views.hpp"
 #include "store/view/view_request.hpp"
+#include "store/view/view_sql.hpp"
 #include "task/completion.hpp"
+#include "task/until.hpp"
 
 namespace janus::detail {
+
+namespace {
+
+class StandInSession final : public SqlSession {
+public:
+    StandInSession(SqlStandIn stand_in, SqlOptions options)
+        : stand_in_(std::move(stand_in)), options_(options)
+    {}
+
+    Task<SqlRows> run(SqlStatement statement) override
+    {
+        // A real statement always waits, so that other actors run and a grain may commit.
+        auto travelling = until([] { return false; }, deadline_in(1), WaitsFor::io);
+        co_await travelling;
+        Deadline const deadline = deadline_in(options_.timeout.millis());
+        auto running = stand_in_(statement);
+        Result<SqlRows, Error> const result = co_await running;
+        if (deadline_in(0) > deadline) {
+            throw lost_sql_reply(
+                may_commit(statement, options_),
+                fmt::format("the stand-in has taken more than {} ms", options_.timeout.millis()));
+        }
+        if (result.is_ok()) {
+            co_return result->table != nullptr ? *result : sql_changed(0);
+        }
+        if (SqlError const* const error = result.error().as<SqlError>()) {
+            throw *error;
+        }
+        throw sql_error<SqlError::Unavailable>("the stand-in has failed with {}",
+                                               result.error().shown().view());
+    }
+
+private:
+    SqlStandIn const stand_in_;
+    SqlOptions const options_;
+};
+
+class StandInSource final : public SqlSource {
+public:
+    explicit StandInSource(SqlStandIn stand_in) : stand_in_(std::move(stand_in)) {}
+
+    Task<std::unique_ptr<SqlSession>> acquire(SqlOptions options) override
+    {
+        co_return std::make_unique<StandInSession>(stand_in_, options);
+    }
+
+private:
+    SqlStandIn const stand_in_;
+};
+
+} // namespace
+
+std::shared_ptr<SqlStandIns> SqlStandIns::of(Executor const* simulation)
+{
+    if (simulation == nullptr) {
+        return std::make_shared<SqlStandIns>();
+    }
+    static Lock lock;
+    static std::map<Executor const*, std::weak_ptr<SqlStandIns>> shared;
+    LockGuard const guard(lock);
+    std::erase_if(shared, [](auto const& entry) { return entry.second.expired(); });
+    std::shared_ptr<SqlStandIns> found = shared[simulation].lock();
+    if (found == nullptr) {
+        shared[simulation] = found = std::make_shared<SqlStandIns>();
+    }
+    return found;
+}
+
+void SqlStandIns::set(SqlAddress const& address, std::shared_ptr<SqlSource> source)
+{
+    LockGuard const guard(lock_);
+    sources_[address].swap(source);
+}
+
+std::shared_ptr<SqlSource> SqlStandIns::find(SqlAddress const& address)
+{
+    LockGuard const guard(lock_);
+    auto const found = sources_.find(address);
+    return found != sources_.end() ? found->second : nullptr;
+}
+
+std::shared_ptr<SqlSource> source_of_stand_in(SqlStandIn stand_in)
+{
+    return std::make_shared<StandInSource>(std::move(stand_in));
+}
+
+class GrainHost;
+
+// The SQL views of a store in memory. Each statement runs on a copy of the exposed fields, in an
+// SQLite database that has the tables, indexes and views of a real store.
+
+/// Returns the source for `sql.views()`. The host must have a store whose rows are in memory, and
+/// must outlive the source's sessions.
+std::shared_ptr<SqlSource> source_of_memory_views(GrainHost& host, SqlOptions options,
+                                                  bool is_simulated);
+
+namespace {
+
+/// Makes a database show a snapshot of the store. Only the user of the pool's one connection may
+/// use it.
+struct ViewTables {
+    using Rows = std::map<std::string, StoreColumns>; // by key
+
+    void update(SqliteConnection& connection)
+    {
+        if (connection.number("SELECT count(*) FROM sqlite_master") == 0) {
+            create(connection);
+        }
+        for (std::size_t index = 0; index < views.size(); ++index) {
+            update_table(connection, views[index], copied[index], wanted[index]);
+        }
+    }
+
+    void create(SqliteConnection& connection)
+    {
+        copied.assign(views.size(), {});
+        for (GrainView const& view : views) {
+            for (std::string const& statement : view_script(view, sqlite_dialect())) {
+                connection.run(statement.c_str());
+            }
+        }
+    }
+
+    // A row keeps its rowid when it changes, as it does in a real store.
+    static void update_table(SqliteConnection& connection, GrainView const& view, Rows& present,
+                             Rows const& snapshot)
+    {
+        if (present == snapshot) {
+            return;
+        }
+        std::string const table = ViewSql(view, sqlite_dialect()).table();
+        std::string const removal = "DELETE FROM " + table + " WHERE type = ?1 AND key = ?2";
+        std::string const change =
+            "INSERT INTO " + table +
+            " (type, key, etag, epoch, owner, write_id, revision, stored_at, indexed_fields,"
+            " plain_fields) VALUES (?1, ?2, 0, 0, 0, 0, 0, 0, nullif(?3, ''), nullif(?4, ''))"
+            " ON CONFLICT (type, key) DO UPDATE"
+            " SET indexed_fields = nullif(?3, ''), plain_fields = nullif(?4, '')";
+        SqliteStatement remove(connection, removal.c_str());
+        SqliteStatement write(connection, change.c_str());
+        for (auto const& [key, columns] : present) {
+            if (!snapshot.contains(key)) {
+                remove.bind(1, view.type).bind_blob(2, key).run();
+            }
+        }
+        for (auto const& [key, columns] : snapshot) {
+            if (auto const old = present.find(key);
+                old == present.end() || old->second != columns) {
+                write.bind(1, view.type).bind_blob(2, key);
+                write.bind(3, std::string_view(columns.indexed));
+                write.bind(4, std::string_view(columns.plain)).run();
+            }
+        }
+        present = snapshot;
+    }
+
+    std::vector<GrainView> views;
+    // These have one element for each view.
+    std::vector<Rows> copied;
+    std::vector<Rows> wanted;
+};
+
+class MemoryViews final : public SqlSource {
+public:
+    MemoryViews(GrainHost& host, SqlOptions options, bool is_simulated) : host_(host)
+    {
+        for (GrainType const* const type : host.types()) {
+            if (type->exposed != nullptr && !type->exposed->view.name.empty()) {
+                tables_->views.push_back(type->exposed->view);
+            }
+        }
+        auto update = [tables = tables_](SqliteConnection& to) { tables->update(to); };
+        pool_ = std::make_shared<SqlPool>(copy_connector(update, options, is_simulated), 1,
+                                          is_simulated);
+    }
+
+    // A session of the views runs one statement, because it has no transactions. The store is read
+    // before the connection is taken, so that its delays do not add up.
+    Task<std::unique_ptr<SqlSession>> acquire(SqlOptions options) override
+    {
+        Completion<ViewResult> const reading;
+        host_.store().features().views->use_view({{}, CopyColumns{tables_->views}},
+                                                 reading.callback());
+        Task<bool> waiting = reading.wait(deadline_in(options.timeout.millis()), WaitsFor::io);
+        bool const has_ended = co_await waiting;
+        if (!has_ended || reading.result().status != StoreStatus::done) {
+            throw lost_sql_reply(false, "the store is not available");
+        }
+        auto acquiring = pool_->acquire(options);
+        std::unique_ptr<SqlSession> session = co_await acquiring;
+        tables_->wanted = std::move(reading.result().columns_by_view);
+        co_return std::move(session);
+    }
+
+private:
+    GrainHost& host_;
+    std::shared_ptr<ViewTables> const tables_ = std::make_shared<ViewTables>();
+    std::shared_ptr<SqlPool> pool_;
+};
+
+} // namespace
+
+std::shared_ptr<SqlSource> source_of_memory_views(GrainHost& host, SqlOptions options,
+                                                  bool is_simulated)
+{
+    return std::make_shared<MemoryViews>(host, options, is_simulated);
+}
 
 namespace {
 

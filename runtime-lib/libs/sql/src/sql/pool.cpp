@@ -4,7 +4,7 @@
 #include <system_error>
 
 #include "seams/work_thread.hpp"
-#include "sql/errors.hpp"
+#include "sql/connection.hpp"
 #include "task/completion.hpp"
 
 namespace janus::detail {

@@ -6,7 +6,6 @@
 
 #include "seams/lock.hpp"
 #include "sql/connection.hpp"
-#include "sql/session.hpp"
 
 namespace janus::detail {
 

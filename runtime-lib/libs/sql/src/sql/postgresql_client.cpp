@@ -11,10 +11,7 @@
 #include "postgresql/connection/session.hpp"
 #include "seams/poller.hpp"
 #include "sql/connection.hpp"
-#include "sql/errors.hpp"
 #include "sql/postgresql_values.hpp"
-#include "sql/session.hpp"
-#include "sql/statement_rules.hpp"
 #include "values/assertion.hpp"
 
 namespace janus::detail {

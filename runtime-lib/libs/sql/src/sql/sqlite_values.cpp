@@ -6,9 +6,9 @@
 
 #include <janus/json.hpp>
 
-#include "sql/errors.hpp"
-#include "sql/sqlite_tokens.hpp"
-#include "sql/value_text.hpp"
+#include "sql/connection.hpp"
+#include "sql/sqlite_constraints.hpp"
+#include "sql/values.hpp"
 
 namespace janus::detail {
 

@@ -1,5 +1,6 @@
 #pragma once
-// The text forms of values that both engines share.
+// Reads the values and rows that a database has returned, and has the text forms of values that
+// both engines share.
 
 #include <optional>
 #include <string>
@@ -7,6 +8,8 @@
 #include <janus/detail/sql/sql_value.hpp>
 
 namespace janus::detail {
+
+// The text forms of values that both engines share.
 
 /// Formats a time in UTC like `2026-12-25 10:30:00.250`, as the views of an SQLite store do.
 /// SQLite compares times as text, so the text has the fewest of 0, 3 or 6 decimals that are exact.
