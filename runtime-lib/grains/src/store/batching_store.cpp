@@ -144,6 +144,8 @@ void BatchingStore::fail(Requests requests, StoreFailure const& failure, bool is
     }
 }
 
+// -- the queue of a connection
+
 namespace {
 
 BatchingStore::Request empty_commit_request()

@@ -19,8 +19,8 @@
 
 namespace janus::detail {
 
-// BatchingStore is the base of the database stores. It turns each call into a Request, which the
-// subclass passes to the BatchQueue of one of its connections.
+// Turns each call into a Request, which the subclass passes to the BatchQueue of one of its
+// connections.
 class BatchingStore : public Store, public StorePurging {
 public:
     void read(StoreKey key, Loaded done) final;
@@ -154,7 +154,6 @@ private:
 
 // Implements MemberTable by calling an engine's blocking `TableResult run(TableRequest const&)` on
 // a dedicated thread.
-
 template <class Engine> class ThreadedMemberTable final : public MemberTable {
 public:
     template <class... Arguments>

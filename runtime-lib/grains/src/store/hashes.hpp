@@ -13,9 +13,8 @@
 
 namespace janus::detail {
 
-// The checksum of a row is the CRC-32 of its bytes with bit 32 set, because 0 means no checksum.
-
-// To extend a checksum, pass the checksum of the preceding bytes as `before`.
+/// Returns the CRC-32 of the bytes with bit 32 set, because 0 means no checksum. To extend a
+/// checksum, pass the checksum of the preceding bytes as `before`.
 std::uint64_t checksum_of(std::string_view bytes, std::uint64_t before = 0);
 
 /// Returns what an engine keeps in the column `checksum`. It covers the row's key, etag, revision
@@ -26,8 +25,6 @@ std::uint64_t stored_checksum_of_rewrite(StoreKey const& key, StoreRow const& ro
 /// Reverses `stored_checksum`, given a row as the engine has read it. If any covered value is
 /// damaged, the result is neither 0 nor the checksum of the row's bytes.
 std::uint64_t written_checksum(StoreKey const& key, StoreRow const& row);
-
-// The hashes of a StoreKey.
 
 /// Returns the shard of the grains with this encoded key. Stores depend on the result, so the
 /// function must never change.

@@ -10,12 +10,9 @@
 
 namespace janus::detail {
 
-// Carries out view requests on rows in memory, by scanning all rows of the grain type.
-
-ViewResult use_view_in_memory(std::map<StoreKey, StoreRow>& rows, ViewRequest const& request);
-
 namespace {
 
+// Carries out view requests by scanning all rows of the grain type.
 struct MemoryView {
     using Entry = std::pair<StoreKey const, StoreRow>;
 
@@ -129,11 +126,6 @@ struct MemoryView {
 
 } // namespace
 
-ViewResult use_view_in_memory(std::map<StoreKey, StoreRow>& rows, ViewRequest const& request)
-{
-    return std::visit(MemoryView{rows, request.view}, request.operation);
-}
-
 struct MemoryRows::Table {
     static bool is_candidate(StoreRow const& row)
     {
@@ -145,8 +137,57 @@ struct MemoryRows::Table {
             candidates.insert({row.purge_at, key});
         }
     }
-    CandidatePage list_candidates(CandidateQuery const& query);
-    CommitResult edit(RowEdit const& change);
+
+    CandidatePage list_candidates(CandidateQuery const& query)
+    {
+        if (std::exchange(is_index_stale, false)) {
+            for (auto const& [key, row] : rows) {
+                index(key, row);
+            }
+        }
+        CandidatePage page{StoreStatus::done};
+        auto next = candidates.upper_bound(query.after);
+        while (next != candidates.end() && next->purge_at <= query.until &&
+               page.rows.size() < query.limit) {
+            auto const found = rows.find(next->stored_key);
+            if (found == rows.end() || !is_candidate(found->second) ||
+                found->second.purge_at != next->purge_at) {
+                next = candidates.erase(next);
+            } else {
+                page.rows.push_back(
+                    {found->first, *next++, found->second.stored_at, found->second.owner});
+            }
+        }
+        return page;
+    }
+
+    CommitResult edit(RowEdit const& change)
+    {
+        auto const version = [](StoreRow const& row) {
+            return std::tie(row.owner, row.epoch, row.etag, row.write_id);
+        };
+        auto const found = rows.find(change.key);
+        if (found == rows.end() || version(found->second) != version(change.row)) {
+            return {StoreStatus::conflict};
+        }
+        StoreRow& row = found->second;
+        candidates.erase({row.purge_at, change.key});
+        if (change.kind == RowEdit::Kind::remove) {
+            rows.erase(found);
+            deleted_logical_time = std::max(deleted_logical_time.load(), change.logical_time);
+            return {StoreStatus::done};
+        }
+        if (change.kind == RowEdit::Kind::rewrite) {
+            row.bytes = change.row.bytes;
+            row.checksum = change.row.checksum;
+            row.revision = change.row.revision;
+            row.stored_at = change.row.stored_at;
+            ++row.etag;
+        }
+        row.purge_at = change.row.purge_at;
+        index(change.key, row);
+        return {StoreStatus::done};
+    }
 
     Lock lock;
     std::map<StoreKey, StoreRow> rows;
@@ -156,57 +197,6 @@ struct MemoryRows::Table {
     bool is_index_stale = false;
     std::atomic<Timestamp> deleted_logical_time{Timestamp()};
 };
-
-CandidatePage MemoryRows::Table::list_candidates(CandidateQuery const& query)
-{
-    if (std::exchange(is_index_stale, false)) {
-        for (auto const& [key, row] : rows) {
-            index(key, row);
-        }
-    }
-    CandidatePage page{StoreStatus::done};
-    auto next = candidates.upper_bound(query.after);
-    while (next != candidates.end() && next->purge_at <= query.until &&
-           page.rows.size() < query.limit) {
-        auto const found = rows.find(next->stored_key);
-        if (found == rows.end() || !is_candidate(found->second) ||
-            found->second.purge_at != next->purge_at) {
-            next = candidates.erase(next);
-        } else {
-            page.rows.push_back(
-                {found->first, *next++, found->second.stored_at, found->second.owner});
-        }
-    }
-    return page;
-}
-
-CommitResult MemoryRows::Table::edit(RowEdit const& change)
-{
-    auto const version = [](StoreRow const& row) {
-        return std::tie(row.owner, row.epoch, row.etag, row.write_id);
-    };
-    auto const found = rows.find(change.key);
-    if (found == rows.end() || version(found->second) != version(change.row)) {
-        return {StoreStatus::conflict};
-    }
-    StoreRow& row = found->second;
-    candidates.erase({row.purge_at, change.key});
-    if (change.kind == RowEdit::Kind::remove) {
-        rows.erase(found);
-        deleted_logical_time = std::max(deleted_logical_time.load(), change.logical_time);
-        return {StoreStatus::done};
-    }
-    if (change.kind == RowEdit::Kind::rewrite) {
-        row.bytes = change.row.bytes;
-        row.checksum = change.row.checksum;
-        row.revision = change.row.revision;
-        row.stored_at = change.row.stored_at;
-        ++row.etag;
-    }
-    row.purge_at = change.row.purge_at;
-    index(change.key, row);
-    return {StoreStatus::done};
-}
 
 class MemoryRows::View final : public Store, public StoreViews, public StorePurging {
 public:
@@ -319,7 +309,8 @@ public:
     }
     void use_view(ViewRequest const& request, ViewUsed done) override
     {
-        done(locked([&] { return use_view_in_memory(rows_, request); }));
+        done(
+            locked([&] { return std::visit(MemoryView{rows_, request.view}, request.operation); }));
     }
     StoreFeatures features() override { return {.views = this, .purging = this}; }
     bool is_shared() const override { return false; }

@@ -12,8 +12,6 @@
 
 namespace janus::detail {
 
-// Applies commits and claims to a row that is held in memory.
-
 /// Returns whether a blind claim takes the row, provided that no process counts as alive.
 inline bool is_vacant(StoreRow const& row, FormerOwners const& former)
 {

@@ -16,8 +16,6 @@
 
 namespace janus::detail {
 
-// The requests with which the purge finds, trims and deletes rows; see docs/internals/purge.md.
-
 /// A `purge_at` that makes the purge examine a row at its next opportunity.
 inline constexpr RowTime purge_at_once{1};
 /// A `CandidateQuery::until` that includes all candidates.
@@ -76,6 +74,7 @@ inline bool leaves_candidate(StoreWrite const& write)
     return write.erase || write.revision == no_fields_revision || write.purge_at.is_set();
 }
 
+/// The requests with which the purge finds, trims and deletes rows.
 class StorePurging {
 public:
     using CandidatesListed = std::function<void(CandidatePage)>;

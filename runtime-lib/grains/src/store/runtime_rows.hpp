@@ -11,8 +11,6 @@
 
 namespace janus::detail {
 
-// The types of the rows that the runtime keeps in a store for itself.
-
 // The type name under which schema rows are stored.
 inline constexpr std::string_view schema_type = "@schema";
 // The type name of the rows that say where the copies of a session are.
@@ -43,9 +41,8 @@ inline bool is_catalog_type(std::string_view type)
     return is_runtime_row_type(type) && type != session_row_type && type != handover_row_type;
 }
 
-// The content of a session's row, which says where the copies of the session are.
-
-/// All members are 0 if there is no session.
+/// The content of a session's row, which says where the copies of the session are. All members are
+/// 0 if there is no session.
 struct CopyLocation {
     std::uint64_t copy = 0; ///< The `CopyId` of both copies.
     NodeId primary = 0;

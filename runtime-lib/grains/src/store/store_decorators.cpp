@@ -225,6 +225,8 @@ void FencedStore::verify_own_rows(std::function<void(Verdict)> done)
     }
 }
 
+// -- injected faults
+
 namespace {
 
 class FaultyStore final : public ForwardingStore, public StoreViews {
@@ -288,22 +290,23 @@ public:
 private:
     void maybe_delay(std::function<void()> call)
     {
-        faults_.should_inject(Faults::Site::commit_is_late) ? faults_.later(std::move(call))
-                                                            : call();
+        if (faults_.should_inject(Faults::Site::commit_is_late)) {
+            faults_.later(std::move(call));
+        } else {
+            call();
+        }
     }
 
     void commit_now(StoreWrite write, Committed done)
     {
         if (faults_.should_inject(Faults::Site::commit_refused)) {
             done({StoreStatus::unavailable, 0});
-            return;
-        }
-        if (faults_.should_inject(Faults::Site::outcome_unknown)) {
+        } else if (faults_.should_inject(Faults::Site::outcome_unknown)) {
             store_->commit(std::move(write), [](CommitResult) {});
             done({StoreStatus::unknown, 0});
-            return;
+        } else {
+            store_->commit(std::move(write), std::move(done));
         }
-        store_->commit(std::move(write), std::move(done));
     }
 
     Faults& faults_;

@@ -32,28 +32,6 @@ std::vector<StoreEngine>& store_engine_list()
     return engines;
 }
 
-} // namespace
-
-void add_store_engine(StoreEngine engine)
-{
-    JANUS_ASSERT(engine.open != nullptr);
-    JANUS_ASSERT(engine.kind != StoreKind::remote || engine.without_passwords != nullptr);
-    JANUS_ASSERT(engine.kind == StoreKind::file || !engine.takes_paths);
-    for (StoreEngine const& other : store_engines()) {
-        JANUS_ASSERT(other.name != engine.name && !(other.takes_paths && engine.takes_paths));
-        JANUS_ASSERT(std::ranges::find_first_of(other.schemes, engine.schemes) ==
-                     other.schemes.end());
-    }
-    store_engine_list().push_back(std::move(engine));
-}
-
-std::span<StoreEngine const> store_engines()
-{
-    return store_engine_list();
-}
-
-namespace {
-
 bool is_file_name(std::string_view address)
 {
     if (address.find("://") != address.npos || address.find('\0') != address.npos) {
@@ -120,7 +98,53 @@ std::vector<StoreEngine> shipped_store_engines()
                                  fmt::join(usages, ", or ")));
 }
 
+std::filesystem::path state_folder()
+{
+    if (char const* const folder = std::getenv("XDG_STATE_HOME"); folder && folder[0] == '/') {
+        return folder;
+    }
+    char const* home = std::getenv("HOME");
+    if (!home || home[0] != '/') {
+        passwd const* const entry = ::getpwuid(::getuid());
+        home = entry ? entry->pw_dir : nullptr;
+    }
+    if (!home) {
+        throw StoreError("cannot choose a default store: neither XDG_STATE_HOME nor HOME is set\n"
+                         "Name a file with --store PATH, or use --store memory.");
+    }
+    return std::filesystem::path(home) / ".local" / "state";
+}
+
+std::string default_path(std::string const& program)
+{
+    std::filesystem::path const folder = state_folder() / "janus" / program;
+    if (std::error_code const error = create_synced_folders(folder)) {
+        throw StoreError(fmt::format("cannot create the folder '{}' for the store: {}\n"
+                                     "Name a file with --store PATH, or use --store memory.",
+                                     folder.string(), error.message()));
+    }
+    return (folder / "store.db").string();
+}
+
 } // namespace
+
+void add_store_engine(StoreEngine engine)
+{
+    JANUS_ASSERT(engine.open != nullptr);
+    JANUS_ASSERT(engine.kind != StoreKind::remote || engine.without_passwords != nullptr);
+    JANUS_ASSERT(engine.kind == StoreKind::file || !engine.takes_paths);
+    for (StoreEngine const& other : store_engines()) {
+        JANUS_ASSERT(other.name != engine.name && !(other.takes_paths && engine.takes_paths));
+        JANUS_ASSERT(std::ranges::find_first_of(other.schemes, engine.schemes) ==
+                     other.schemes.end());
+    }
+    store_engine_list().push_back(std::move(engine));
+}
+
+std::span<StoreEngine const> store_engines()
+{
+    return store_engine_list();
+}
 
 StoreAddress parse_store_address(std::string_view address, std::span<StoreEngine const> engines)
 {
@@ -157,58 +181,13 @@ std::optional<std::string> store_without_passwords(std::string const& address)
     }
 }
 
-} // namespace janus::detail
-
-namespace janus {
-
-namespace {
-
-std::filesystem::path state_folder()
-{
-    if (char const* const folder = std::getenv("XDG_STATE_HOME"); folder && folder[0] == '/') {
-        return folder;
-    }
-    char const* home = std::getenv("HOME");
-    if (!home || home[0] != '/') {
-        passwd const* const entry = ::getpwuid(::getuid());
-        home = entry ? entry->pw_dir : nullptr;
-    }
-    if (!home) {
-        throw StoreError("cannot choose a default store: neither XDG_STATE_HOME nor HOME is set\n"
-                         "Name a file with --store PATH, or use --store memory.");
-    }
-    return std::filesystem::path(home) / ".local" / "state";
-}
-
-std::string default_path(std::string const& program)
-{
-    std::filesystem::path const folder = state_folder() / "janus" / program;
-    if (std::error_code const error = detail::create_synced_folders(folder)) {
-        throw StoreError(fmt::format("cannot create the folder '{}' for the store: {}\n"
-                                     "Name a file with --store PATH, or use --store memory.",
-                                     folder.string(), error.message()));
-    }
-    return (folder / "store.db").string();
-}
-
-} // namespace
-
-detail::StoreAddress detail::resolve_store_address(std::string const& address,
-                                                   std::string const& program)
+StoreAddress resolve_store_address(std::string const& address, std::string const& program)
 {
     auto const [engine, location] = parse_store_address(address);
     return {engine, location.empty() ? default_path(program) : location};
 }
 
-std::unique_ptr<Store> open_store(std::string const& where, std::string const& program)
-{
-    auto const [engine, location] = detail::resolve_store_address(where, program);
-    return engine.open(location);
-}
-
-} // namespace janus
-
-namespace janus::detail {
+// -- what all engines share
 
 // A file system that cannot sync folders reports EINVAL.
 std::error_code sync_folder(std::filesystem::path const& folder)
@@ -267,6 +246,8 @@ std::string table_name_of(std::string_view type)
     return fmt::format("grains_{}_{:08x}", label, checksum_of(type) & 0xFFFF'FFFF);
 }
 
+// -- restores
+
 namespace {
 
 constexpr std::string_view unfinished_restore_cause =
@@ -303,3 +284,10 @@ void exit_for_replaced_store(Log& log, std::string_view store, std::string_view 
 }
 
 } // namespace janus::detail
+
+std::unique_ptr<janus::Store> janus::open_store(std::string const& where,
+                                                std::string const& program)
+{
+    auto const [engine, location] = detail::resolve_store_address(where, program);
+    return engine.open(location);
+}

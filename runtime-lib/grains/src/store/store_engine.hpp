@@ -23,8 +23,6 @@ namespace janus::detail {
 
 class SqlDialect;
 
-// The store engines that this program is linked with; see docs/internals/store-engines.md.
-
 /// Says where an engine keeps its rows.
 enum class StoreKind : std::uint8_t {
     memory, ///< In this process.
@@ -83,8 +81,7 @@ void add_store_engine(StoreEngine engine);
 /// Returns the engines, beginning with `memory`, which is always present.
 std::span<StoreEngine const> store_engines();
 
-// What the value of `--store` names, and how to show it without a password. Any thread may call
-// these functions.
+// -- the value of `--store`; any thread may call these functions
 
 struct StoreAddress {
     StoreEngine const& engine;
@@ -110,32 +107,38 @@ bool is_remote_store(std::string_view address);
 /// nothing if `address` is invalid and may contain a password, whose extent is then unknown.
 std::optional<std::string> store_without_passwords(std::string const& address);
 
-// A synced file survives a loss of power only if the folders that lead to it are synced too.
+// -- what all engines share
 
-/// Waits until the entries of a folder are on the disk, and returns the error if there is one.
+/// Waits until the entries of a folder are on the disk, and returns the error if there is one. A
+/// synced file survives a loss of power only if the folders that lead to it are synced too.
 std::error_code sync_folder(std::filesystem::path const& folder);
 /// Creates a folder and its missing parents, and syncs the entry of each.
 std::error_code create_synced_folders(std::filesystem::path const& folder);
 
-// The number of the format in which all engines store their tables and rows. Raise it for a change
-// that an older reader must not ignore; see docs/reference/compatibility.md.
-
+/// The number of the format in which all engines store their tables and rows. Raise it for a change
+/// that an older reader must not ignore; see docs/reference/compatibility.md.
 inline constexpr std::int64_t store_format = 8;
 
 /// Throws StoreError unless `found` is `store_format`. Call it before anything is written to the
 /// store. `name` is its address without passwords.
 void require_store_format(std::string_view name, std::int64_t found);
 
-// Names the table in which a database keeps the rows of one grain type (decision 230).
-
-/// Returns a name such as `grains_bank_account_1a2b3c4d`, which needs no quotes in SQL. Stores
-/// depend on the result, so the function must never change.
+/// Returns the name of the table in which a database keeps the rows of one grain type (decision
+/// 230), such as `grains_bank_account_1a2b3c4d`. The name needs no quotes in SQL. Stores depend on
+/// the result, so the function must never change.
 std::string table_name_of(std::string_view type);
 
-// A store records that `janusc state restore` has begun and not finished, because a program would
-// take the grains that are still missing for new ones. See docs/internals/restores.md.
+/// Returns the time on the real monotonic clock, because no database store runs in a simulation.
+inline Duration time_since_boot()
+{
+    return nanoseconds(RealClock().boot_nanoseconds());
+}
 
-/// Is one of the two constants below, or else identifies the dump that is being restored.
+// -- restores; see docs/internals/restores.md
+
+/// Records that `janusc state restore` has begun and not finished, because a program would take the
+/// grains that are still missing for new ones. The mark is one of the two constants below, or else
+/// identifies the dump that is being restored.
 using RestoreMark = std::uint64_t;
 
 inline constexpr RestoreMark no_restore = 0;
@@ -159,19 +162,10 @@ void require_finished_restore(std::string_view store, RestoreMark mark);
 /// Returns the line for the log of a program that was running when the restore began.
 std::string unfinished_restore_line(std::string_view store);
 
-// What a program does when its store has been replaced or set back.
-
-/// Logs the reason, and ends the process with the code 1. There is no orderly shutdown, because the
-/// grains, their posts and their hooks would carry a later instant into the store.
+/// Logs that the store has been replaced or set back, and ends the process with the code 1. There
+/// is no orderly shutdown, because the grains, their posts and their hooks would carry a later
+/// instant into the store.
 [[noreturn]] void exit_for_replaced_store(Log& log, std::string_view store,
                                           std::string_view reason);
-
-// The clock of the database stores, which never run in a simulation.
-
-/// Returns the time on the monotonic clock.
-inline Duration time_since_boot()
-{
-    return nanoseconds(RealClock().boot_nanoseconds());
-}
 
 } // namespace janus::detail

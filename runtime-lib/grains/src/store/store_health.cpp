@@ -16,8 +16,14 @@ namespace {
 constexpr std::uint64_t min_store_backlog = 8;
 // A round covers at most one full batch of a database store, so that a change is noticed soon.
 constexpr std::uint64_t max_round_requests = 256;
+// A broken session or a single refused write is repaired sooner, and should fail no ask.
+constexpr Duration time_until_away = milliseconds(500);
+// This bounds the log, and the memory that prevents repeated lines.
+constexpr std::size_t max_logged_failures = 100;
 
 } // namespace
+
+// -- load
 
 std::uint64_t StoreLoad::begin_request() noexcept
 {
@@ -113,14 +119,7 @@ void StoreLoad::probe_if_stalled(Store& store, std::size_t shard, Duration now)
     }
 }
 
-namespace {
-
-// A broken session or a single refused write is repaired sooner, and should fail no ask.
-constexpr Duration time_until_away = milliseconds(500);
-// This bounds the log, and the memory that prevents repeated lines.
-constexpr std::size_t max_logged_failures = 100;
-
-} // namespace
+// -- outages
 
 bool StoreOutage::is_away(StoreAccess access, std::size_t shard)
 {

@@ -21,8 +21,8 @@
 
 namespace janus::detail {
 
-// StorePermit is the standing of one lookup or activation at a StoreGate.
-/// The gate knows a waiting permit by its address, so it must not move until it is released.
+// StorePermit is the standing of one lookup or activation at a StoreGate. The gate knows a waiting
+// permit by its address, so the permit must not move until it is released.
 struct StorePermit {
     enum State : std::uint8_t { none, wanted, held };
 
@@ -35,7 +35,6 @@ struct StorePermit {
 // A store cannot take a request back, and may keep it for as long as a table is locked or a disk
 // hangs. RequestLimit bounds the memory of the requests whose callers can give up and send more.
 // Any thread may use it, and the requests may outlive it.
-
 class RequestLimit {
 public:
     /// Returns false if the weights of the open requests have reached `limit`. Otherwise it adds

@@ -44,13 +44,129 @@ public:
 
     explicit CallQueue(GrainActivation& grain) : grain_(grain) {}
 
-    bool accept(Envelope& request, bool may_stay) override;
-    void before_commit() override;
-    Behaviour begin_turn() override;
-    void add_to_commit(Commit& commit) override;
+    bool accept(Envelope& request, bool may_stay) override
+    {
+        if (!std::exchange(wants_call_, false) && may_stay) {
+            return false;
+        }
+        auto call =
+            static_cast<CallKind const*>(kind_for_request(request))->take_call(grain_, request);
+        // Calls that have timed out must not keep others out. The first call may be running.
+        while (calls_.size() + parked_.size() >= max_waiting_calls && calls_.size() > 1 &&
+               std::next(calls_.begin())->request->is_abandoned()) {
+            calls_.erase(std::next(calls_.begin()));
+        }
+        if (calls_.size() + parked_.size() >= max_waiting_calls) {
+            call->fail(AskError{AskError::MailboxFull{}});
+        } else if (CallTerms terms = call->terms(); terms.request != nullptr) {
+            calls_.push_back({std::move(terms), std::move(call)});
+        }
+        return true;
+    }
+
+    // Replies to calls until it finds one that the grain must handle. A call that was ready before
+    // is examined again, because another turn may have come first.
+    void before_commit() override
+    {
+        if (first_ == Progress::running) {
+            return;
+        }
+        first_ = Progress::unexamined;
+        if (grain_.phase() != Phase::running ||
+            !grain_.incarnation().scheduler().is_between_handlers()) {
+            return;
+        }
+        for (auto next = parked_.begin(); next != parked_.end();) {
+            if (auto const call = next++; !call->attempt.is_waiting()) {
+                calls_.splice(calls_.end(), parked_, call);
+            }
+        }
+        take_from_mailbox();
+        // The purge wakes the cell of an idle grain whose replies have expired.
+        if (grain_.now() >= next_expiry_) {
+            expire_replies();
+        }
+        while (first_ != Progress::ready && !calls_.empty()) {
+            if (Progress const progress = examine(calls_.front()); progress == Progress::ready) {
+                first_ = progress;
+            } else if (progress == Progress::parked) {
+                parked_.splice(parked_.end(), calls_, calls_.begin());
+            } else {
+                calls_.pop_front();
+            }
+        }
+    }
+
+    // The call is admitted once more, so that `on_authorize` has seen exactly the state that the
+    // handler finds. The first admission keeps a denial from postponing the idle timeout.
+    Behaviour begin_turn() override
+    {
+        JANUS_ASSERT(first_ == Progress::ready);
+        QueuedCall& call = calls_.front();
+        if (!call.pending->try_admit()) {
+            first_ = Progress::unexamined;
+            calls_.pop_front();
+            return no_turn();
+        }
+        first_ = Progress::running;
+        JANUS_ASSERT(call.key.is_none() || stores_each_turn());
+        return start_turn(grain_,
+                          {.cause = stores_each_turn() ? TurnCause::call : TurnCause::message,
+                           .code = TurnMessage{call.pending->take_message(), call.request},
+                           .record = [this](TurnResult end) { record(std::move(end.outcome)); },
+                           .attempt = &call.attempt,
+                           .is_from_client = call.is_exposed});
+    }
+
+    // Setting the time costs the store a statement, which can only lower it. The purge does not
+    // raise the time while the grain is active.
+    void add_to_commit(Commit& commit) override
+    {
+        if (!commit.row) {
+            return;
+        }
+        auto const* const field = state().hidden.find<ReplyState>();
+        RowTime const time(field != nullptr ? field->next_expiry() : 0);
+        if (!time.is_set()) {
+            written_purge_at_ = {}; // the row may be erased
+        } else if (!written_purge_at_.is_set() || time < written_purge_at_) {
+            written_purge_at_ = time;
+            commit.row->purge_at = commit.row->purge_at.or_earlier(time);
+        }
+    }
+
     void before_last_commit() override { expire_replies(); }
-    std::optional<Duration> on_end(IncarnationEnd const& end) override;
-    bool needs(PartNeed what) const override;
+
+    // `Restarting` tells the callers whose handlers have not begun to repeat their calls.
+    std::optional<Duration> on_end(IncarnationEnd const& end) override
+    {
+        calls_.splice(calls_.end(), parked_);
+        for (QueuedCall& call : std::exchange(calls_, {})) {
+            bool const has_begun = std::exchange(first_, Progress::unexamined) == Progress::running;
+            call.pending->fail(has_begun ? end.error : AskError{AskError::Restarting{}});
+        }
+        written_purge_at_ = {};
+        return std::nullopt;
+    }
+
+    bool needs(PartNeed what) const override
+    {
+        switch (what) {
+        case PartNeed::turn:
+            return first_ == Progress::ready;
+        case PartNeed::to_reply:
+            return !calls_.empty();
+        case PartNeed::to_stay_active:
+            return !parked_.empty();
+        case PartNeed::to_finish:
+            // A client's call would not migrate with the mailbox, and might lose its order.
+            return first_ == Progress::ready && calls_.front().is_exposed;
+        case PartNeed::cell:
+            return !calls_.empty() || !parked_.empty();
+        default:
+            return false;
+        }
+    }
 
 private:
     enum class Progress : std::uint8_t { unexamined, parked, ready, running, ended };
@@ -63,13 +179,153 @@ private:
         return Timestamp::from_milliseconds(wall_milliseconds(grain_.cell()));
     }
     static Behaviour no_turn() { co_return; }
-    void expire_replies();
-    void take_from_mailbox();
-    Progress examine(QueuedCall& call);
-    Option<AskError> find_overload(QueuedCall const& call, Envelope& message) const;
-    AttemptVerdict request_attempt(QueuedCall& call);
-    void record(TurnOutcome outcome);
-    void warn_if_half_full();
+
+    void expire_replies()
+    {
+        if (auto* const field = state().hidden.find<ReplyState>()) {
+            std::int64_t const first = field->next_expiry();
+            field->expire(wall_now());
+            if (SimulationObserver* const sim_observer = grain_.runtime().sim_observer();
+                sim_observer != nullptr && field->next_expiry() != first) {
+                sim_observer->expires(grain_.cell(), "a call's key",
+                                      Timestamp::from_milliseconds(first));
+            }
+        }
+        next_expiry_ = grain_.now() + key_expiry_interval;
+    }
+
+    // Looking for a message passes the request at the front of the mailbox to `accept`.
+    void take_from_mailbox()
+    {
+        Cell& cell = grain_.cell();
+        // A migration can begin only while no exposed call is ready.
+        if (std::exchange(has_just_run_, false) && grain_.route() != nullptr &&
+            !grain_.route()->is_settled()) {
+            return;
+        }
+        if (has_message(cell) && cell.cold_state->full_target.cell == nullptr &&
+            !grain_.parts.need(PartNeed::to_reply)) {
+            refuse_late_writes(grain_, grain_.has_unstored_turns());
+            wants_call_ = true;
+            has_message(cell);
+            wants_call_ = false;
+        }
+    }
+
+    // A stored reply precedes the admission, so that a repeated "leave" does not become a denial.
+    Progress examine(QueuedCall& call)
+    {
+        auto const refuse = [&](CallRefusal reason) {
+            call.pending->refuse(reason);
+            return Progress::ended;
+        };
+        if (call.key.is_some() && !stores_each_turn()) {
+            return refuse(CallRefusal::key_not_supported);
+        }
+        Envelope* const message = call.pending->load();
+        if (std::optional<RecalledOutcome> outcome =
+                call.key.is_some() ? recall_outcome(grain_, replies(), call, message)
+                                   : std::nullopt) {
+            call.pending->end_with(*std::move(outcome));
+            return Progress::ended;
+        }
+        if (message == nullptr) {
+            return refuse(CallRefusal::unreadable);
+        }
+        if (!call.pending->try_admit()) {
+            return Progress::ended;
+        }
+        if (call.key.is_some() && call.record.is_empty()) {
+            // `load` removes what the admission has filled in.
+            call.record =
+                Bytes(std::string_view(record_request(*call.pending->load(), *call.message)));
+        }
+        if (Option<AskError> const error = find_overload(call, *message)) {
+            call.pending->fail(*error);
+            return Progress::ended;
+        }
+        // A grain without space refuses new keys, because forgetting an old one could repeat its
+        // call.
+        if (call.key.is_some() && !replies().has_space_for(*call.key, wall_now())) {
+            return refuse(CallRefusal::no_space);
+        }
+        AttemptVerdict const verdict = request_attempt(call);
+        if (verdict > AttemptVerdict::run) {
+            return refuse(CallRefusal::quarantined);
+        }
+        return verdict == AttemptVerdict::run ? Progress::ready : Progress::parked;
+    }
+
+    Option<AskError> find_overload(QueuedCall const& call, Envelope& message) const
+    {
+        if (call.request->is_abandoned()) {
+            return AskError{AskError::Timeout{}};
+        }
+        if (grain_.parts.any(
+                [&](GrainPart& part) { return part.refuses(message, *call.request); })) {
+            return AskError{AskError::MailboxFull{}};
+        }
+        return none;
+    }
+
+    // A client may repeat a call whose first caller has ended together with the grain's process.
+    AttemptVerdict request_attempt(QueuedCall& call)
+    {
+        if (call.key.is_none()) {
+            return AttemptVerdict::run;
+        }
+        TurnWork work{TurnCause::call, call.key->text.view(), call.repeated_since};
+        work.is_covered = post_served_by(call.request) != nullptr;
+        std::string name;
+        if (Option<String> const& caller = call.key->caller; caller.is_some()) {
+            name = fmt::format("{}:{}{}/{}", caller->view().size(), caller->view(), work.name,
+                               call.sequence);
+            work.name = name;
+        }
+        return ask_quarantine(grain_, call.attempt, work, [&] {
+            return fmt::format("the {} call {} to", call.is_exposed ? "exposed" : "keyed",
+                               text_of_message(*call.message));
+        });
+    }
+
+    // An error of the handler is stored too, because a late duplicate could otherwise succeed after
+    // the caller was refused.
+    void record(TurnOutcome outcome)
+    {
+        QueuedCall& call = calls_.front();
+        if (call.key.is_some()) {
+            // A key commits one turn, and its reply is a part of that commit.
+            JANUS_ASSERT(grain_.incarnation().committer().is_atomic());
+            JANUS_DEBUG_ASSERT(!replies().replies().contains(*call.key) ||
+                               replies().replies().at(*call.key).sequence < call.sequence ||
+                               grain_.runtime().has_planted_bug());
+            auto const expiry =
+                Timestamp::from_milliseconds((wall_time(grain_) + call.retention).millis());
+            call.pending->store(
+                replies(), *call.key,
+                {std::move(call.record), call.sequence, expiry, outcome, call.client_digest});
+            replies().evict_overflow(wall_now());
+            warn_if_half_full();
+        }
+        call.pending->reply(std::move(outcome));
+        has_just_run_ = call.is_exposed;
+        first_ = Progress::unexamined;
+        calls_.pop_front();
+    }
+
+    void warn_if_half_full()
+    {
+        if (replies().is_half_full() && !std::exchange(has_warned_, true)) {
+            grain_.runtime().log().write(
+                LogLevel::warning,
+                fmt::format(
+                    "{} has used half of its {} MiB for keys and their replies, and refuses new "
+                    "keys once they are full. It keeps each key for {} s; shorten that with "
+                    "`@idempotency(keep: …)` before the grain",
+                    grain_.text(), max_program_reply_bytes >> 20,
+                    grain_.type().key_retention.seconds()));
+        }
+    }
 
     GrainActivation& grain_;
     std::list<QueuedCall> calls_;
@@ -81,269 +337,6 @@ private:
     bool has_just_run_ = false;
     bool has_warned_ = false; // that half of the space for keys is used
 };
-
-bool CallQueue::needs(PartNeed what) const
-{
-    switch (what) {
-    case PartNeed::turn:
-        return first_ == Progress::ready;
-    case PartNeed::to_reply:
-        return !calls_.empty();
-    case PartNeed::to_stay_active:
-        return !parked_.empty();
-    case PartNeed::to_finish:
-        // A client's call would not migrate with the mailbox, and might lose its order.
-        return first_ == Progress::ready && calls_.front().is_exposed;
-    case PartNeed::cell:
-        return !calls_.empty() || !parked_.empty();
-    default:
-        return false;
-    }
-}
-
-bool CallQueue::accept(Envelope& request, bool may_stay)
-{
-    if (!std::exchange(wants_call_, false) && may_stay) {
-        return false;
-    }
-    auto call = static_cast<CallKind const*>(kind_for_request(request))->take_call(grain_, request);
-    // Calls that have timed out must not keep others out. The first call may be running.
-    while (calls_.size() + parked_.size() >= max_waiting_calls && calls_.size() > 1 &&
-           std::next(calls_.begin())->request->is_abandoned()) {
-        calls_.erase(std::next(calls_.begin()));
-    }
-    if (calls_.size() + parked_.size() >= max_waiting_calls) {
-        call->fail(AskError{AskError::MailboxFull{}});
-    } else if (CallTerms terms = call->terms(); terms.request != nullptr) {
-        calls_.push_back({std::move(terms), std::move(call)});
-    }
-    return true;
-}
-
-// Setting the time costs the store a statement, which can only lower it. The purge does not raise
-// the time while the grain is active.
-void CallQueue::add_to_commit(Commit& commit)
-{
-    if (!commit.row) {
-        return;
-    }
-    auto const* const field = state().hidden.find<ReplyState>();
-    RowTime const time(field != nullptr ? field->next_expiry() : 0);
-    if (!time.is_set()) {
-        written_purge_at_ = {}; // the row may be erased
-    } else if (!written_purge_at_.is_set() || time < written_purge_at_) {
-        written_purge_at_ = time;
-        commit.row->purge_at = commit.row->purge_at.or_earlier(time);
-    }
-}
-
-void CallQueue::expire_replies()
-{
-    if (auto* const field = state().hidden.find<ReplyState>()) {
-        std::int64_t const first = field->next_expiry();
-        field->expire(wall_now());
-        if (SimulationObserver* const sim_observer = grain_.runtime().sim_observer();
-            sim_observer != nullptr && field->next_expiry() != first) {
-            sim_observer->expires(grain_.cell(), "a call's key",
-                                  Timestamp::from_milliseconds(first));
-        }
-    }
-    next_expiry_ = grain_.now() + key_expiry_interval;
-}
-
-// Looking for a message passes the request at the front of the mailbox to `accept`.
-void CallQueue::take_from_mailbox()
-{
-    Cell& cell = grain_.cell();
-    // A migration can begin only while no exposed call is ready.
-    if (std::exchange(has_just_run_, false) && grain_.route() != nullptr &&
-        !grain_.route()->is_settled()) {
-        return;
-    }
-    if (has_message(cell) && cell.cold_state->full_target.cell == nullptr &&
-        !grain_.parts.need(PartNeed::to_reply)) {
-        refuse_late_writes(grain_, grain_.has_unstored_turns());
-        wants_call_ = true;
-        has_message(cell);
-        wants_call_ = false;
-    }
-}
-
-// Replies to calls until it finds one that the grain must handle. A call that was ready before is
-// examined again, because another turn may have come first.
-void CallQueue::before_commit()
-{
-    if (first_ == Progress::running) {
-        return;
-    }
-    first_ = Progress::unexamined;
-    if (grain_.phase() != Phase::running ||
-        !grain_.incarnation().scheduler().is_between_handlers()) {
-        return;
-    }
-    for (auto next = parked_.begin(); next != parked_.end();) {
-        if (auto const call = next++; !call->attempt.is_waiting()) {
-            calls_.splice(calls_.end(), parked_, call);
-        }
-    }
-    take_from_mailbox();
-    // The purge wakes the cell of an idle grain whose replies have expired.
-    if (grain_.now() >= next_expiry_) {
-        expire_replies();
-    }
-    while (first_ != Progress::ready && !calls_.empty()) {
-        if (Progress const progress = examine(calls_.front()); progress == Progress::ready) {
-            first_ = progress;
-        } else if (progress == Progress::parked) {
-            parked_.splice(parked_.end(), calls_, calls_.begin());
-        } else {
-            calls_.pop_front();
-        }
-    }
-}
-
-// A stored reply precedes the admission, so that a repeated "leave" does not become a denial.
-CallQueue::Progress CallQueue::examine(QueuedCall& call)
-{
-    auto const refuse = [&](CallRefusal reason) {
-        call.pending->refuse(reason);
-        return Progress::ended;
-    };
-    if (call.key.is_some() && !stores_each_turn()) {
-        return refuse(CallRefusal::key_not_supported);
-    }
-    Envelope* const message = call.pending->load();
-    if (std::optional<RecalledOutcome> outcome =
-            call.key.is_some() ? recall_outcome(grain_, replies(), call, message) : std::nullopt) {
-        call.pending->end_with(*std::move(outcome));
-        return Progress::ended;
-    }
-    if (message == nullptr) {
-        return refuse(CallRefusal::unreadable);
-    }
-    if (!call.pending->try_admit()) {
-        return Progress::ended;
-    }
-    if (call.key.is_some() && call.record.is_empty()) {
-        // `load` removes what the admission has filled in.
-        call.record = Bytes(std::string_view(record_request(*call.pending->load(), *call.message)));
-    }
-    if (Option<AskError> const error = find_overload(call, *message)) {
-        call.pending->fail(*error);
-        return Progress::ended;
-    }
-    // A grain without space refuses new keys, because forgetting an old one could repeat its call.
-    if (call.key.is_some() && !replies().has_space_for(*call.key, wall_now())) {
-        return refuse(CallRefusal::no_space);
-    }
-    AttemptVerdict const verdict = request_attempt(call);
-    if (verdict > AttemptVerdict::run) {
-        return refuse(CallRefusal::quarantined);
-    }
-    return verdict == AttemptVerdict::run ? Progress::ready : Progress::parked;
-}
-
-Option<AskError> CallQueue::find_overload(QueuedCall const& call, Envelope& message) const
-{
-    if (call.request->is_abandoned()) {
-        return AskError{AskError::Timeout{}};
-    }
-    if (grain_.parts.any([&](GrainPart& part) { return part.refuses(message, *call.request); })) {
-        return AskError{AskError::MailboxFull{}};
-    }
-    return none;
-}
-
-// A client may repeat a call whose first caller has ended together with the grain's process.
-AttemptVerdict CallQueue::request_attempt(QueuedCall& call)
-{
-    if (call.key.is_none()) {
-        return AttemptVerdict::run;
-    }
-    TurnWork work{TurnCause::call, call.key->text.view(), call.repeated_since};
-    work.is_covered = post_served_by(call.request) != nullptr;
-    std::string name;
-    if (Option<String> const& caller = call.key->caller; caller.is_some()) {
-        name = fmt::format("{}:{}{}/{}", caller->view().size(), caller->view(), work.name,
-                           call.sequence);
-        work.name = name;
-    }
-    return ask_quarantine(grain_, call.attempt, work, [&] {
-        return fmt::format("the {} call {} to", call.is_exposed ? "exposed" : "keyed",
-                           text_of_message(*call.message));
-    });
-}
-
-// The call is admitted once more, so that `on_authorize` has seen exactly the state that the
-// handler finds. The first admission keeps a denial from postponing the idle timeout.
-Behaviour CallQueue::begin_turn()
-{
-    JANUS_ASSERT(first_ == Progress::ready);
-    QueuedCall& call = calls_.front();
-    if (!call.pending->try_admit()) {
-        first_ = Progress::unexamined;
-        calls_.pop_front();
-        return no_turn();
-    }
-    first_ = Progress::running;
-    JANUS_ASSERT(call.key.is_none() || stores_each_turn());
-    return start_turn(grain_, {.cause = stores_each_turn() ? TurnCause::call : TurnCause::message,
-                               .code = TurnMessage{call.pending->take_message(), call.request},
-                               .record = [this](TurnResult end) { record(std::move(end.outcome)); },
-                               .attempt = &call.attempt,
-                               .is_from_client = call.is_exposed});
-}
-
-// An error of the handler is stored too, because a late duplicate could otherwise succeed after the
-// caller was refused.
-void CallQueue::record(TurnOutcome outcome)
-{
-    QueuedCall& call = calls_.front();
-    if (call.key.is_some()) {
-        // A key commits one turn, and its reply is a part of that commit.
-        JANUS_ASSERT(grain_.incarnation().committer().is_atomic());
-        JANUS_DEBUG_ASSERT(!replies().replies().contains(*call.key) ||
-                           replies().replies().at(*call.key).sequence < call.sequence ||
-                           grain_.runtime().has_planted_bug());
-        auto const expiry =
-            Timestamp::from_milliseconds((wall_time(grain_) + call.retention).millis());
-        call.pending->store(
-            replies(), *call.key,
-            {std::move(call.record), call.sequence, expiry, outcome, call.client_digest});
-        replies().evict_overflow(wall_now());
-        warn_if_half_full();
-    }
-    call.pending->reply(std::move(outcome));
-    has_just_run_ = call.is_exposed;
-    first_ = Progress::unexamined;
-    calls_.pop_front();
-}
-
-void CallQueue::warn_if_half_full()
-{
-    if (replies().is_half_full() && !std::exchange(has_warned_, true)) {
-        grain_.runtime().log().write(
-            LogLevel::warning,
-            fmt::format(
-                "{} has used half of its {} MiB for keys and their replies, and refuses new "
-                "keys once they are full. It keeps each key for {} s; shorten that with "
-                "`@idempotency(keep: …)` before the grain",
-                grain_.text(), max_program_reply_bytes >> 20,
-                grain_.type().key_retention.seconds()));
-    }
-}
-
-// `Restarting` tells the callers whose handlers have not begun to repeat their calls.
-std::optional<Duration> CallQueue::on_end(IncarnationEnd const& end)
-{
-    calls_.splice(calls_.end(), parked_);
-    for (QueuedCall& call : std::exchange(calls_, {})) {
-        bool const has_begun = std::exchange(first_, Progress::unexamined) == Progress::running;
-        call.pending->fail(has_begun ? end.error : AskError{AskError::Restarting{}});
-    }
-    written_purge_at_ = {};
-    return std::nullopt;
-}
 
 } // namespace
 
@@ -398,6 +391,8 @@ GrainPart& CallKind::ensure(GrainActivation& grain) const
 {
     return grain.parts.ensure<CallQueue>(grain);
 }
+
+// -- the calls of `ask` with a key
 
 namespace {
 

@@ -84,8 +84,7 @@ protected:
     ~CallKind() = default;
 };
 
-// The grain's side of `ask` with a key. This kind also loads the stored replies of exposed calls.
-
+/// Returns the kind for an `ask` with a key. It also loads the stored replies of exposed calls.
 PartKind const& keys_kind();
 
 } // namespace janus::detail

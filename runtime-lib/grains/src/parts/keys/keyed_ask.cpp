@@ -1,5 +1,3 @@
-// The caller's side of an `ask` with a key, which repeats the call until it has an outcome.
-
 #include <janus/detail/actor/cancellation.hpp>
 #include <janus/detail/node/run_on.hpp>
 #include <janus/keyed_ask.hpp>

@@ -10,10 +10,8 @@
 
 namespace janus::detail {
 
-// The request that the runtime makes for an `ask` with a key. The grain's own code never sees it.
-
-/// Carries the message of an `ask` with a key. If the ask itself fails, the grain has not stored an
-/// outcome for it, or its commit is in doubt.
+/// Carries the message of an `ask` with a key. The grain's own code never sees this request. If the
+/// ask itself fails, the grain has not stored an outcome for it, or its commit is in doubt.
 struct KeyedCall {
     String key;
     StoredMessage message;
@@ -29,22 +27,6 @@ struct KeyedCall {
     }
 };
 
-} // namespace janus::detail
-
-template <> struct janus::reply_field<janus::detail::KeyedCall> {
-    static constexpr auto pointer = &janus::detail::KeyedCall::reply;
-};
-
-template <> struct janus::type_info<janus::detail::KeyedCall> {
-    static constexpr std::string_view name = "@KeyedCall";
-    static constexpr bool is_for_runtime = true;
-    static WireMessage const wire;
-};
-
-namespace janus::detail {
-
-struct StoredMessage;
-
 // A KeyObserver in a slot of the runtime is notified of each `ask` with a key, so that a rehearsal
 // can repeat the call in another version of the program. A real run has none.
 class KeyObserver {
@@ -57,3 +39,13 @@ protected:
 };
 
 } // namespace janus::detail
+
+template <> struct janus::reply_field<janus::detail::KeyedCall> {
+    static constexpr auto pointer = &janus::detail::KeyedCall::reply;
+};
+
+template <> struct janus::type_info<janus::detail::KeyedCall> {
+    static constexpr std::string_view name = "@KeyedCall";
+    static constexpr bool is_for_runtime = true;
+    static WireMessage const wire;
+};

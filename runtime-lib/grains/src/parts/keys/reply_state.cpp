@@ -11,6 +11,8 @@
 
 namespace janus::detail {
 
+// -- tombstones
+
 namespace {
 
 Timestamp from_unix_seconds(u128 count)
@@ -161,6 +163,8 @@ bool TombstoneBucket::try_merge_largest_caller()
     tombstones_.erase(largest.begin() + 1, largest.end());
     return true;
 }
+
+// -- replies
 
 namespace {
 

@@ -8,9 +8,6 @@
 
 namespace janus::detail {
 
-// A tombstone is what remains of an exposed call whose reply has been evicted. It takes about 12
-// bytes, and only prevents the call from running again. docs/internals/api.md has the rules.
-
 /// Our clients stop repeating a call after this time.
 inline constexpr Duration max_repetition_time = minutes(10);
 /// A grain remembers a client's last sequence number for this long.
@@ -27,8 +24,11 @@ enum class CallHistory : std::uint8_t {
     is_unknown     ///< The call may have run, and its tombstone may have been dropped.
 };
 
-/// The tombstones among which those of one key are. It is a copy, which `add_and_store` writes
-/// back. Each operation takes time in proportion to the bounded size of a bucket.
+/// A tombstone is what remains of an exposed call whose reply has been evicted. It takes about 12
+/// bytes, and only prevents the call from running again. docs/internals/api.md has the rules.
+///
+/// This class is a copy of the bucket that has the tombstones of one key, which `add_and_store`
+/// writes back. Each operation takes time in proportion to the bounded size of a bucket.
 class TombstoneBucket {
 public:
     /// `table` must have its salt and its number of buckets, and `key` must have a caller.

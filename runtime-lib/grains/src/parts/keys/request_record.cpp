@@ -19,6 +19,8 @@
 
 namespace janus::detail {
 
+// -- the normal form of a value
+
 namespace {
 
 // Writes what `JsonValue::to_text` writes, but with sorted members and without negative zeros.
@@ -178,6 +180,8 @@ std::string normal_form_of(void* value, WireType const& type, Layout const& only
     whole.add(field_tag(wire_field::content), normal_value(value, type, only));
     return std::move(whole.all.front());
 }
+
+// -- records
 
 namespace {
 

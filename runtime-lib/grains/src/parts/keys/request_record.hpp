@@ -1,5 +1,6 @@
 #pragma once
-// How a grain tells whether a call with a known key repeats the first call.
+// A request record is what a grain stores to tell whether a call with a known key repeats the first
+// call, which another version of the program may have handled. See docs/internals/posts.md.
 
 #include <string>
 #include <string_view>
@@ -10,20 +11,14 @@
 
 namespace janus::detail {
 
+struct StoredMessage;
 struct WireType;
 
-// The normal form of a value is an encoding that ValueReader can read, and in which equal values
-// have equal bytes. It does not depend on the width of a number, on the sign of a zero, or on the
-// order of fields, of a map, of a set or of a JSON object.
-
-/// Returns the value as the field `wire_field::content`. Wherever `only` describes a record, the
-/// fields that `only` lacks are left out.
+/// Returns the normal form of the value, as the field `wire_field::content`. That is an encoding
+/// which ValueReader can read, and in which equal values have equal bytes. It does not depend on
+/// the width of a number, on the sign of a zero, or on the order of fields, of a map, of a set or
+/// of a JSON object. Wherever `only` describes a record, the fields that `only` lacks are left out.
 std::string normal_form_of(void* value, WireType const& type, Layout const& only = {});
-
-struct StoredMessage;
-
-// A request record is what a grain stores to tell whether a call with a known key repeats the first
-// call, which another version of the program may have handled. See docs/internals/posts.md.
 
 /// Returns the record of a request. `message` must have been loaded from `sent`. The size of the
 /// record is limited by the message's type, and the record never holds a secret field.

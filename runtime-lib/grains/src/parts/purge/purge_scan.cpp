@@ -31,6 +31,18 @@
 
 namespace janus::detail {
 
+namespace {
+
+// -- one row
+
+// An edit may hold a copy of its row. This is twice as much as the scan reads at once.
+constexpr std::size_t max_open_request_bytes = std::size_t{64} << 20;
+constexpr std::size_t bytes_per_request = 1'024; // roughly, and without a row
+// A node with a copy of a session takes its row over within seconds, unless the node is cut off.
+constexpr Duration min_orphaned_session_time = minutes(30);
+// A row with many replies is rewritten about this often while they expire.
+constexpr std::int64_t trims_per_retention = 8;
+
 struct PurgeContext {
     GrainHost& host;
     Store& store;
@@ -44,8 +56,8 @@ struct GrainOfRow {
     GrainType const* type = nullptr;
     std::string key;
 
-    /// The type is null if the program does not know it.
-    // The key of a session's row is the name of the grain's type, a space and the grain's key.
+    /// The type is null if the program does not know it. The key of a session's row is the name of
+    /// the grain's type, a space and the grain's key.
     static GrainOfRow find(GrainHost const& host, StoreKey const& row)
     {
         if (row.type != session_row_type) {
@@ -80,19 +92,6 @@ struct GrainCleanup {
     std::optional<StoreRow> folded; ///< The row without its change log, if it has one.
     bool prunes_marks = false;
 };
-
-/// Returns the time between two removals of expired replies from one row.
-Duration trim_interval(GrainType const& type, PurgePeriod const& period);
-
-namespace {
-
-// An edit may hold a copy of its row. This is twice as much as the scan reads at once.
-constexpr std::size_t max_open_request_bytes = std::size_t{64} << 20;
-constexpr std::size_t bytes_per_request = 1'024; // roughly, and without a row
-// A node with a copy of a session takes its row over within seconds, unless the node is cut off.
-constexpr Duration min_orphaned_session_time = minutes(30);
-// A row with many replies is rewritten about this often while they expire.
-constexpr std::int64_t trims_per_retention = 8;
 
 // An active grain tidies its own hidden fields, but it lacks their parts after a hibernation.
 void begin_cleanup(GrainActivation& grain, GrainCleanup cleanup)
@@ -152,8 +151,7 @@ void edit_while_unused(PurgeContext const& context, GrainOfRow const& grain, Row
     post_call(context.host.find(*grain.type, grain.key), call);
 }
 
-} // namespace
-
+// Returns the time between two removals of expired replies from one row.
 Duration trim_interval(GrainType const& type, PurgePeriod const& period)
 {
     return std::clamp(milliseconds(type.key_retention.millis() / trims_per_retention),
@@ -427,7 +425,7 @@ private:
     PolledTask<Outcome> task_ = run();
 };
 
-namespace {
+// -- the scan
 
 constexpr Duration min_purge_interval = seconds(1);
 // A member keeps the remains of a grain for a whole period, so this much more does not matter.

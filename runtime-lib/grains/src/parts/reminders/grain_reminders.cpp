@@ -33,9 +33,22 @@
 
 namespace janus::detail {
 
+namespace {
+
+// Every firing costs a commit, so anything more frequent is a job for `send_after`.
+constexpr Duration min_reminder_time = seconds(1);
+// A row has no reminder if its due time is 0. The upper limit is the end of the year 9999.
+constexpr Timestamp min_due_time = Timestamp::from_milliseconds(1);
+constexpr Timestamp max_due_time = Timestamp::from_milliseconds(253'402'300'799'999);
+// A quarantined reminder fires within this time after an operator has released it.
+constexpr Duration quarantined_reminder_pause = seconds(10);
+// A schedule that is further ahead than this has fired while the clock was wrong. Setting it again
+// then restarts it.
+constexpr Duration max_clock_difference = hours(1);
+
 // ReminderTimer decides when the reminders of one grain fire. It outlives the grain's activations,
-// so that it can back off after a failure. Only the turns of the
-// grain's cell may use it. All times are milliseconds since 1970.
+// so that it can back off after a failure. Only the turns of the grain's cell may use it. All times
+// are milliseconds since 1970.
 class ReminderTimer {
 public:
     explicit ReminderTimer(Cell& cell) : cell_(cell) {}
@@ -67,7 +80,7 @@ public:
     {
         Failure& failure = failures_[reminder.name];
         failure.reminder = reminder;
-        failure.pause.until = wall_milliseconds(cell_) + time.millis();
+        failure.until = wall_milliseconds(cell_) + time.millis();
     }
 
     void begin_firing(Reminder reminder)
@@ -130,8 +143,8 @@ public:
             firing && (stored.contains(firing->reminder) || is_commit_unknown)) {
             Failure& failure = failures_[firing->reminder.name];
             failure.reminder = firing->reminder;
-            failure.pause.extend(now);
-            retry = Retry{failure.reminder.name, failure.pause.backoff.last()};
+            failure.until = now + failure.backoff.next_without_jitter().millis();
+            retry = Retry{failure.reminder.name, failure.backoff.last()};
         }
         set_for({});
         return retry;
@@ -141,8 +154,8 @@ public:
     bool is_backing_off() const
     {
         std::int64_t const now = wall_milliseconds(cell_);
-        return std::ranges::any_of(
-            failures_, [now](auto const& entry) { return now < entry.second.pause.until; });
+        return std::ranges::any_of(failures_,
+                                   [now](auto const& entry) { return now < entry.second.until; });
     }
 
     /// Returns true until each reminder that has failed has completed or is gone.
@@ -153,16 +166,11 @@ public:
     Reminders stored;
 
 private:
-    struct Pause {
-        // A transient failure is retried soon, and a permanent one costs one log entry per minute.
-        RetryBackoff backoff{seconds(1), seconds(60)};
-        std::int64_t until = 0;
-
-        void extend(std::int64_t now);
-    };
     struct Failure {
         Reminder reminder;
-        Pause pause;
+        // A transient failure is retried soon, and a permanent one costs one log entry per minute.
+        RetryBackoff backoff{seconds(1), seconds(60)};
+        std::int64_t until = 0; // the reminder does not fire earlier
     };
     struct Firing {
         Reminder reminder;
@@ -181,7 +189,7 @@ private:
                 Reminder const& reminder = (*list)[position];
                 if (auto const failed = failures_.find(reminder.name);
                     failed != failures_.end() && reminders.contains(failed->second.reminder)) {
-                    time = std::max(time, failed->second.pause.until);
+                    time = std::max(time, failed->second.until);
                 }
                 if (!first || time < first->first) {
                     first.emplace(time, reminder);
@@ -214,24 +222,6 @@ private:
     bool round_has_fired_ = false;
     std::map<String, Failure> failures_; // by the name of the reminder
 };
-
-void ReminderTimer::Pause::extend(std::int64_t now)
-{
-    until = now + backoff.next_without_jitter().millis();
-}
-
-namespace {
-
-// Every firing costs a commit, so anything more frequent is a job for `send_after`.
-constexpr Duration min_reminder_time = seconds(1);
-// A row has no reminder if its due time is 0. The upper limit is the end of the year 9999.
-constexpr Timestamp min_due_time = Timestamp::from_milliseconds(1);
-constexpr Timestamp max_due_time = Timestamp::from_milliseconds(253'402'300'799'999);
-// A quarantined reminder fires within this time after an operator has released it.
-constexpr Duration quarantined_reminder_pause = seconds(10);
-// A schedule that is further ahead than this has fired while the clock was wrong. Setting it again
-// then restarts it.
-constexpr Duration max_clock_difference = hours(1);
 
 std::int64_t period_of(Option<Duration> every)
 {
@@ -318,12 +308,119 @@ public:
 
     Reminders const& kept_while_inactive() const { return timer_.stored; }
 
-    void on_restore(StoreRow const&) override;
-    std::optional<Duration> on_end(IncarnationEnd const& end) override;
+    // An inactive grain that stores nothing has its reminders only in the timer.
+    void on_restore(StoreRow const& row) override
+    {
+        if (grain_.type().persist == Persist::never && !timer_.stored.is_empty()) {
+            reminders() = std::move(timer_.stored);
+        } else if (has_hook() && reminders().apply_current_zone_rules()) {
+            state().require_write();
+        }
+        timer_.stored = {};
+        reminders().note_stored();
+        if (row.has_state && !reminders().is_empty()) {
+            startup_.begin(grain_);
+        }
+        // A quarantined reminder is due again after each pause, which must not run the grain's
+        // hooks.
+        quarantined_.clear();
+        reminders().for_each([this](Reminder const& reminder) {
+            if (is_quarantined(reminder.name)) {
+                hold_quarantined(reminder);
+            }
+        });
+        if (is_hook_quarantined()) {
+            reminders().for_each([this](Reminder const& reminder) {
+                timer_.hold(reminder, quarantined_reminder_pause);
+            });
+        }
+    }
+
+    std::optional<Duration> on_end(IncarnationEnd const& end) override
+    {
+        using State = IncarnationEnd::State;
+        attempt_ = {};
+        if (end.state != State::activation_failed && grain_.type().persist == Persist::never &&
+            !end.reason.is_abnormal()) {
+            reminders().note_stored();
+        }
+        if (field() != nullptr && timer_.stored.is_empty()) {
+            timer_.stored = field()->value.last_stored();
+        }
+        auto const retry = timer_.end_activation(end.state == State::commit_unknown);
+        if (!has_hook() || grain_.host().is_stopping()) {
+            return std::nullopt;
+        }
+        if (retry) {
+            grain_.runtime().log().write(
+                LogLevel::warning,
+                fmt::format("reminder '{}' of {} did not complete and will fire again in {} s",
+                            retry->name.view(), grain_.text(), retry->delay.seconds()));
+        }
+        if (end.state == State::commit_unknown || (!retry && is_due(timer_.stored))) {
+            return min_reminder_time;
+        }
+        return timer_.time_until_first(timer_.stored);
+    }
+
     void on_leave() override { timer_.stored = {}; }
-    void before_commit() override;
-    Step next_step(bool is_committing) override;
-    Behaviour begin_turn() override;
+
+    // For a grain that stores nothing, the end of a turn takes the place of a write.
+    void before_commit() override
+    {
+        if (grain_.type().persist == Persist::never &&
+            (state().take_required_write() || reminders().is_empty())) {
+            reminders().note_stored();
+        }
+    }
+
+    // Neither the turn before a hook nor the turn after it overlaps with the hook's commit, so that
+    // a failed commit is blamed on the right one.
+    Step next_step(bool is_committing) override
+    {
+        if (!is_committing) {
+            timer_.confirm(reminders());
+        } else if (timer_.is_firing()) {
+            return Step::wait;
+        }
+        startup_.poll(grain_);
+        if (startup_.is_waiting() && grain_.parts.need(PartNeed::early_start)) {
+            startup_.end();
+        }
+        if (!has_hook() || grain_.phase() != Phase::running || grain_.host().is_stopping() ||
+            startup_.is_waiting()) {
+            return Step::proceed;
+        }
+        if (std::optional<Reminder> due = timer_.next_to_fire(reminders());
+            due && grain_.is_in_use()) {
+            return is_committing ? Step::wait : step_to_fire(*std::move(due));
+        }
+        if (!timer_.is_firing()) {
+            attempt_ = {};
+        }
+        timer_.set_for(reminders());
+        return Step::proceed;
+    }
+
+    Behaviour begin_turn() override
+    {
+        JANUS_ASSERT(timer_.is_firing());
+        is_firing_forgotten_ = false;
+        Reminder const& reminder = timer_.firing();
+        if (SimulationObserver* const sim_observer = grain_.runtime().sim_observer()) {
+            sim_observer->reminds(grain_, reminder.due);
+        }
+        add_to_history(grain_.cell(), [&] {
+            return fmt::format("takes the reminder \"{}\"", reminder.name.view());
+        });
+        grain_.runtime().get<GrainMetrics>().reminder_delay.observe(
+            milliseconds(now() - reminder.due));
+        return start_turn(grain_, {.cause = TurnCause::reminder,
+                                   .code = hook_for(reminder),
+                                   .record = [this](TurnResult) { complete(); },
+                                   .attempt = &attempt_});
+    }
+
     void add_to_commit(Commit& commit) override
     {
         if (commit.row && commit.row->erase) {
@@ -332,7 +429,24 @@ public:
             reminders().note_stored();
         }
     }
-    bool needs(PartNeed what) const override;
+
+    bool needs(PartNeed what) const override
+    {
+        switch (what) {
+        case PartNeed::to_stay_active:
+            return attempt_.is_waiting() || (grain_.is_active() && startup_.is_waiting());
+        case PartNeed::hooks:
+            return has_hook() && is_due(reminders());
+        case PartNeed::cell:
+            return timer_.is_firing() || !attempt_.is_empty() ||
+                   (!known().is_empty() &&
+                    (is_only_copy() || timer_.has_failures() || !has_hook()));
+        case PartNeed::to_back_off:
+            return has_hook() ? timer_.is_backing_off() : is_due(known());
+        default:
+            return false;
+        }
+    }
 
 private:
     GrainState& state() const { return grain_.incarnation().state(); }
@@ -354,11 +468,88 @@ private:
     {
         return listed_state(grain_, WorkKind::reminder, name.view()) == LedgerEntry::quarantined;
     }
-    bool is_hook_quarantined() const;
-    void hold_quarantined(Reminder const& reminder);
-    Step step_to_fire(Reminder due);
-    Task<> hook_for(Reminder const& reminder);
-    void complete();
+
+    // A hook that commits a successor with a new name before it ends its process would otherwise
+    // produce culprits faster than they are quarantined.
+    bool is_hook_quarantined() const
+    {
+        auto const is_still_listed = [this](String const& name) { return is_quarantined(name); };
+        return std::ranges::count_if(quarantined_, is_still_listed) >= 2;
+    }
+
+    void hold_quarantined(Reminder const& reminder)
+    {
+        if (std::ranges::count(quarantined_, reminder.name) == 0) {
+            quarantined_.push_back(reminder.name);
+        }
+        timer_.hold(reminder, quarantined_reminder_pause);
+    }
+
+    // The quarantine goes by the name, because `on_activate` may set the reminder again.
+    Step step_to_fire(Reminder due)
+    {
+        if (std::exchange(attempted_name_, due.name) != due.name) {
+            attempt_ = {};
+        }
+        if (attempt_.is_empty() && is_hook_quarantined()) {
+            timer_.hold(due, quarantined_reminder_pause);
+            return Step::yield;
+        }
+        TurnWork const work{TurnCause::reminder, due.name.view(),
+                            Timestamp::from_milliseconds(due.due)};
+        auto const describe = [&] { return fmt::format("the reminder '{}' of", work.name); };
+        switch (ask_quarantine(grain_, attempt_, work, describe)) {
+        case AttemptVerdict::recording:
+            return Step::wait;
+        case AttemptVerdict::queued:
+            return Step::proceed;
+        case AttemptVerdict::quarantined:
+            attempt_ = {};
+            hold_quarantined(due);
+            return Step::yield;
+        case AttemptVerdict::run:
+        case AttemptVerdict::skip:
+            break;
+        }
+        if (has_yet_to_run(
+                grain_.cell())) { // this step is repeated once the grain is at its receive
+            grain_.cell().messages_left.store(1, std::memory_order_relaxed);
+        } else {
+            // A failed commit could not be blamed on one of two reminders.
+            JANUS_DEBUG_ASSERT(!timer_.is_firing());
+            timer_.begin_firing(std::move(due));
+        }
+        return Step::begin_turn;
+    }
+
+    Task<> hook_for(Reminder const& reminder)
+    {
+        // Without its zone the reminder could not be advanced, and the hook would run again and
+        // again.
+        if (reminder.rule) {
+            auto const schedule =
+                Schedule::parse(reminder.rule->cron.view(), reminder.rule->zone.view());
+            if (schedule.is_error()) {
+                return fail_to_fire(reminder.name, schedule.error());
+            }
+        }
+        if (attempt_.verdict() == AttemptVerdict::skip) {
+            return {};
+        }
+        Timestamp const scheduled_at =
+            Timestamp::from_milliseconds(reminder.due) - microseconds(reminder.rounding_micros);
+        return state().object->on_reminder(reminder.name, scheduled_at);
+    }
+
+    // Removes or advances the reminder whose hook has just returned.
+    void complete()
+    {
+        JANUS_ASSERT(timer_.is_firing());
+        if (!is_firing_forgotten_ && reminders().complete(timer_.firing(), now())) {
+            state().require_write();
+        }
+        timer_.complete_firing();
+    }
 
     GrainActivation& grain_;
     ReminderTimer timer_;
@@ -368,210 +559,6 @@ private:
     bool is_firing_forgotten_ = false; // so an equal reminder is a new one
     std::vector<String> quarantined_;  // an operator may have released some of them
 };
-
-bool RemindersPart::needs(PartNeed what) const
-{
-    switch (what) {
-    case PartNeed::to_stay_active:
-        return attempt_.is_waiting() || (grain_.is_active() && startup_.is_waiting());
-    case PartNeed::hooks:
-        return has_hook() && is_due(reminders());
-    case PartNeed::cell:
-        return timer_.is_firing() || !attempt_.is_empty() ||
-               (!known().is_empty() && (is_only_copy() || timer_.has_failures() || !has_hook()));
-    case PartNeed::to_back_off:
-        return has_hook() ? timer_.is_backing_off() : is_due(known());
-    default:
-        return false;
-    }
-}
-
-// An inactive grain that stores nothing has its reminders only in the timer.
-void RemindersPart::on_restore(StoreRow const& row)
-{
-    if (grain_.type().persist == Persist::never && !timer_.stored.is_empty()) {
-        reminders() = std::move(timer_.stored);
-    } else if (has_hook() && reminders().apply_current_zone_rules()) {
-        state().require_write();
-    }
-    timer_.stored = {};
-    reminders().note_stored();
-    if (row.has_state && !reminders().is_empty()) {
-        startup_.begin(grain_);
-    }
-    // A quarantined reminder is due again after each pause, which must not run the grain's hooks.
-    quarantined_.clear();
-    reminders().for_each([this](Reminder const& reminder) {
-        if (is_quarantined(reminder.name)) {
-            hold_quarantined(reminder);
-        }
-    });
-    if (is_hook_quarantined()) {
-        reminders().for_each([this](Reminder const& reminder) {
-            timer_.hold(reminder, quarantined_reminder_pause);
-        });
-    }
-}
-
-void RemindersPart::hold_quarantined(Reminder const& reminder)
-{
-    if (std::ranges::count(quarantined_, reminder.name) == 0) {
-        quarantined_.push_back(reminder.name);
-    }
-    timer_.hold(reminder, quarantined_reminder_pause);
-}
-
-// A hook that commits a successor with a new name before it ends its process would otherwise
-// produce culprits faster than they are quarantined.
-bool RemindersPart::is_hook_quarantined() const
-{
-    auto const is_still_listed = [this](String const& name) { return is_quarantined(name); };
-    return std::ranges::count_if(quarantined_, is_still_listed) >= 2;
-}
-
-// For a grain that stores nothing, the end of a turn takes the place of a write.
-void RemindersPart::before_commit()
-{
-    if (grain_.type().persist == Persist::never &&
-        (state().take_required_write() || reminders().is_empty())) {
-        reminders().note_stored();
-    }
-}
-
-// Neither the turn before a hook nor the turn after it overlaps with the hook's commit, so that a
-// failed commit is blamed on the right one.
-GrainPart::Step RemindersPart::next_step(bool is_committing)
-{
-    if (!is_committing) {
-        timer_.confirm(reminders());
-    } else if (timer_.is_firing()) {
-        return Step::wait;
-    }
-    startup_.poll(grain_);
-    if (startup_.is_waiting() && grain_.parts.need(PartNeed::early_start)) {
-        startup_.end();
-    }
-    if (!has_hook() || grain_.phase() != Phase::running || grain_.host().is_stopping() ||
-        startup_.is_waiting()) {
-        return Step::proceed;
-    }
-    if (std::optional<Reminder> due = timer_.next_to_fire(reminders()); due && grain_.is_in_use()) {
-        return is_committing ? Step::wait : step_to_fire(*std::move(due));
-    }
-    if (!timer_.is_firing()) {
-        attempt_ = {};
-    }
-    timer_.set_for(reminders());
-    return Step::proceed;
-}
-
-// The quarantine goes by the name, because `on_activate` may set the reminder again.
-GrainPart::Step RemindersPart::step_to_fire(Reminder due)
-{
-    if (std::exchange(attempted_name_, due.name) != due.name) {
-        attempt_ = {};
-    }
-    if (attempt_.is_empty() && is_hook_quarantined()) {
-        timer_.hold(due, quarantined_reminder_pause);
-        return Step::yield;
-    }
-    TurnWork const work{TurnCause::reminder, due.name.view(),
-                        Timestamp::from_milliseconds(due.due)};
-    auto const describe = [&] { return fmt::format("the reminder '{}' of", work.name); };
-    switch (ask_quarantine(grain_, attempt_, work, describe)) {
-    case AttemptVerdict::recording:
-        return Step::wait;
-    case AttemptVerdict::queued:
-        return Step::proceed;
-    case AttemptVerdict::quarantined:
-        attempt_ = {};
-        hold_quarantined(due);
-        return Step::yield;
-    case AttemptVerdict::run:
-    case AttemptVerdict::skip:
-        break;
-    }
-    if (has_yet_to_run(grain_.cell())) { // this step is repeated once the grain is at its receive
-        grain_.cell().messages_left.store(1, std::memory_order_relaxed);
-    } else {
-        // A failed commit could not be blamed on one of two reminders.
-        JANUS_DEBUG_ASSERT(!timer_.is_firing());
-        timer_.begin_firing(std::move(due));
-    }
-    return Step::begin_turn;
-}
-
-Behaviour RemindersPart::begin_turn()
-{
-    JANUS_ASSERT(timer_.is_firing());
-    is_firing_forgotten_ = false;
-    Reminder const& reminder = timer_.firing();
-    if (SimulationObserver* const sim_observer = grain_.runtime().sim_observer()) {
-        sim_observer->reminds(grain_, reminder.due);
-    }
-    add_to_history(grain_.cell(),
-                   [&] { return fmt::format("takes the reminder \"{}\"", reminder.name.view()); });
-    grain_.runtime().get<GrainMetrics>().reminder_delay.observe(milliseconds(now() - reminder.due));
-    return start_turn(grain_, {.cause = TurnCause::reminder,
-                               .code = hook_for(reminder),
-                               .record = [this](TurnResult) { complete(); },
-                               .attempt = &attempt_});
-}
-
-Task<> RemindersPart::hook_for(Reminder const& reminder)
-{
-    // Without its zone the reminder could not be advanced, and the hook would run again and again.
-    if (reminder.rule) {
-        auto const schedule =
-            Schedule::parse(reminder.rule->cron.view(), reminder.rule->zone.view());
-        if (schedule.is_error()) {
-            return fail_to_fire(reminder.name, schedule.error());
-        }
-    }
-    if (attempt_.verdict() == AttemptVerdict::skip) {
-        return {};
-    }
-    Timestamp const scheduled_at =
-        Timestamp::from_milliseconds(reminder.due) - microseconds(reminder.rounding_micros);
-    return state().object->on_reminder(reminder.name, scheduled_at);
-}
-
-// Removes or advances the reminder whose hook has just returned.
-void RemindersPart::complete()
-{
-    JANUS_ASSERT(timer_.is_firing());
-    if (!is_firing_forgotten_ && reminders().complete(timer_.firing(), now())) {
-        state().require_write();
-    }
-    timer_.complete_firing();
-}
-
-std::optional<Duration> RemindersPart::on_end(IncarnationEnd const& end)
-{
-    using State = IncarnationEnd::State;
-    attempt_ = {};
-    if (end.state != State::activation_failed && grain_.type().persist == Persist::never &&
-        !end.reason.is_abnormal()) {
-        reminders().note_stored();
-    }
-    if (field() != nullptr && timer_.stored.is_empty()) {
-        timer_.stored = field()->value.last_stored();
-    }
-    auto const retry = timer_.end_activation(end.state == State::commit_unknown);
-    if (!has_hook() || grain_.host().is_stopping()) {
-        return std::nullopt;
-    }
-    if (retry) {
-        grain_.runtime().log().write(
-            LogLevel::warning,
-            fmt::format("reminder '{}' of {} did not complete and will fire again in {} s",
-                        retry->name.view(), grain_.text(), retry->delay.seconds()));
-    }
-    if (end.state == State::commit_unknown || (!retry && is_due(timer_.stored))) {
-        return min_reminder_time;
-    }
-    return timer_.time_until_first(timer_.stored);
-}
 
 RemindersPart& own_reminders()
 {

@@ -12,6 +12,8 @@
 
 namespace janus::detail {
 
+// -- one list
+
 namespace {
 
 ReminderList const& reminder_list_at(void const* place)
@@ -114,6 +116,8 @@ StateParts::Part ReminderList::as_part() const
     return part;
 }
 
+// -- all reminders of a grain
+
 namespace {
 
 // No field of a grain can have these names.
@@ -138,22 +142,6 @@ std::int64_t current_due_time(Reminder const& reminder)
     return schedule.is_ok() ? schedule->current_instant_of(stored).millis() : reminder.due;
 }
 
-} // namespace
-
-Result<Reminder, DecodeError> next_cron_reminder(String const& name, CronRule const& rule,
-                                                 std::int64_t time)
-{
-    auto const schedule = Schedule::parse(rule.cron.view(), rule.zone.view());
-    if (schedule.is_error()) {
-        return schedule.error();
-    }
-    Occurrence const next = schedule->next_after(Timestamp::from_milliseconds(time));
-    return Reminder{name, next.instant.millis(), 0, rule,
-                    next.local_time.time_since_epoch().count()};
-}
-
-namespace {
-
 // Returns nothing for a reminder that does not recur.
 std::optional<Reminder> next_occurrence(Reminder const& fired, std::int64_t now)
 {
@@ -173,6 +161,18 @@ std::optional<Reminder> next_occurrence(Reminder const& fired, std::int64_t now)
 }
 
 } // namespace
+
+Result<Reminder, DecodeError> next_cron_reminder(String const& name, CronRule const& rule,
+                                                 std::int64_t time)
+{
+    auto const schedule = Schedule::parse(rule.cron.view(), rule.zone.view());
+    if (schedule.is_error()) {
+        return schedule.error();
+    }
+    Occurrence const next = schedule->next_after(Timestamp::from_milliseconds(time));
+    return Reminder{name, next.instant.millis(), 0, rule,
+                    next.local_time.time_since_epoch().count()};
+}
 
 std::int64_t Reminders::earliest() const
 {

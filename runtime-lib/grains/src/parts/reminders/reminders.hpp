@@ -17,6 +17,10 @@
 #include <janus/string.hpp>
 #include <janus/values/decode_error.hpp>
 
+namespace janus {
+class StateReader;
+}
+
 namespace janus::detail {
 
 struct CronRule {
@@ -97,18 +101,11 @@ private:
     Journal journal_;
 };
 
-} // namespace janus::detail
-
-namespace janus {
-
-class StateReader;
-
-namespace detail {
-
 /// Returns the reminder for the rule's first occurrence after `time`. Fails if the rule is invalid.
 Result<Reminder, DecodeError> next_cron_reminder(String const& name, CronRule const& rule,
                                                  std::int64_t time);
 
+/// Holds all reminders of a grain, and remembers which of them the store has.
 class Reminders {
 public:
     bool is_empty() const { return timed_.is_empty() && scheduled_.is_empty(); }
@@ -181,6 +178,4 @@ private:
     std::optional<std::map<String, Named>> stored_of_changed_;
 };
 
-} // namespace detail
-
-} // namespace janus
+} // namespace janus::detail

@@ -14,25 +14,15 @@
 
 namespace janus::detail {
 
-// Edits JSON objects whose members are scalars, and whose names need no escapes. Values stay in
-// their textual form, so that no number is rounded. The functions are pure.
+namespace {
 
+// -- flat JSON objects, whose members are scalars and whose names need no escapes
+
+// The value stays in its textual form, so that no number is rounded.
 struct JsonMember {
     std::string_view name;
-    std::string_view value; ///< The JSON text, with the quotes of a string.
+    std::string_view value; // the JSON text, with the quotes of a string
 };
-
-/// Returns the members of `object`, up to the first one that is malformed.
-std::vector<JsonMember> members_of_json(std::string_view object);
-std::optional<std::string_view> find_json_member(std::string_view object, std::string_view name);
-/// Appends a member to `object`, which must be `{}` or end with a member and `}`.
-void add_json_member(std::string& object, std::string_view name, std::string_view value);
-
-/// Returns the text of a JSON string. It returns nothing if an escape stands for a character
-/// outside ASCII, because neither `json_quoted` nor PostgreSQL writes such an escape.
-std::optional<std::string> unquote_json(std::string_view json);
-
-namespace {
 
 // Removes the next string or other scalar from `rest`, and returns it. The result is empty at the
 // end of the object.
@@ -56,8 +46,7 @@ std::string_view take_json_scalar(std::string_view& rest)
     return scalar;
 }
 
-} // namespace
-
+// Returns the members of `object`, up to the first one that is malformed.
 std::vector<JsonMember> members_of_json(std::string_view object)
 {
     std::vector<JsonMember> members;
@@ -81,6 +70,7 @@ std::optional<std::string_view> find_json_member(std::string_view object, std::s
     return std::nullopt;
 }
 
+// Appends a member to `object`, which must be `{}` or end with a member and `}`.
 void add_json_member(std::string& object, std::string_view name, std::string_view value)
 {
     object.pop_back();
@@ -88,6 +78,8 @@ void add_json_member(std::string& object, std::string_view name, std::string_vie
     object += '}';
 }
 
+// Returns the text of a JSON string. It returns nothing if an escape stands for a character outside
+// ASCII, because neither `json_quoted` nor PostgreSQL writes such an escape.
 std::optional<std::string> unquote_json(std::string_view json)
 {
     constexpr std::string_view letters = "\"\\/bfnrt";
@@ -115,7 +107,7 @@ std::optional<std::string> unquote_json(std::string_view json)
     return text;
 }
 
-namespace {
+// -- columns
 
 std::string_view json_type(ColumnType type)
 {
@@ -214,6 +206,12 @@ ColumnValue shortened_key_part(std::string const& text)
                        checksum_of(text) & 0xFFFF'FFFF);
 }
 
+// Returns the revision since which the column's values have their present meaning.
+std::uint32_t revision_of_column(GrainView const& view, ViewColumn const& column)
+{
+    return column.since == 0 ? view.revision : column.since;
+}
+
 // The parts of a key are stored by position, whatever their names are.
 std::string name_with(GrainView const& view, ViewColumn const& column, std::string_view type)
 {
@@ -239,11 +237,6 @@ std::string merged_object(std::string const& object, std::string const& other)
 }
 
 } // namespace
-
-std::uint32_t revision_of_column(GrainView const& view, ViewColumn const& column)
-{
-    return column.since == 0 ? view.revision : column.since;
-}
 
 std::string json_name(GrainView const& view, ViewColumn const& column)
 {

@@ -31,8 +31,6 @@ inline StoreColumns const& columns_after(StoreWrite const& write)
     return write.erase || write.revision == no_fields_revision ? erased : write.columns;
 }
 
-/// Returns the revision since which the column's values have their present meaning.
-std::uint32_t revision_of_column(GrainView const& view, ViewColumn const& column);
 /// Returns the name of a column in the JSON objects, such as `city:text:1`. It includes the
 /// column's type, revision and stored name, so that a value is never read with another meaning
 /// than it was written with.

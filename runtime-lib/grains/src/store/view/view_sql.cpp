@@ -38,6 +38,12 @@ ColumnValue min_value_of(ColumnType type)
     return std::numeric_limits<std::int64_t>::min();
 }
 
+// Returns eight hexadecimal digits that depend on `text`.
+std::string fingerprint_of(std::string_view text)
+{
+    return fmt::format("{:08x}", checksum_of(text) & 0xFFFF'FFFF);
+}
+
 std::string is_not_hidden()
 {
     return fmt::format("coalesce(indexed_fields <> '{}', true)", hidden_row);
@@ -63,11 +69,6 @@ std::string quote_sql(std::string_view text, char quote)
         quoted.append(byte == quote ? 2 : 1, byte);
     }
     return quoted += quote;
-}
-
-std::string fingerprint_of(std::string_view text)
-{
-    return fmt::format("{:08x}", checksum_of(text) & 0xFFFF'FFFF);
 }
 
 // -- expressions
@@ -331,6 +332,8 @@ std::string ViewSql::view_mark() const
 {
     return name_prefix() + fingerprint_of(std::string(view_.name) + view_definition());
 }
+
+// -- changes of the schema
 
 namespace {
 

@@ -14,9 +14,6 @@
 
 namespace janus::detail {
 
-// What an engine contributes to the SQL of views. The name of an index depends on the text of its
-// definition, so any change to that text makes existing stores rebuild the index.
-
 /// The first and the last microsecond of the years 1 to 9999, which every client of SQL can read.
 inline constexpr std::int64_t min_shown_time = -62'135'596'800'000'000;
 inline constexpr std::int64_t max_shown_time = 253'402'300'799'999'999;
@@ -31,7 +28,9 @@ struct SqlPhrases {
     std::string begin_writing;       ///< Begins a transaction that changes the schema.
 };
 
-/// Spells the SQL in which engines differ. Any thread may use a dialect.
+/// Spells the SQL in which engines differ. The name of an index depends on the text of its
+/// definition, so any change to that text makes existing stores rebuild the index. Any thread may
+/// use a dialect.
 class SqlDialect {
 public:
     /// Returns the member `name` of a JSON object. `arrow` is `->` for JSON or `->>` for a value.
@@ -82,28 +81,6 @@ protected:
     explicit SqlDialect(SqlPhrases own_phrases) : phrases(std::move(own_phrases)) {}
     ~SqlDialect() = default;
 };
-
-// The statements that create, replace and drop the indexes and the SQL view of a grain type.
-
-/// Describes an index or a view that some version of the program has created for a grain type.
-struct SchemaObject {
-    std::string name;
-    bool is_view = false;
-    bool is_usable = false; ///< The index is valid, or the view has the present definition.
-};
-
-/// Returns the statements that turn the `existing` objects into those that `view` needs. With
-/// `only_adds`, they keep the objects of other versions.
-std::vector<std::string> schema_changes(GrainView const& view, SqlDialect const& dialect,
-                                        std::vector<SchemaObject> existing, bool only_adds);
-
-/// Implements `janusc schema sql`. Returns the statements, without semicolons, that create what a
-/// program would create for `view`. Run them one by one, outside a transaction, on a store that has
-/// its tables. They can be repeated, and never drop a view that Janus has not created.
-std::vector<std::string> view_script(GrainView const& view, SqlDialect const& dialect);
-
-/// Returns the message for a view whose name another object of the database has taken.
-std::string describe_name_clash(GrainView const& view);
 
 /// A statement with two parameters, either of which it may leave unused. The first is a JSON object
 /// with the limit and the values to compare, and the second is a key. The text contains no
@@ -172,7 +149,27 @@ private:
 
 /// Encloses `text` in `quote`, which is `'` for a literal and `"` for a name.
 std::string quote_sql(std::string_view text, char quote);
-/// Returns eight hexadecimal digits that depend on `text`.
-std::string fingerprint_of(std::string_view text);
+
+// -- changes of the schema
+
+/// Describes an index or a view that some version of the program has created for a grain type.
+struct SchemaObject {
+    std::string name;
+    bool is_view = false;
+    bool is_usable = false; ///< The index is valid, or the view has the present definition.
+};
+
+/// Returns the statements that turn the `existing` objects into those that `view` needs. With
+/// `only_adds`, they keep the objects of other versions.
+std::vector<std::string> schema_changes(GrainView const& view, SqlDialect const& dialect,
+                                        std::vector<SchemaObject> existing, bool only_adds);
+
+/// Implements `janusc schema sql`. Returns the statements, without semicolons, that create what a
+/// program would create for `view`. Run them one by one, outside a transaction, on a store that has
+/// its tables. They can be repeated, and never drop a view that Janus has not created.
+std::vector<std::string> view_script(GrainView const& view, SqlDialect const& dialect);
+
+/// Returns the message for a view whose name another object of the database has taken.
+std::string describe_name_clash(GrainView const& view);
 
 } // namespace janus::detail

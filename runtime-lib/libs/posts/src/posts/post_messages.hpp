@@ -1,5 +1,7 @@
 #pragma once
-// The requests that the runtime makes for posts, and what both sides need to send them.
+// The requests that the runtime makes for posts, and the tools with which a grain sends them. The
+// requests travel like any `ask` to a grain, but the grain's own code never sees them. Each request
+// and each reply leaves only after the commit of the state that it describes.
 
 #include <algorithm>
 #include <cstdint>
@@ -18,10 +20,6 @@
 #include "task/until.hpp"
 
 namespace janus::detail {
-
-// The requests that the runtime makes for posts. They travel like any `ask` to a grain, but the
-// grain's own code never sees them. Each request and each reply leaves only after the commit of the
-// state that it describes.
 
 struct PostReceipt {
     enum Kind : std::uint8_t {
@@ -121,25 +119,7 @@ struct OutboxQuery {
     }
 };
 
-} // namespace janus::detail
-
-template <> struct janus::type_info<janus::detail::PostDelivery> {
-    static constexpr std::string_view name = "@PostDelivery";
-    static constexpr bool is_for_runtime = true;
-    static WireMessage const wire;
-};
-
-template <> struct janus::type_info<janus::detail::OutboxQuery> {
-    static constexpr std::string_view name = "@OutboxQuery";
-    static constexpr bool is_for_runtime = true;
-    static WireMessage const wire;
-};
-
-namespace janus::detail {
-
-// The request with which an operator repairs a dead letter while its sender may be running. Like
-// the requests in post_messages.hpp, it never reaches the grain's own code.
-
+/// Lets an operator repair a dead letter while its sender may be running.
 struct DeadLetterCommand {
     PostNumber number = {};
     bool retries = false;   ///< Posts the message again. Otherwise the dead letter is only deleted.
@@ -153,21 +133,7 @@ struct DeadLetterCommand {
     }
 };
 
-} // namespace janus::detail
-
-template <> struct janus::reply_field<janus::detail::DeadLetterCommand> {
-    static constexpr auto pointer = &janus::detail::DeadLetterCommand::reply;
-};
-
-template <> struct janus::type_info<janus::detail::DeadLetterCommand> {
-    static constexpr std::string_view name = "@DeadLetterCommand";
-    static constexpr bool is_for_runtime = true;
-    static WireMessage const wire;
-};
-
-namespace janus::detail {
-
-// The clock and the delays that the parts of the post protocol share.
+// -- tools for the sender and the receiver
 
 /// Returns when a post may be tried again after its given number of crashes. The delay doubles from
 /// one second, so the default of ten attempts covers almost nine minutes.
@@ -208,7 +174,6 @@ private:
 // RuntimeAsk is a request that the runtime makes on behalf of a grain, while the grain continues to
 // handle messages. Like any effect of the grain, the request leaves after the next commit. The
 // owner keeps the time, and destroys the request to give it up. Only the grain's turns may use it.
-
 template <class T> class RuntimeAsk {
 public:
     /// `request` must have a field `reply` of the type `Reply<T>`. The reply notifies `listener`,
@@ -251,3 +216,25 @@ private:
 };
 
 } // namespace janus::detail
+
+template <> struct janus::type_info<janus::detail::PostDelivery> {
+    static constexpr std::string_view name = "@PostDelivery";
+    static constexpr bool is_for_runtime = true;
+    static WireMessage const wire;
+};
+
+template <> struct janus::type_info<janus::detail::OutboxQuery> {
+    static constexpr std::string_view name = "@OutboxQuery";
+    static constexpr bool is_for_runtime = true;
+    static WireMessage const wire;
+};
+
+template <> struct janus::reply_field<janus::detail::DeadLetterCommand> {
+    static constexpr auto pointer = &janus::detail::DeadLetterCommand::reply;
+};
+
+template <> struct janus::type_info<janus::detail::DeadLetterCommand> {
+    static constexpr std::string_view name = "@DeadLetterCommand";
+    static constexpr bool is_for_runtime = true;
+    static WireMessage const wire;
+};

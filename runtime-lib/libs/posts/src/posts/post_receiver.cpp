@@ -23,6 +23,8 @@
 
 namespace janus::detail {
 
+// -- handling deliveries
+
 namespace {
 
 // After this time the rest of a delivery is left for the next one, so that the slow posts of one
@@ -340,6 +342,8 @@ void PostReceiver::report_crash()
     deliveries_.front().attempt = {}; // no commit follows
     send_receipt(crash_receipt());
 }
+
+// -- pruning marks
 
 namespace {
 

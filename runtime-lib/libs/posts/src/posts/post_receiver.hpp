@@ -19,7 +19,7 @@ namespace janus::detail {
 
 // CrashedPosts remembers which posts have crashed a grain, until their senders have counted that.
 // It outlives the incarnation, because the first receipt may be lost. It always is if a grain has
-// posted to itself. Only the turns of the grain's cell use it.
+// posted to itself.
 class CrashedPosts {
 public:
     /// Identifies one run of the handler of a sender's post.
@@ -43,7 +43,7 @@ private:
 };
 
 // PostReceiver decides which delivered posts a grain must handle, records them in its marks, and
-// sends the receipts. It works on one delivery at a time. Only the grain's turns use it.
+// sends the receipts. It works on one delivery at a time.
 class PostReceiver {
 public:
     /// All arguments must outlive the receiver.
@@ -130,10 +130,9 @@ private:
     bool is_in_turn_ = false;
 };
 
-// Pruning removes the marks of senders that have fallen silent, so that a grain's row grows with
+// MarkPruning removes the marks of senders that have fallen silent, so that a row grows with
 // the number of its active senders and not with its history. A mark never expires by age, because a
 // copy of a post can arrive arbitrarily late.
-
 class MarkPruning {
 public:
     /// Both arguments must outlive this object.

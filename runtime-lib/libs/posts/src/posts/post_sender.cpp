@@ -24,6 +24,8 @@
 
 namespace janus::detail {
 
+// -- waking sequences
+
 struct SequenceWaker::Event final : ReplyListener, Pooled {
     Event(std::shared_ptr<EventStack> to, GrainId const& about)
         : stack(std::move(to)), receiver(about)
@@ -127,6 +129,8 @@ void SequenceWaker::stop_timer()
     JANUS_ASSERT(alarms_.empty());
     timer_.reset();
 }
+
+// -- the posts for one receiver
 
 namespace {
 
@@ -353,6 +357,8 @@ Duration PostSequence::next_backoff(String const& reason, Duration max_backoff)
     return backoff_.next(runtime.random());
 }
 
+// -- the outbox
+
 namespace {
 
 // A handled post may stay in the outbox, because delivering it again is harmless. It is removed by
@@ -527,6 +533,8 @@ OutboxReport PostSender::report_for(OutboxQuery const& query)
     }
     return report;
 }
+
+// -- returned posts
 
 DeadPostEvent describe_dead_post(GrainHost const& host, StoreKey const& sender, PostNumber number,
                                  StoredPost const& post)

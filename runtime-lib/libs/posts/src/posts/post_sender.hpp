@@ -27,9 +27,11 @@
 
 namespace janus::detail {
 
+struct DeadPostEvent;
+
 // SequenceWaker wakes a sender, and tells it which of its PostSequences can continue. The cost of a
 // receipt therefore does not depend on the number of receivers. A sequence is identified by its
-// receiver. Only the sender's turns call the methods.
+// receiver.
 class SequenceWaker {
 public:
     /// Makes a sequence ready after some time, unless the alarm is destroyed before.
@@ -89,8 +91,7 @@ struct DeliveryProgress {
 };
 
 // PostSequence delivers the pending posts of one grain to one receiver, in order. It has one
-// delivery in flight at a time, which begins with the oldest post that is not acknowledged. Only
-// the sender's turns use it.
+// delivery in flight at a time, which begins with the oldest post that is not acknowledged.
 class PostSequence {
 public:
     /// The objects of the sender, which must outlive the sequence.
@@ -144,7 +145,7 @@ private:
 };
 
 // PostSender empties a grain's outbox. It runs one PostSequence for each receiver, and removes the
-// posts that have been handled. Only the grain's turns use it.
+// posts that have been handled.
 class PostSender {
 public:
     /// Both arguments must outlive the sender.
@@ -200,15 +201,13 @@ private:
     Duration cleaning_at_; // when `cleaning_` ends
 };
 
-struct DeadPostEvent;
-
 /// Describes a dead letter for the dashboard. Any thread may call it.
 DeadPostEvent describe_dead_post(GrainHost const& host, StoreKey const& sender, PostNumber number,
                                  StoredPost const& post);
 
 // ReturnedPosts passes the posts that a receiver has returned to the sender's `on_returned`. A post
 // stays in the outbox until the commit of that hook. It becomes a dead letter if there is no such
-// hook, or if the hook keeps crashing. Only the grain's turns use it.
+// hook, or if the hook keeps crashing.
 class ReturnedPosts {
 public:
     /// Both arguments must outlive this object.

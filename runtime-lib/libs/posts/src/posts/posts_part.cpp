@@ -50,8 +50,6 @@ constexpr std::int64_t reserve_factor = 16;
 constexpr std::int64_t max_pending_posts = 1'000'000;
 constexpr std::size_t max_pending_post_bytes = std::size_t{256} << 20;
 
-} // namespace
-
 // OutboxBackpressure keeps new work away from a grain whose outbox is full. It holds or refuses
 // only the kinds of messages whose handlers have been seen to post.
 //
@@ -90,7 +88,7 @@ public:
         }
     }
 
-    /// These two implement the methods of `GrainPart`.
+    /// This method and the next implement those of `GrainPart`.
     bool refuses(Envelope& message, ReplySlot const& request) const
     {
         return state_.is_full(grain_.type()) && may_post(message) && !has_reserve_for(request);
@@ -220,8 +218,6 @@ private:
     std::unique_ptr<Congestion> congestion_;
 };
 
-namespace {
-
 // This keeps a grain that crashes right after its activation from using a whole core.
 constexpr Duration recovery_delay_after_crash = milliseconds(50);
 // Every sender repeats a failed delivery within a minute, and so within this time.
@@ -252,7 +248,29 @@ public:
 
     explicit PostsPart(GrainActivation& grain) : grain_(grain) {}
 
-    PostNumber add(StoredPost post);
+    PostNumber add(StoredPost post)
+    {
+        GrainType const& type = grain_.type();
+        if (!type.posts || type.persist != Persist::turn) {
+            panic("P004", fmt::format("{} cannot post; its type needs `Persist::turn` and `posts = "
+                                      "true` in its `actor_traits`",
+                                      grain_.text()));
+        }
+        if (post.receiver.type.is_empty()) {
+            panic("P004", "this `GrainRef` refers to no grain; assign a grain to it before `post`");
+        }
+        // A receiver may still have a mark from before this grain's row was deleted.
+        Timestamp const former_life = grain_.runtime().get<PurgePeriod>().deleted_logical_time();
+        protocol().state.raise_clock(lowest_number_at(former_life));
+        protocol().state.add(std::move(post), wall_time(grain_));
+        active_->startup.end(); // a new post must not overtake the stored ones
+        active_->sender.on_post();
+        active_->backpressure.on_post();
+        // The post may have its cause in the fields, so the row must have them from now on.
+        grain_.incarnation().state().unstored_fields.reset();
+        return active_->state.stored().clock;
+    }
+
     Option<String> id_of_turn() const
     {
         return is_in_post() ? Option<String>(active_->receiver.id_of_turn()) : none;
@@ -273,10 +291,97 @@ public:
             active_->sender.clean_up();
         }
     }
-    std::optional<Duration> on_end(IncarnationEnd const& end) override;
 
-    void before_commit() override;
-    Step next_step(bool is_committing) override;
+    std::optional<Duration> on_end(IncarnationEnd const& end) override
+    {
+        if (active_ && is_unstorable(end.error)) {
+            blame_unstorable_state();
+        } else if (is_in_post() && counts_as_crash(end)) {
+            active_->receiver.report_crash();
+        }
+        // A crash leaves the row of an emptied outbox due, and a store in memory may have no scan.
+        auto const* const field = grain_.incarnation().state().hidden.find<PostState>();
+        bool const stays_due = end.reason.is_abnormal() && grain_.route() == nullptr &&
+                               grain_.type().persist == Persist::turn && field != nullptr &&
+                               field->stored().recover_at != 0;
+        bool const is_needed_again = has_pending_posts() || stays_due;
+        active_.reset();
+        if (!is_needed_again) {
+            return std::nullopt;
+        }
+        return end.reason.is_abnormal() ? recovery_delay_after_crash : Duration();
+    }
+
+    void before_commit() override
+    {
+        if (grain_.phase() != Phase::running || !(active_ || is_pruning_requested())) {
+            return;
+        }
+        PostProtocol& posts = protocol();
+        posts.startup.poll(grain_);
+        // A grain whose outbox is full takes no call.
+        if (posts.startup.is_waiting() &&
+            (grain_.parts.need(PartNeed::early_start) || posts.state.is_full(grain_.type()))) {
+            posts.startup.end();
+        }
+        // The deliveries of a node that is ending wait in the store for the next start.
+        bool const sends =
+            may_send() && !grain_.host().is_stopping() && !posts.startup.is_waiting();
+        if (sends) {
+            EarlyEffects const planted(grain_.runtime(), bugs::delivers_post_early);
+            if (auto* const caller = grain_.parts.find<DurableCaller>();
+                caller && caller->has_ended()) {
+                posts.sender.expect_no_post();
+            }
+            posts.sender.poll();
+            if (posts.sender.only_awaits_cleaning() &&
+                grain_.incarnation().state().has_changed(Moment::mid_turn)) {
+                posts.sender.clean_up(); // the row is about to be written anyway
+            }
+            // A post that has been chosen was checked against the marks as they are now.
+            if (!posts.receiver.has_turn()) {
+                posts.pruning.poll();
+            }
+        }
+        if (!grain_.incarnation().scheduler().is_between_handlers()) {
+            return;
+        }
+        has_message(grain_.cell()); // passes the requests at the front of the mailbox to `accept`
+        for (OutboxQuery& query : std::exchange(posts.queries, {})) {
+            if (grain_.type().persist == Persist::turn) {
+                EarlyEffects const planted(grain_.runtime(), bugs::reports_outbox_early);
+                query.reply.send(posts.sender.report_for(query));
+            }
+        }
+        for (DeadLetterCommand& command : std::exchange(posts.repairs, {})) {
+            repair_dead_letter(command);
+        }
+        for (PostNumber const number : posts.sender.take_returned()) {
+            if (!try_end_call(number)) {
+                posts.returned.add(number);
+            }
+        }
+        if (grain_.is_in_use() || !posts.returned.needs_hook()) {
+            posts.returned.prepare_turn();
+        }
+        posts.receiver.prepare_turn();
+        if (sends && !posts.receiver.needs_present_floor()) {
+            posts.pruning.prune_with_write();
+        }
+        if (sends && grain_.type().persist != Persist::turn && posts.state.is_changed()) {
+            committer().request_save();
+        }
+    }
+
+    // After the store has rejected a write, each post gets a write of its own for a while, so that
+    // the next rejection can be blamed on the right one.
+    Step next_step(bool is_committing) override
+    {
+        bool const waits = isolates_posts_until_ && is_committing && active_ &&
+                           active_->receiver.has_turn() && grain_.now() < *isolates_posts_until_;
+        return waits ? Step::wait : Step::proceed;
+    }
+
     void add_to_commit(Commit& commit) override
     {
         if (active_) {
@@ -284,15 +389,59 @@ public:
             active_->receiver.note_encoded(is_alone ? commit.row->write_id : 0);
         }
     }
-    bool needs(PartNeed what) const override;
-    Behaviour begin_turn() override;
+
+    bool needs(PartNeed what) const override
+    {
+        if (!active_) {
+            return what == PartNeed::cell && !crashed_.is_empty();
+        }
+        PostProtocol const& posts = *active_;
+        switch (what) {
+        case PartNeed::turn:
+            return posts.returned.has_turn() || posts.receiver.has_turn();
+        case PartNeed::to_reply:
+            return !posts.queries.empty() || !posts.repairs.empty() || !posts.receiver.is_idle();
+        case PartNeed::to_stay_active:
+            return has_pending_posts() || posts.receiver.has_parked();
+        case PartNeed::hooks:
+            return posts.returned.needs_hook();
+        case PartNeed::cell:
+            // `recover_at` is 0 only once the outbox is empty and has been cleaned.
+            return !crashed_.is_empty() || needs(PartNeed::to_reply) ||
+                   posts.receiver.has_parked() || posts.state.stored().recover_at != 0 ||
+                   posts.state.is_changed() || needs_pruning(posts.state);
+        default:
+            return false;
+        }
+    }
+
+    Behaviour begin_turn() override
+    {
+        Grain& object = *grain_.incarnation().state().object;
+        return start_turn(grain_, active_->returned.has_turn() ? active_->returned.take_turn(object)
+                                                               : active_->receiver.take_turn());
+    }
+
     void on_message_end() override
     {
         if (active_) {
             active_->backpressure.on_message_end();
         }
     }
-    bool accept(Envelope& request, bool) override;
+
+    bool accept(Envelope& request, bool) override
+    {
+        if (request.operations == &payload_operations<PostDelivery>) {
+            protocol().receiver.accept(std::move(*static_cast<PostDelivery*>(request.payload())));
+        } else if (request.operations == &payload_operations<DeadLetterCommand>) {
+            protocol().repairs.push_back(
+                std::move(*static_cast<DeadLetterCommand*>(request.payload())));
+        } else {
+            protocol().queries.push_back(std::move(*static_cast<OutboxQuery*>(request.payload())));
+        }
+        return true;
+    }
+
     bool hold_messages() override { return active_ && active_->backpressure.hold_messages(); }
     bool refuses(Envelope& message, ReplySlot const& request) const override
     {
@@ -300,7 +449,15 @@ public:
     }
 
 private:
-    PostProtocol& protocol();
+    PostProtocol& protocol()
+    {
+        if (!active_) {
+            active_ = std::make_unique<PostProtocol>(
+                grain_, grain_.incarnation().state().ensure_field<PostState>(), crashed_);
+        }
+        return *active_;
+    }
+
     Committer& committer() const { return grain_.incarnation().committer(); }
     bool has_pending_posts() const { return active_ && active_->state.has_pending_work(); }
     bool is_in_post() const { return active_ && active_->receiver.is_in_turn(); }
@@ -310,242 +467,72 @@ private:
         auto const* const field = grain_.incarnation().state().hidden.find<PostState>();
         return field != nullptr && field->is_pruning_requested;
     }
-    bool may_send() const;
-    bool counts_as_crash(IncarnationEnd const& end) const;
-    void blame_unstorable_state();
-    bool try_end_call(PostNumber number);
-    void repair_dead_letter(DeadLetterCommand& command);
+
+    // A grain with another mode has its outbox from another version. Each change of the outbox is
+    // then saved at once.
+    bool may_send() const
+    {
+        return grain_.type().persist == Persist::turn ||
+               (active_->state.stored().recover_at != 0 &&
+                grain_.incarnation().scheduler().is_between_handlers());
+    }
+
+    // A handler can also end its grain with `kill()`, `stop()` or a link, and would do so again.
+    // The post is not to blame if the store is away, or if the node ends or gives the grain away.
+    bool counts_as_crash(IncarnationEnd const& end) const
+    {
+        auto const* const failure = get_if<ExitReason::error>(&end.reason.value);
+        if (failure != nullptr && failure->item0.view() == repeated_turn_failed) {
+            return true;
+        }
+        return which(end.error) == AskError::Case::ActorCrashed && !grain_.host().is_stopping() &&
+               get_if<ExitReason::migrated>(&end.reason.value) == nullptr;
+    }
+
+    void blame_unstorable_state()
+    {
+        auto const& commits = committer().queue();
+        if (commits && commits->state() == CommitQueue::State::failed) {
+            isolates_posts_until_ = grain_.now() + post_isolation_time;
+            active_->receiver.blame_write(commits->failure().write_id);
+        } else {
+            active_->receiver.blame_encoding();
+        }
+    }
+
+    // Returns true if the workflow has taken the outcome of a durable call, which then leaves the
+    // outbox.
+    bool try_end_call(PostNumber number)
+    {
+        StoredPost const& post = active_->state.stored().outbox.at(number);
+        auto* const caller = grain_.parts.find<DurableCaller>();
+        if (post.kind != PostKind::call || !caller ||
+            !caller->accept_reply(number, *post.outcome)) {
+            return false;
+        }
+        active_->state.remove(number);
+        active_->sender.clean_up();
+        return true;
+    }
+
+    // The reply and the delivery leave after the commit.
+    void repair_dead_letter(DeadLetterCommand& command)
+    {
+        Option<StoredPost> const post = active_->state.take_dead_letter(command.number);
+        if (post.is_some() && command.retries) {
+            active_->state.add_again(*post, wall_time(grain_));
+            if (grain_.type().persist == Persist::turn && !grain_.host().is_stopping()) {
+                active_->sender.poll();
+            }
+        }
+        command.reply.send(post.is_some());
+    }
 
     GrainActivation& grain_;
     CrashedPosts crashed_;
     std::optional<Duration> isolates_posts_until_; // a time of `GrainContext::now`
     std::unique_ptr<PostProtocol> active_;         // null until the incarnation first needs it
 };
-
-PostProtocol& PostsPart::protocol()
-{
-    if (!active_) {
-        active_ = std::make_unique<PostProtocol>(
-            grain_, grain_.incarnation().state().ensure_field<PostState>(), crashed_);
-    }
-    return *active_;
-}
-
-PostNumber PostsPart::add(StoredPost post)
-{
-    GrainType const& type = grain_.type();
-    if (!type.posts || type.persist != Persist::turn) {
-        panic("P004", fmt::format("{} cannot post; its type needs `Persist::turn` and `posts = "
-                                  "true` in its `actor_traits`",
-                                  grain_.text()));
-    }
-    if (post.receiver.type.is_empty()) {
-        panic("P004", "this `GrainRef` refers to no grain; assign a grain to it before `post`");
-    }
-    // A receiver may still have a mark from before this grain's row was deleted.
-    Timestamp const former_life = grain_.runtime().get<PurgePeriod>().deleted_logical_time();
-    protocol().state.raise_clock(lowest_number_at(former_life));
-    protocol().state.add(std::move(post), wall_time(grain_));
-    active_->startup.end(); // a new post must not overtake the stored ones
-    active_->sender.on_post();
-    active_->backpressure.on_post();
-    // The post may have its cause in the fields, so the row must have them from now on.
-    grain_.incarnation().state().unstored_fields.reset();
-    return active_->state.stored().clock;
-}
-
-bool PostsPart::accept(Envelope& request, bool)
-{
-    if (request.operations == &payload_operations<PostDelivery>) {
-        protocol().receiver.accept(std::move(*static_cast<PostDelivery*>(request.payload())));
-    } else if (request.operations == &payload_operations<DeadLetterCommand>) {
-        protocol().repairs.push_back(
-            std::move(*static_cast<DeadLetterCommand*>(request.payload())));
-    } else {
-        protocol().queries.push_back(std::move(*static_cast<OutboxQuery*>(request.payload())));
-    }
-    return true;
-}
-
-// A grain with another mode has its outbox from another version. Each change of the outbox is then
-// saved at once.
-bool PostsPart::may_send() const
-{
-    return grain_.type().persist == Persist::turn ||
-           (active_->state.stored().recover_at != 0 &&
-            grain_.incarnation().scheduler().is_between_handlers());
-}
-
-void PostsPart::before_commit()
-{
-    if (grain_.phase() != Phase::running || !(active_ || is_pruning_requested())) {
-        return;
-    }
-    PostProtocol& posts = protocol();
-    posts.startup.poll(grain_);
-    // A grain whose outbox is full takes no call.
-    if (posts.startup.is_waiting() &&
-        (grain_.parts.need(PartNeed::early_start) || posts.state.is_full(grain_.type()))) {
-        posts.startup.end();
-    }
-    // The deliveries of a node that is ending wait in the store for the next start.
-    bool const sends = may_send() && !grain_.host().is_stopping() && !posts.startup.is_waiting();
-    if (sends) {
-        EarlyEffects const planted(grain_.runtime(), bugs::delivers_post_early);
-        if (auto* const caller = grain_.parts.find<DurableCaller>();
-            caller && caller->has_ended()) {
-            posts.sender.expect_no_post();
-        }
-        posts.sender.poll();
-        if (posts.sender.only_awaits_cleaning() &&
-            grain_.incarnation().state().has_changed(Moment::mid_turn)) {
-            posts.sender.clean_up(); // the row is about to be written anyway
-        }
-        // A post that has been chosen was checked against the marks as they are now.
-        if (!posts.receiver.has_turn()) {
-            posts.pruning.poll();
-        }
-    }
-    if (!grain_.incarnation().scheduler().is_between_handlers()) {
-        return;
-    }
-    has_message(grain_.cell()); // passes the requests at the front of the mailbox to `accept`
-    for (OutboxQuery& query : std::exchange(posts.queries, {})) {
-        if (grain_.type().persist == Persist::turn) {
-            EarlyEffects const planted(grain_.runtime(), bugs::reports_outbox_early);
-            query.reply.send(posts.sender.report_for(query));
-        }
-    }
-    for (DeadLetterCommand& command : std::exchange(posts.repairs, {})) {
-        repair_dead_letter(command);
-    }
-    for (PostNumber const number : posts.sender.take_returned()) {
-        if (!try_end_call(number)) {
-            posts.returned.add(number);
-        }
-    }
-    if (grain_.is_in_use() || !posts.returned.needs_hook()) {
-        posts.returned.prepare_turn();
-    }
-    posts.receiver.prepare_turn();
-    if (sends && !posts.receiver.needs_present_floor()) {
-        posts.pruning.prune_with_write();
-    }
-    if (sends && grain_.type().persist != Persist::turn && posts.state.is_changed()) {
-        committer().request_save();
-    }
-}
-
-// Returns true if the workflow has taken the outcome of a durable call, which then leaves the
-// outbox.
-bool PostsPart::try_end_call(PostNumber number)
-{
-    StoredPost const& post = active_->state.stored().outbox.at(number);
-    auto* const caller = grain_.parts.find<DurableCaller>();
-    if (post.kind != PostKind::call || !caller || !caller->accept_reply(number, *post.outcome)) {
-        return false;
-    }
-    active_->state.remove(number);
-    active_->sender.clean_up();
-    return true;
-}
-
-// The reply and the delivery leave after the commit.
-void PostsPart::repair_dead_letter(DeadLetterCommand& command)
-{
-    Option<StoredPost> const post = active_->state.take_dead_letter(command.number);
-    if (post.is_some() && command.retries) {
-        active_->state.add_again(*post, wall_time(grain_));
-        if (grain_.type().persist == Persist::turn && !grain_.host().is_stopping()) {
-            active_->sender.poll();
-        }
-    }
-    command.reply.send(post.is_some());
-}
-
-// After the store has rejected a write, each post gets a write of its own for a while, so that the
-// next rejection can be blamed on the right one.
-GrainPart::Step PostsPart::next_step(bool is_committing)
-{
-    bool const waits = isolates_posts_until_ && is_committing && active_ &&
-                       active_->receiver.has_turn() && grain_.now() < *isolates_posts_until_;
-    return waits ? Step::wait : Step::proceed;
-}
-
-Behaviour PostsPart::begin_turn()
-{
-    Grain& object = *grain_.incarnation().state().object;
-    return start_turn(grain_, active_->returned.has_turn() ? active_->returned.take_turn(object)
-                                                           : active_->receiver.take_turn());
-}
-
-bool PostsPart::needs(PartNeed what) const
-{
-    if (!active_) {
-        return what == PartNeed::cell && !crashed_.is_empty();
-    }
-    PostProtocol const& posts = *active_;
-    switch (what) {
-    case PartNeed::turn:
-        return posts.returned.has_turn() || posts.receiver.has_turn();
-    case PartNeed::to_reply:
-        return !posts.queries.empty() || !posts.repairs.empty() || !posts.receiver.is_idle();
-    case PartNeed::to_stay_active:
-        return has_pending_posts() || posts.receiver.has_parked();
-    case PartNeed::hooks:
-        return posts.returned.needs_hook();
-    case PartNeed::cell:
-        // `recover_at` is 0 only once the outbox is empty and has been cleaned.
-        return !crashed_.is_empty() || needs(PartNeed::to_reply) || posts.receiver.has_parked() ||
-               posts.state.stored().recover_at != 0 || posts.state.is_changed() ||
-               needs_pruning(posts.state);
-    default:
-        return false;
-    }
-}
-
-// A handler can also end its grain with `kill()`, `stop()` or a link, and would do so again. The
-// post is not to blame if the store is away, or if the node ends or gives the grain away.
-bool PostsPart::counts_as_crash(IncarnationEnd const& end) const
-{
-    auto const* const failure = get_if<ExitReason::error>(&end.reason.value);
-    if (failure != nullptr && failure->item0.view() == repeated_turn_failed) {
-        return true;
-    }
-    return which(end.error) == AskError::Case::ActorCrashed && !grain_.host().is_stopping() &&
-           get_if<ExitReason::migrated>(&end.reason.value) == nullptr;
-}
-
-void PostsPart::blame_unstorable_state()
-{
-    auto const& commits = committer().queue();
-    if (commits && commits->state() == CommitQueue::State::failed) {
-        isolates_posts_until_ = grain_.now() + post_isolation_time;
-        active_->receiver.blame_write(commits->failure().write_id);
-    } else {
-        active_->receiver.blame_encoding();
-    }
-}
-
-std::optional<Duration> PostsPart::on_end(IncarnationEnd const& end)
-{
-    if (active_ && is_unstorable(end.error)) {
-        blame_unstorable_state();
-    } else if (is_in_post() && counts_as_crash(end)) {
-        active_->receiver.report_crash();
-    }
-    // A crash leaves the row of an emptied outbox due, and a store in memory may have no scan.
-    auto const* const field = grain_.incarnation().state().hidden.find<PostState>();
-    bool const stays_due = end.reason.is_abnormal() && grain_.route() == nullptr &&
-                           grain_.type().persist == Persist::turn && field != nullptr &&
-                           field->stored().recover_at != 0;
-    bool const is_needed_again = has_pending_posts() || stays_due;
-    active_.reset();
-    if (!is_needed_again) {
-        return std::nullopt;
-    }
-    return end.reason.is_abnormal() ? recovery_delay_after_crash : Duration();
-}
 
 class PostsKind final : public PartKind {
 public:
@@ -627,3 +614,12 @@ janus::Option<janus::String> janus::post_id()
     auto const* const posts = detail::own_activation().parts.find<detail::PostsPart>();
     return posts != nullptr ? posts->id_of_turn() : none;
 }
+
+janus::WireMessage const janus::type_info<janus::detail::PostDelivery>::wire =
+    janus::wire_message<janus::detail::PostDelivery>();
+
+janus::WireMessage const janus::type_info<janus::detail::OutboxQuery>::wire =
+    janus::wire_message<janus::detail::OutboxQuery>();
+
+janus::WireMessage const janus::type_info<janus::detail::DeadLetterCommand>::wire =
+    janus::wire_message<janus::detail::DeadLetterCommand>();

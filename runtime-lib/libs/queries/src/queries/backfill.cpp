@@ -23,6 +23,8 @@
 
 namespace janus::detail {
 
+// -- computing the columns of stored rows, without activating their grains
+
 namespace {
 
 // A node that begins to stop wakes no actor that waits for the quarantine.
@@ -151,6 +153,8 @@ Task<std::vector<std::optional<StoreColumns>>> compute_columns(GrainHost& host,
         co_await waiting;
     }
 }
+
+// -- the passes
 
 namespace {
 
@@ -344,7 +348,7 @@ private:
         }
         auto filling = call_view(store, {view_, std::move(fill)});
         ViewResult const filled = co_await filling;
-        co_return has_all&& filled.status == StoreStatus::done;
+        co_return filled.status == StoreStatus::done&& has_all;
     }
 
     GrainHost& host_;

@@ -14,7 +14,7 @@
 
 namespace janus::detail {
 
-// Computes the columns of stored rows from their states, without activating the grains.
+class GrainHost;
 
 /// Yields the result of `StoreViews::use_view`.
 Task<ViewResult> call_view(Store& store, ViewRequest request);
@@ -35,8 +35,6 @@ struct RowToCompute {
 Task<std::vector<std::optional<StoreColumns>>> compute_columns(GrainHost& host,
                                                                GrainType const& type,
                                                                std::vector<RowToCompute> rows);
-
-class GrainHost;
 
 /// Starts the backfill of the grain types that expose fields. It works on a type while this node
 /// scans the type's reminders, and ends when the node stops its grains. Call it once, from any

@@ -124,6 +124,8 @@ bool from_column(ColumnValue const& value, void* field, WireType const& type)
     }
 }
 
+// -- the part that adds the columns to a commit
+
 namespace {
 
 class ColumnEncoders {
@@ -179,7 +181,7 @@ public:
 } // namespace
 
 // The code of every grain type with exposed fields calls ColumnWriter, which makes the linker add
-// this file to exactly the programs that need the part.
+// this file to the programs that need the part.
 JANUS_COMPONENT(queries)
 {
     static constexpr ColumnsKind kind{};

@@ -1,5 +1,6 @@
 #pragma once
-// Converts between the fields of a grain and the values of its columns. Any thread may use it.
+// Converts between the fields of a grain and the values of its columns, and adds those values to
+// each commit. Any thread may call these functions.
 
 #include <janus/detail/store/column_value.hpp>
 #include <janus/detail/wire/wire_type.hpp>

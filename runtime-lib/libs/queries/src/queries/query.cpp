@@ -305,7 +305,7 @@ Task<Result<std::vector<ViewRow>, Error>> query_rows(GrainType const& type, std:
     }
 }
 
-// Converts the arguments and the rows of `grain_query`, through their WireTypes.
+// -- converting the arguments and the rows of `grain_query`, through their WireTypes
 
 struct PreparedQuery {
     GrainType const& type;

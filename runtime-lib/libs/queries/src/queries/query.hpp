@@ -6,8 +6,6 @@
 
 namespace janus::detail {
 
-// Runs a query without the types of the key and the fields.
-
 /// A row of a query's result, with its encoded key.
 struct ViewRow {
     std::string key;
@@ -15,7 +13,7 @@ struct ViewRow {
     bool is_complete = true; ///< If it is false, some nulls stand for values that are unknown.
 };
 
-/// Fails as `grain_query` does.
+/// Runs a query without the types of the key and the fields. Fails as `grain_query` does.
 Task<Result<std::vector<ViewRow>, Error>> query_rows(GrainType const& type, std::size_t column,
                                                      Query<ColumnValue, ViewRow> query);
 

@@ -20,6 +20,8 @@
 
 namespace janus::detail {
 
+// -- the gate
+
 namespace {
 
 // While no effect of a type ends, its bound grows by this fraction in each interval. Effects with
@@ -201,6 +203,8 @@ std::size_t EffectGate::waiting_count(GrainType const& type)
     auto const found = lanes_.find(&type);
     return found != lanes_.end() ? found->second.waiting.size() : 0;
 }
+
+// -- attempts
 
 // What the grain shares with its commit and with the cell of the effect.
 struct EffectProgress final : Cancellable {

@@ -13,6 +13,8 @@
 
 namespace janus::detail {
 
+// -- the scope
+
 namespace {
 
 bool is_among(StoredNames names, std::string_view name)
@@ -245,6 +247,8 @@ CodeHashes StoredScope::hashes_at(WorkflowStep const& step) const
     }
     return hashes;
 }
+
+// -- the segment
 
 Segment::Segment(GrainActivation& grain, WorkflowInstance& workflow,
                  std::function<void()> assign_input)

@@ -14,7 +14,7 @@ namespace janus::detail {
 // StoredScope keeps track of the variables and deferred blocks that an instance has, while one
 // segment takes it from a step to the next. Generated code does not report its declarations. They
 // follow from the tables of the two steps, because each variable that the second step needs is
-// either needed by the first or declared in between. Only the grain's turns use it.
+// either needed by the first or declared in between.
 class StoredScope {
 public:
     StoredScope(GrainActivation& grain, WorkflowInstance& workflow);

@@ -159,6 +159,8 @@ void WorkflowField::erase()
     ++resets;
 }
 
+// -- fitting the frame to this version
+
 namespace {
 
 std::string_view content_of_field(std::string_view record, std::uint32_t tag)
@@ -294,6 +296,8 @@ std::optional<StoreRow> fit_frame(StoreRow const& row, StateTypes const& types,
     return FrameFitter(types, receiver, *std::move(stored))
         .run(row, std::move(workflow).unwrap_or(StoredWorkflow()));
 }
+
+// -- JSON for the tools
 
 namespace {
 

@@ -20,8 +20,7 @@
 
 namespace janus::detail {
 
-// Decides whether an instance that continues in another version of its workflow still makes a whole
-// run of one version. The runtime and `janusc schema diff` both use it. Pure; any thread.
+// -- proofs of upgrades
 
 /// The hashes of the code around a step, as they apply to one instance.
 struct CodeHashes {
@@ -66,7 +65,9 @@ enum class Proof : std::uint8_t {
     as_running ///< All that it has done, it would also have done in the running version.
 };
 
-/// `restarts` says whether the running version evaluates the arguments of the step again.
+/// Decides whether an instance that continues in another version of its workflow still makes a
+/// whole run of one version. `janusc schema diff` uses the function too. `restarts` says whether
+/// the running version evaluates the arguments of the step again.
 inline Proof prove_continuation(CodeHashes const& stored, CodeHashes const& running, bool restarts)
 {
     bool const is_same_code = stored.whole == running.whole;
@@ -79,6 +80,8 @@ inline Proof prove_continuation(CodeHashes const& stored, CodeHashes const& runn
                ? Proof::as_stored
                : Proof::none;
 }
+
+// -- the hidden field
 
 enum class StepPhase : std::uint8_t {
     waiting,   ///< For a time, a condition, a child or the next attempt. `Cancel` ends the wait.
@@ -329,7 +332,7 @@ private:
     bool is_changed_ = false;
 };
 
-// The posts with which a parent waits for another workflow; see docs/internals/workflow-runtime.md.
+// -- the posts with which a parent waits for another workflow
 
 inline constexpr std::string_view join_protocol = "@Workflow";
 
@@ -361,10 +364,12 @@ struct JoinNotice {
     }
 };
 
-// Fits the variables in the row of a workflow to the program, before that row is decoded. Releases
-// add, remove and retype variables as a matter of course, so each variable is judged by itself, and
-// none can make a row unreadable. Pure; any thread.
+// -- reading a row; any thread may call these functions
 
+/// Fits the variables in the row of a workflow to the program, before that row is decoded. Releases
+/// add, remove and retype variables as a matter of course, so each variable is judged by itself,
+/// and none can make a row unreadable.
+///
 /// Returns a copy of the folded row, whose frame has exactly the program's variables. Each variable
 /// that has a value is either in that frame or in `StoredWorkflow::foreign`. Returns nothing if the
 /// row needs no change, or is damaged. Without `receiver.decode`, variables are judged by their
@@ -372,11 +377,10 @@ struct JoinNotice {
 std::optional<StoreRow> fit_frame(StoreRow const& row, StateTypes const& types,
                                   RowReceiver const& receiver);
 
-// Describes a workflow for the dashboard and for `janusc state`. Any thread may call it.
-
-/// Returns the progress of the workflow in an encoded state, or null if it has none. The result
-/// holds no values of the program. `fields` is the JSON of that state, which has the type `type`.
-/// It loses the hidden field, and the variables that have no value at the present step.
+/// Returns the progress of the workflow in an encoded state, for the dashboard and `janusc state`,
+/// or null if the state has none. The result holds no values of the program. `fields` is the JSON
+/// of that state, which has the type `type`. It loses the hidden field, and the variables that have
+/// no value at the present step.
 schema::json::value extract_workflow_json(std::string_view bytes, schema::Type type,
                                           schema::json::object& fields);
 
