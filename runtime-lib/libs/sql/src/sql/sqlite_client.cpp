@@ -15,7 +15,6 @@
 #include "seams/lock.hpp"
 #include "seams/threads.hpp"
 #include "sql/connection.hpp"
-#include "sql/sqlite_constraints.hpp"
 #include "sql/sqlite_values.hpp"
 #include "sql/values.hpp"
 #include "sqlite/store_file.hpp"

@@ -1,8 +1,8 @@
 #include "node/component.hpp"
 #include "postgresql/connection/pipeline.hpp"
+#include "postgresql/inspection.hpp"
 #include "postgresql/postgresql_store.hpp"
 #include "postgresql/postgresql_views.hpp"
-#include "postgresql/row_export.hpp"
 #include "store/store_engine.hpp"
 
 namespace janus::detail {

@@ -5,8 +5,8 @@
 #include <fmt/format.h>
 
 #include "postgresql/citus/citus_schema.hpp"
+#include "postgresql/inspection.hpp"
 #include "postgresql/schema.hpp"
-#include "postgresql/server_problems.hpp"
 #include "store/hashes.hpp"
 
 namespace janus::detail {

@@ -1,5 +1,6 @@
 #pragma once
-// Finds what is wrong with one PostgreSQL server, for `janusc cluster doctor`.
+// Examines a PostgreSQL store for the tools: it exports the rows, and finds damage and the problems
+// of a server. It does not open the store as a `Store`, which may create tables and rows.
 
 #include <memory>
 #include <string>
@@ -8,8 +9,18 @@
 #include <janus/store.hpp>
 
 #include "postgresql/connection/session.hpp"
+#include "store/store_engine.hpp"
 
 namespace janus::detail {
+
+// Reads a whole store without opening it as a `Store`, which may create tables and rows.
+
+/// Implements `StoreEngine::export_rows`.
+void export_postgresql_rows(std::string const& address, RowVisitor const& visit);
+/// Implements `StoreEngine::find_damage`.
+std::vector<StoreDamage> find_postgresql_damage(std::string const& address);
+
+// Finds what is wrong with one PostgreSQL server, for `janusc cluster doctor`.
 
 /// Adds a sentence if all standbys of the server are asynchronous. Throws PostgresError.
 void check_standbys(Session& session, std::vector<std::string>& problems);
