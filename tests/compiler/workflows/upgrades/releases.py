@@ -35,7 +35,7 @@ class History:
 
 
 class Hashes(NamedTuple):
-    """The rules are those of upgrade_proof.hpp."""
+    """The rules are those of stored_workflow.hpp."""
 
     whole: str
     before: str

@@ -91,7 +91,7 @@ inline std::vector<std::string> find_unused(std::string_view engine,
     for (auto const& file : std::filesystem::recursive_directory_iterator(folder)) {
         // A dump and the search for damage read every row on purpose.
         if (std::string const name = file.path().filename();
-            !name.ends_with("pp") || name == "row_export.cpp" || name == "damage_search.cpp") {
+            !name.ends_with("pp") || name == "inspection.cpp") {
             continue;
         }
         std::stringstream code;

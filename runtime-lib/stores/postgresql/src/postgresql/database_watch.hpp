@@ -15,8 +15,6 @@
 
 namespace janus::detail {
 
-// Reads the clock of a server, for the comparison that NodeClock makes.
-
 /// An expression that yields the server's time in microseconds since 1970.
 inline constexpr char const* server_time_sql =
     "(date_part('epoch', clock_timestamp()) * 1000000)::bigint";
@@ -28,7 +26,8 @@ inline ClockReading clock_reading_of(std::uint64_t value, Duration asked_at)
             time_since_boot()};
 }
 
-/// Reads the server's clock in a round trip of its own. Throws PostgresError.
+/// Reads the server's clock in a round trip of its own, for the comparison that NodeClock makes.
+/// Throws PostgresError.
 inline ClockReading read_server_clock(Pipeline& server)
 {
     Duration const asked_at = time_since_boot();
@@ -39,7 +38,6 @@ inline ClockReading read_server_clock(Pipeline& server)
 // A former primary can still be read, but it can commit nothing once its synchronous standby has
 // been promoted. A process without the heartbeats of a cluster therefore commits something before
 // it trusts a query or a listing. See docs/internals/queries.md.
-
 class PrimaryProof {
 public:
     /// Finds out whether the commits of the open session wait for a standby. Throws PostgresError.

@@ -15,6 +15,8 @@
 
 namespace janus::detail {
 
+// -- rows and their damage
+
 namespace {
 
 // One page of large states may keep the server silent for a while.
@@ -30,8 +32,7 @@ void for_each_result(Pipeline& server, Tables tables, std::string const& select,
 {
     server.queue(tables.sql("DECLARE exported CURSOR FOR " + select).c_str());
     for (;;) {
-        server.queue("FETCH 256 FROM exported");
-        Pipeline::Rows const page = server.run().back();
+        Pipeline::Rows const page = server.query("FETCH 256 FROM exported");
         for (int at = 0; at < page.count(); ++at) {
             visit(page, at);
         }
@@ -63,10 +64,10 @@ void visit_rows(Pipeline& server, Tables tables, std::string_view condition,
         StoreRow row{.has_state = !page.is_null(2, at),
                      .bytes = std::string(page.bytes(2, at)),
                      .etag = page.number(3, at),
-                     .stored_at = RowTime(static_cast<std::int64_t>(page.number(4, at))),
+                     .stored_at = page.time(4, at),
                      .revision = static_cast<std::uint32_t>(page.number(5, at)),
                      .checksum = page.number(6, at),
-                     .next_reminder = RowTime(static_cast<std::int64_t>(page.number(7, at)))};
+                     .next_reminder = page.time(7, at)};
         row.checksum = written_checksum(key, row);
         visit(key, std::move(row));
     });
@@ -90,8 +91,7 @@ public:
         std::string const partitions_sql =
             tables.sql("SELECT inhrelid::regclass::text FROM pg_inherits"
                        " WHERE inhparent = 'janus_grains'::regclass");
-        server.queue(partitions_sql.c_str());
-        Pipeline::Rows const partitions = server.run().back();
+        Pipeline::Rows const partitions = server.query(partitions_sql.c_str());
         if (partitions.count() == 0) {
             visit_in_ranges(server, tables);
         }
@@ -317,6 +317,8 @@ std::vector<StoreDamage> find_postgresql_damage(std::string const& address)
                  });
     return found;
 }
+
+// -- the problems of a server, for `janusc cluster doctor`
 
 namespace {
 

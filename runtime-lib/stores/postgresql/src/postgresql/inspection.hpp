@@ -13,14 +13,10 @@
 
 namespace janus::detail {
 
-// Reads a whole store without opening it as a `Store`, which may create tables and rows.
-
 /// Implements `StoreEngine::export_rows`.
 void export_postgresql_rows(std::string const& address, RowVisitor const& visit);
 /// Implements `StoreEngine::find_damage`.
 std::vector<StoreDamage> find_postgresql_damage(std::string const& address);
-
-// Finds what is wrong with one PostgreSQL server, for `janusc cluster doctor`.
 
 /// Adds a sentence if all standbys of the server are asynchronous. Throws PostgresError.
 void check_standbys(Session& session, std::vector<std::string>& problems);

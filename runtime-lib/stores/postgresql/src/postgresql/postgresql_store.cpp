@@ -25,13 +25,9 @@
 
 namespace janus::detail {
 
-// The table of members in a PostgreSQL server. The end of a session does not prove that a node is
-// dead, because its process may only have lost the connection.
-
-// Creates the tables if they are missing. Throws StoreError.
-std::unique_ptr<MemberTable> open_postgresql_members(std::shared_ptr<SessionGroup> const& group);
-
 namespace {
+
+// -- the table of members
 
 // A member must have time to find another host and send a heartbeat there within its grace period.
 constexpr Duration heartbeat_timeout = seconds(3);
@@ -98,30 +94,6 @@ void queue_deletions(Pipeline& server, TableRequest const& request)
                  {forgotten});
 }
 
-// MemberTableCache keeps what one session has read from the membership tables, so that the server
-// sends the document and each report only when they have changed. It needs no help from the
-// writers. Discard it with its session, because another server may reuse transaction ids. It is not
-// thread-safe.
-class MemberTableCache {
-public:
-    /// Queues `read_table_sql`.
-    void queue_read(Pipeline& server) const;
-    /// Takes the result of that statement, and returns the document.
-    std::string const& update_document(Pipeline::Rows const& rows);
-    /// Takes the result of that statement, and returns all heartbeats with their reports.
-    std::vector<Heartbeat> update_heartbeats(Pipeline::Rows const& rows);
-
-private:
-    struct Report {
-        std::uint64_t hash = 0; // as the server computes it, from the node and the bytes
-        std::string bytes;
-    };
-
-    std::uint64_t document_writer_ = 0; // the id of the transaction that wrote `document_`
-    std::string document_;
-    std::map<std::uint64_t, Report> reports_; // by node
-};
-
 std::string_view take_bytes(std::string_view& packed, std::size_t size)
 {
     std::string_view const taken = packed.substr(0, size);
@@ -138,46 +110,69 @@ std::uint64_t take_big_endian(std::string_view& packed, std::size_t size)
     return number;
 }
 
-void MemberTableCache::queue_read(Pipeline& server) const
-{
-    Pipeline::Array known;
-    for (auto const& [node, report] : reports_) {
-        known.add(report.hash);
+// MemberTableCache keeps what one session has read from the membership tables, so that the server
+// sends the document and each report only when they have changed. It needs no help from the
+// writers. Discard it with its session, because another server may reuse transaction ids. It is not
+// thread-safe.
+class MemberTableCache {
+public:
+    /// Queues `read_table_sql`.
+    void queue_read(Pipeline& server) const
+    {
+        Pipeline::Array known;
+        for (auto const& [node, report] : reports_) {
+            known.add(report.hash);
+        }
+        server.queue_prepared("read_table", {document_writer_, known});
     }
-    server.queue_prepared("read_table", {document_writer_, known});
-}
 
-std::string const& MemberTableCache::update_document(Pipeline::Rows const& rows)
-{
-    if (std::uint64_t const writer = rows.number(TableColumn::writer); writer != document_writer_) {
-        document_writer_ = writer;
-        document_ = rows.bytes(TableColumn::document);
+    /// Takes the result of that statement, and returns the document.
+    std::string const& update_document(Pipeline::Rows const& rows)
+    {
+        if (std::uint64_t const writer = rows.number(TableColumn::writer);
+            writer != document_writer_) {
+            document_writer_ = writer;
+            document_ = rows.bytes(TableColumn::document);
+        }
+        return document_;
     }
-    return document_;
-}
 
-std::vector<Heartbeat> MemberTableCache::update_heartbeats(Pipeline::Rows const& rows)
-{
-    for (std::string_view changed = rows.bytes(TableColumn::reports); !changed.empty();) {
-        Report& report = reports_[take_big_endian(changed, 8)];
-        report.hash = take_big_endian(changed, 8);
-        std::size_t const size = take_big_endian(changed, 4);
-        report.bytes = take_bytes(changed, size);
+    /// Takes the result of that statement, and returns all heartbeats with their reports.
+    std::vector<Heartbeat> update_heartbeats(Pipeline::Rows const& rows)
+    {
+        for (std::string_view changed = rows.bytes(TableColumn::reports); !changed.empty();) {
+            Report& report = reports_[take_big_endian(changed, 8)];
+            report.hash = take_big_endian(changed, 8);
+            std::size_t const size = take_big_endian(changed, 4);
+            report.bytes = take_bytes(changed, size);
+        }
+        std::vector<Heartbeat> heartbeats;
+        std::map<std::uint64_t, Report> present;
+        for (std::string_view counters = rows.bytes(TableColumn::counters); !counters.empty();) {
+            Heartbeat& heartbeat = heartbeats.emplace_back();
+            heartbeat.node = take_big_endian(counters, 8);
+            heartbeat.counter = take_big_endian(counters, 8);
+            heartbeat.age = static_cast<std::int64_t>(take_big_endian(counters, 4));
+            present.insert(reports_.extract(heartbeat.node));
+            heartbeat.report = present[heartbeat.node].bytes;
+        }
+        reports_ = std::move(present);
+        return heartbeats;
     }
-    std::vector<Heartbeat> heartbeats;
-    std::map<std::uint64_t, Report> present;
-    for (std::string_view counters = rows.bytes(TableColumn::counters); !counters.empty();) {
-        Heartbeat& heartbeat = heartbeats.emplace_back();
-        heartbeat.node = take_big_endian(counters, 8);
-        heartbeat.counter = take_big_endian(counters, 8);
-        heartbeat.age = static_cast<std::int64_t>(take_big_endian(counters, 4));
-        present.insert(reports_.extract(heartbeat.node));
-        heartbeat.report = present[heartbeat.node].bytes;
-    }
-    reports_ = std::move(present);
-    return heartbeats;
-}
 
+private:
+    struct Report {
+        std::uint64_t hash = 0; // as the server computes it, from the node and the bytes
+        std::string bytes;
+    };
+
+    std::uint64_t document_writer_ = 0; // the id of the transaction that wrote `document_`
+    std::string document_;
+    std::map<std::uint64_t, Report> reports_; // by node
+};
+
+// The end of a session does not prove that a node is dead, because its process may only have lost
+// the connection. The constructor creates the tables if they are missing, and throws StoreError.
 class PostgresqlMembers {
 public:
     explicit PostgresqlMembers(std::shared_ptr<SessionGroup> const& group)
@@ -348,14 +343,7 @@ private:
     bool has_tables_ = true;       // false if a reader has found a store that no cluster has used
 };
 
-} // namespace
-
-std::unique_ptr<MemberTable> open_postgresql_members(std::shared_ptr<SessionGroup> const& group)
-{
-    return std::make_unique<ThreadedMemberTable<PostgresqlMembers>>(group);
-}
-
-namespace {
+// -- the store
 
 // This leaves a margin below PostgreSQL's 1 GB per value, because appended changes can double the
 // size of a state.
@@ -557,7 +545,10 @@ public:
     }
     void exit_when_replaced(Log& log) override { context_.watch_log = &log; }
     void watch_clock(NodeClock& clock) override { main_->watch_clock(clock); }
-    std::unique_ptr<MemberTable> open_members() override { return open_postgresql_members(group_); }
+    std::unique_ptr<MemberTable> open_members() override
+    {
+        return std::make_unique<ThreadedMemberTable<PostgresqlMembers>>(group_);
+    }
 
 private:
     void enqueue(Request&& request) override { router_->submit(std::move(request)); }

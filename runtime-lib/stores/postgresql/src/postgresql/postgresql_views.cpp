@@ -13,6 +13,8 @@
 
 namespace janus::detail {
 
+// -- the dialect
+
 namespace {
 
 SqlPhrases postgresql_phrases()
@@ -173,13 +175,16 @@ SqlDialect const& postgresql_dialect()
     return *dialect;
 }
 
+// -- requests
+
+namespace {
+
+// Returns the dialect of a store with buckets. Its indexes are those of `postgresql_dialect`.
 SqlDialect const& citus_dialect()
 {
     static auto const* const dialect = new PostgresqlDialect(Tables::all_buckets());
     return *dialect;
 }
-
-namespace {
 
 class PostgresqlViews final : public ViewEngine {
 public:
@@ -352,8 +357,7 @@ private:
         for (int i = 0; i < rows.count() && result.rows.size() < limit; ++i) {
             result.rows.push_back({std::string(rows.bytes(0, i)),
                                    {std::string(rows.bytes(1, i)), std::string(rows.bytes(2, i))},
-                                   {RowTime(static_cast<std::int64_t>(rows.number(3, i))),
-                                    RowTime(static_cast<std::int64_t>(rows.number(4, i)))}});
+                                   {rows.time(3, i), rows.time(4, i)}});
         }
     }
 
@@ -448,8 +452,8 @@ private:
             fill_columns(view, Tables::plain(), fill);
             return {StoreStatus::done};
         }
-        server().queue("SELECT bucket FROM janus_buckets ORDER BY shard");
-        Pipeline::Rows const buckets = server().run().back();
+        Pipeline::Rows const buckets =
+            server().query("SELECT bucket FROM janus_buckets ORDER BY shard");
         std::map<std::size_t, FillColumns> by_shard;
         for (FillColumns::Row const& row : fill.rows) {
             by_shard[shard_of(row.key, static_cast<std::size_t>(buckets.count()))].rows.push_back(

@@ -10,15 +10,10 @@
 
 namespace janus::detail {
 
-// The SQL for views that is specific to PostgreSQL.
-
 /// Returns the dialect, which is never destroyed, because a store may still be open at exit.
 SqlDialect const& postgresql_dialect();
-/// Returns the dialect of a store with buckets. Its indexes are those of `postgresql_dialect`.
-SqlDialect const& citus_dialect();
 
-// Carries out view requests in a session that they share on the primary.
-
+/// Makes an engine that carries out view requests in a session that they share on the primary.
 /// Requests fail while the server is on another timeline than `wanted_timeline`, unless that is 0.
 /// The variable and `shared` must outlive the engine.
 std::unique_ptr<ViewEngine> make_postgresql_views(

@@ -53,6 +53,8 @@ std::string Tables::key_of(std::string_view statement) const
     return fmt::format("{} {} {} {}", statement, static_cast<int>(kind_), bucket_, partition_);
 }
 
+// -- the partitions of types
+
 namespace {
 
 // The function runs with the rights of the store's creator, so a program needs only the right to
@@ -127,19 +129,6 @@ std::string table_of_type(std::string_view type)
     return "janus_" + table_name_of(type);
 }
 
-void queue_type_list(Pipeline& server, Tables const& tables)
-{
-    server.queue(tables.sql(creating_function_sql).c_str());
-    server.queue("REVOKE ALL ON FUNCTION janus_create_type_table() FROM PUBLIC");
-    server.queue(R"(
-        CREATE TABLE IF NOT EXISTS janus_types (
-            type text COLLATE "C" PRIMARY KEY,
-            name text COLLATE "C" NOT NULL CHECK (name ~ '^janus_grains_[a-z0-9_]+$')))");
-    server.queue(R"(
-        CREATE OR REPLACE TRIGGER janus_create_type_table AFTER INSERT ON janus_types
-        FOR EACH ROW EXECUTE FUNCTION janus_create_type_table())");
-}
-
 std::string create_type_table_sql(std::string_view type)
 {
     return fmt::format("INSERT INTO janus_types VALUES ({}, '{}') ON CONFLICT DO NOTHING",
@@ -160,8 +149,8 @@ void create_type_table(Pipeline& server, std::string_view type)
 
 bool has_type_table(Pipeline& server, std::string_view type)
 {
-    server.queue(("SELECT " + is_attached_sql("$1::text")).c_str(), {table_of_type(type)});
-    return server.run().back().number(0) != 0;
+    std::string const sql = "SELECT " + is_attached_sql("$1::text");
+    return server.query(sql.c_str(), {table_of_type(type)}).number(0) != 0;
 }
 
 // A partition that `janus_types` has lost still has the right rows.
@@ -169,20 +158,11 @@ bool find_type_table(Pipeline& server, std::string_view type)
 {
     std::string const sql = fmt::format(
         "SELECT {}, EXISTS (SELECT FROM janus_types WHERE type = $2)", is_attached_sql("$1::text"));
-    server.queue(sql.c_str(), {table_of_type(type), type});
-    Pipeline::Rows const found = server.run().back();
+    Pipeline::Rows const found = server.query(sql.c_str(), {table_of_type(type), type});
     if (found.number(0) == 0 && found.number(1) != 0) {
         throw missing_table(type);
     }
     return found.number(0) != 0;
-}
-
-void require_type_tables(Pipeline& server)
-{
-    server.queue(("SELECT type FROM janus_types WHERE NOT " + is_attached_sql("name")).c_str());
-    if (Pipeline::Rows const missing = server.run().back(); missing.count() != 0) {
-        throw missing_table(missing.bytes(0));
-    }
 }
 
 std::map<std::string, bool> TypeTables::find_unknown(Tables const& all,
@@ -206,9 +186,34 @@ Tables TypeTables::narrow(Tables const& all, std::string_view type) const
     return found != partitions_.end() ? all.with_partition(found->second) : all;
 }
 
+// -- the whole store
+
 namespace {
 
 constexpr int process_bits = 22; // Linux process ids fit into 22 bits
+
+// Throws if any partition that `janus_types` lists is missing.
+void require_type_tables(Pipeline& server)
+{
+    server.queue(("SELECT type FROM janus_types WHERE NOT " + is_attached_sql("name")).c_str());
+    if (Pipeline::Rows const missing = server.run().back(); missing.count() != 0) {
+        throw missing_table(missing.bytes(0));
+    }
+}
+
+// Queues the creation of `janus_types` and its trigger, which may exist already.
+void queue_type_list(Pipeline& server, Tables const& tables)
+{
+    server.queue(tables.sql(creating_function_sql).c_str());
+    server.queue("REVOKE ALL ON FUNCTION janus_create_type_table() FROM PUBLIC");
+    server.queue(R"(
+        CREATE TABLE IF NOT EXISTS janus_types (
+            type text COLLATE "C" PRIMARY KEY,
+            name text COLLATE "C" NOT NULL CHECK (name ~ '^janus_grains_[a-z0-9_]+$')))");
+    server.queue(R"(
+        CREATE OR REPLACE TRIGGER janus_create_type_table AFTER INSERT ON janus_types
+        FOR EACH ROW EXECUTE FUNCTION janus_create_type_table())");
+}
 
 } // namespace
 
@@ -288,8 +293,7 @@ bool is_emptied_store(Pipeline& server)
     if (found[0].count() == 0 || found[1].count() != 0) {
         return false;
     }
-    server.queue("SELECT FROM janus_grains LIMIT 1");
-    return server.run().back().count() == 0;
+    return server.query("SELECT FROM janus_grains LIMIT 1").count() == 0;
 }
 
 void create_tables(Pipeline& server, RestoreMark mark)
@@ -306,8 +310,7 @@ void require_tables(Pipeline& server, std::string_view name)
         throw PostgresError("it is empty, or is not a Janus store", PostgresError::Kind::refused,
                             "It was not changed. Check the URL, or start the program on it first.");
     }
-    server.queue("SELECT max(version) FROM janus_format");
-    Pipeline::Rows const format = server.run().back();
+    Pipeline::Rows const format = server.query("SELECT max(version) FROM janus_format");
     if (format.is_null(0)) {
         throw PostgresError("its table janus_format is empty", PostgresError::Kind::refused,
                             "Restore all tables of the store from one backup. A program can also "
@@ -349,14 +352,15 @@ std::int64_t process_of(std::uint64_t owner)
     return static_cast<std::int64_t>(owner & ((1U << process_bits) - 1));
 }
 
+// -- restores
+
 namespace {
 
 constexpr Duration marking_timeout = seconds(10);
 
 RestoreMark read_postgresql_mark(Pipeline& server)
 {
-    server.queue("SELECT max(restore) FROM janus_format");
-    return server.run().back().number(0);
+    return server.query("SELECT max(restore) FROM janus_format").number(0);
 }
 
 } // namespace

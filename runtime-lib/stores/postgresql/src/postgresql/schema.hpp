@@ -1,6 +1,10 @@
 #pragma once
-// The tables of the PostgreSQL store. A process is identified by a random owner
-// number, and counts as alive while its session holds the advisory lock of that number.
+// The tables of the PostgreSQL store; see docs/internals/postgresql.md. The functions that take a
+// server throw PostgresError.
+//
+// Each grain type has its own partition of `janus_grains`, so that its statements never open the
+// indexes of another type. The table `janus_types` lists the partitions, and inserting a row there
+// creates one.
 
 #include <compare>
 #include <cstdint>
@@ -52,16 +56,11 @@ private:
     std::string partition_; // empty for all types
 };
 
-// Each grain type has its own partition of `janus_grains`, so that its statements never open the
-// indexes of another type. The table `janus_types` lists the partitions, and inserting a row there
-// creates one. See docs/internals/postgresql.md. The functions that take a server throw
-// PostgresError.
+// -- the partitions of types
 
 /// Returns the name of the type's partition.
 std::string table_of_type(std::string_view type);
 
-/// Queues the creation of `janus_types` and its trigger, which may exist already.
-void queue_type_list(Pipeline& server, Tables const& tables);
 /// Returns a statement that creates the type's partition, unless `janus_types` lists it.
 std::string create_type_table_sql(std::string_view type);
 /// Creates the type's partition in a transaction of its own, unless the partition exists.
@@ -72,8 +71,6 @@ bool has_type_table(Pipeline& server, std::string_view type);
 /// Returns whether the type has a partition. Throws if the type has had one that is now missing,
 /// because its grains must not be taken for new ones.
 bool find_type_table(Pipeline& server, std::string_view type);
-/// Throws if any partition that `janus_types` lists is missing.
-void require_type_tables(Pipeline& server);
 
 /// Remembers the types whose partitions one session has seen. A failover can undo the creation of
 /// a partition, so a new session must start without any. Not thread-safe.
@@ -92,6 +89,8 @@ public:
 private:
     std::map<std::string, std::string, std::less<>> partitions_;
 };
+
+// -- the whole store
 
 // Makes the transaction wait for other programs that create tables, because IF NOT EXISTS alone
 // fails for one of two programs that start together.
@@ -113,14 +112,15 @@ void require_tables(Pipeline& server, std::string_view name);
 // Returns whether the store was created for Citus.
 bool has_bucket_column(Pipeline& server);
 
+// Returns a random number that identifies a process. The process counts as alive while its session
+// holds the advisory lock of that number.
 std::uint64_t new_owner(Pipeline& server);
 // Returns another owner number for the same process.
 std::uint64_t next_owner(std::uint64_t owner);
 // Returns the owner's process id, which may belong to another machine.
 std::int64_t process_of(std::uint64_t owner);
 
-// A PostgreSQL store has the mark of an unfinished restore in `janus_format`. On Citus, that is a
-// reference table, so each worker has a copy.
+// -- restores
 
 /// Throws StoreError or PostgresError if `janusc state restore` or `pg_restore` has not finished.
 /// The store must have the present format.
@@ -130,7 +130,8 @@ void queue_restore_guard(Pipeline& server);
 /// Returns whether that statement has caused the error.
 bool is_from_restore_guard(PostgresError const& error);
 
-/// Opens a session for each call. One thread at a time may use it.
+/// Keeps the mark of an unfinished restore in `janus_format`. On Citus, that is a reference table,
+/// so each worker has a copy. It opens a session for each call. One thread at a time may use it.
 class PostgresqlMarking final : public RestoreMarking {
 public:
     explicit PostgresqlMarking(std::shared_ptr<SessionGroup> group) : group_(std::move(group)) {}

@@ -6,6 +6,8 @@
 
 namespace janus::detail {
 
+// -- long keys
+
 namespace {
 
 bool has_long_key(BatchingStore::Request const& request)
@@ -80,6 +82,8 @@ std::string whole_key_sql()
                 AND c.bucket = ?*/), g.key) END)",
                        max_plain_key);
 }
+
+// -- the statements
 
 namespace {
 

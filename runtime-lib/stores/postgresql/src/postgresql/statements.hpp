@@ -15,17 +15,16 @@
 
 namespace janus::detail {
 
-// PostgreSQL's index refuses entries of more than about 2,700 bytes. The row of a longer key is
-// therefore stored under a prefix of the key followed by the key's SHA-256 hash. The whole key is
-// kept in `janus_changes`, under the reserved empty type (decision 129).
-
 /// The size up to which a key is stored as it is. It leaves 200 bytes for the name of the type.
 inline constexpr std::size_t max_plain_key = 2'400;
 
 /// Holds the columns `type` and `key` of a row.
 using StoredKey = std::pair<std::string_view, std::string_view>;
 
-/// Knows the keys under which the rows of some requests are stored.
+/// Knows the keys under which the rows of some requests are stored. PostgreSQL's index refuses
+/// entries of more than about 2,700 bytes. The row of a longer key is therefore stored under a
+/// prefix of the key followed by the key's SHA-256 hash. The whole key is kept in `janus_changes`,
+/// under the reserved empty type (decision 129).
 class StoredKeys {
 public:
     using Request = BatchingStore::Request;

@@ -16,6 +16,8 @@
 
 namespace janus::detail {
 
+// -- tables
+
 namespace {
 
 // A listing has one part for each table, and SQLite allows 500 parts.
@@ -183,6 +185,8 @@ void RowTables::reset() noexcept
     reset_all(unions_);
 }
 
+// -- single grains
+
 namespace {
 
 constexpr std::size_t cached_row_ids = 32'768;
@@ -344,8 +348,11 @@ bool GrainRows::write_row(SqliteStatement& statement, StoreWrite const& write, b
     statement.bind(5, write.write_id).bind(6, std::uint64_t{write.revision});
     statement.bind(7, write.stored_at.millis()).bind(9, stored_checksum(write));
     statement.bind(10, write.next_reminder.millis());
-    write.erase ? statement.bind_null(8)
-                : statement.bind_blob(8, is_piece ? std::string_view() : write.bytes.str());
+    if (write.erase) {
+        statement.bind_null(8);
+    } else {
+        statement.bind_blob(8, is_piece ? std::string_view() : write.bytes.str());
+    }
     bind_json(statement, 13, columns_after(write).indexed);
     bind_json(statement, 14, columns_after(write).plain);
     if (write.expect_etag != 0) {
@@ -514,17 +521,14 @@ void GrainRows::reset() noexcept
     tables_.reset();
 }
 
+// -- the purge
+
 namespace {
 
 std::string if_unchanged(std::string const& statement)
 {
     return statement + " WHERE type = ?1 AND key = ?2 AND owner = ?3 AND epoch = ?4"
                        " AND etag = ?5 AND write_id = ?6";
-}
-
-SqliteStatement& for_row(SqliteStatement& statement, StoreKey const& key)
-{
-    return statement.bind(1, std::string_view(key.type)).bind_blob(2, key.key);
 }
 
 } // namespace
@@ -551,7 +555,7 @@ std::vector<PurgeCandidate> RowPurging::list(CandidateQuery const& query)
             SELECT 0, type, key, 0, owner FROM claims
             WHERE ?3 = 0 AND (type, key) > (?1, ?2) ORDER BY 2, 3 LIMIT ?5)
         ORDER BY 1, 2, 3 LIMIT ?5)");
-    for_row(list, query.after.stored_key)
+    bind_key(list, query.after.stored_key)
         .bind(3, query.after.purge_at.millis())
         .bind(4, query.until.millis());
     list.bind(5, std::uint64_t{query.limit});
@@ -609,12 +613,12 @@ CommitResult RowPurging::edit(RowEdit const& change)
     if (change.only_if_owner_dead && owner != 0 && file_.is_alive(owner)) {
         return {StoreStatus::conflict};
     }
-    for_row(statement_for(change), change.key).bind(3, owner).bind(4, change.row.epoch).run();
+    bind_key(statement_for(change), change.key).bind(3, owner).bind(4, change.row.epoch).run();
     if (file_.connection().changes() != 1) {
         return {StoreStatus::conflict};
     }
     if (change.kind != RowEdit::Kind::postpone && change.row.etag != 0) {
-        for_row(drop_pieces_, change.key).run();
+        bind_key(drop_pieces_, change.key).run();
     }
     return {StoreStatus::done};
 }
@@ -623,7 +627,7 @@ void RowPurging::schedule(StoreWrite const& write)
 {
     constexpr char const* sql = "UPDATE grains SET purge_at = ?3 WHERE type = ?1 AND key = ?2"
                                 " AND purge_at NOT BETWEEN 1 AND ?3";
-    for_row(tables_.statement(write.key.type, sql), write.key)
+    bind_key(tables_.statement(write.key.type, sql), write.key)
         .bind(3, write.purge_at.millis())
         .run();
 }

@@ -1,6 +1,10 @@
 #pragma once
 // The rows of grains in an SQLite store: their tables, and the statements that read, write and
-// purge them. All statements run inside the caller's transaction.
+// purge them. Everything here throws SqliteError.
+//
+// A grain type that exposes fields has a table of its own, because SQLite opens all indexes of a
+// table to insert a row or to change its indexed fields. The other types share the table `grains`.
+// `janus_types` lists the types that have moved (decision 230).
 
 #include <cstdint>
 #include <map>
@@ -16,10 +20,6 @@
 #include "store/purging.hpp"
 
 namespace janus::detail {
-
-// A grain type that exposes fields has a table of its own, because SQLite opens all indexes of a
-// table to insert a row or to change its indexed fields. The other types share the table `grains`.
-// `janus_types` lists the types that have moved (decision 230). Everything here throws SqliteError.
 
 /// Returns a statement that creates an empty table of rows, unless it exists.
 std::string create_row_table_sql(std::string_view table);

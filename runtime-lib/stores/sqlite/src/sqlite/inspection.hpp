@@ -1,6 +1,6 @@
 #pragma once
-// Reads an SQLite store on a connection of its own, without opening it as a `Store`, which may
-// create tables and rows.
+// Examines a whole SQLite store for the tools: it exports the rows, and finds damage. It does not
+// open the store as a `Store`, which may create tables and rows.
 
 #include <string>
 #include <vector>
@@ -12,21 +12,10 @@
 
 namespace janus::detail {
 
-// Lists the grain types in a store, and which of them belong to other programs. It opens its own
-// connection, so any thread may call it.
-
-// Also records in the store which types `user` knows. Throws SqliteError.
-std::vector<StoredType> types_in(std::string const& path, StoreFile const& file,
-                                 StoreUser const& user);
-
-// Reads a whole store without opening it as a `Store`, which may create tables and rows.
-
 /// Implements `StoreEngine::export_rows`.
 void export_sqlite_rows(std::string const& address, RowVisitor const& visit);
 
-// Checks the structure of an SQLite store. See docs/internals/damage.md.
-
-/// Implements `StoreEngine::find_damage`.
+/// Implements `StoreEngine::find_damage`; see docs/internals/damage.md.
 std::vector<StoreDamage> find_sqlite_damage(std::string const& address);
 
 } // namespace janus::detail

@@ -230,6 +230,8 @@ void SqliteStatement::check(int code) const
     }
 }
 
+// -- explanations
+
 namespace {
 
 Explanation explain_system_error(SqliteError const& error)
@@ -283,6 +285,8 @@ std::string log_line_for(std::string const& path, SqliteError const& error)
     Explanation const explained = explain(error);
     return fmt::format("store '{}': {}. {}", path, explained.why, explained.hint);
 }
+
+// -- gathered writes
 
 namespace {
 

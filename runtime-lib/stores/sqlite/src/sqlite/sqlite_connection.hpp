@@ -105,8 +105,6 @@ private:
     std::vector<Binding> bindings_; // by the index of the parameter
 };
 
-// Explains an SQLite error to the person who runs the program, with its cause and a hint.
-
 inline constexpr char const* damage_hint =
     "Restore it from a backup. `janusc state verify` names the damaged grains, and `janusc state "
     "dump` rescues the others.";
@@ -116,6 +114,7 @@ struct Explanation {
     std::string hint;
 };
 
+// Explains an error to the person who runs the program, with its cause and a hint.
 Explanation explain(SqliteError const& error);
 
 // Returns the path and the explanation as one line for the log.
@@ -125,7 +124,6 @@ std::string log_line_for(std::string const& path, SqliteError const& error);
 // GatheredWrites object exists, adjacent writes are buffered until the sync and written in one
 // call. Use it only around a COMMIT that syncs. That is safe because SQLite shows the pages to
 // other connections only after the sync, and a commit that does not reach the sync has failed.
-
 class GatheredWrites : sqlite3_io_methods {
 public:
     // The caller provides `buffer`, so that its memory is reused between commits.

@@ -1,3 +1,5 @@
+// SqliteStore keeps grains in an SQLite file, in WAL mode with synchronous=FULL.
+
 #include "sqlite/sqlite_store.hpp"
 
 #include <algorithm>
@@ -5,18 +7,29 @@
 #include <filesystem>
 #include <new>
 #include <optional>
+#include <set>
 #include <utility>
 
 #include <fmt/format.h>
 #include <sqlite3.h>
 
+#include <janus/seams.hpp>
+
+#include "seams/lock.hpp"
 #include "seams/node_clock.hpp"
-#include "sqlite/inspection.hpp"
+#include "seams/threads.hpp"
+#include "sqlite/grain_rows.hpp"
+#include "sqlite/process_lock.hpp"
 #include "sqlite/sqlite_connection.hpp"
+#include "sqlite/sqlite_views.hpp"
+#include "sqlite/store_file.hpp"
+#include "store/batching_store.hpp"
 #include "store/store_engine.hpp"
 #include "values/assertion.hpp"
 
 namespace janus::detail {
+
+// -- restores under a running process
 
 namespace {
 
@@ -28,372 +41,153 @@ void try_empty_log(SqliteConnection& connection)
     connection.try_run("PRAGMA wal_checkpoint(TRUNCATE)");
 }
 
-} // namespace
-
-// A checkpoint follows each commit of the counter, because a counter that stayed in the log would
-// survive a copy over the file. The commit needs no sync, because a power cut ends the process too.
-RestoreWatch::RestoreWatch(StoreFile& file, std::string const& path, Log& log)
-    : file_(file), path_(path), log_(log),
-      resolved_path_(sqlite3_db_filename(file.connection().handle(), "main")),
-      read_schema_version_(file.connection(), "PRAGMA schema_version"), connection_(path),
-      alarm_([] { return time_since_boot().nanoseconds(); }, [this] { raise_counter(); })
-{
-    connection_.wait_when_busy();
-    connection_.run("PRAGMA synchronous=NORMAL; PRAGMA fullfsync=ON; PRAGMA wal_autocheckpoint=1");
-    raise_counter();
-}
-
-RestoreWatch::~RestoreWatch()
-{
-    alarm_.stop();
-    if (!find_replaced_file(connection_).empty()) {
-        sqlite3_db_config(file_.connection().handle(), SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, 1,
-                          nullptr);
+// RestoreWatch notices that an SQLite store was replaced or set back under this process, and then
+// ends the process. Once a second it raises the counter of this process, on a thread and a
+// connection of its own. See docs/internals/restores.md.
+class RestoreWatch {
+public:
+    /// `path` must be absolute. The references must outlive this object. Throws SqliteError.
+    // A checkpoint follows each commit of the counter, because a counter that stayed in the log
+    // would survive a copy over the file. The commit needs no sync, because a power cut ends the
+    // process too.
+    RestoreWatch(StoreFile& file, std::string const& path, Log& log)
+        : file_(file), path_(path), log_(log),
+          resolved_path_(sqlite3_db_filename(file.connection().handle(), "main")),
+          read_schema_version_(file.connection(), "PRAGMA schema_version"), connection_(path),
+          alarm_([] { return time_since_boot().nanoseconds(); }, [this] { raise_counter(); })
+    {
+        connection_.wait_when_busy();
+        connection_.run(
+            "PRAGMA synchronous=NORMAL; PRAGMA fullfsync=ON; PRAGMA wal_autocheckpoint=1");
+        raise_counter();
     }
-}
 
-std::string RestoreWatch::find_replaced_file(SqliteConnection& connection) const
-{
-    bool const has_same_log = FileId::of(log_path_).value_or(log_id_) == log_id_;
-    if (FileId::of(path_).value_or(file_id_) == file_id_) {
-        return has_same_log ? "" : "its write-ahead log was deleted or replaced";
+    /// Keeps the closing connection from writing its log into a file that has been replaced.
+    ~RestoreWatch()
+    {
+        alarm_.stop();
+        if (!find_replaced_file(connection_).empty()) {
+            sqlite3_db_config(file_.connection().handle(), SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, 1,
+                              nullptr);
+        }
     }
-    // The former file may still exist under another name, and should then be complete.
-    try_empty_log(connection);
-    // SQLite would apply whatever reaches the former log to the new file, and so corrupt that file.
-    if (has_same_log && FileId::of(resolved_path_) != file_id_) {
-        std::remove((resolved_path_ + "-shm").c_str());
-        std::rename(log_path_.c_str(), (log_path_ + ".replaced").c_str());
-    }
-    return "its file was deleted, moved or replaced";
-}
 
-void RestoreWatch::check_files(SqliteConnection& connection) const
-{
-    if (std::string const change = find_replaced_file(connection); !change.empty()) {
-        exit_for_replaced_store(log_, path_, change);
-    }
-}
-
-bool RestoreWatch::has_lost_counter()
-try {
-    SqliteStatement find(connection_, "SELECT 1 FROM processes WHERE number = ? AND counter >= ?");
-    return !find.bind(1, file_.process_number()).bind(2, counter_).step();
-} catch (SqliteError const& error) {
-    // Other errors, such as a lock or a failing disk, say nothing about the contents of the store.
-    return error.code() == SQLITE_ERROR || error.code() == SQLITE_CORRUPT ||
-           error.code() == SQLITE_NOTADB;
-}
-
-void RestoreWatch::check_store()
-{
-    LockGuard const guard(connection_lock_);
-    check_files(connection_);
-    sqlite3_db_release_memory(connection_.handle()); // cached pages would hide a copy over the file
-    if (has_lost_counter()) {
-        // After a copy over the file, the next process would apply the former log to that copy.
-        try_empty_log(connection_);
-        exit_for_replaced_store(log_, path_,
-                                "the counter of this process is missing or has gone back");
-    }
-}
-
-// The condition keeps the update from hiding a restore that has followed the check. After an error
-// the next attempt follows in a second, and the requests of grains report the outage.
-void RestoreWatch::raise_counter()
-{
-    alarm_.set((time_since_boot() + seconds(1)).millis());
-    try {
-        check_store();
+    /// Compares the inodes and the counter. Call it, on any thread, before opening a connection.
+    void check_store()
+    {
         LockGuard const guard(connection_lock_);
-        SqliteStatement raise(
-            connection_,
-            "UPDATE processes SET counter = ?2 + 1 WHERE number = ?1 AND counter >= ?2");
-        raise.bind(1, file_.process_number()).bind(2, counter_).run();
-        counter_ += connection_.changes();
-    } catch (SqliteError const&) {
-    } catch (std::bad_alloc const&) {
-    }
-}
-
-void RestoreWatch::follow_schema()
-try {
-    read_schema_version_.step();
-    std::int64_t const version = read_schema_version_.number(0);
-    read_schema_version_.reset();
-    if (version != schema_version_) {
-        is_restore_unfinished_ = read_sqlite_mark(file_.connection()) != no_restore;
-    }
-    schema_version_ = version;
-} catch (SqliteError const& error) {
-    read_schema_version_.reset();
-    // A damaged page must fail only the requests that need it.
-    if (error.code() != SQLITE_CORRUPT) {
-        throw;
-    }
-}
-
-namespace {
-
-// Any other error, such as a full or failing disk, a lock or a lack of memory, may pass.
-bool is_permanent(SqliteError const& error)
-{
-    int const code = error.code();
-    return code == SQLITE_CORRUPT || code == SQLITE_TOOBIG || code == SQLITE_CONSTRAINT ||
-           code == SQLITE_MISMATCH;
-}
-
-} // namespace
-
-SqliteStore::SqliteStore(std::string const& path, StoreFile::Mode mode)
-    : BatchingStore(path, std::size_t{512} << 20), file_(path, mode), rows_(file_, tables_)
-{}
-
-SqliteStore::~SqliteStore()
-{
-    queue_.stop();
-}
-
-void SqliteStore::watch_clock(NodeClock& clock)
-{
-    if (clock.is_real() && !file_.is_read_only()) {
-        clock.begin_alone(clock_record_.emplace(file_.lock_file()).jump());
-    }
-}
-
-// A database that SQLite keeps in memory has no file to watch.
-void SqliteStore::exit_when_replaced(Log& log)
-try {
-    std::error_code error;
-    if (auto const path = std::filesystem::absolute(name(), error); exists(path, error)) {
-        watch_.emplace(file_, path.string(), log);
-    }
-} catch (SqliteError const& error) {
-    throw StoreError(log_line_for(name(), error));
-}
-
-void SqliteStore::before_connecting()
-{
-    if (watch_) {
-        watch_->check_store();
-    }
-}
-
-std::vector<StoredType> SqliteStore::types(StoreUser const& user)
-{
-    try {
-        return types_in(name(), file_, user);
-    } catch (SqliteError const&) {
-        return {}; // a grain that needs the damaged part will report the error
-    }
-}
-
-// Runs all requests in one transaction. If one fails, the transaction is rolled back. The earlier
-// requests, the failed one and the later ones are then retried in three separate transactions, so
-// that a request fails only if it fails on its own.
-void SqliteStore::run(Requests requests)
-{
-    if (requests.empty()) {
-        return;
-    }
-    if (wants_snapshot_) {
-        return run_in_snapshot(requests);
-    }
-    Stage stage = Stage::begin;
-    std::size_t reached = 0;
-    std::optional<SqliteError> error;
-    try {
-        begin(requests);
-        stage = Stage::requests;
-        for (; reached < requests.size(); ++reached) {
-            run_one(requests[reached]);
+        check_files(connection_);
+        sqlite3_db_release_memory(
+            connection_.handle()); // cached pages would hide a copy over the file
+        if (has_lost_counter()) {
+            // After a copy over the file, the next process would apply the former log to that copy.
+            try_empty_log(connection_);
+            exit_for_replaced_store(log_, path_,
+                                    "the counter of this process is missing or has gone back");
         }
-        stage = Stage::commit;
-        commit_transaction(requests);
-        return;
-    } catch (SqliteError const& caught) {
-        error = caught;
-    } catch (std::bad_alloc const&) {
-        error = SqliteError(SQLITE_NOMEM, "out of memory");
     }
-    // If SQLite has ended the transaction by itself, it may have committed it.
-    bool const is_outcome_unknown = stage == Stage::commit && !file_.connection().in_transaction();
-    roll_back();
-    if (stage == Stage::begin || requests.size() == 1) {
-        bool const is_row_specific = stage == Stage::requests && is_permanent(*error);
-        return fail(requests, {log_line_for(name(), *error), is_row_specific}, is_outcome_unknown);
-    }
-    if (stage == Stage::commit) {
-        return run_each(requests, is_outcome_unknown);
-    }
-    run(requests.first(reached));
-    run(requests.subspan(reached, 1));
-    run(requests.subspan(reached + 1));
-}
 
-// The snapshot is a transaction that stays open until the store is closed. A damaged row fails only
-// its own request, unless SQLite has ended the transaction because of it.
-void SqliteStore::run_in_snapshot(Requests requests)
-{
-    for (Request& request : requests) {
-        JANUS_ASSERT(request.only_reads());
+    // Only the store's thread may call the other methods.
+
+    /// Compares the inodes. Call it before each transaction that writes.
+    void before_writing() { check_files(file_.connection()); }
+
+    /// Call it at the start of each transaction. Throws SqliteError.
+    void follow_schema()
+    try {
+        read_schema_version_.step();
+        std::int64_t const version = read_schema_version_.number(0);
+        read_schema_version_.reset();
+        if (version != schema_version_) {
+            is_restore_unfinished_ = read_sqlite_mark(file_.connection()) != no_restore;
+        }
+        schema_version_ = version;
+    } catch (SqliteError const& error) {
+        read_schema_version_.reset();
+        // A damaged page must fail only the requests that need it.
+        if (error.code() != SQLITE_CORRUPT) {
+            throw;
+        }
+    }
+
+    /// Returns whether the last `follow_schema` has found the mark of an unfinished restore.
+    bool is_restore_unfinished() const { return is_restore_unfinished_; }
+
+private:
+    std::string find_replaced_file(SqliteConnection& connection) const
+    {
+        bool const has_same_log = FileId::of(log_path_).value_or(log_id_) == log_id_;
+        if (FileId::of(path_).value_or(file_id_) == file_id_) {
+            return has_same_log ? "" : "its write-ahead log was deleted or replaced";
+        }
+        // The former file may still exist under another name, and should then be complete.
+        try_empty_log(connection);
+        // SQLite would apply whatever reaches the former log to the new file, and so corrupt that
+        // file.
+        if (has_same_log && FileId::of(resolved_path_) != file_id_) {
+            std::remove((resolved_path_ + "-shm").c_str());
+            std::rename(log_path_.c_str(), (log_path_ + ".replaced").c_str());
+        }
+        return "its file was deleted, moved or replaced";
+    }
+
+    void check_files(SqliteConnection& connection) const
+    {
+        if (std::string const change = find_replaced_file(connection); !change.empty()) {
+            exit_for_replaced_store(log_, path_, change);
+        }
+    }
+
+    bool has_lost_counter()
+    try {
+        SqliteStatement find(connection_,
+                             "SELECT 1 FROM processes WHERE number = ? AND counter >= ?");
+        return !find.bind(1, file_.process_number()).bind(2, counter_).step();
+    } catch (SqliteError const& error) {
+        // Other errors, such as a lock or a failing disk, say nothing about the contents of the
+        // store.
+        return error.code() == SQLITE_ERROR || error.code() == SQLITE_CORRUPT ||
+               error.code() == SQLITE_NOTADB;
+    }
+
+    // The condition keeps the update from hiding a restore that has followed the check. After an
+    // error the next attempt follows in a second, and the requests of grains report the outage.
+    void raise_counter()
+    {
+        alarm_.set((time_since_boot() + seconds(1)).millis());
         try {
-            if (!std::exchange(has_begun_snapshot_, true)) {
-                begin_reading_.run();
-            }
-            if (!file_.connection().in_transaction()) {
-                throw SqliteError(SQLITE_ABORT, "the snapshot has ended after an error");
-            }
-            tables_.refresh();
-            run_one(request);
-        } catch (SqliteError const& error) {
-            rows_.reset();
-            fail(Requests(&request, 1), {log_line_for(name(), error), is_permanent(error)}, false);
+            check_store();
+            LockGuard const guard(connection_lock_);
+            SqliteStatement raise(
+                connection_,
+                "UPDATE processes SET counter = ?2 + 1 WHERE number = ?1 AND counter >= ?2");
+            raise.bind(1, file_.process_number()).bind(2, counter_).run();
+            counter_ += connection_.changes();
+        } catch (SqliteError const&) {
+        } catch (std::bad_alloc const&) {
         }
     }
-}
 
-// Retries the requests one by one after a failed COMMIT. If that COMMIT took effect anyway, each
-// write or claim conflicts with its own first attempt. The status of a second attempt that fails is
-// therefore `unknown`, so that the caller reads the row.
-void SqliteStore::run_each(Requests requests, bool was_outcome_unknown)
-{
-    for (Request& request : requests) {
-        run(Requests(&request, 1));
-        StoreStatus& status =
-            request.committed ? request.commit_result.status : request.load_result.status;
-        bool const changes_row = request.committed || request.call == Call::claim;
-        if (was_outcome_unknown && changes_row &&
-            (status == StoreStatus::conflict || status == StoreStatus::unavailable)) {
-            status = StoreStatus::unknown;
-        }
-    }
-}
+    StoreFile& file_;
+    std::string const path_;
+    Log& log_;
+    std::string const resolved_path_; // without symbolic links; the log is next to this path
+    std::string const log_path_ = resolved_path_ + "-wal";
+    FileId const file_id_ = FileId::of(path_).value_or(FileId());
+    FileId const log_id_ = FileId::of(log_path_).value_or(FileId());
+    bool is_restore_unfinished_ = false;
+    SqliteStatement read_schema_version_;
+    std::int64_t schema_version_ = 0; // as of the last transaction
+    Lock connection_lock_;            // guards the next two fields
+    SqliteConnection connection_;
+    std::int64_t counter_ = 0; // the last value whose commit has succeeded
+    AlarmThread alarm_;
+};
 
-// Only batches with commits are synced. A claim need not survive a power cut, because its process
-// does not either.
-void SqliteStore::begin(Requests requests)
-{
-    bool const syncs = std::any_of(requests.begin(), requests.end(),
-                                   [](Request const& request) { return bool(request.committed); });
-    if (syncs != syncs_) {
-        syncs_.reset(); // a failed PRAGMA may still have taken effect
-        file_.connection().run(syncs ? "PRAGMA synchronous=FULL" : "PRAGMA synchronous=NORMAL");
-        syncs_ = syncs;
-    }
-    if (!tables_.is_known()) { // a damaged list of tables would fail the COMMIT of a transaction
-        tables_.refresh();
-    }
-    // A batch that only reads, as a backup does, must not block writers.
-    bool const is_read_only = std::ranges::all_of(requests, &Request::only_reads);
-    if (watch_ && !is_read_only) {
-        watch_->before_writing();
-    }
-    (is_read_only ? begin_reading_ : begin_writing_).run();
-    if (watch_) {
-        watch_->follow_schema();
-    }
-    tables_.refresh();
-}
-
-void SqliteStore::commit_transaction(Requests requests)
-{
-    // A grain needs this time only from its activation on, so plain writes do not read it.
-    auto const is_plain_write = [](Request const& request) { return request.call == Call::commit; };
-    if (!file_.is_read_only() && !std::ranges::all_of(requests, is_plain_write)) {
-        file_.refresh_deleted_logical_time();
-    }
-    std::optional<GatheredWrites> gathered;
-    if (*syncs_) {
-        gathered.emplace(file_.connection().handle(), log_buffer_);
-    }
-    commit_.run();
-}
-
-void SqliteStore::run_one(Request& request)
-{
-    if (watch_ && watch_->is_restore_unfinished() && try_refuse_activation(request)) {
-        return;
-    }
-    StoreWrite const& write = request.write;
-    switch (request.call) {
-    case Call::read:
-        request.load_result = {StoreStatus::done, rows_.read(write.key)};
-        break;
-    case Call::locate:
-        request.load_result = {StoreStatus::done, rows_.locate(write.key)};
-        break;
-    case Call::claim:
-        request.load_result = rows_.claim({write.key, request.from, write.epoch, request.to,
-                                           request.only_if_owner_dead, request.from_any});
-        break;
-    case Call::load:
-        request.load_result = rows_.load(write.key);
-        break;
-    case Call::commit:
-        request.commit_result = rows_.write(write);
-        if (write.purge_at.is_set() && request.commit_result.status == StoreStatus::done) {
-            ensure_purging().schedule(write);
-        }
-        break;
-    case Call::candidates:
-        request.purge->found = ensure_purging().list(request.purge->query);
-        request.list_result = {StoreStatus::done};
-        break;
-    case Call::edit:
-        request.commit_result = ensure_purging().edit(request.purge->edit);
-        break;
-    case Call::prove: // is never sent, because a heartbeat proves the same
-    case Call::ping:
-        request.list_result = {StoreStatus::done};
-        break;
-    case Call::release:
-        rows_.release(write.key);
-        break;
-    case Call::list:
-        request.list_result = rows_.list(write.key, request.limit);
-        break;
-    case Call::due:
-        request.list_result = rows_.due(static_cast<std::int64_t>(request.from),
-                                        write.next_reminder.millis(), request.limit);
-        break;
-    }
-}
-
-void SqliteStore::roll_back()
-{
-    rows_.reset();
-    if (file_.connection().in_transaction()) {
-        file_.connection().try_run("ROLLBACK");
-    }
-}
-
-std::unique_ptr<Store> open_sqlite_for_reading(std::string const& path)
-try {
-    return std::make_unique<SqliteStore>(path, StoreFile::Mode::read);
-} catch (SqliteError const& error) {
-    throw StoreError(log_line_for(path, error));
-}
-
-std::unique_ptr<Store> open_sqlite_for_restore(std::string const& path)
-{
-    return std::make_unique<SqliteStore>(path, StoreFile::Mode::restore);
-}
-
-} // namespace janus::detail
-
-std::unique_ptr<janus::Store> janus::open_sqlite_store(std::string const& path)
-{
-    return std::make_unique<detail::SqliteStore>(path, detail::StoreFile::Mode::write);
-}
-
-namespace janus::detail {
-
-namespace {
+// -- the table of members
 
 // The table of members in an SQLite file. All members run on one machine, so a free process lock
 // proves that a member is dead, and nothing here needs to survive a power cut.
-
 class SqliteMembers {
 public:
     SqliteMembers(std::string const& path, bool only_reads)
@@ -500,14 +294,415 @@ private:
     bool has_failed_ = false; // since the tables were last created
 };
 
+// -- the types in a store
+
+// Type names never contain a line break.
+std::string lines_of(std::vector<std::string> const& names)
+{
+    std::string lines;
+    for (std::string const& name : names) {
+        lines += name + '\n';
+    }
+    return lines;
+}
+
+void add_lines(std::string const& lines, std::set<std::string>& names)
+{
+    std::size_t begin = 0;
+    for (std::size_t end = 0; (end = lines.find('\n', begin)) != std::string::npos;) {
+        names.insert(lines.substr(begin, end - begin));
+        begin = end + 1;
+    }
+}
+
+// Returns the grain types of the other programs that share this store. Each process records its
+// program, the program's types, and the number of the program's first process. Another program
+// counts only if it has started since this program's first process, because otherwise it may be
+// this program under a former name.
+std::set<std::string> types_of_others(SqliteConnection& connection, StoreFile const& file,
+                                      StoreUser const& user)
+{
+    std::string const types = lines_of(user.types);
+    SqliteStatement note(connection,
+                         "UPDATE processes SET program = ?1, types = ?2, first = coalesce("
+                         "(SELECT min(first) FROM processes WHERE program = ?1), number)"
+                         " WHERE number = ?3");
+    note.bind(1, std::string_view(user.program)).bind(2, std::string_view(types));
+    note.bind(3, file.process_number()).run();
+    file.forget_ended_processes(connection, user.program);
+    SqliteStatement others(connection,
+                           "SELECT DISTINCT types FROM processes WHERE program <> ?1 AND number >"
+                           " (SELECT first FROM processes WHERE number = ?2)");
+    others.bind(1, std::string_view(user.program)).bind(2, file.process_number());
+    std::set<std::string> known;
+    while (others.step()) {
+        add_lines(others.bytes(0), known);
+    }
+    return known;
+}
+
+// Samples both ends of the key range, because old and new keys sort to different ends if the key's
+// type has changed. A type counts as gone if all sampled rows are erased.
+std::vector<std::string> some_keys(RowTables& tables, std::string const& type)
+{
+    std::vector<std::string> keys;
+    for (char const* const query :
+         {"SELECT key FROM (SELECT key, typeof(bytes) AS kind FROM grains WHERE type = ?"
+          " ORDER BY key LIMIT 16) WHERE kind <> 'null' LIMIT 1",
+          "SELECT key FROM (SELECT key, typeof(bytes) AS kind FROM grains WHERE type = ?"
+          " ORDER BY key DESC LIMIT 16) WHERE kind <> 'null' LIMIT 1"}) {
+        SqliteStatement& statement = tables.statement(type, query);
+        if (statement.bind(1, std::string_view(type)).step()) {
+            keys.push_back(statement.bytes(0));
+        }
+        statement.reset();
+    }
+    return keys;
+}
+
+// Lists the grain types in a store, and which of them belong to other programs. It also records in
+// the store which types `user` knows. It opens its own connection, so any thread may call it.
+std::vector<StoredType> types_in(std::string const& path, StoreFile const& file,
+                                 StoreUser const& user)
+{
+    SqliteConnection connection(path);
+    connection.wait_when_busy();
+    // This record need not be durable. It shares a page with the counter of `RestoreWatch`, which
+    // must not stay in the log.
+    connection.run("PRAGMA synchronous=NORMAL; PRAGMA fullfsync=ON; PRAGMA wal_autocheckpoint=1");
+    connection.run("BEGIN IMMEDIATE");
+    std::set<std::string> const others = types_of_others(connection, file, user);
+    connection.run("COMMIT");
+    std::vector<StoredType> types;
+    connection.run("BEGIN");
+    RowTables tables(connection);
+    tables.refresh();
+    SqliteStatement& next =
+        tables.union_of("SELECT type FROM grains WHERE type > ?1", "ORDER BY 1 LIMIT 1");
+    std::string name;
+    while (next.bind(1, std::string_view(name)).step()) {
+        name = next.bytes(0);
+        next.reset();
+        std::vector<std::string> keys = some_keys(tables, name);
+        if (!keys.empty()) {
+            types.push_back({name, std::move(keys), others.contains(name)});
+        }
+    }
+    return types;
+}
+
+// -- the store
+
+// Any other error, such as a full or failing disk, a lock or a lack of memory, may pass.
+bool is_permanent(SqliteError const& error)
+{
+    int const code = error.code();
+    return code == SQLITE_CORRUPT || code == SQLITE_TOOBIG || code == SQLITE_CONSTRAINT ||
+           code == SQLITE_MISMATCH;
+}
+
+class SqliteStore final : public BatchingStore, public StoreViews, public StoreDiagnosis {
+public:
+    SqliteStore(std::string const& path, StoreFile::Mode mode)
+        : BatchingStore(path, std::size_t{512} << 20), file_(path, mode), rows_(file_, tables_)
+    {}
+
+    ~SqliteStore() override { queue_.stop(); }
+
+    StoreFeatures features() override
+    {
+        return {.views = this, .diagnosis = this, .purging = this, .marking = &marking_};
+    }
+    void use_view(ViewRequest const& request, ViewUsed done) override
+    {
+        views_.submit(request, std::move(done));
+    }
+
+    std::vector<StoredType> types(StoreUser const& user) override
+    {
+        try {
+            return types_in(name(), file_, user);
+        } catch (SqliteError const&) {
+            return {}; // a grain that needs the damaged part will report the error
+        }
+    }
+
+    std::uint64_t owner() const override { return static_cast<std::uint64_t>(file_.own_number()); }
+    void renew_owner() override { file_.renew_number(); }
+    void read_from_snapshot() override { wants_snapshot_ = true; }
+
+    // A database that SQLite keeps in memory has no file to watch.
+    void exit_when_replaced(Log& log) override
+    try {
+        std::error_code error;
+        if (auto const path = std::filesystem::absolute(name(), error); exists(path, error)) {
+            watch_.emplace(file_, path.string(), log);
+        }
+    } catch (SqliteError const& error) {
+        throw StoreError(log_line_for(name(), error));
+    }
+
+    void watch_clock(NodeClock& clock) override
+    {
+        if (clock.is_real() && !file_.is_read_only()) {
+            clock.begin_alone(clock_record_.emplace(file_.lock_file()).jump());
+        }
+    }
+
+    Timestamp deleted_logical_time() const override { return file_.deleted_logical_time(); }
+
+    std::unique_ptr<MemberTable> open_members() override
+    try {
+        before_connecting();
+        return std::make_unique<ThreadedMemberTable<SqliteMembers>>(name(), file_.is_read_only());
+    } catch (SqliteError const& error) {
+        throw StoreError(log_line_for(name(), error));
+    }
+
+private:
+    enum class Stage : std::uint8_t { begin, requests, commit }; // how far a transaction got
+
+    void enqueue(Request&& request) override { queue_.add(std::move(request)); }
+    void enqueue_commit(StoreWrite&& write, Committed&& done) override
+    {
+        queue_.add_commit(std::move(write), std::move(done));
+    }
+
+    // Runs all requests in one transaction. If one fails, the transaction is rolled back. The
+    // earlier requests, the failed one and the later ones are then retried in three separate
+    // transactions, so that a request fails only if it fails on its own.
+    void run(Requests requests)
+    {
+        if (requests.empty()) {
+            return;
+        }
+        if (wants_snapshot_) {
+            return run_in_snapshot(requests);
+        }
+        Stage stage = Stage::begin;
+        std::size_t reached = 0;
+        std::optional<SqliteError> error;
+        try {
+            begin(requests);
+            stage = Stage::requests;
+            for (; reached < requests.size(); ++reached) {
+                run_one(requests[reached]);
+            }
+            stage = Stage::commit;
+            commit_transaction(requests);
+            return;
+        } catch (SqliteError const& caught) {
+            error = caught;
+        } catch (std::bad_alloc const&) {
+            error = SqliteError(SQLITE_NOMEM, "out of memory");
+        }
+        // If SQLite has ended the transaction by itself, it may have committed it.
+        bool const is_outcome_unknown =
+            stage == Stage::commit && !file_.connection().in_transaction();
+        roll_back();
+        if (stage == Stage::begin || requests.size() == 1) {
+            bool const is_row_specific = stage == Stage::requests && is_permanent(*error);
+            return fail(requests, {log_line_for(name(), *error), is_row_specific},
+                        is_outcome_unknown);
+        }
+        if (stage == Stage::commit) {
+            return run_each(requests, is_outcome_unknown);
+        }
+        run(requests.first(reached));
+        run(requests.subspan(reached, 1));
+        run(requests.subspan(reached + 1));
+    }
+
+    // The snapshot is a transaction that stays open until the store is closed. A damaged row fails
+    // only its own request, unless SQLite has ended the transaction because of it.
+    void run_in_snapshot(Requests requests)
+    {
+        for (Request& request : requests) {
+            JANUS_ASSERT(request.only_reads());
+            try {
+                if (!std::exchange(has_begun_snapshot_, true)) {
+                    begin_reading_.run();
+                }
+                if (!file_.connection().in_transaction()) {
+                    throw SqliteError(SQLITE_ABORT, "the snapshot has ended after an error");
+                }
+                tables_.refresh();
+                run_one(request);
+            } catch (SqliteError const& error) {
+                rows_.reset();
+                fail(Requests(&request, 1), {log_line_for(name(), error), is_permanent(error)},
+                     false);
+            }
+        }
+    }
+
+    // Retries the requests one by one after a failed COMMIT. If that COMMIT took effect anyway,
+    // each write or claim conflicts with its own first attempt. The status of a second attempt that
+    // fails is therefore `unknown`, so that the caller reads the row.
+    void run_each(Requests requests, bool was_outcome_unknown)
+    {
+        for (Request& request : requests) {
+            run(Requests(&request, 1));
+            StoreStatus& status =
+                request.committed ? request.commit_result.status : request.load_result.status;
+            bool const changes_row = request.committed || request.call == Call::claim;
+            if (was_outcome_unknown && changes_row &&
+                (status == StoreStatus::conflict || status == StoreStatus::unavailable)) {
+                status = StoreStatus::unknown;
+            }
+        }
+    }
+
+    // Only batches with commits are synced. A claim need not survive a power cut, because its
+    // process does not either.
+    void begin(Requests requests)
+    {
+        bool const syncs =
+            std::any_of(requests.begin(), requests.end(),
+                        [](Request const& request) { return bool(request.committed); });
+        if (syncs != syncs_) {
+            syncs_.reset(); // a failed PRAGMA may still have taken effect
+            file_.connection().run(syncs ? "PRAGMA synchronous=FULL" : "PRAGMA synchronous=NORMAL");
+            syncs_ = syncs;
+        }
+        if (!tables_
+                 .is_known()) { // a damaged list of tables would fail the COMMIT of a transaction
+            tables_.refresh();
+        }
+        // A batch that only reads, as a backup does, must not block writers.
+        bool const is_read_only = std::ranges::all_of(requests, &Request::only_reads);
+        if (watch_ && !is_read_only) {
+            watch_->before_writing();
+        }
+        (is_read_only ? begin_reading_ : begin_writing_).run();
+        if (watch_) {
+            watch_->follow_schema();
+        }
+        tables_.refresh();
+    }
+
+    void run_one(Request& request)
+    {
+        if (watch_ && watch_->is_restore_unfinished() && try_refuse_activation(request)) {
+            return;
+        }
+        StoreWrite const& write = request.write;
+        switch (request.call) {
+        case Call::read:
+            request.load_result = {StoreStatus::done, rows_.read(write.key)};
+            break;
+        case Call::locate:
+            request.load_result = {StoreStatus::done, rows_.locate(write.key)};
+            break;
+        case Call::claim:
+            request.load_result = rows_.claim({write.key, request.from, write.epoch, request.to,
+                                               request.only_if_owner_dead, request.from_any});
+            break;
+        case Call::load:
+            request.load_result = rows_.load(write.key);
+            break;
+        case Call::commit:
+            request.commit_result = rows_.write(write);
+            if (write.purge_at.is_set() && request.commit_result.status == StoreStatus::done) {
+                ensure_purging().schedule(write);
+            }
+            break;
+        case Call::candidates:
+            request.purge->found = ensure_purging().list(request.purge->query);
+            request.list_result = {StoreStatus::done};
+            break;
+        case Call::edit:
+            request.commit_result = ensure_purging().edit(request.purge->edit);
+            break;
+        case Call::prove: // is never sent, because a heartbeat proves the same
+        case Call::ping:
+            request.list_result = {StoreStatus::done};
+            break;
+        case Call::release:
+            rows_.release(write.key);
+            break;
+        case Call::list:
+            request.list_result = rows_.list(write.key, request.limit);
+            break;
+        case Call::due:
+            request.list_result = rows_.due(static_cast<std::int64_t>(request.from),
+                                            write.next_reminder.millis(), request.limit);
+            break;
+        }
+    }
+
+    void commit_transaction(Requests requests)
+    {
+        // A grain needs this time only from its activation on, so plain writes do not read it.
+        auto const is_plain_write = [](Request const& request) {
+            return request.call == Call::commit;
+        };
+        if (!file_.is_read_only() && !std::ranges::all_of(requests, is_plain_write)) {
+            file_.refresh_deleted_logical_time();
+        }
+        std::optional<GatheredWrites> gathered;
+        if (*syncs_) {
+            gathered.emplace(file_.connection().handle(), log_buffer_);
+        }
+        commit_.run();
+    }
+
+    void roll_back()
+    {
+        rows_.reset();
+        if (file_.connection().in_transaction()) {
+            file_.connection().try_run("ROLLBACK");
+        }
+    }
+
+    void before_connecting()
+    {
+        if (watch_) {
+            watch_->check_store();
+        }
+    }
+
+    RowPurging& ensure_purging() { return purging_ ? *purging_ : purging_.emplace(file_, tables_); }
+
+    StoreFile file_;
+    std::optional<ClockRecord> clock_record_;
+    RowTables tables_{file_.connection()};
+    GrainRows rows_;
+    std::optional<RowPurging> purging_;
+    SqliteStatement begin_reading_{file_.connection(), "BEGIN"};
+    SqliteStatement begin_writing_{file_.connection(), "BEGIN IMMEDIATE"};
+    SqliteStatement commit_{file_.connection(), "COMMIT"};
+    SqliteMarking marking_{name()};
+    std::string log_buffer_;
+    std::optional<bool> syncs_ = true; // whether commits sync; empty if unknown
+    std::atomic<bool> wants_snapshot_{false};
+    bool has_begun_snapshot_ = false;
+    std::optional<RestoreWatch> watch_;
+    ViewThreads views_{
+        [this] { return make_sqlite_views(name(), [this] { before_connecting(); }); }};
+    BatchQueue queue_{[this](Requests batch) {
+        run(batch);
+        report(batch);
+    }};
+};
+
 } // namespace
 
-std::unique_ptr<MemberTable> SqliteStore::open_members()
+std::unique_ptr<Store> open_sqlite_for_reading(std::string const& path)
 try {
-    before_connecting();
-    return std::make_unique<ThreadedMemberTable<SqliteMembers>>(name(), file_.is_read_only());
+    return std::make_unique<SqliteStore>(path, StoreFile::Mode::read);
 } catch (SqliteError const& error) {
-    throw StoreError(log_line_for(name(), error));
+    throw StoreError(log_line_for(path, error));
+}
+
+std::unique_ptr<Store> open_sqlite_for_restore(std::string const& path)
+{
+    return std::make_unique<SqliteStore>(path, StoreFile::Mode::restore);
 }
 
 } // namespace janus::detail
+
+std::unique_ptr<janus::Store> janus::open_sqlite_store(std::string const& path)
+{
+    return std::make_unique<detail::SqliteStore>(path, detail::StoreFile::Mode::write);
+}

@@ -15,6 +15,8 @@
 
 namespace janus::detail {
 
+// -- the dialect
+
 namespace {
 
 SqlPhrases sqlite_phrases()
@@ -174,6 +176,8 @@ SqlDialect const& sqlite_dialect()
     static auto const* const dialect = new SqliteDialect;
     return *dialect;
 }
+
+// -- requests
 
 namespace {
 

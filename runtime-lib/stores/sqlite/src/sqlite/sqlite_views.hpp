@@ -10,14 +10,11 @@
 
 namespace janus::detail {
 
-// The SQL for views that is specific to SQLite.
-
 /// Returns the dialect, which is never destroyed, because a store may still be open at exit.
 SqlDialect const& sqlite_dialect();
 
-// Carries out view requests on an SQLite file.
-
-/// The engine calls `before_connecting` on its own thread, whenever it is about to open the file.
+/// Makes an engine for the view requests on an SQLite file. The engine calls `before_connecting` on
+/// its own thread, whenever it is about to open the file.
 std::unique_ptr<ViewEngine> make_sqlite_views(std::string path,
                                               std::function<void()> before_connecting);
 

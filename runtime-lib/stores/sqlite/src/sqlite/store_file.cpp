@@ -98,6 +98,15 @@ void create_tables(SqliteConnection& connection)
     connection.run(fmt::format("INSERT INTO janus_format VALUES ({})", store_format).c_str());
 }
 
+void write_sqlite_mark(SqliteConnection& connection, RestoreMark mark)
+{
+    connection.run("DROP TABLE IF EXISTS janus_restore");
+    if (mark != no_restore) {
+        connection.run("CREATE TABLE janus_restore (dump INTEGER NOT NULL)");
+        SqliteStatement(connection, "INSERT INTO janus_restore VALUES (?)").bind(1, mark).run();
+    }
+}
+
 // Maps the name of each table and index to its SQL, without white space.
 std::map<std::string, std::string> definitions_in(SqliteConnection& connection)
 {
@@ -155,7 +164,11 @@ StoreFile::StoreFile(std::string const& path, Mode mode)
 try : connection_(checked_path(path)) {
     connection_.wait_when_busy();
     // A file that is refused must stay unchanged.
-    mode == Mode::read ? connection_.only_read() : connection_.forbid_changes();
+    if (mode == Mode::read) {
+        connection_.only_read();
+    } else {
+        connection_.forbid_changes();
+    }
     if (mode == Mode::read || has_tables(connection_)) {
         require_whole(path, mode);
     }
@@ -309,6 +322,8 @@ std::int64_t StoreFile::process_id(std::int64_t number)
     return statement.step() ? statement.number(0) : 0;
 }
 
+// -- the mark of an unfinished restore
+
 // A table that has lost its row still marks the store.
 RestoreMark read_sqlite_mark(SqliteConnection& connection)
 {
@@ -317,15 +332,6 @@ RestoreMark read_sqlite_mark(SqliteConnection& connection)
     }
     return std::max(static_cast<RestoreMark>(connection.number("SELECT dump FROM janus_restore")),
                     restore_of_any_dump);
-}
-
-void write_sqlite_mark(SqliteConnection& connection, RestoreMark mark)
-{
-    connection.run("DROP TABLE IF EXISTS janus_restore");
-    if (mark != no_restore) {
-        connection.run("CREATE TABLE janus_restore (dump INTEGER NOT NULL)");
-        SqliteStatement(connection, "INSERT INTO janus_restore VALUES (?)").bind(1, mark).run();
-    }
 }
 
 RestoreMark SqliteMarking::read_restore_mark()

@@ -71,12 +71,10 @@ private:
     std::atomic<std::int64_t> own_number_{0};
 };
 
-// An SQLite store has the table `janus_restore` only while its restore is unfinished. A change of
-// the mark therefore changes the schema version, which running programs read in every transaction.
-
-/// Call these two inside a transaction. They throw SqliteError.
+/// Call it inside a transaction. Throws SqliteError. A store has the table `janus_restore` only
+/// while its restore is unfinished. A change of the mark therefore changes the schema version,
+/// which running programs read in every transaction.
 RestoreMark read_sqlite_mark(SqliteConnection& connection);
-void write_sqlite_mark(SqliteConnection& connection, RestoreMark mark);
 
 /// Works on a connection of its own, because only the store's thread may use that of the store.
 class SqliteMarking final : public RestoreMarking {

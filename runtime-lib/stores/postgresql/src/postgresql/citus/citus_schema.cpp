@@ -22,10 +22,9 @@ constexpr char const* fill_buckets_sql = R"(
 
 void require_tested_version(Pipeline& server)
 {
-    server.queue(R"(
+    Pipeline::Rows const found = server.query(R"(
         SELECT split_part(citus_version(), ' on ', 1),
             current_setting('janus.allow_untested_citus', true) = 'on')");
-    Pipeline::Rows const found = server.run().back();
     if (!found.bytes(0).starts_with(tested_citus) && found.number(1) == 0) {
         throw PostgresError(
             fmt::format("it runs {}, but Janus has been tested only with {}x", found.bytes(0),
@@ -48,8 +47,7 @@ void refuse_distributed_schema(Pipeline& server)
 
 std::uint64_t group_of(Pipeline& server)
 {
-    server.queue("SELECT groupid::bigint FROM pg_dist_local_group");
-    return server.run().back().number(0);
+    return server.query("SELECT groupid::bigint FROM pg_dist_local_group").number(0);
 }
 
 void refuse_any_standby(Session& session)
@@ -70,8 +68,7 @@ void refuse_any_standby(Session& session)
 
 bool has_citus(Pipeline& server)
 {
-    server.queue("SELECT to_regclass('pg_dist_local_group')");
-    return !server.run().back().is_null(0);
+    return !server.query("SELECT to_regclass('pg_dist_local_group')").is_null(0);
 }
 
 void require_coordinator(Pipeline& server)
@@ -85,9 +82,9 @@ void require_coordinator(Pipeline& server)
 void create_distributed_tables(Session& session, RestoreMark mark)
 {
     Pipeline& server = session.server();
-    server.queue("SELECT count(*), current_setting('citus.shard_count')::bigint FROM pg_dist_node"
-                 " WHERE groupid <> 0 AND noderole = 'primary' AND isactive");
-    Pipeline::Rows const found = server.run().back();
+    Pipeline::Rows const found = server.query(
+        "SELECT count(*), current_setting('citus.shard_count')::bigint FROM pg_dist_node"
+        " WHERE groupid <> 0 AND noderole = 'primary' AND isactive");
     std::uint64_t const buckets = found.number(1);
     if (found.number(0) == 0) {
         return;
@@ -143,11 +140,11 @@ void refuse_distributed_tables(Pipeline& server)
 bool verify_citus_server(Session& session, std::uint64_t group, Endpoint const* coordinator)
 {
     require_tested_version(session.server());
-    session.server().queue(fmt::format("SELECT l.groupid::bigint, c.* FROM pg_dist_local_group l"
-                                       " LEFT JOIN ({}) c ON true",
-                                       coordinator_address_sql)
-                               .c_str());
-    Pipeline::Rows const found = session.server().run().back();
+    Pipeline::Rows const found = session.server().query(
+        fmt::format("SELECT l.groupid::bigint, c.* FROM pg_dist_local_group l"
+                    " LEFT JOIN ({}) c ON true",
+                    coordinator_address_sql)
+            .c_str());
     if (found.number(0) != group) {
         throw PostgresError(
             "another server of Citus has responded at this address", PostgresError::Kind::refused,

@@ -155,10 +155,9 @@ std::set<std::uint64_t> Coordinator::find_dead(std::set<std::uint64_t> const& ow
         numbers.add(owner);
     }
     Pipeline::Rows const rows = with_session([&](Pipeline& server) {
-        server.queue("SELECT owner FROM unnest($1::int8[]) owner"
-                     " WHERE pg_try_advisory_xact_lock_shared(owner)",
-                     {numbers});
-        return server.run().back();
+        return server.query("SELECT owner FROM unnest($1::int8[]) owner"
+                            " WHERE pg_try_advisory_xact_lock_shared(owner)",
+                            {numbers});
     });
     for (int row = 0; row < rows.count(); ++row) {
         dead.insert(rows.number(0, row));
@@ -203,12 +202,7 @@ std::shared_ptr<SessionGroup> Coordinator::make_worker_group(Endpoint const& wor
     return group;
 }
 
-namespace {
-
-// This is enough for the largest number of shards.
-constexpr Duration creation_timeout = seconds(120);
-
-} // namespace
+// -- new tables
 
 TableCreator::TableCreator(std::shared_ptr<SessionGroup> group, std::function<void()> on_created)
     : group_(std::move(group)), on_created_(std::move(on_created))
@@ -242,6 +236,7 @@ std::optional<std::string> TableCreator::next_wanted()
 void TableCreator::create_wanted()
 {
     constexpr Duration connect_timeout = seconds(5);
+    constexpr Duration creation_timeout = seconds(120); // enough for the largest number of shards
     while (std::optional<std::string> const type = next_wanted()) {
         try {
             Session session(group_, connect_timeout);

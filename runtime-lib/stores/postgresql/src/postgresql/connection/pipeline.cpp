@@ -21,9 +21,10 @@
 
 namespace janus::detail {
 
+namespace {
+
 // Loads libpq when a program first uses PostgreSQL. It depends on some twenty other libraries,
 // which other programs should neither need nor spend time loading. Any thread may use it.
-
 class Libpq {
     struct Symbol {
         void* address;
@@ -95,16 +96,13 @@ public:
 };
 
 // Returns the functions of libpq. Throws StoreError if it cannot be loaded.
-inline Libpq const& pq()
+Libpq const& pq()
 {
     static Libpq const loaded;
     return loaded;
 }
 
-namespace {
-
-// These URLs are not those of RFC 3986: they may list several hosts, and `#` is an ordinary
-// character. The text is therefore split where libpq splits it.
+// -- passwords
 
 [[noreturn]] void refuse_url(std::string_view reason)
 {
@@ -155,6 +153,8 @@ std::string public_parameters(std::string_view query, PQconninfoOption const* op
 
 } // namespace
 
+// The URLs of PostgreSQL are not those of RFC 3986: they may list several hosts, and `#` is an
+// ordinary character. The text is therefore split where libpq splits it.
 std::string url_without_passwords(std::string const& url)
 {
     // libpq is not asked for its reason, which would quote the text that it stumbled over.
@@ -192,6 +192,8 @@ std::string url_without_passwords(std::string const& url)
     rest.remove_prefix(std::min(hosts_and_database.size() + 1, rest.size()));
     return shown.append(hosts_and_database) + public_parameters(rest, options.get());
 }
+
+// -- endpoints
 
 namespace {
 
@@ -292,6 +294,15 @@ int connect_timeout_of(std::string const& url)
     return std::max(0, std::atoi(effective_parameter(url, "connect_timeout").c_str()));
 }
 
+// -- the pipeline
+
+namespace {
+
+constexpr int binary = 1;
+// Each prepared statement occupies memory in the server. Further ones are parsed for every use.
+constexpr std::size_t max_cached_statements = 1'024;
+
+// Begins to connect to `endpoint`, with the other parameters of `url`. The caller owns the result.
 // The URL overrides the parameters before `dbname`, and those after `dbname` override the URL.
 // `target_session_attrs` is switched off, because it trusts the role that is announced at login.
 pg_conn* start_connecting(std::string const& url, Endpoint const& endpoint)
@@ -308,12 +319,6 @@ pg_conn* start_connecting(std::string const& url, Endpoint const& endpoint)
                                             nullptr};
     return pq().connectStartParams(keys.data(), values.data(), 1);
 }
-
-namespace {
-
-constexpr int binary = 1;
-// Each prepared statement occupies memory in the server. Further ones are parsed for every use.
-constexpr std::size_t max_cached_statements = 1'024;
 
 struct Parameters {
     explicit Parameters(std::initializer_list<Pipeline::Value> given)
@@ -408,6 +413,11 @@ std::uint64_t Pipeline::Rows::number(int column, int row) const
         value = value << 8 | static_cast<unsigned char>(byte);
     }
     return value;
+}
+
+RowTime Pipeline::Rows::time(int column, int row) const
+{
+    return RowTime(static_cast<std::int64_t>(number(column, row)));
 }
 
 Pipeline::Pipeline(std::string const& url, Endpoint const& endpoint, Limits limits)
@@ -545,6 +555,12 @@ std::vector<Pipeline::Rows> Pipeline::run()
         results = continue_receiving();
     }
     return *std::move(results);
+}
+
+Pipeline::Rows Pipeline::query(char const* sql, std::initializer_list<Value> values)
+{
+    queue(sql, values);
+    return run().back();
 }
 
 std::vector<Pipeline::Rows> Pipeline::commit()

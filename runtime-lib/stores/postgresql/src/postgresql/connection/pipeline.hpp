@@ -1,6 +1,5 @@
 #pragma once
-// Pipeline is a connection to PostgreSQL in libpq's pipeline mode. Statements are queued, and then
-// run as one transaction in one round trip. Values are sent in binary form. Not thread-safe.
+// Connections to PostgreSQL through libpq, and the URLs that name their servers.
 
 #include <cstdint>
 #include <functional>
@@ -16,13 +15,15 @@
 
 #include <poll.h>
 
+#include <janus/store.hpp>
 #include <janus/values/time_values.hpp>
 
 #include "postgresql/connection/postgres_error.hpp"
 
-namespace janus::detail {
+struct pg_conn;
+struct pg_result;
 
-// The passwords in a `postgresql://` URL. Any thread may call this function.
+namespace janus::detail {
 
 /// Returns `url` without the password after the user and without secret parameters such as
 /// `password` and `sslpassword`. Everything else stays as it was written.
@@ -32,14 +33,8 @@ namespace janus::detail {
 /// messages therefore contain no password.
 std::string url_without_passwords(std::string const& url);
 
-} // namespace janus::detail
-
-struct pg_conn;
-
-namespace janus::detail {
-
-// An Endpoint is one address at which a PostgreSQL server or a pooler may listen.
-/// Holds libpq's parameters `host`, `hostaddr` and `port`. An empty one has libpq's default.
+/// One address at which a PostgreSQL server or a pooler may listen. It holds libpq's parameters
+/// `host`, `hostaddr` and `port`. An empty one has libpq's default.
 struct Endpoint {
     std::string host;
     std::string address;
@@ -58,15 +53,8 @@ std::vector<Endpoint> endpoints_of(Endpoint const& host);
 /// Returns the number of seconds that the parameter `connect_timeout` gives, or 0 if it is not set.
 int connect_timeout_of(std::string const& url);
 
-/// Begins to connect to `endpoint`, with the other parameters of `url`. The caller owns the result.
-pg_conn* start_connecting(std::string const& url, Endpoint const& endpoint);
-
-} // namespace janus::detail
-
-struct pg_result;
-
-namespace janus::detail {
-
+/// A connection in libpq's pipeline mode. Statements are queued, and then run as one transaction in
+/// one round trip. Values are sent in binary form. Not thread-safe.
 class Pipeline {
 public:
     class Array;
@@ -112,6 +100,7 @@ public:
         bool is_null(int column, int row = 0) const;
         std::string_view bytes(int column, int row = 0) const;
         std::uint64_t number(int column, int row = 0) const;
+        RowTime time(int column, int row = 0) const;
 
     private:
         std::shared_ptr<pg_result> result_;
@@ -154,6 +143,8 @@ public:
     void send();
     /// Sends the queued statements, and returns one result for each statement since the last run.
     std::vector<Rows> run();
+    /// Queues one more statement, calls `run`, and returns the result of that statement.
+    Rows query(char const* sql, std::initializer_list<Value> values = {});
     /// Does what `run` does, for statements whose writes must be durable. It ends with
     /// `require_confirmed_commit`.
     std::vector<Rows> commit();

@@ -9,10 +9,11 @@
 
 namespace janus::detail {
 
+// -- the internals that a server offers
+
 std::optional<Pipeline::Rows> run_if_offered(Pipeline& server, char const* sql)
 try {
-    server.queue(sql);
-    return server.run().back();
+    return server.query(sql);
 } catch (PostgresError const& error) {
     // A missing privilege or object, an unsupported feature or configuration, or an error that the
     // provider's replacement of a function has raised.
@@ -65,6 +66,8 @@ std::vector<std::string> ServerAccess::warnings() const
     }
     return lines;
 }
+
+// -- the search path
 
 namespace {
 
@@ -131,6 +134,8 @@ void SearchPath::require_unambiguous(std::string const& table) const
     }
 }
 
+// -- copies of the coordinator
+
 namespace {
 
 // No two servers start in the same microsecond, and a copy cannot inherit this value.
@@ -182,6 +187,8 @@ void CoordinatorProof::require(Pipeline& server, std::string const& url)
     LockGuard const guard(lock_);
     proven_start_ = start;
 }
+
+// -- sessions
 
 namespace {
 
@@ -335,8 +342,8 @@ Pipeline& Session::server()
 
 bool Session::has_synchronous_standby()
 {
-    server().queue(fmt::format("SELECT {}", is_synchronous_sql).c_str());
-    return server().run().back().number(0) != 0 && waits_for_standby_;
+    return server().query(fmt::format("SELECT {}", is_synchronous_sql).c_str()).number(0) != 0 &&
+           waits_for_standby_;
 }
 
 bool Session::shows_standby()
@@ -344,8 +351,7 @@ bool Session::shows_standby()
     if (!access_.sees_standbys) {
         return false;
     }
-    server().queue(fmt::format("SELECT {}", has_standby_sql).c_str());
-    return server().run().back().number(0) != 0;
+    return server().query(fmt::format("SELECT {}", has_standby_sql).c_str()).number(0) != 0;
 }
 
 bool Session::end_stalled_sessions()
@@ -377,6 +383,8 @@ void queue_minimal_lock_timeout(Pipeline& server)
 {
     server.queue("SELECT set_config('lock_timeout', '1ms', true)");
 }
+
+// -- the session for views
 
 namespace {
 

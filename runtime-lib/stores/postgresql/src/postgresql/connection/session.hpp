@@ -1,7 +1,5 @@
 #pragma once
-// Session is a verified connection to the primary: it never waits long for another client, its
-// commits are durable, and it sees every warning. It can be opened again after it was closed. Not
-// thread-safe.
+// The sessions of a store, and what they verify of a server before the store trusts it.
 
 #include <atomic>
 #include <list>
@@ -22,9 +20,6 @@
 
 namespace janus::detail {
 
-// A rented server may hide its internals: it revokes a privilege, lacks a function, or lets the
-// function fail. The store works without each of them, and tells the operator what that costs.
-
 /// Runs one statement, and returns nothing if the server does not offer what the statement uses.
 /// Throws PostgresError for any other error. No statement may be queued.
 std::optional<Pipeline::Rows> run_if_offered(Pipeline& server, char const* sql);
@@ -44,7 +39,9 @@ inline constexpr char const* has_standby_sql = R"(
 inline constexpr char const* is_synchronous_sql =
     "current_setting('synchronous_standby_names') <> ''";
 
-/// Lists the internals that a session can use.
+/// Lists the internals that a session can use. A rented server may hide them: it revokes a
+/// privilege, lacks a function, or lets the function fail. The store works without each of them,
+/// and tells the operator what that costs.
 struct ServerAccess {
     bool sees_timeline = false;
     bool sees_standbys = false;
@@ -57,10 +54,9 @@ struct ServerAccess {
     std::vector<std::string> warnings() const;
 };
 
-// A store is in the first schema of the `search_path`. PostgreSQL looks for a table in all schemas
-// of the path, and would find the tables of another store there.
-
-/// Holds what the `search_path` meant when the store was opened.
+/// Holds what the `search_path` meant when the store was opened. A store is in the first schema of
+/// the path. PostgreSQL looks for a table in all of its schemas, and would find the tables of
+/// another store there.
 class SearchPath {
 public:
     /// Reads the path of a new connection. Throws PostgresError, also if the first schema of the
@@ -79,16 +75,14 @@ private:
     std::map<std::string, std::string> later_schemas_; // by the name of the table
 };
 
-// A physical copy of the coordinator of Citus has every identifier of the original, and its
-// metadata names the live workers. Only the address that this metadata records for the coordinator
-// tells the two apart. See docs/internals/citus.md.
-
 /// Selects the host and the port that a server of Citus has recorded for its coordinator.
 inline constexpr char const* coordinator_address_sql =
     "SELECT nodename, nodeport::text FROM pg_dist_node WHERE groupid = 0 AND noderole = 'primary'";
 
-/// Remembers which run of which server has been proved to be the coordinator. Any thread may use
-/// it.
+/// Remembers which run of which server has been proved to be the coordinator of Citus. A physical
+/// copy has every identifier of the original, and its metadata names the live workers. Only the
+/// address that this metadata records for the coordinator tells the two apart. See
+/// docs/internals/citus.md. Any thread may use the proof.
 class CoordinatorProof {
 public:
     /// Throws PostgresError unless the recorded address leads to `server`. It connects to that
@@ -136,6 +130,8 @@ private:
     std::string rows_failure_;
 };
 
+/// A verified connection to the primary: it never waits long for another client, its commits are
+/// durable, and it sees every warning. It can be opened again after it was closed. Not thread-safe.
 class Session {
 public:
     /// Makes a closed session that gives up on a server which is silent for `max_silence`.

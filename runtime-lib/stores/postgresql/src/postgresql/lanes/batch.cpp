@@ -33,10 +33,10 @@ StoreRow take_row(Pipeline::Rows const& found, int& next)
             .etag = found.number(1, row),
             .epoch = found.number(2, row),
             .write_id = found.number(3, row),
-            .stored_at = RowTime(static_cast<std::int64_t>(found.number(5, row))),
+            .stored_at = found.time(5, row),
             .revision = static_cast<std::uint32_t>(found.number(4, row)),
             .checksum = found.number(6, row),
-            .next_reminder = RowTime(static_cast<std::int64_t>(found.number(8, row))),
+            .next_reminder = found.time(8, row),
             .owner = found.number(0, row),
             .columns = {std::string(found.bytes(10, row)), std::string(found.bytes(11, row))}};
 }
@@ -52,8 +52,7 @@ ListResult keys_in(Pipeline::Rows const& rows)
     for (int i = 0; i < rows.count(); ++i) {
         found.keys.push_back({std::string(rows.bytes(0, i)), std::string(rows.bytes(1, i))});
         found.revisions.push_back(static_cast<std::uint32_t>(rows.number(2, i)));
-        found.times.push_back({RowTime(static_cast<std::int64_t>(rows.number(3, i))),
-                               RowTime(static_cast<std::int64_t>(rows.number(4, i)))});
+        found.times.push_back({rows.time(3, i), rows.time(4, i)});
         found.last_due = found.times.back().next_reminder.millis();
     }
     return found;
@@ -388,9 +387,9 @@ void Batch::refuse_if_elsewhere(Request& request) const
     }
 }
 
-namespace {
+// -- the requests of StorePurging
 
-// Implements the requests of StorePurging in a Batch.
+namespace {
 
 // The kinds are the values of RowEdit::Kind. Returns the positions of the edits that have
 // succeeded.
@@ -477,12 +476,12 @@ void Batch::queue_candidates(Request& request)
         request.purge->found.clear();
         for (int i = 0; i < rows.count(); ++i) {
             std::string const type(rows.bytes(0, i));
-            request.purge->found.push_back({{type, std::string(rows.bytes(1, i))},
-                                            {RowTime(static_cast<std::int64_t>(rows.number(3, i))),
-                                             {type, std::string(rows.bytes(2, i))}},
-                                            RowTime(static_cast<std::int64_t>(rows.number(4, i))),
-                                            rows.number(5, i),
-                                            rows.number(6, i) != 0});
+            request.purge->found.push_back(
+                {{type, std::string(rows.bytes(1, i))},
+                 {rows.time(3, i), {type, std::string(rows.bytes(2, i))}},
+                 rows.time(4, i),
+                 rows.number(5, i),
+                 rows.number(6, i) != 0});
         }
     };
     auto const& [after, until, limit] = request.purge->query;

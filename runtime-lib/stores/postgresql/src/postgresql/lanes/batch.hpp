@@ -61,7 +61,7 @@ private:
     void queue_proof(Request& request);
     void refuse_if_elsewhere(Request& request) const;
 
-    // -- These are in batch_purging.cpp.
+    // -- the requests of StorePurging
     void queue_text(Tables const& tables, std::string_view sql,
                     std::initializer_list<Pipeline::Value> values,
                     std::function<void(Rows const&)> take = {});

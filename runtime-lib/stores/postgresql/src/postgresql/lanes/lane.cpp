@@ -10,6 +10,8 @@
 
 namespace janus::detail {
 
+// -- locked rows
+
 namespace {
 
 // The first retry comes early, because most locks belong to a commit that is merely slow.
@@ -36,8 +38,7 @@ try {
                /*+AND g.bucket = ?*/)
             AND (SELECT true FROM janus_grains g WHERE g.type = r.type AND g.key = r.key
                  /*+AND g.bucket = ?*/ FOR UPDATE SKIP LOCKED) IS NULL)");
-    server.queue(sql.c_str(), {rows.types, rows.keys});
-    Pipeline::Rows const found = server.run().back();
+    Pipeline::Rows const found = server.query(sql.c_str(), {rows.types, rows.keys});
     std::vector<BatchingStore::Request*> blocked;
     for (int row = 0; row < found.count(); ++row) {
         blocked.push_back(writers[found.number(0, row) - 1]);
@@ -127,6 +128,8 @@ void LockedRows::back_off()
     JANUS_ASSERT(!waiting_.empty());
     next_retry_ = time_since_boot() + lock_retry_interval;
 }
+
+// -- the lane
 
 namespace {
 

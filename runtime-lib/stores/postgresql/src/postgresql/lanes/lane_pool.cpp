@@ -11,6 +11,8 @@
 
 namespace janus::detail {
 
+// -- the main lane
+
 namespace {
 
 // Returns whether the store has buckets.
@@ -167,6 +169,8 @@ void MainLane::run_transaction(Requests requests, StoredKeys const& keys, Locks 
     batch.add(tables_, requests);
     batch.run();
 }
+
+// -- the pool
 
 namespace {
 
