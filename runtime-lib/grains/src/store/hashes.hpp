@@ -58,7 +58,7 @@ inline std::size_t scan_page_rows(std::size_t shard_count)
 }
 
 /// Chooses one of a fixed number of places, in the same way in every run of a simulation. A client
-/// can choose keys that collide, so a table that searches among them needs `SeededStoreKeyHash`.
+/// can choose keys that collide, so a table that searches among them needs a `SeededHash`.
 /// Do not store this hash, because it may differ between builds.
 struct StoreKeyHash {
     std::size_t operator()(StoreKey const& key) const noexcept
@@ -66,12 +66,6 @@ struct StoreKeyHash {
         std::hash<std::string> const hash;
         return hash(key.key) * 31 + hash(key.type);
     }
-};
-
-struct SeededStoreKeyHash {
-    std::size_t operator()(StoreKey const& key) const { return hash(std::tie(key.type, key.key)); }
-
-    SeededHash hash;
 };
 
 } // namespace janus::detail

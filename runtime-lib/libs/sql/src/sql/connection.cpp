@@ -61,6 +61,13 @@ bool is_keyword_among(String const& word, std::initializer_list<std::string_view
 
 } // namespace
 
+SqlError lost_sql_reply(bool may_commit, std::string_view cause)
+{
+    return may_commit ? sql_error<SqlError::OutcomeUnknown>(
+                            "{}; any changes may or may not have been committed", cause)
+                      : sql_error<SqlError::Unavailable>("{}; nothing was committed", cause);
+}
+
 std::string_view skip_sql_spaces(std::string_view text)
 {
     for (;;) {

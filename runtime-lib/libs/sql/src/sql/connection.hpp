@@ -16,8 +16,10 @@
 
 namespace janus::detail {
 
-// Makes the errors of this component, which throws them until a public function returns one.
+class Poller;
+class SqliteConnection;
 
+/// Makes an error. This component throws its errors until a public function returns one.
 template <class Case, class... Arguments>
 SqlError sql_error(fmt::format_string<Arguments...> format, Arguments&&... arguments)
 {
@@ -27,8 +29,17 @@ SqlError sql_error(fmt::format_string<Arguments...> format, Arguments&&... argum
 /// Returns the same case, with `context` and a colon before its message.
 SqlError in_sql_context(std::string_view context, SqlError error);
 
-// SqlSession is the exclusive use of a connection, or of a stand-in.
-/// Destroying a session abandons its statement and rolls its transaction back, without waiting.
+/// Returns the error for a statement whose reply was lost. Only a statement that may commit has an
+/// unknown outcome.
+SqlError lost_sql_reply(bool may_commit, std::string_view cause);
+
+inline bool may_commit(SqlStatement const& statement, SqlOptions const& options)
+{
+    return !options.read_only && (statement.transaction_number == 0 || statement.code == "COMMIT");
+}
+
+/// The exclusive use of a connection, or of a stand-in. Destroying a session abandons its statement
+/// and rolls its transaction back, without waiting.
 class SqlSession {
 public:
     virtual ~SqlSession() = default;
@@ -44,25 +55,12 @@ public:
     virtual Task<std::unique_ptr<SqlSession>> acquire(SqlOptions options) = 0;
 };
 
-/// Returns the error for a statement whose reply was lost. Only a statement that may commit has an
-/// unknown outcome.
-SqlError lost_sql_reply(bool may_commit, std::string_view cause);
-
-inline bool may_commit(SqlStatement const& statement, SqlOptions const& options)
-{
-    return !options.read_only && (statement.transaction_number == 0 || statement.code == "COMMIT");
-}
-
-class Poller;
-class SqliteConnection;
-
 /// What a connection reports about one statement.
 struct SqlOutcome {
     Result<SqlRows, SqlError> result;
     bool is_in_transaction = false; ///< The state of the connection after the statement.
 };
 
-// SqlConnection is what an engine implements. See docs/internals/sql.md.
 /// One connection of a pool. It runs one statement at a time. The methods that block are called on
 /// a thread that belongs to the connection, and the others on any thread.
 class SqlConnection {
@@ -102,7 +100,7 @@ SqlConnector memory_connector(bool is_simulated);
 SqlConnector copy_connector(std::function<void(SqliteConnection&)> update, SqlOptions options,
                             bool is_simulated);
 
-// The statements that a program must not run on a connection which it shares with others.
+// -- the statements that a program must not run on a connection which it shares with others
 
 /// Throws `SqlError::Rejected` if the statement is empty, controls a transaction or changes the
 /// session. With `is_read_only`, it also throws unless the statement begins like a query.

@@ -14,6 +14,8 @@
 
 namespace janus::detail {
 
+// -- stand-ins
+
 namespace {
 
 class StandInSession final : public SqlSession {
@@ -99,15 +101,7 @@ std::shared_ptr<SqlSource> source_of_stand_in(SqlStandIn stand_in)
     return std::make_shared<StandInSource>(std::move(stand_in));
 }
 
-class GrainHost;
-
-// The SQL views of a store in memory. Each statement runs on a copy of the exposed fields, in an
-// SQLite database that has the tables, indexes and views of a real store.
-
-/// Returns the source for `sql.views()`. The host must have a store whose rows are in memory, and
-/// must outlive the source's sessions.
-std::shared_ptr<SqlSource> source_of_memory_views(GrainHost& host, SqlOptions options,
-                                                  bool is_simulated);
+// -- the SQL views of a store in memory
 
 namespace {
 
@@ -175,6 +169,9 @@ struct ViewTables {
     std::vector<Rows> wanted;
 };
 
+// The source for `sql.views()`. Each statement runs on a copy of the exposed fields, in an SQLite
+// database that has the tables, indexes and views of a real store. The host must have a store whose
+// rows are in memory, and must outlive the source's sessions.
 class MemoryViews final : public SqlSource {
 public:
     MemoryViews(GrainHost& host, SqlOptions options, bool is_simulated) : host_(host)
@@ -213,15 +210,7 @@ private:
     std::shared_ptr<SqlPool> pool_;
 };
 
-} // namespace
-
-std::shared_ptr<SqlSource> source_of_memory_views(GrainHost& host, SqlOptions options,
-                                                  bool is_simulated)
-{
-    return std::make_shared<MemoryViews>(host, options, is_simulated);
-}
-
-namespace {
+// -- the pools of a node
 
 // A program with a database for each customer must not run out of threads and descriptors.
 constexpr std::size_t max_idle_pools = 32;
@@ -307,8 +296,8 @@ std::shared_ptr<SqlSource> NodeDatabases::source_of(SqlTarget const& target)
     auto found = pools_.find(target);
     if (found == pools_.end() && !target.address && has_store_in_memory()) {
         if (memory_views_ == nullptr) {
-            memory_views_ = source_of_memory_views(host_of(node_.runtime()), target.options,
-                                                   node_.is_simulated());
+            memory_views_ = std::make_shared<MemoryViews>(host_of(node_.runtime()), target.options,
+                                                          node_.is_simulated());
         }
         return memory_views_;
     }

@@ -17,11 +17,10 @@
 
 namespace janus::detail {
 
-// The stand-ins of one test. All nodes of a simulation share them, and any thread may use them.
-
 /// The address of a database, or nothing for the store of the node.
 using SqlAddress = std::optional<std::string>;
 
+/// The stand-ins of one test. All nodes of a simulation share them, and any thread may use them.
 class SqlStandIns {
 public:
     /// Returns the stand-ins of a simulation, or new ones if `simulation` is null.

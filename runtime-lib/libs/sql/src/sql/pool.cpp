@@ -19,13 +19,6 @@ constexpr Duration sql_reply_grace = seconds(1);
 
 } // namespace
 
-SqlError lost_sql_reply(bool may_commit, std::string_view cause)
-{
-    return may_commit ? sql_error<SqlError::OutcomeUnknown>(
-                            "{}; any changes may or may not have been committed", cause)
-                      : sql_error<SqlError::Unavailable>("{}; nothing was committed", cause);
-}
-
 /// A connection, and the thread for its blocking calls. In the shared blocking pool, the statements
 /// that wait for a lock could keep the lock's holder from getting a thread.
 class SqlPool::Slot {

@@ -13,6 +13,8 @@
 
 namespace janus::detail {
 
+// -- parameters and errors
+
 namespace {
 
 struct PostgresqlText {
@@ -245,9 +247,9 @@ SqlError postgresql_refusal(PostgresError const& error, List<SqlValue> const& pa
     return {SqlError::Rejected{message, code}};
 }
 
-namespace {
+// -- results
 
-// Reads the text format of PostgreSQL's results.
+namespace {
 
 double parse_postgresql_float(std::string_view text)
 {

@@ -20,11 +20,6 @@
 #include "sqlite/store_file.hpp"
 #include "store/store_engine.hpp"
 
-// The users of a pool share its connections, and SQLite cannot clean one. SqliteSession therefore
-// keeps a user from leaving state in a connection, and from reading what an earlier user has left.
-
-struct sqlite3;
-
 namespace janus::detail {
 
 namespace {
@@ -73,10 +68,10 @@ void report_on_session(sqlite3_context* call, bool is_known, std::int64_t value)
                          -1);
 }
 
-} // namespace
-
-/// A session is a transaction, or one statement outside of any. Only the connection's thread uses
-/// this object, which must outlive the connection.
+// The users of a pool share its connections, and SQLite cannot clean one. SqliteSession therefore
+// keeps a user from leaving state in a connection, and from reading what an earlier user has left.
+// A session is a transaction, or one statement outside of any. Only the connection's thread uses
+// this object, which must outlive the connection.
 class SqliteSession {
 public:
     /// Replaces the functions that report on earlier statements, such as `last_insert_rowid`.
@@ -132,8 +127,6 @@ private:
     std::int64_t changes_at_begin_ = 0;
     bool is_first_statement_ = true;
 };
-
-namespace {
 
 constexpr int sqlite_steps_per_check = 10'000;
 // About the time of those steps. A simulation counts it instead of reading the real clock.
@@ -485,8 +478,8 @@ private:
     std::uintmax_t log_bytes_ = 0; // the size at which `let_log_restart` has last acted
     SqliteSession session_;
     std::optional<SqliteConnection> connection_;
-    std::unordered_map<String, Prepared>
-        prepared_; // by text, of which a program has a fixed number
+    // The keys are the texts of statements, of which a program has a fixed number.
+    std::unordered_map<String, Prepared> prepared_;
 };
 
 SqlConnector connector_of(std::shared_ptr<SqliteFile> file)

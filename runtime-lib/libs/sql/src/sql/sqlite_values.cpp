@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <cmath>
 #include <span>
+#include <string_view>
+#include <vector>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -17,6 +19,19 @@
 namespace janus::detail {
 
 namespace {
+
+// -- the tokens of a statement, for which SQLite has no interface
+
+// A word, a parameter, a quoted name or literal, or any other single character.
+struct SqliteToken {
+    // Returns whether the token is this keyword or character, in any case.
+    bool is(std::string_view word) const
+    {
+        return text.size() == word.size() && String(text).eq_ignore_ascii_case(word);
+    }
+
+    std::string_view text; // a part of the statement
+};
 
 std::size_t sqlite_token_length(std::string_view code)
 {
@@ -36,13 +51,7 @@ std::size_t sqlite_token_length(std::string_view code)
     return std::max<std::size_t>(word.size(), 1);
 }
 
-} // namespace
-
-bool SqliteToken::is(std::string_view word) const
-{
-    return text.size() == word.size() && String(text).eq_ignore_ascii_case(word);
-}
-
+// Leaves out spaces and comments.
 std::vector<SqliteToken> sqlite_tokens(std::string_view code)
 {
     std::vector<SqliteToken> tokens;
@@ -53,7 +62,7 @@ std::vector<SqliteToken> sqlite_tokens(std::string_view code)
     return tokens;
 }
 
-namespace {
+// -- violated constraints
 
 using SqliteTokens = std::span<SqliteToken const>;
 
@@ -196,6 +205,8 @@ SqlError sqlite_violation(sqlite3* connection)
         return {SqlError::Constraint{message, "23000"}};
     }
 }
+
+// -- parameters and columns
 
 namespace {
 

@@ -138,6 +138,8 @@ void SqlTransaction::put_back(std::unique_ptr<SqlSession> session)
     }
 }
 
+// -- the open transactions of an actor
+
 namespace {
 
 std::shared_ptr<SqlScope const> innermost_sql_scope()

@@ -50,7 +50,6 @@ private:
 // A statement that names the database inside the closure of a transaction would commit by itself,
 // and would survive a rollback. SqlScope finds such statements. An actor's record of its open
 // transactions passes to the tasks that it spawns meanwhile. Use it only in an actor's turn.
-
 class SqlScope {
 public:
     /// Records that the caller is inside the transaction until that ends.

@@ -1,5 +1,3 @@
-// Reads the values and rows that a database has returned.
-
 #include "sql/values.hpp"
 
 #include <algorithm>
@@ -17,7 +15,16 @@
 
 namespace janus::detail {
 
+// -- the text forms that both engines share
+
 namespace {
+
+// A time as a database has written it.
+struct SqlTime {
+    Timestamp time;                // A text without an offset counts as UTC.
+    bool has_finer_digits = false; // Whether a decimal after the sixth is not zero.
+    bool has_offset = false;
+};
 
 class SqlTimeScanner {
 public:
@@ -114,6 +121,12 @@ private:
     bool is_valid_ = true;
 };
 
+// Reads the dates and times of PostgreSQL's style ISO, and those of SQLite's date functions.
+std::optional<SqlTime> parse_sql_time(std::string_view text)
+{
+    return SqlTimeScanner(text).scan();
+}
+
 using NumberedTexts = std::vector<std::pair<String, std::int64_t>>;
 
 void collect_sql_texts(NumberedTexts& texts, SqlValue const& value, std::int64_t number)
@@ -141,11 +154,6 @@ std::string sql_time_text(Timestamp time)
                        date_format(time, "-%m-%d %H:%M:%S").view(), fraction);
 }
 
-std::optional<SqlTime> parse_sql_time(std::string_view text)
-{
-    return SqlTimeScanner(text).scan();
-}
-
 bool holds_sql_time(SqlValue const& value)
 {
     auto const* const elements = std::get_if<SqlValue::Elements>(&value.content);
@@ -166,6 +174,8 @@ String without_sql_parameters(String message, List<SqlValue> const& parameters)
     }
     return message;
 }
+
+// -- reading values
 
 namespace {
 
@@ -402,6 +412,8 @@ SqlValue SqlValueTable::at(std::size_t row, std::size_t column) const
 {
     return values[row * column_count + column];
 }
+
+// -- reading rows
 
 namespace {
 

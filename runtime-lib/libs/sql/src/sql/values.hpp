@@ -9,23 +9,11 @@
 
 namespace janus::detail {
 
-// The text forms of values that both engines share.
-
 /// Formats a time in UTC like `2026-12-25 10:30:00.250`, as the views of an SQLite store do.
 /// SQLite compares times as text, so the text has the fewest of 0, 3 or 6 decimals that are exact.
 /// It can then equal a result of `CURRENT_TIMESTAMP`, or one of `strftime` with `%f`.
 /// A year before 1 is counted backwards, as in `0001-12-31 10:30:00` for the year 0.
 std::string sql_time_text(Timestamp time);
-
-/// A time as a database has written it.
-struct SqlTime {
-    Timestamp time;                ///< A text without an offset counts as UTC.
-    bool has_finer_digits = false; ///< Whether a decimal after the sixth is not zero.
-    bool has_offset = false;
-};
-
-/// Reads the dates and times of PostgreSQL's style ISO, and those of SQLite's date functions.
-std::optional<SqlTime> parse_sql_time(std::string_view text);
 
 /// Returns whether the value is a `Timestamp`, or a list with one.
 bool holds_sql_time(SqlValue const& value);

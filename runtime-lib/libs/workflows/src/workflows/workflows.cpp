@@ -733,10 +733,6 @@ private:
     std::vector<WorkflowCommand> commands_;
 };
 
-namespace {
-
-// Connects <janus/workflow.hpp> and the activation to the WorkflowPart.
-
 class WorkflowsKind final : public PartKind {
 public:
     WorkflowPart& ensure(GrainActivation& grain) const override
