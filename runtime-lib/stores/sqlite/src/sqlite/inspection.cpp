@@ -8,6 +8,7 @@
 
 #include "sqlite/grain_rows.hpp"
 #include "sqlite/sqlite_connection.hpp"
+#include "sqlite/store_file.hpp"
 #include "store/hashes.hpp"
 
 namespace janus::detail {

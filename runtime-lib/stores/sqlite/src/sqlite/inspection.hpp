@@ -7,7 +7,6 @@
 
 #include <janus/store.hpp>
 
-#include "sqlite/store_file.hpp"
 #include "store/store_engine.hpp"
 
 namespace janus::detail {

@@ -10,9 +10,6 @@
 
 #include <sqlite3.h>
 
-struct sqlite3;
-struct sqlite3_stmt;
-
 namespace janus::detail {
 
 class SqliteError : public std::runtime_error {
