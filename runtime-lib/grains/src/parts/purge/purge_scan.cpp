@@ -47,17 +47,17 @@ struct PurgeContext {
     GrainHost& host;
     Store& store;
     PurgePeriod const& period;
-    std::function<void()> notify = {};  ///< Has the tasks polled. Any thread may call it.
-    mutable RequestLimit requests = {}; ///< The scan abandons those that take too long.
+    std::function<void()> notify = {};  // Has the tasks polled. Any thread may call it.
+    mutable RequestLimit requests = {}; // The scan abandons those that take too long.
 };
 
-/// The grain to which a row belongs.
+// The grain to which a row belongs.
 struct GrainOfRow {
     GrainType const* type = nullptr;
     std::string key;
 
-    /// The type is null if the program does not know it. The key of a session's row is the name of
-    /// the grain's type, a space and the grain's key.
+    // The type is null if the program does not know it. The key of a session's row is the name of
+    // the grain's type, a space and the grain's key.
     static GrainOfRow find(GrainHost const& host, StoreKey const& row)
     {
         if (row.type != session_row_type) {
@@ -87,9 +87,9 @@ struct GrainOfRow {
     }
 };
 
-/// What a grain must do in the place of the purge if it is active.
+// What a grain must do in the place of the purge if it is active.
 struct GrainCleanup {
-    std::optional<StoreRow> folded; ///< The row without its change log, if it has one.
+    std::optional<StoreRow> folded; // The row without its change log, if it has one.
     bool prunes_marks = false;
 };
 
@@ -164,11 +164,11 @@ class RowPurge {
 public:
     enum class Outcome : std::uint8_t {
         edited,
-        soon_due, ///< The row is not worth a write that postpones it.
-        skipped   ///< The row is in use, or the store has failed.
+        soon_due, // The row is not worth a write that postpones it.
+        skipped   // The row is in use, or the store has failed.
     };
 
-    /// `context` must outlive the object. The candidate's owner must be this process or be dead.
+    // `context` must outlive the object. The candidate's owner must be this process or be dead.
     RowPurge(PurgeContext const& context, GrainOfRow grain, PurgeCandidate candidate)
         : context_(context), grain_(std::move(grain)), candidate_(std::move(candidate))
     {}
@@ -176,7 +176,7 @@ public:
     RowPurge& operator=(RowPurge const&) = delete;
 
     PolledTask<Outcome>& task() { return task_; }
-    /// Returns the size of the row, or 0 until it has been read.
+    // Returns the size of the row, or 0 until it has been read.
     std::size_t row_bytes() const { return row_bytes_; }
 
 private:

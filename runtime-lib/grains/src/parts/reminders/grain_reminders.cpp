@@ -53,9 +53,9 @@ class ReminderTimer {
 public:
     explicit ReminderTimer(Cell& cell) : cell_(cell) {}
 
-    /// Returns the reminder that should fire before the next message, if there is one. Reminders
-    /// fire one at a time, and in rounds: one waiting message is handled between two rounds, so
-    /// that slow or failing hooks cannot starve the mailbox.
+    // Returns the reminder that should fire before the next message, if there is one. Reminders
+    // fire one at a time, and in rounds: one waiting message is handled between two rounds, so
+    // that slow or failing hooks cannot starve the mailbox.
     std::optional<Reminder> next_to_fire(Reminders const& reminders)
     {
         auto const first = firing_ ? std::nullopt : first_of(reminders);
@@ -75,7 +75,7 @@ public:
         return reminder;
     }
 
-    /// Keeps the reminders of this name from firing for a while.
+    // Keeps the reminders of this name from firing for a while.
     void hold(Reminder const& reminder, Duration time)
     {
         Failure& failure = failures_[reminder.name];
@@ -90,11 +90,11 @@ public:
     }
 
     void complete_firing() { firing_->is_complete = true; }
-    /// Returns true from `begin_firing` until the completion is confirmed.
+    // Returns true from `begin_firing` until the completion is confirmed.
     bool is_firing() const { return firing_.has_value(); }
     Reminder const& firing() const { return firing_->reminder; }
 
-    /// Reports that no commit is in flight, which confirms a completed hook.
+    // Reports that no commit is in flight, which confirms a completed hook.
     void confirm(Reminders const& reminders)
     {
         if (firing_ && firing_->is_complete) {
@@ -105,7 +105,7 @@ public:
         });
     }
 
-    /// Makes sure that the cell is woken when the next of `reminders` may fire.
+    // Makes sure that the cell is woken when the next of `reminders` may fire.
     void set_for(Reminders const& reminders)
     {
         // While a hook runs, its reminder is still due and would wake the cell again and again.
@@ -117,7 +117,7 @@ public:
         }
     }
 
-    /// Returns the time until the first of `reminders` may fire, which is negative if it is late.
+    // Returns the time until the first of `reminders` may fire, which is negative if it is late.
     std::optional<Duration> time_until_first(Reminders const& reminders) const
     {
         auto const first = first_of(reminders);
@@ -133,8 +133,8 @@ public:
         Duration delay;
     };
 
-    /// Stops the timer when an activation ends. An unconfirmed firing counts as a failure, and the
-    /// result then says when that reminder is tried again.
+    // Stops the timer when an activation ends. An unconfirmed firing counts as a failure, and the
+    // result then says when that reminder is tried again.
     std::optional<Retry> end_activation(bool is_commit_unknown)
     {
         std::int64_t const now = wall_milliseconds(cell_);
@@ -150,7 +150,7 @@ public:
         return retry;
     }
 
-    /// Returns true while a reminder is being delayed after a failure.
+    // Returns true while a reminder is being delayed after a failure.
     bool is_backing_off() const
     {
         std::int64_t const now = wall_milliseconds(cell_);
@@ -158,11 +158,11 @@ public:
                                    [now](auto const& entry) { return now < entry.second.until; });
     }
 
-    /// Returns true until each reminder that has failed has completed or is gone.
+    // Returns true until each reminder that has failed has completed or is gone.
     bool has_failures() const { return !failures_.empty(); }
 
-    /// The reminders that the next activation is expected to start with. It is empty while the
-    /// grain has a restored state.
+    // The reminders that the next activation is expected to start with. It is empty while the
+    // grain has a restored state.
     Reminders stored;
 
 private:
@@ -177,7 +177,7 @@ private:
         bool is_complete = false;
     };
 
-    /// Returns the reminder that may fire first, and when.
+    // Returns the reminder that may fire first, and when.
     std::optional<std::pair<std::int64_t, Reminder>> first_of(Reminders const& reminders) const
     {
         std::optional<std::pair<std::int64_t, Reminder>> first;

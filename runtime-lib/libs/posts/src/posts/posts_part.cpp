@@ -59,13 +59,13 @@ constexpr std::size_t max_pending_post_bytes = std::size_t{256} << 20;
 // until the outbox has capacity again. Only the grain's turns use this class.
 class OutboxBackpressure {
 public:
-    /// All arguments must outlive this object.
+    // All arguments must outlive this object.
     OutboxBackpressure(GrainContext const& grain, PostState const& state,
                        DeliveryProgress& progress)
         : grain_(grain), state_(state), progress_(progress)
     {}
 
-    /// Reports that the running turn has added a post. Panics if the outbox is far too large.
+    // Reports that the running turn has added a post. Panics if the outbox is far too large.
     void on_post()
     {
         if (state_.stored().outbox.len() > max_pending_posts ||
@@ -88,7 +88,7 @@ public:
         }
     }
 
-    /// This method and the next implement those of `GrainPart`.
+    // This method and the next implement those of `GrainPart`.
     bool refuses(Envelope& message, ReplySlot const& request) const
     {
         return state_.is_full(grain_.type()) && may_post(message) && !has_reserve_for(request);

@@ -74,7 +74,7 @@ void report_on_session(sqlite3_context* call, bool is_known, std::int64_t value)
 // this object, which must outlive the connection.
 class SqliteSession {
 public:
-    /// Replaces the functions that report on earlier statements, such as `last_insert_rowid`.
+    // Replaces the functions that report on earlier statements, such as `last_insert_rowid`.
     void install(sqlite3* connection)
     {
         auto const last_row = [](sqlite3_context* call, int, sqlite3_value**) {
@@ -104,8 +104,8 @@ public:
         replace("total_changes", total);
     }
 
-    /// Refuses temporary tables and the pragmas that change a connection. With `is_read_only`, it
-    /// refuses all pragmas that change something.
+    // Refuses temporary tables and the pragmas that change a connection. With `is_read_only`, it
+    // refuses all pragmas that change something.
     static void restrict_statements(sqlite3* connection, bool is_read_only)
     {
         sqlite3_set_authorizer(
@@ -113,7 +113,7 @@ public:
             nullptr);
     }
 
-    /// Call it before each statement of the program.
+    // Call it before each statement of the program.
     void begin_statement(sqlite3* connection)
     {
         is_first_statement_ = sqlite3_get_autocommit(connection) != 0;
@@ -132,7 +132,7 @@ constexpr int sqlite_steps_per_check = 10'000;
 // About the time of those steps. A simulation counts it instead of reading the real clock.
 constexpr Duration sqlite_time_per_check = microseconds(200);
 
-/// What the connections of one pool share.
+// What the connections of one pool share.
 struct SqliteFile {
     std::string path;
     SqlOptions options;

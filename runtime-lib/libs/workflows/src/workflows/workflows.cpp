@@ -73,7 +73,7 @@ std::uint32_t taken_messages_of(GrainActivation const& grain)
 // neither overtakes a signal nor waits for later messages.
 class EarlierMessages {
 public:
-    /// Notes the messages that are waiting now.
+    // Notes the messages that are waiting now.
     explicit EarlierMessages(GrainActivation& grain)
         : grain_(grain), first_(taken_messages_of(grain))
     {
@@ -83,9 +83,9 @@ public:
         }
     }
 
-    /// Returns true once those messages, and the posts and calls in them, have had their turns.
-    /// Call it between two turns, after the parts have been polled. It may take requests from the
-    /// mailbox, in which case the cell is woken.
+    // Returns true once those messages, and the posts and calls in them, have had their turns.
+    // Call it between two turns, after the parts have been polled. It may take requests from the
+    // mailbox, in which case the cell is woken.
     // A request whose caller has given up leaves the mailbox without being counted.
     bool try_finish()
     {
@@ -96,7 +96,7 @@ public:
         return are_taken() || (!has_message(grain_.cell()) && taken_messages_of(grain_) == taken);
     }
 
-    /// Returns true if they have left the mailbox. No further request may then be taken from it.
+    // Returns true if they have left the mailbox. No further request may then be taken from it.
     bool are_taken() const { return taken_messages_of(grain_) - first_ >= count_; }
 
 private:
@@ -105,31 +105,31 @@ private:
     std::uint32_t count_ = 0;
 };
 
-/// What the part knows from the restoring of the state until the end of the incarnation.
+// What the part knows from the restoring of the state until the end of the incarnation.
 struct ActiveWorkflow {
     explicit ActiveWorkflow(GrainActivation& grain) : instance(grain) {}
 
     WorkflowInstance instance;
-    std::unique_ptr<Segment> segment;   ///< While the program's code runs.
-    std::function<void()> assign_input; ///< From `Start` until the next commit.
-    Attempt permission;                 ///< For a segment that may have ended a process.
-    Attempt effect_permission;          ///< For such an effect, until its EffectAttempt exists.
+    std::unique_ptr<Segment> segment;   // While the program's code runs.
+    std::function<void()> assign_input; // From `Start` until the next commit.
+    Attempt permission;                 // For a segment that may have ended a process.
+    Attempt effect_permission;          // For such an effect, until its EffectAttempt exists.
     std::optional<Countdown> timer;
     std::int64_t timer_due_at = 0;
     StartupWait startup;
-    bool is_awaited = false;   ///< A caller or a parent has asked for the result during the start.
-    bool repeats_join = false; ///< The child may not know yet that it is awaited.
-    std::optional<Countdown> quiet_time;           ///< Until the grain leaves memory.
-    std::optional<EarlierMessages> before_timeout; ///< While a condition is past its deadline.
-    bool times_out = false; ///< The probe that is about to run fails the step, or ends it.
-    /// The workflow's code has been the last to run, and the commit has yet to follow.
+    bool is_awaited = false;   // A caller or a parent has asked for the result during the start.
+    bool repeats_join = false; // The child may not know yet that it is awaited.
+    std::optional<Countdown> quiet_time;           // Until the grain leaves memory.
+    std::optional<EarlierMessages> before_timeout; // While a condition is past its deadline.
+    bool times_out = false; // The probe that is about to run fails the step, or ends it.
+    // The workflow's code has been the last to run, and the commit has yet to follow.
     bool has_just_run = false;
-    bool has_probed = false;         ///< This version of the condition has been tested.
-    bool yields_to_messages = false; ///< No message has had its chance since the last segment.
-    int segments_in_a_row = 0; ///< So many segments have run although `yields_to_messages` was set.
-    /// The last incarnation may have ended because it could not store the next segment.
+    bool has_probed = false;         // This version of the condition has been tested.
+    bool yields_to_messages = false; // No message has had its chance since the last segment.
+    int segments_in_a_row = 0; // So many segments have run although `yields_to_messages` was set.
+    // The last incarnation may have ended because it could not store the next segment.
     bool is_recovering = false;
-    bool has_progressed = false; ///< A segment or an attempt has begun in this incarnation.
+    bool has_progressed = false; // A segment or an attempt has begun in this incarnation.
 };
 
 // ResultWaiters holds the requests for the result of a workflow that has not ended.
@@ -148,14 +148,14 @@ public:
         requests_.emplace_back(&request);
     }
 
-    /// Returns true if any caller still wants its reply.
+    // Returns true if any caller still wants its reply.
     bool has_callers() const
     {
         return std::any_of(requests_.rbegin(), requests_.rend(),
                            [this](Request const& request) { return is_wanted(request); });
     }
 
-    /// Replies to all requests. The workflow must have ended.
+    // Replies to all requests. The workflow must have ended.
     void reply(WorkflowInstance const& workflow)
     {
         if (requests_.empty()) {
@@ -171,7 +171,7 @@ public:
         }
     }
 
-    /// Puts the requests back into the mailbox, from which they follow the grain to its next host.
+    // Puts the requests back into the mailbox, from which they follow the grain to its next host.
     void ask_again()
     {
         remove_unwanted();
@@ -224,8 +224,8 @@ public:
     ActiveWorkflow& active() { return *active_; }
     ResultWaiters& waiters() { return waiters_; }
 
-    /// Lets an attempt that waits for a permit start. A caller of `Result` is the reason, because
-    /// that caller may be an effect with a permit.
+    // Lets an attempt that waits for a permit start. A caller of `Result` is the reason, because
+    // that caller may be an effect with a permit.
     void skip_queue_of_effects()
     {
         if (attempt_ && !attempt_->has_permit()) {
@@ -233,7 +233,7 @@ public:
         }
     }
 
-    /// Lets the workflow run on a starting node, because `main` may be waiting for it.
+    // Lets the workflow run on a starting node, because `main` may be waiting for it.
     void note_awaited()
     {
         if (active_ && grain_.runtime().is_starting && !std::exchange(active_->is_awaited, true)) {

@@ -116,7 +116,7 @@ std::uint64_t take_big_endian(std::string_view& packed, std::size_t size)
 // thread-safe.
 class MemberTableCache {
 public:
-    /// Queues `read_table_sql`.
+    // Queues `read_table_sql`.
     void queue_read(Pipeline& server) const
     {
         Pipeline::Array known;
@@ -126,7 +126,7 @@ public:
         server.queue_prepared("read_table", {document_writer_, known});
     }
 
-    /// Takes the result of that statement, and returns the document.
+    // Takes the result of that statement, and returns the document.
     std::string const& update_document(Pipeline::Rows const& rows)
     {
         if (std::uint64_t const writer = rows.number(TableColumn::writer);
@@ -137,7 +137,7 @@ public:
         return document_;
     }
 
-    /// Takes the result of that statement, and returns all heartbeats with their reports.
+    // Takes the result of that statement, and returns all heartbeats with their reports.
     std::vector<Heartbeat> update_heartbeats(Pipeline::Rows const& rows)
     {
         for (std::string_view changed = rows.bytes(TableColumn::reports); !changed.empty();) {

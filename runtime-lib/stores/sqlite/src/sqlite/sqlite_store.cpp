@@ -46,7 +46,7 @@ void try_empty_log(SqliteConnection& connection)
 // connection of its own. See docs/internals/restores.md.
 class RestoreWatch {
 public:
-    /// `path` must be absolute. The references must outlive this object. Throws SqliteError.
+    // `path` must be absolute. The references must outlive this object. Throws SqliteError.
     // A checkpoint follows each commit of the counter, because a counter that stayed in the log
     // would survive a copy over the file. The commit needs no sync, because a power cut ends the
     // process too.
@@ -62,7 +62,7 @@ public:
         raise_counter();
     }
 
-    /// Keeps the closing connection from writing its log into a file that has been replaced.
+    // Keeps the closing connection from writing its log into a file that has been replaced.
     ~RestoreWatch()
     {
         alarm_.stop();
@@ -72,7 +72,7 @@ public:
         }
     }
 
-    /// Compares the inodes and the counter. Call it, on any thread, before opening a connection.
+    // Compares the inodes and the counter. Call it, on any thread, before opening a connection.
     void check_store()
     {
         LockGuard const guard(connection_lock_);
@@ -89,10 +89,10 @@ public:
 
     // Only the store's thread may call the other methods.
 
-    /// Compares the inodes. Call it before each transaction that writes.
+    // Compares the inodes. Call it before each transaction that writes.
     void before_writing() { check_files(file_.connection()); }
 
-    /// Call it at the start of each transaction. Throws SqliteError.
+    // Call it at the start of each transaction. Throws SqliteError.
     void follow_schema()
     try {
         read_schema_version_.step();
@@ -110,7 +110,7 @@ public:
         }
     }
 
-    /// Returns whether the last `follow_schema` has found the mark of an unfinished restore.
+    // Returns whether the last `follow_schema` has found the mark of an unfinished restore.
     bool is_restore_unfinished() const { return is_restore_unfinished_; }
 
 private:

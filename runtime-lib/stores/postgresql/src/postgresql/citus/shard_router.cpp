@@ -133,10 +133,10 @@ public:
           router_(router), group_(group)
     {}
 
-    /// Returns `RowServer::interruptions`. Any thread may call it.
+    // Returns `RowServer::interruptions`. Any thread may call it.
     std::uint64_t interruptions() const { return server_->interruptions; }
     SessionGroup& sessions() const { return *server_->group; }
-    /// Returns why the first attempt to open a session has failed. Call it after that attempt.
+    // Returns why the first attempt to open a session has failed. Call it after that attempt.
     std::optional<PostgresError> first_error() const { return first_error_; }
 
 private:
