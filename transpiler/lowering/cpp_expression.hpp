@@ -29,12 +29,21 @@ enum class ExprKind : std::uint8_t {
 /// Marks the literals that take their C++ type from the context in which they appear.
 enum class Literal : std::uint8_t { none, text, number };
 
+/// Marks the calls into the runtime of workflows, which `flatten_resume_body` rearranges.
+enum class WorkflowCall : std::uint8_t {
+    none,
+    has_failed, // tests whether the last step has failed
+    error,      // returns the error of that step
+    other,
+};
+
 struct Expr {
     ExprKind kind = ExprKind::name;
     std::string text;
     std::vector<Expr> parts;
     std::shared_ptr<Lambda const> lambda;
     Literal literal = Literal::none;
+    WorkflowCall workflow_call = WorkflowCall::none;
 
     bool operator==(Expr const&) const = default;
 };

@@ -356,6 +356,16 @@ static std::vector<Operand> builtin_operands(Call const& call)
     return wanted;
 }
 
+static cpp::WorkflowCall workflow_call_of(Function const& function)
+{
+    if (function.foreign || !function.cpp_name.starts_with("janus::workflow_")) {
+        return cpp::WorkflowCall::none;
+    }
+    return function.cpp_name == "janus::workflow_has_failed" ? cpp::WorkflowCall::has_failed
+           : function.cpp_name == "janus::workflow_error"    ? cpp::WorkflowCall::error
+                                                             : cpp::WorkflowCall::other;
+}
+
 cpp::Expr Calls::call_builtin(Expr& expression)
 {
     auto& made = as<Call>(expression);
@@ -394,6 +404,7 @@ cpp::Expr Calls::call_builtin(Expr& expression)
         !function.owner && made.arguments.size() == function.parameters.size() + 1;
     if (!function.owner && !through_receiver) {
         cpp::Expr called = lower_native_call(module_, names_, made, name, std::move(parts));
+        called.workflow_call = workflow_call_of(function);
         if (!function.suspends) {
             return called;
         }

@@ -24,10 +24,12 @@ cpp::Expr Intrinsics::send(Expr& expression)
     auto& made = as<IntrinsicCall>(expression);
     if (is_durable_call(made)) {
         body_.bare_case = made.arguments[1];
-        return cpp::call("janus::workflow_ask", operands({{made.arguments[2], use_pass},
-                                                          {made.arguments[0], use_read},
-                                                          {made.arguments[1], use_take}},
-                                                         OperandOrder::unspecified));
+        cpp::Expr step = cpp::call("janus::workflow_ask", operands({{made.arguments[2], use_pass},
+                                                                    {made.arguments[0], use_read},
+                                                                    {made.arguments[1], use_take}},
+                                                                   OperandOrder::unspecified));
+        step.workflow_call = cpp::WorkflowCall::other;
+        return step;
     }
     std::vector<cpp::Expr> parts;
     std::vector<Operand> wanted;

@@ -19,12 +19,12 @@ using JumpCounts = std::map<std::string, int>; // by label
 void take_error_in_test(cpp::Stmt& test)
 {
     if (test.kind != cpp::StmtKind::if_ ||
-        test.value != cpp::call("janus::workflow_has_failed", {})) {
+        test.value.workflow_call != cpp::WorkflowCall::has_failed) {
         return;
     }
     cpp::Expr const first = test.body.front().value;
     if (first.kind == cpp::ExprKind::binary &&
-        first.parts[1] == cpp::call("janus::workflow_error", {})) {
+        first.parts[1].workflow_call == cpp::WorkflowCall::error) {
         test.value.parts.push_back(first.parts[0]);
         test.body.erase(test.body.begin());
     }
@@ -43,10 +43,10 @@ void tidy_jumps(std::vector<cpp::Stmt>& code, JumpCounts& counts)
         for (cpp::SwitchCase& entry : one.cases) {
             tidy_jumps(entry.body, counts);
         }
-        bool const is_last_call =
-            one.kind == cpp::StmtKind::expression && one.value.kind == cpp::ExprKind::call &&
-            one.value.parts[0].text.starts_with("janus::workflow_") && at + 1 < code.size() &&
-            code[at + 1].kind == cpp::StmtKind::return_;
+        bool const is_last_call = one.kind == cpp::StmtKind::expression &&
+                                  one.value.workflow_call != cpp::WorkflowCall::none &&
+                                  at + 1 < code.size() &&
+                                  code[at + 1].kind == cpp::StmtKind::return_;
         if (is_last_call) {
             one.kind = cpp::StmtKind::return_;
             one.keyword = code[at + 1].keyword;
