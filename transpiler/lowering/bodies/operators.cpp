@@ -1,6 +1,5 @@
-#include "lowering/bodies/operators.hpp"
-
 #include "lowering/bodies/parts.hpp"
+
 #include "lowering/declarations/field_defaults.hpp"
 #include "lowering/values/effects.hpp"
 #include "lowering/values/operations.hpp"

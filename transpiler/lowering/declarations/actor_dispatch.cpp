@@ -1,6 +1,6 @@
 #include "lowering/declarations/actor_dispatch.hpp"
 
-#include "lowering/bodies/pattern.hpp"
+#include "lowering/bodies/parts.hpp"
 #include "lowering/declarations/actor_members.hpp"
 #include "lowering/declarations/functions.hpp"
 #include "semantics/program/walk.hpp"

@@ -1,6 +1,6 @@
 #include "lowering/declarations/cpp_functions.hpp"
 
-#include "lowering/bodies/value.hpp"
+#include "lowering/bodies/parts.hpp"
 #include "lowering/declarations/functions.hpp"
 #include "lowering/values/literals.hpp"
 #include "semantics/program/sendable.hpp"

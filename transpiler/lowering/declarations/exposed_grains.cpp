@@ -1,6 +1,6 @@
 #include "lowering/declarations/exposed_grains.hpp"
 
-#include "lowering/bodies/value.hpp"
+#include "lowering/bodies/parts.hpp"
 #include "lowering/declarations/actor_members.hpp"
 #include "lowering/declarations/functions.hpp"
 #include "semantics/analyse/effects/node_effects.hpp"

@@ -3,7 +3,6 @@
 #include "lowering/declarations/actor_members.hpp"
 #include "lowering/values/effects.hpp"
 #include "lowering/values/literals.hpp"
-#include "lowering/values/local_usage.hpp"
 #include "semantics/analyse/effects/accesses.hpp"
 #include "semantics/environment/type_properties.hpp"
 #include "semantics/program/type.hpp"

@@ -4,7 +4,7 @@
 #include <cassert>
 #include <map>
 
-#include "lowering/bodies/value.hpp"
+#include "lowering/bodies/parts.hpp"
 #include "semantics/program/workflow.hpp"
 
 namespace janus::lowering {

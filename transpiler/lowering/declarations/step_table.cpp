@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "lowering/bodies/value.hpp"
+#include "lowering/bodies/parts.hpp"
 #include "lowering/values/literals.hpp"
 #include "semantics/program/workflow.hpp"
 

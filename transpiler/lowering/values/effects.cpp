@@ -1,13 +1,16 @@
 #include "lowering/values/effects.hpp"
 
+#include <algorithm>
+#include <set>
+
 #include "semantics/analyse/effects/node_effects.hpp"
 #include "semantics/program/places.hpp"
 #include "semantics/program/walk.hpp"
 
-#include <algorithm>
-#include <set>
-
 namespace janus::lowering {
+
+// -- Effects
+
 namespace {
 
 using namespace semantics;
@@ -227,6 +230,81 @@ bool breaks_out(Expr& body)
     Expr* root = &body;
     breaks.visit(root);
     return breaks.found;
+}
+
+// -- Locals
+
+namespace {
+
+class LocalUsageCollector final : public Visitor {
+public:
+    using Visitor::visit;
+
+    void visit(Expr*& slot) override
+    {
+        if (slot->kind == ExprKind::local) {
+            use(as<LocalRef>(*slot).local);
+        }
+        Function const* const named = slot->kind == ExprKind::call ? as<Call>(*slot).function
+                                      : slot->kind == ExprKind::function_reference
+                                          ? as<FunctionRef>(*slot).function
+                                          : nullptr;
+        if (named && named->kind == FunctionKind::actor_method) {
+            found.actor_functions = true;
+        }
+        if (slot->kind == ExprKind::intrinsic) {
+            Intrinsic const which = as<IntrinsicCall>(*slot).intrinsic;
+            bool const caches = which == Intrinsic::cache_get || which == Intrinsic::cache_put ||
+                                which == Intrinsic::cache_drop;
+            found.actor_functions = found.actor_functions || caches;
+        }
+        for_each_child(*slot, *this);
+    }
+
+    void bind(Local& local) override { found.bound.insert(&local); }
+
+    LocalUsage found;
+
+private:
+    void use(Local const* local)
+    {
+        if (!found.uses(local)) {
+            found.used.push_back(local);
+        }
+    }
+};
+
+} // namespace
+
+bool LocalUsage::uses(Local const* local) const
+{
+    return std::find(used.begin(), used.end(), local) != used.end();
+}
+
+LocalUsage local_usage_in(Expr& body)
+{
+    LocalUsageCollector collector;
+    Expr* root = &body;
+    collector.visit(root);
+    return std::move(collector.found);
+}
+
+// -- Order of operands
+
+std::vector<std::size_t> written_order(std::span<Expr* const> operands, source::Span whole)
+{
+    std::vector<std::size_t> order(operands.size());
+    for (std::size_t i = 0; i < order.size(); ++i) {
+        order[i] = i;
+    }
+    auto const position = [&](std::size_t i) {
+        bool const here = operands[i] && whole.contains(operands[i]->span);
+        return here ? operands[i]->span.begin : whole.end;
+    };
+    std::stable_sort(order.begin(), order.end(), [&](std::size_t left, std::size_t right) {
+        return position(left) < position(right);
+    });
+    return order;
 }
 
 } // namespace janus::lowering

@@ -1,10 +1,18 @@
-//! Classifies the effects of an expression, as far as they matter for the order of evaluation. The
-//! analysis is conservative.
+//! What evaluating code involves: its effects, the locals that it uses, and the order of its
+//! operands.
 #pragma once
 
+#include <span>
+#include <unordered_set>
+#include <vector>
+
+#include "semantics/program/expression.hpp"
 #include "semantics/program/program.hpp"
 
 namespace janus::lowering {
+
+// Classifies the effects of an expression, as far as they matter for the order of evaluation. The
+// analysis is conservative.
 
 enum class Effect : unsigned char {
     none,   // has the same value at any time
@@ -36,5 +44,24 @@ bool breaks_out(semantics::Expr& body);
 
 /// Returns whether the expression is a place that other code may assign to while it is read.
 bool is_mutable_place(semantics::Expr const& place);
+
+// Finds the locals that a body uses and declares, for captures and unused parameters.
+
+struct LocalUsage {
+    std::vector<semantics::Local const*> used;         // in order of first mention
+    std::unordered_set<semantics::Local const*> bound; // declared in the body
+    bool actor_functions = false; // the body uses a function or the cache of its actor
+
+    bool uses(semantics::Local const* local) const;
+};
+
+LocalUsage local_usage_in(semantics::Expr& body);
+
+// Finds the order in which the operands of one expression appear in the source.
+
+/// Returns the indices of the operands in source order. Defaults, which are outside of `whole`,
+/// come last.
+std::vector<std::size_t> written_order(std::span<semantics::Expr* const> operands,
+                                       source::Span whole);
 
 } // namespace janus::lowering

@@ -1,6 +1,6 @@
 #include "lowering/values/operations.hpp"
 
-#include "lowering/bodies/value.hpp"
+#include "lowering/bodies/parts.hpp"
 #include "lowering/declarations/functions.hpp"
 #include "semantics/environment/traits.hpp"
 

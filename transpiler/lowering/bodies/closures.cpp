@@ -1,7 +1,7 @@
-#include "lowering/bodies/closure.hpp"
+#include "lowering/bodies/parts.hpp"
 
 #include "lowering/bodies/body.hpp"
-#include "lowering/values/local_usage.hpp"
+#include "lowering/values/effects.hpp"
 #include "semantics/analyse/aliasing/passes.hpp"
 #include "semantics/program/walk.hpp"
 

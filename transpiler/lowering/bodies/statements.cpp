@@ -1,8 +1,7 @@
-#include "lowering/bodies/statement.hpp"
+#include "lowering/bodies/parts.hpp"
 
 #include <fmt/format.h>
 
-#include "lowering/bodies/parts.hpp"
 #include "lowering/values/effects.hpp"
 #include "lowering/values/literals.hpp"
 #include "semantics/analyse/aliasing/overlap.hpp"

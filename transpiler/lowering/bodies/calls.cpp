@@ -1,22 +1,236 @@
-#include "lowering/bodies/call.hpp"
-
-#include "lowering/bodies/foreign_call.hpp"
-#include "lowering/bodies/parts.hpp"
-#include "lowering/values/effects.hpp"
-#include "lowering/values/library_arguments.hpp"
-#include "lowering/values/local_usage.hpp"
-#include "lowering/values/written_order.hpp"
-#include "ownership/storage.hpp"
-#include "semantics/program/places.hpp"
-#include "semantics/program/type.hpp"
+//! Lowers calls of functions, methods and function values, and the waits for their results.
 
 #include <algorithm>
+#include <span>
+#include <vector>
 
 #include <fmt/format.h>
 
+#include "lowering/bodies/parts.hpp"
+#include "lowering/cpp_expression.hpp"
+#include "lowering/cpp_statement.hpp"
+#include "lowering/module_context.hpp"
+#include "lowering/spelling/names.hpp"
+#include "lowering/values/effects.hpp"
+#include "lowering/values/literals.hpp"
+#include "ownership/storage.hpp"
+#include "semantics/program/places.hpp"
+#include "semantics/program/program.hpp"
+#include "semantics/program/type.hpp"
+
 namespace janus::lowering {
 
+// Arranges the arguments of a library function as a C++ programmer would pass them: options by
+// name, and without default arguments. Pure; any thread.
+
+// -- Arguments of library functions
+
+/// Returns whether the argument is a default of a library function. Such a default is a constant.
+bool is_library_default(semantics::Function const& function, semantics::Expr const& argument);
+
+/// Returns the C++ arguments for `lowered`, which has one expression for each of `arguments`.
+/// Expressions beyond those are never omitted, and those beyond the parameters follow the options.
+std::vector<cpp::Expr> library_arguments(semantics::Function const& function,
+                                         std::span<semantics::Expr* const> arguments,
+                                         std::vector<cpp::Expr> lowered);
+
+/// Adds `template` to a method with type arguments, if C++ may need that.
+std::string library_method_name(semantics::Call const& call, std::string const& name);
+
 using namespace semantics;
+
+/// Appends the designated initialiser for `path`, such as "tls" or "limits.timeout".
+static void add_option(cpp::Expr& options, std::string_view path, cpp::Expr value)
+{
+    std::size_t const dot = path.find('.');
+    std::string const designator = "." + std::string(path.substr(0, dot));
+    if (dot == path.npos) {
+        options.parts.push_back(cpp::binary("=", cpp::name(designator), std::move(value)));
+        return;
+    }
+    if (options.parts.empty() || options.parts.back().parts[0].text != designator) {
+        options.parts.push_back(cpp::binary("=", cpp::name(designator), cpp::construct("", {})));
+    }
+    add_option(options.parts.back().parts[1], path.substr(dot + 1), std::move(value));
+}
+
+// Only a default argument is written in the prelude.
+bool is_library_default(Function const& function, Expr const& argument)
+{
+    return !function.module && argument.span.file == function.span.file;
+}
+
+std::vector<cpp::Expr> library_arguments(Function const& function, std::span<Expr* const> arguments,
+                                         std::vector<cpp::Expr> lowered)
+{
+    if (function.module) {
+        return lowered;
+    }
+    auto const is_given = [&](std::size_t at) {
+        return at >= arguments.size() || !is_library_default(function, *arguments[at]);
+    };
+    auto const& parameters = function.parameters;
+    cpp::Expr options = cpp::construct("", {});
+    std::vector<bool> is_option(lowered.size(), false);
+    for (std::string_view rest = function.cpp_options; !rest.empty();) {
+        std::string_view const entry = rest.substr(0, rest.find(' '));
+        rest.remove_prefix(std::min(entry.size() + 1, rest.size()));
+        std::string_view const path = entry.substr(0, entry.find(':'));
+        auto const parameter =
+            std::ranges::find(parameters, path.substr(path.rfind('.') + 1), &Local::name);
+        auto const at = static_cast<std::size_t>(parameter - parameters.begin());
+        is_option.at(at) = true;
+        if (is_given(at)) {
+            add_option(options, path,
+                       entry.ends_with(":ms")
+                           ? cpp::call("janus::clamped_milliseconds", {lowered[at]})
+                           : lowered[at]);
+        }
+    }
+    std::vector<cpp::Expr> passed;
+    std::size_t needed = 0;
+    for (std::size_t at = 0; at < lowered.size(); ++at) {
+        if (!is_option[at]) {
+            passed.push_back(std::move(lowered[at]));
+            needed = is_given(at) ? passed.size() : needed;
+        }
+        if (at + 1 == parameters.size() && !function.cpp_options.empty()) {
+            passed.push_back(options);
+            needed = options.parts.empty() ? needed : passed.size();
+        }
+    }
+    passed.resize(needed);
+    return passed;
+}
+
+/// Returns whether the C++ type of the expression may depend on a template's parameters.
+static bool may_be_dependent(Expr const* value)
+{
+    if (!value || value->type->open) {
+        return true;
+    }
+    if (value->kind == ExprKind::call) {
+        auto const& call = as<Call>(*value);
+        return !call.type_arguments.empty() || call.static_owner || call.function->actor ||
+               std::ranges::any_of(call.arguments, may_be_dependent);
+    }
+    if (value->kind == ExprKind::field) {
+        return may_be_dependent(as<FieldAccess>(*value).base);
+    }
+    return value->kind != ExprKind::global && value->kind != ExprKind::local &&
+           value->kind != ExprKind::integer && value->kind != ExprKind::string;
+}
+
+std::string library_method_name(Call const& call, std::string const& name)
+{
+    return name.ends_with('>') && may_be_dependent(call.arguments[0]) ? "template " + name : name;
+}
+
+// Lowers the call of an `extern func`, which may run on the blocking pool or have a stand-in.
+
+// -- Foreign functions
+
+struct ForeignCall {
+    semantics::Function const& function;
+    std::string callee;
+    std::vector<cpp::Expr> arguments;
+    /// The types of the arguments and then of the result, which matter for a generic function.
+    std::vector<semantics::TypeRef> types;
+};
+
+/// Returns the result of the call, or its task if the function waits.
+cpp::Expr lower_foreign_call(ModuleContext const& module, LocalNames& names, ForeignCall call);
+
+/// Does the same for a call of an `extern func`, or of a free function of the library.
+cpp::Expr lower_native_call(ModuleContext const& module, LocalNames& names,
+                            semantics::Call const& call, std::string const& callee,
+                            std::vector<cpp::Expr> arguments);
+
+static cpp::Expr real_foreign_call(ForeignCall const& call, std::vector<cpp::Expr> arguments)
+{
+    if (!call.function.blocking) {
+        return cpp::call(call.callee, std::move(arguments));
+    }
+    for (std::size_t at = 0; at < arguments.size(); ++at) {
+        if (borrows(call.function, at)) {
+            arguments[at] = cpp::call("std::ref", {arguments[at]});
+        }
+    }
+    cpp::Lambda work;
+    work.parameters.push_back({"auto&...", "given", false});
+    work.body.push_back(cpp::jump("return", cpp::call(call.callee, {cpp::name("given...")})));
+    arguments.insert(arguments.begin(), cpp::lambda(std::move(work)));
+    return cpp::call("janus::call_blocking", std::move(arguments));
+}
+
+/// Returns the string by which the runtime finds the stand-in of a function.
+static cpp::Expr stand_in_key(Function const& function)
+{
+    return cpp::name(lowering::quoted(
+        fmt::format("{}.{}{}", function.module->path, function.prefix, function.name)));
+}
+
+/// Returns the signature as the `janus::Function` of a stand-in has it.
+static std::string stand_in_signature(ModuleContext const& module, ForeignCall const& call)
+{
+    Function const& function = call.function;
+    auto const spell = [&](TypeRef declared, TypeRef given) {
+        given = given->kind == TypeKind::reference ? given->arguments[0] : given;
+        return module.spell(declared->open ? given : declared);
+    };
+    std::string parameters;
+    for (std::size_t at = 0; at < function.parameters.size(); ++at) {
+        parameters += fmt::format("{}{}{}", at == 0 ? "" : ", ",
+                                  spell(function.parameters[at]->type, call.types[at]),
+                                  borrows(function, at) ? "&" : "");
+    }
+    std::string const result = spell(function.result, call.types.back());
+    return fmt::format("{}({})", function.suspends ? "janus::Task<" + result + ">" : result,
+                       parameters);
+}
+
+cpp::Expr lower_foreign_call(ModuleContext const& module, LocalNames& names, ForeignCall call)
+{
+    Function const& function = call.function;
+    if (!module.has_stand_ins || function.result->kind == TypeKind::never) {
+        return real_foreign_call(call, std::move(call.arguments));
+    }
+    cpp::Lambda real;
+    std::vector<cpp::Expr> passed;
+    names.open();
+    for (Local const* const parameter : function.parameters) {
+        std::string const name = names.make("passed");
+        real.parameters.push_back({"auto&&", name, false});
+        passed.push_back(cpp::name(
+            parameter->reference ? name : fmt::format("std::forward<decltype({0})>({0})", name)));
+    }
+    names.close();
+    real.body.push_back(cpp::jump("return", real_foreign_call(call, std::move(passed))));
+    call.arguments.insert(call.arguments.begin(), cpp::lambda(std::move(real)));
+    return cpp::method(
+        cpp::call(fmt::format("janus::Replaceable<{}>", stand_in_signature(module, call)),
+                  {stand_in_key(function), cpp::name(function.simulable ? "true" : "false")}),
+        "call", std::move(call.arguments));
+}
+
+cpp::Expr lower_native_call(ModuleContext const& module, LocalNames& names, Call const& call,
+                            std::string const& callee, std::vector<cpp::Expr> arguments)
+{
+    if (call.function->role == LibraryRole::installs_stand_in) {
+        arguments[0] = stand_in_key(*as<FunctionRef>(*call.arguments[0]).function);
+    }
+    if (!call.function->foreign) {
+        return cpp::call(callee, std::move(arguments));
+    }
+    ForeignCall foreign{*call.function, callee, std::move(arguments), {}};
+    for (Expr const* const argument : call.arguments) {
+        foreign.types.push_back(argument->type);
+    }
+    foreign.types.push_back(call.type);
+    return lower_foreign_call(module, names, std::move(foreign));
+}
+
+// -- Calls
 
 std::string_view name_hint(Expr const& expression)
 {

@@ -1,18 +1,64 @@
-#include "lowering/bodies/value.hpp"
-
-#include "lowering/bodies/parts.hpp"
-#include "lowering/values/effects.hpp"
-#include "lowering/values/literals.hpp"
-#include "lowering/values/written_order.hpp"
-#include "semantics/program/value_parts.hpp"
+//! Lowers variables, literals and constructors, and dispatches all other expressions.
 
 #include <algorithm>
 
 #include <fmt/format.h>
 
+#include "lowering/bodies/parts.hpp"
+#include "lowering/declarations/functions.hpp"
+#include "lowering/values/effects.hpp"
+#include "lowering/values/literals.hpp"
+#include "semantics/program/value_parts.hpp"
+
 namespace janus::lowering {
 
 using namespace semantics;
+
+// Spells the cases of enums, unions and messages in C++.
+
+// -- Names of cases
+
+std::string case_name(Case const& one, Variants const& owner)
+{
+    // The runtime recognises collections by the nested types `key_type` and so on.
+    static NameSet const members{"Case",      "key_type", "mapped_type", "reply_pointer",
+                                 "serialize", "value",    "value_type"};
+    auto const stem = [](std::string name) { return name.erase(name.find_last_not_of('_') + 1); };
+    std::string name = spell_name(one.name);
+    bool const is_like_owner = stem(name) == stem(spell_name(owner.name));
+    if (name == one.name && !is_like_owner && !members.contains(name)) {
+        return name;
+    }
+    // An underscore is enough unless another case, or the type itself, may get the same one.
+    auto const is_similar = [&](Case const& other) {
+        return other.name != one.name && stem(spell_name(other.name)) == stem(name);
+    };
+    bool const may_meet_owner =
+        is_like_owner && (one.name != owner.name || spell_type_name(owner.name) != owner.name);
+    if (!may_meet_owner && std::ranges::none_of(owner.cases, is_similar)) {
+        return name == one.name ? name + "_" : name;
+    }
+    name = fmt::format("{}_{}", stem(name),
+                       std::ranges::find(owner.cases, one.name, &Case::name) - owner.cases.begin());
+    while (std::ranges::count(owner.cases, name, &Case::name) != 0) {
+        name += '_';
+    }
+    return name;
+}
+
+static bool depends_on_parameter(TypeRef type)
+{
+    return type->kind == TypeKind::parameter ||
+           std::any_of(type->arguments.begin(), type->arguments.end(), depends_on_parameter);
+}
+
+std::string case_type(ModuleContext const& module, TypeRef owner, Case const& one)
+{
+    return fmt::format("{}{}::{}", depends_on_parameter(owner) ? "typename " : "",
+                       module.spell(owner), case_name(one, *owner->variants));
+}
+
+// -- Values
 
 cpp::Expr Values::value(Expr& expression, Use use)
 {
@@ -483,6 +529,22 @@ cpp::Expr Values::construct_case(Expr& expression, bool whole)
     cpp::Expr payload =
         cpp::construct(case_type(module_, expression.type, *made.case_), std::move(fields));
     return whole ? cpp::construct(type, {std::move(payload)}) : payload;
+}
+
+// Lowers the uses of module-level variables.
+
+cpp::Expr Values::global_variable(Global const& variable) const
+{
+    cpp::Expr name = variable.is_on_demand ? on_demand_value(module_, variable)
+                                           : cpp::name(module_.spell(variable));
+    bool const changes = variable.mutable_ || variable.deferred;
+    return changes ? cpp::call("janus::node_local", {std::move(name)}) : name;
+}
+
+cpp::Expr Values::global(Global const& read) const
+{
+    cpp::Expr name = global_variable(read);
+    return read.deferred ? cpp::method(std::move(name), "value", {}) : name;
 }
 
 } // namespace janus::lowering

@@ -1,6 +1,4 @@
-#include "lowering/bodies/function_body.hpp"
-
-#include "lowering/bodies/parts.hpp"
+#include "lowering/bodies/body.hpp"
 
 #include <algorithm>
 
