@@ -3,7 +3,7 @@
 #pragma once
 
 #include "emit/layout.hpp"
-#include "lowering/cpp_statement.hpp"
+#include "lowering/cpp_code.hpp"
 
 #include <string>
 

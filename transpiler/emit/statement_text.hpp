@@ -2,7 +2,7 @@
 #pragma once
 
 #include "emit/layout.hpp"
-#include "lowering/cpp_statement.hpp"
+#include "lowering/cpp_code.hpp"
 
 #include <cstddef>
 #include <string>

@@ -2,7 +2,7 @@
 //! file, in output order. Lowering fills it in and emit only prints it. These are plain values.
 #pragma once
 
-#include "lowering/cpp_statement.hpp"
+#include "lowering/cpp_code.hpp"
 
 #include <cstdint>
 #include <map>

@@ -7,8 +7,7 @@
 #include <fmt/format.h>
 
 #include "lowering/bodies/parts.hpp"
-#include "lowering/cpp_expression.hpp"
-#include "lowering/cpp_statement.hpp"
+#include "lowering/cpp_code.hpp"
 #include "lowering/module_context.hpp"
 #include "lowering/spelling/names.hpp"
 #include "lowering/values/effects.hpp"

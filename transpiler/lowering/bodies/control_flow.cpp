@@ -4,7 +4,7 @@
 
 #include "lowering/bodies/parts.hpp"
 #include "lowering/declarations/field_defaults.hpp"
-#include "lowering/declarations/resume_body.hpp"
+#include "lowering/declarations/workflows.hpp"
 #include "lowering/values/effects.hpp"
 #include "semantics/analyse/aliasing/overlap.hpp"
 #include "semantics/analyse/effects/passes.hpp"

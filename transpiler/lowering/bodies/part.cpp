@@ -1,7 +1,7 @@
 #include "lowering/bodies/part.hpp"
 
 #include "lowering/bodies/parts.hpp"
-#include "lowering/spelling/value_names.hpp"
+#include "lowering/spelling/names.hpp"
 #include "semantics/analyse/aliasing/overlap.hpp"
 
 namespace janus::lowering {

@@ -1,18 +1,601 @@
 #include "lowering/declarations/actor_handler.hpp"
 
-#include "lowering/declarations/actor_dispatch.hpp"
-#include "lowering/declarations/actor_members.hpp"
-#include "lowering/declarations/functions.hpp"
-#include "lowering/spelling/arm_names.hpp"
-#include "semantics/program/value_parts.hpp"
-
 #include <algorithm>
+#include <cctype>
+#include <iterator>
+#include <string>
+#include <vector>
 
 #include <fmt/format.h>
 
+#include "lowering/bodies/parts.hpp"
+#include "lowering/declarations/actors.hpp"
+#include "lowering/declarations/functions.hpp"
+#include "lowering/spelling/names.hpp"
+#include "semantics/program/value_parts.hpp"
+#include "semantics/program/walk.hpp"
+
 namespace janus::lowering {
 
+// Names the member functions for the arms of a `receive`. runtime-lib/gdb/lines.py maps these
+// names back to the cases.
+
+// -- Names of arms
+
+/// Returns a name for each arm, such as `on_Pay` or `on_Pay_or_Deposit`. If a later arm would have
+/// the same name, the condition is added: `on_Pay_when_amount_above_balance`. The caller must still
+/// make the names unique.
+std::vector<std::string> arm_names(ModuleContext const& module, semantics::Actor const& actor);
+
 using namespace semantics;
+
+namespace {
+
+/// The length at which a part of a name is cut off, so that a call still fits on a line.
+constexpr std::size_t max_phrase_length = 40;
+
+/// A symbol comes before the symbols that are its prefixes.
+constexpr std::pair<std::string_view, std::string_view> symbol_words[] = {
+    {"==", "is"},    {"!=", "is_not"},  {"<=", "at_most"}, {">=", "at_least"}, {"..<", "until"},
+    {"..", "to"},    {"<<", "shifted"}, {">>", "shifted"}, {"<", "below"},     {">", "above"},
+    {"!", "not"},    {"+", "plus"},     {"-", "minus"},    {"*", "times"},     {"%", "mod"},
+    {" / ", "over"}, {" | ", "or"},     {"\"\"", "empty"}, {"[]", "empty"}};
+
+/// Turns Janus code into words, each of which follows an underscore.
+std::string phrase_of(std::string_view code)
+{
+    auto const is_letter = [](unsigned char c) { return std::isalnum(c) != 0; };
+    std::string phrase;
+    while (!code.empty()) {
+        std::string_view word(code.begin(), std::ranges::find_if_not(code, is_letter));
+        auto const symbol = std::ranges::find_if(
+            symbol_words, [&](auto const& entry) { return code.starts_with(entry.first); });
+        if (symbol != std::end(symbol_words)) {
+            word = symbol->second;
+            code.remove_prefix(symbol->first.size());
+        } else {
+            code.remove_prefix(std::max<std::size_t>(word.size(), 1));
+        }
+        if (phrase.size() + word.size() > max_phrase_length) {
+            return phrase + "_etc";
+        }
+        if (!word.empty()) {
+            phrase.append("_").append(word);
+        }
+    }
+    return phrase;
+}
+
+std::string cases_in(ModuleContext const& module, Pattern const& pattern)
+{
+    switch (pattern.kind) {
+    case PatternKind::case_:
+        return "_" + std::string(as<CasePattern>(pattern).case_->name);
+    case PatternKind::wildcard:
+        return "_other";
+    case PatternKind::binding: {
+        Pattern const* const inner = as<BindingPattern>(pattern).inner;
+        return inner ? cases_in(module, *inner) : "_other";
+    }
+    case PatternKind::either: {
+        std::string all;
+        NameSet seen;
+        for (Pattern const* alternative : as<ManyPattern>(pattern).elements) {
+            if (all.size() > max_phrase_length) {
+                return all + "_etc";
+            }
+            if (std::string const one = cases_in(module, *alternative); seen.insert(one).second) {
+                all += all.empty() ? one : "_or" + one;
+            }
+        }
+        return all;
+    }
+    default:
+        return "_value" + phrase_of(module.text_of(pattern.span));
+    }
+}
+
+/// Returns the words for the arm's guard, or else for what its pattern requires of the fields.
+std::string condition_of_arm(ModuleContext const& module, Arm const& arm)
+{
+    if (arm.guard) {
+        return phrase_of(module.text_of(arm.guard->span));
+    }
+    std::string const pattern = module.text_of(arm.head);
+    return phrase_of(pattern.substr(std::min(pattern.find_first_of("({"), pattern.size())));
+}
+
+} // namespace
+
+std::vector<std::string> arm_names(ModuleContext const& module, Actor const& actor)
+{
+    std::vector<std::string> names(actor.arms.size());
+    NameSet later;
+    for (std::size_t at = names.size(); at-- > 0;) {
+        names[at] = "on" + cases_in(module, *actor.arms[at].pattern);
+        if (!later.insert(names[at]).second) {
+            std::string const condition = condition_of_arm(module, actor.arms[at]);
+            names[at] += condition.empty() ? condition : "_when" + condition;
+        }
+    }
+    return names;
+}
+
+// Generates the body of an actor's `handle`, which chooses the arm for a message.
+
+// -- Choosing the arm
+
+/// An arm and the member function that was generated for it.
+struct LoweredArm {
+    semantics::Arm* arm = nullptr;
+    std::string function;
+    /// The names that the pattern binds, in the function's order.
+    std::vector<semantics::Local const*> parameters;
+};
+
+/// The names of the parameters of `handle`.
+struct HandlerNames {
+    std::string message;
+    std::string acknowledgement; // empty if `handle` has no such parameter
+    bool waits = false;          // `handle` returns a task
+};
+
+std::vector<cpp::Stmt> dispatch_message(ModuleContext& module, semantics::Actor const& actor,
+                                        std::vector<LoweredArm> const& arms,
+                                        HandlerNames const& names, LocalNames& locals);
+
+/// Returns whether the arm may get a message that has a `Reply`.
+bool matches_reply_field(semantics::Arm const& arm);
+
+namespace {
+
+bool is_plain_binding(Pattern const* pattern)
+{
+    return pattern && pattern->kind == PatternKind::binding && !as<BindingPattern>(*pattern).inner;
+}
+
+/// Returns whether the pattern needs the same code for each case that it matches.
+bool ignores_fields(Pattern const& pattern)
+{
+    if (pattern.kind == PatternKind::either) {
+        return std::ranges::all_of(as<ManyPattern>(pattern).elements,
+                                   [](Pattern const* one) { return ignores_fields(*one); });
+    }
+    if (pattern.kind == PatternKind::case_) {
+        return std::ranges::all_of(as<CasePattern>(pattern).elements, [](Pattern const* field) {
+            return !field || field->kind == PatternKind::wildcard;
+        });
+    }
+    return pattern.kind == PatternKind::wildcard || is_plain_binding(&pattern);
+}
+
+/// A case of a protocol, and the name of the C++ variable that holds the message.
+struct Subject {
+    TypeRef protocol = nullptr;
+    Case const& one;
+    std::string const& message;
+};
+
+class Dispatch {
+public:
+    Dispatch(ModuleContext& module, Actor const& actor, std::vector<LoweredArm> const& arms,
+             HandlerNames const& names, LocalNames& locals)
+        : module_(module), actor_(actor), arms_(arms), names_(names), locals_(locals)
+    {}
+
+    Stmts run()
+    {
+        if (actor_.protocols.empty()) {
+            return choose_value();
+        }
+        Stmts body;
+        std::vector<TypeRef> protocols = actor_.protocols;
+        if (actor_.workflow) {
+            std::erase(protocols, actor_.workflow->protocol);
+            if (protocols.empty()) {
+                return handle_in_runtime(cpp::name(names_.message));
+            }
+            TypeRef const workflow = actor_.workflow->protocol;
+            body.push_back(
+                cpp::if_(cpp::call(fmt::format("janus::holds<{}>", module_.spell(workflow)),
+                                   {cpp::name(names_.message)}),
+                         handle_in_runtime(message_of(workflow))));
+        }
+        bool falls = false;
+        if (actor_.protocols.size() == 1) {
+            body = choose_case(actor_.message, names_.message, falls);
+        } else if (protocols.size() == 1) {
+            std::ranges::move(choose_case_of(protocols[0], falls), std::back_inserter(body));
+        } else {
+            body.push_back(choose_protocol(protocols, falls));
+        }
+        if (falls) {
+            add_unhandled(body);
+        } else if (names_.waits && !ends_with_return(body)) {
+            body.push_back(nothing_to_await()); // never reached, but g++ cannot tell
+        }
+        return body;
+    }
+
+private:
+    static bool ends_with_return(Stmts const& body)
+    {
+        return !body.empty() && body.back().kind == cpp::StmtKind::return_;
+    }
+
+    /// Returns the message of one protocol, for an actor that has several.
+    cpp::Expr message_of(TypeRef protocol) const
+    {
+        return cpp::call(fmt::format("janus::as<{}>", module_.spell(protocol)),
+                         {cpp::name(names_.message)});
+    }
+
+    Stmts handle_in_runtime(cpp::Expr workflow_message) const
+    {
+        cpp::Expr handling = cpp::call("janus::workflow_handle", {std::move(workflow_message)});
+        if (names_.waits) {
+            return {cpp::expression(std::move(handling)), nothing_to_await()};
+        }
+        return {cpp::jump("return", std::move(handling))};
+    }
+
+    cpp::Expr unhandled(std::string const& message) const
+    {
+        if (actor_.has_effects_in_guards) {
+            return cpp::call("janus::unhandled", {cpp::name(message), cpp::name("true")});
+        }
+        return cpp::call("janus::unhandled", {cpp::name(message)});
+    }
+
+    void add_unhandled(Stmts& body) const
+    {
+        body.push_back(cpp::expression(unhandled(names_.message)));
+        if (names_.waits) {
+            body.push_back(nothing_to_await());
+        }
+    }
+
+    /// Reserves a name for the reference to a message of this protocol or case.
+    std::string name_for(std::string_view type)
+    {
+        std::string const plain = snake_case(type);
+        bool const is_free = !locals_.is_taken(plain) && !plain.ends_with('_');
+        return locals_.make(is_free ? plain : temporary_name(type, "message"));
+    }
+
+    static cpp::Stmt nothing_to_await() { return cpp::jump("return", cpp::construct("", {})); }
+
+    /// Returns the code that chooses among the cases of one protocol. Sets `falls` if a message may
+    /// match no arm.
+    Stmts choose_case(TypeRef protocol_type, std::string const& message, bool& falls)
+    {
+        Variants const& protocol = *protocol_type->variants;
+        std::string const type = module_.spell(protocol_type);
+        cpp::Stmt choice = cpp::statement(cpp::StmtKind::switch_);
+        choice.value = cpp::call("janus::which", {cpp::name(message)});
+        cpp::SwitchCase unmatched;
+        std::vector<LoweredArm const*> previous; // the arms of the last entry of the switch
+        for (Case const& one : protocol.cases) {
+            std::string const label = fmt::format("{}::Case::{}", type, case_name(one, protocol));
+            std::vector<LoweredArm const*> matching;
+            for (LoweredArm const& arm : arms_) {
+                auto const& cases = arm.arm->cases;
+                if (std::find(cases.begin(), cases.end(), &one) != cases.end()) {
+                    matching.push_back(&arm);
+                }
+            }
+            if (matching.empty()) {
+                unmatched.labels.push_back(label);
+                continue;
+            }
+            if (matching == previous && std::ranges::all_of(matching, [](LoweredArm const* arm) {
+                    return ignores_fields(*arm->arm->pattern);
+                })) {
+                choice.cases.back().labels.push_back(label);
+                continue;
+            }
+            previous = matching;
+            cpp::SwitchCase entry;
+            entry.labels.push_back(label);
+            locals_.open();
+            bool const done = dispatch({protocol_type, one, message}, matching, entry.body);
+            locals_.close();
+            if (!done) {
+                entry.body.push_back(cpp::statement(cpp::StmtKind::break_));
+                falls = true;
+            }
+            choice.cases.push_back(std::move(entry));
+        }
+        if (!unmatched.labels.empty()) {
+            unmatched.body.push_back(cpp::statement(cpp::StmtKind::break_));
+            falls = true;
+            choice.cases.push_back(std::move(unmatched));
+        }
+        Stmts body;
+        if (choice.cases.size() != 1) {
+            body.push_back(std::move(choice));
+            return body;
+        }
+        // All messages take the same way, so there is nothing to switch on.
+        body = std::move(choice.cases[0].body);
+        if (body.back().kind == cpp::StmtKind::break_) {
+            body.pop_back();
+        }
+        return body;
+    }
+
+    /// Does the same as `choose_case` for one of several protocols.
+    Stmts choose_case_of(TypeRef protocol, bool& falls)
+    {
+        locals_.open();
+        std::string const part = name_for(protocol->variants->name);
+        Stmts body = choose_case(protocol, part, falls);
+        locals_.close();
+        if (cpp::mentions(body, part)) {
+            body.insert(body.begin(), cpp::declare("auto&", part, message_of(protocol)));
+        }
+        return body;
+    }
+
+    /// Returns the switch over some of the protocols of an actor that has several.
+    cpp::Stmt choose_protocol(std::vector<TypeRef> const& protocols, bool& falls)
+    {
+        cpp::Stmt choice = cpp::statement(cpp::StmtKind::switch_);
+        choice.value = cpp::method(cpp::field(cpp::name(names_.message), "value"), "index", {});
+        for (TypeRef const protocol : protocols) {
+            cpp::SwitchCase entry;
+            entry.labels.push_back(std::to_string(std::ranges::find(actor_.protocols, protocol) -
+                                                  actor_.protocols.begin()));
+            entry.body = choose_case_of(protocol, falls);
+            if (!ends_with_return(entry.body)) {
+                entry.body.push_back(cpp::statement(cpp::StmtKind::break_));
+            }
+            choice.cases.push_back(std::move(entry));
+        }
+        cpp::SwitchCase none;
+        none.body.push_back(cpp::statement(cpp::StmtKind::break_));
+        choice.cases.push_back(std::move(none));
+        return choice;
+    }
+
+    FunctionShape shape_of_guards() const
+    {
+        FunctionShape shape{nullptr, false, true, &actor_};
+        shape.returns_task = names_.waits;
+        return shape;
+    }
+
+    /// Dispatches messages that are plain values, such as numbers.
+    Stmts choose_value()
+    {
+        std::string const& message = names_.message;
+        Stmts body;
+        for (LoweredArm const& arm : arms_) {
+            Body tester(module_, locals_, shape_of_guards());
+            bind_members(module_, actor_, tester);
+            Bindings bindings;
+            tester.test(*arm.arm->pattern, cpp::name(message), bindings);
+            if (add_arm_call(arm, message, tester, bindings, body)) {
+                return body;
+            }
+        }
+        add_unhandled(body);
+        return body;
+    }
+
+    /// Tries the arms for one case in order. Returns true if one of them always matches.
+    bool dispatch(Subject const& subject, std::vector<LoweredArm const*> const& matching,
+                  Stmts& body)
+    {
+        Case const& one = subject.one;
+        std::string const type = case_type(module_, subject.protocol, one);
+        cpp::Expr const payload =
+            cpp::call(fmt::format("janus::as<{}>", type), {cpp::name(subject.message)});
+        std::vector<cpp::Expr> fields;
+        std::string names_text;
+        if (structured(one, matching)) {
+            auto const& pattern = as<CasePattern>(*matching[0]->arm->pattern);
+            for (Pattern const* element : pattern.elements) {
+                std::string const name = locals_.take(as<BindingPattern>(*element).local->name);
+                names_text += (names_text.empty() ? "" : ", ") + name;
+                fields.push_back(cpp::name(name));
+            }
+            body.push_back(cpp::declare("auto&", fmt::format("[{}]", names_text), payload));
+            return try_arms(subject, matching, payload, fields, body);
+        }
+        std::string const name = name_for(one.name);
+        bool const always_matches = try_arms(subject, matching, cpp::name(name), {}, body);
+        if (cpp::mentions(body, name)) {
+            body.insert(body.begin(), cpp::declare("auto&", name, payload));
+        }
+        return always_matches;
+    }
+
+    bool try_arms(Subject const& subject, std::vector<LoweredArm const*> const& matching,
+                  cpp::Expr const& payload, std::vector<cpp::Expr> const& fields, Stmts& body)
+    {
+        for (LoweredArm const* arm : matching) {
+            for (Pattern* pattern : alternatives(subject.one, *arm->arm->pattern)) {
+                Body tester(module_, locals_, shape_of_guards());
+                bind_members(module_, actor_, tester);
+                Bindings bindings;
+                bind_payload(subject, *pattern, payload, fields, tester, bindings);
+                if (add_arm_call(*arm, subject.message, tester, bindings, body)) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    /// `| n(1) | n(2) =>` is tried once for each alternative of the case.
+    static std::vector<Pattern*> alternatives(Case const& one, Pattern& pattern)
+    {
+        if (pattern.kind != PatternKind::either) {
+            return {&pattern};
+        }
+        std::vector<Pattern*> found;
+        for (Pattern* alternative : as<ManyPattern>(pattern).elements) {
+            bool const other = alternative->kind == PatternKind::case_ &&
+                               as<CasePattern>(*alternative).case_ != &one;
+            if (!other) {
+                found.push_back(alternative);
+            }
+        }
+        return found;
+    }
+
+    /// Returns whether the case has a single arm, and that arm binds every field to a name.
+    static bool structured(Case const& one, std::vector<LoweredArm const*> const& matching)
+    {
+        Pattern const& pattern = *matching[0]->arm->pattern;
+        if (matching.size() != 1 || pattern.kind != PatternKind::case_ || one.fields.empty()) {
+            return false;
+        }
+        auto const& elements = as<CasePattern>(pattern).elements;
+        return std::all_of(elements.begin(), elements.end(), is_plain_binding);
+    }
+
+    void bind_payload(Subject const& subject, Pattern& pattern, cpp::Expr const& payload,
+                      std::vector<cpp::Expr> const& fields, Body& tester, Bindings& bindings)
+    {
+        if (pattern.kind == PatternKind::binding && as<BindingPattern>(pattern).inner) {
+            auto& named = as<BindingPattern>(pattern);
+            bool const any = named.local->type->kind == TypeKind::one_of;
+            bindings.locals.emplace_back(named.local,
+                                         cpp::name(any ? names_.message : subject.message));
+            return bind_payload(subject, *named.inner, payload, fields, tester, bindings);
+        }
+        if (pattern.kind != PatternKind::case_) {
+            return tester.test(pattern, cpp::name(names_.message), bindings);
+        }
+        auto const& made = as<CasePattern>(pattern);
+        for (std::size_t i = 0; i < made.elements.size(); ++i) {
+            if (!made.elements[i]) {
+                continue;
+            }
+            Field const& field = subject.one.fields[i];
+            cpp::Expr held = fields.empty() ? cpp::field(payload, module_.field(field)) : fields[i];
+            if (field.boxed) {
+                held = cpp::prefix("*", std::move(held));
+            }
+            tester.test(*made.elements[i], held, bindings);
+        }
+    }
+
+    /// Adds `if (…) { return on_Case(…); }`. Returns true if the arm needs no condition.
+    bool add_arm_call(LoweredArm const& lowered, std::string const& message, Body& tester,
+                      Bindings& bindings, Stmts& body)
+    {
+        Arm& arm = *lowered.arm;
+        if (actor_.message_local) {
+            tester.bind(actor_.message_local, cpp::name(names_.message));
+        }
+        for (auto const& [local, path] : bindings.locals) {
+            tester.bind(local, path);
+        }
+        bool const guard_leaves = arm.guard && leaves(*arm.guard);
+        if (arm.guard && !guard_leaves) {
+            bindings.conditions.push_back(tester.lower_guard(*arm.guard));
+        }
+        std::vector<cpp::Expr> arguments;
+        // A message that is passed on whole must still be whole, so nothing is moved out of it.
+        bool const takes_any_reply = arm.acknowledgement && matches_reply_field(arm);
+        bool whole = arm.names_message || takes_any_reply;
+        for (auto const& [local, path] : bindings.locals) {
+            whole = whole || (path.kind == cpp::ExprKind::name && bindings.locals.size() > 1 &&
+                              (path.text == names_.message || path.text == message));
+        }
+        if (arm.names_message) {
+            arguments.push_back(cpp::name(names_.message));
+        }
+        for (Local const* parameter : lowered.parameters) {
+            auto const found = std::find_if(
+                bindings.locals.begin(), bindings.locals.end(),
+                [&](auto const& entry) { return entry.first->name == parameter->name; });
+            cpp::Expr value = found->second;
+            // The rest of a list pattern is a temporary, so it needs no `std::move`.
+            bool const made =
+                is_rest_of_list(value) ||
+                (value.kind == cpp::ExprKind::call && value.parts[0].kind == cpp::ExprKind::member);
+            bool const keep = is_small(parameter->type) || whole || made;
+            arguments.push_back(keep ? value : cpp::move(value));
+        }
+        if (takes_any_reply) {
+            arguments.push_back(cpp::call("janus::any_reply", {cpp::name(names_.message)}));
+        } else if (arm.acknowledgement) {
+            arguments.push_back(cpp::move(cpp::name(names_.acknowledgement)));
+        }
+        Stmts calling = call(arm, cpp::call(lowered.function, std::move(arguments)));
+        if (guard_leaves) {
+            calling = tester.lower_guard_with_jump(*arm.guard, std::move(calling));
+        }
+        if (bindings.conditions.empty()) {
+            for (cpp::Stmt& statement : calling) {
+                body.push_back(std::move(statement));
+            }
+            return !guard_leaves;
+        }
+        body.push_back(cpp::if_(all_of(std::move(bindings.conditions)), std::move(calling)));
+        return false;
+    }
+
+    std::string resume_after(Arm const& arm) const
+    {
+        std::string errors;
+        for (TypeRef error : arm.resumes) {
+            errors += (errors.empty() ? "" : ", ") + module_.spell(error);
+        }
+        return fmt::format("janus::resume_after<{}>", errors);
+    }
+
+    Stmts call(Arm const& arm, cpp::Expr called) const
+    {
+        Stmts made;
+        if (arm.keeps_state) {
+            made.push_back(cpp::expression(cpp::call("janus::state_unchanged", {})));
+        }
+        if (!arm.suspends && !arm.resumes.empty()) {
+            cpp::Lambda handling;
+            handling.captures.push_back("&");
+            handling.body.push_back(cpp::expression(std::move(called)));
+            called = cpp::call(resume_after(arm),
+                               {cpp::name(names_.message), cpp::lambda(std::move(handling))});
+        }
+        if (arm.suspends && !arm.resumes.empty()) {
+            called = cpp::call(resume_after(arm), {cpp::name(names_.message), std::move(called)});
+        }
+        if (arm.suspends || !names_.waits) {
+            made.push_back(cpp::jump("return", std::move(called)));
+            return made;
+        }
+        made.push_back(cpp::expression(std::move(called)));
+        made.push_back(nothing_to_await());
+        return made;
+    }
+
+    ModuleContext& module_;
+    Actor const& actor_;
+    std::vector<LoweredArm> const& arms_;
+    HandlerNames const& names_;
+    LocalNames& locals_;
+};
+
+} // namespace
+
+bool matches_reply_field(Arm const& arm)
+{
+    return std::ranges::any_of(arm.cases, [](Case const* one) { return one->reply_field >= 0; });
+}
+
+std::vector<cpp::Stmt> dispatch_message(ModuleContext& module, Actor const& actor,
+                                        std::vector<LoweredArm> const& arms,
+                                        HandlerNames const& names, LocalNames& locals)
+{
+    return Dispatch(module, actor, arms, names, locals).run();
+}
+
+// -- The member functions
 
 namespace {
 

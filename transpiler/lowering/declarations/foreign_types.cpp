@@ -1,7 +1,7 @@
 #include "lowering/declarations/foreign_types.hpp"
 
 #include "lowering/declarations/functions.hpp"
-#include "lowering/declarations/step_table.hpp"
+#include "lowering/declarations/workflows.hpp"
 #include "semantics/program/walk.hpp"
 
 #include <algorithm>

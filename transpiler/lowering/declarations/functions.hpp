@@ -1,11 +1,15 @@
-//! Lowers functions, methods and module-level variables.
+//! Lowers functions, methods, module-level variables and the impls of traits.
 #pragma once
-
-#include "lowering/bodies/body.hpp"
 
 #include <string>
 
+#include "lowering/bodies/body.hpp"
+#include "lowering/cpp_unit.hpp"
+#include "lowering/module_context.hpp"
+
 namespace janus::lowering {
+
+// Lowers functions, methods and module-level variables.
 
 /// Returns the names for a new body, in which those of the module and of `owner` are taken.
 LocalNames names_around(ModuleContext const& module, semantics::Entity const* owner = nullptr);
@@ -36,5 +40,14 @@ void lower_global(ModuleContext& module, semantics::Global& global, bool is_priv
 
 /// Returns a reference to a variable with `Global::is_on_demand`, which initialises it if needed.
 cpp::Expr on_demand_value(ModuleContext const& module, semantics::Global const& global);
+
+// The specialisations of `janus::Impl`, through which generic code finds the methods of a trait
+// wherever their impl is declared. Used by one thread.
+
+/// Lowers an impl of a trait of the program.
+cpp::Impl lower_impl(ModuleContext& module, semantics::Impl const& impl);
+
+/// Lowers the implicit impl of `trait` for every `&dyn` of it or of one of its subtraits.
+cpp::Impl lower_impl_of_dyn(ModuleContext& module, semantics::Trait const& trait);
 
 } // namespace janus::lowering

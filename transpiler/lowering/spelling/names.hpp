@@ -1,5 +1,5 @@
-//! Spells Janus names in C++. A name keeps its spelling unless C++ or the runtime uses it, in which
-//! case `_` is appended. Names that C++ reserves get the prefix `u_`.
+//! Spells Janus names in C++, and suggests names for the temporaries of generated code. A name
+//! keeps its spelling unless C++ or the runtime uses it.
 #pragma once
 
 #include <cstddef>
@@ -9,7 +9,12 @@
 #include <unordered_set>
 #include <vector>
 
+#include "semantics/program/program.hpp"
+
 namespace janus::lowering {
+
+// Spells Janus names in C++. A name keeps its spelling unless C++ or the runtime uses it, in which
+// case `_` is appended. Names that C++ reserves get the prefix `u_`.
 
 using NameSet = std::unordered_set<std::string>;
 
@@ -63,5 +68,10 @@ private:
     std::vector<Use*> taken_;         // in the order in which they were taken
     std::vector<std::size_t> scopes_; // for each open scope, the size of `taken_` when it began
 };
+
+// Suggests names for the temporaries of generated code. Pure; any thread.
+
+/// Returns a name that says where the value comes from, or else what type it has.
+std::string value_name(semantics::Expr const& value);
 
 } // namespace janus::lowering

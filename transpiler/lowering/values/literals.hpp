@@ -1,7 +1,7 @@
 //! Spells literals in C++.
 #pragma once
 
-#include "lowering/cpp_expression.hpp"
+#include "lowering/cpp_code.hpp"
 #include "lowering/module_context.hpp"
 
 #include <string_view>

@@ -1,4 +1,4 @@
-#include "lowering/cpp_statement.hpp"
+#include "lowering/cpp_code.hpp"
 
 #include <algorithm>
 
