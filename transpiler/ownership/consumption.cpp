@@ -1,6 +1,5 @@
 #include "ownership/consumption.hpp"
 
-#include "ownership/resources.hpp"
 #include "ownership/shared_copies.hpp"
 #include "ownership/storage.hpp"
 #include "semantics/analyse/effects/accesses.hpp"

@@ -1,16 +1,375 @@
 #include "ownership/liveness.hpp"
 
-#include "ownership/needed_paths.hpp"
-#include "semantics/program/places.hpp"
-#include "semantics/program/walk.hpp"
-
 #include <algorithm>
+#include <cstdint>
+#include <map>
 #include <ranges>
 #include <utility>
 
+#include "ownership/storage.hpp"
+#include "semantics/analyse/effects/accesses.hpp"
+#include "semantics/program/places.hpp"
+#include "semantics/program/value_parts.hpp"
+#include "semantics/program/walk.hpp"
+
 namespace janus::ownership {
 
+// Numbers the places of one body that can be moved separately: its locals, their fields, and the
+// entries that it replaces under an unchanging key. Locals that other code can reach through a
+// reference, a view or a shared cell have no path.
+
+// -- Move paths
+
+/// The numbers of a place and of all its parts. The first number stands for the parts that have
+/// none of their own. The range is empty for a place without a path.
+struct PathRange {
+    std::size_t first = 0;
+    std::size_t end = 0;
+
+    explicit operator bool() const { return first != end; }
+};
+
+/// A set of the numbers of paths.
+class PathSet {
+public:
+    void add(PathRange range)
+    {
+        for (std::size_t at = range.first; at < range.end; ++at) {
+            words_.resize(std::max(words_.size(), at / word_bits + 1));
+            words_[at / word_bits] |= std::uint64_t{1} << at % word_bits;
+        }
+    }
+
+    void add(PathSet const& other)
+    {
+        words_.resize(std::max(words_.size(), other.words_.size()));
+        for (std::size_t at = 0; at < other.words_.size(); ++at) {
+            words_[at] |= other.words_[at];
+        }
+    }
+
+    void remove(PathRange range)
+    {
+        for (std::size_t at = range.first; at < range.end && at / word_bits < words_.size(); ++at) {
+            words_[at / word_bits] &= ~(std::uint64_t{1} << at % word_bits);
+        }
+    }
+
+    void remove(PathSet const& other)
+    {
+        for (std::size_t at = 0; at < std::min(words_.size(), other.words_.size()); ++at) {
+            words_[at] &= ~other.words_[at];
+        }
+    }
+
+    /// Returns whether the set has any number of the range.
+    bool overlaps(PathRange range) const
+    {
+        for (std::size_t at = range.first; at < range.end && at / word_bits < words_.size(); ++at) {
+            if ((words_[at / word_bits] >> at % word_bits & 1) != 0) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /// Returns the numbers that are in both sets.
+    PathSet common(PathSet const& other) const
+    {
+        PathSet both;
+        for (std::size_t at = 0; at < std::min(words_.size(), other.words_.size()); ++at) {
+            both.words_.push_back(words_[at] & other.words_[at]);
+        }
+        return both;
+    }
+
+private:
+    static constexpr std::size_t word_bits = 64;
+
+    std::vector<std::uint64_t> words_;
+};
+
+class MovePaths {
+public:
+    explicit MovePaths(semantics::Expr& body);
+
+    bool is_empty() const { return ranges_.empty(); }
+    PathRange of(semantics::Local const& local) const;
+    /// Returns the path of a local, or of a field or tuple element of one at any depth.
+    PathRange of(semantics::Expr const& place) const;
+    /// Returns the path of an entry. Entries under different keys may be the same entry.
+    PathRange of(EntryAccess const& entry) const;
+    /// Returns the entries whose keys depend on `local`.
+    PathSet entries_keyed_by(semantics::Local const& local) const;
+    /// Returns the locals that the bodies of `defer` statements name.
+    std::vector<semantics::Local const*> const& deferred() const { return deferred_; }
+
+private:
+    class Collector;
+    using Steps = std::vector<std::uintptr_t>; // the local, and then a number for each step
+
+    static Steps steps_to(semantics::Expr const& place);
+    Steps steps_to(EntryAccess const& entry) const;
+    PathRange find(Steps const& steps) const;
+
+    std::map<Steps, PathRange> ranges_;
+    std::vector<semantics::Expr const*> keys_;
+    std::multimap<semantics::Local const*, Steps> keyed_by_;
+    std::vector<semantics::Local const*> deferred_;
+};
+
 using namespace semantics;
+
+namespace {
+
+bool is_unaliased(Local const& local)
+{
+    return local.kind <= LocalKind::parameter && !local.reference && !local.shared_cell &&
+           !local.has_alias && !local.stands_for && !(local.self && local.assigned);
+}
+
+bool has_path(Local const& local)
+{
+    return local.type && !is_scalar(local.type) && is_unaliased(local);
+}
+
+/// Returns whether the key selects the same entry until one of its locals is bound again.
+bool is_unchanging_key(Expr& key)
+{
+    auto const is_constant = [](Access const& access) {
+        Local const* const local = access.path.local;
+        if (!local || !access.path.is_fixed()) {
+            return false;
+        }
+        return is_unaliased(*local) && !local->mutable_ && !local->assigned && !local->self;
+    };
+    return (is_scalar(key.type) || is_library_type(key.type, {"String"})) &&
+           is_same_expression(key, key) &&
+           std::ranges::all_of(accesses_of(key).places, is_constant);
+}
+
+} // namespace
+
+class MovePaths::Collector final : public Visitor {
+public:
+    explicit Collector(MovePaths& paths) : paths_(paths) {}
+
+    using Visitor::visit;
+    void visit(Expr*& slot) override
+    {
+        if (Steps steps = steps_to(*slot); !steps.empty()) {
+            paths_.ranges_.try_emplace(std::move(steps));
+        }
+        add_entry(entry_write(*slot));
+        for_each_child(*slot, *this);
+    }
+    void visit(Stmt*& slot) override
+    {
+        if (slot->kind == StmtKind::assign) {
+            add_entry(entry_write(as<Assign>(*slot)));
+        } else if (slot->kind == StmtKind::defer) {
+            std::ranges::copy(locals_named_in(*as<Defer>(*slot).body),
+                              std::back_inserter(paths_.deferred_));
+        }
+        for_each_child(*slot, *this);
+    }
+    void bind(Local& local) override
+    {
+        if (has_path(local)) {
+            paths_.ranges_.try_emplace(Steps{reinterpret_cast<std::uintptr_t>(&local)});
+        }
+    }
+
+private:
+    void add_entry(std::optional<EntryAccess> const& entry)
+    {
+        // A function that fills a table with thousands of keys must not take quadratic time.
+        constexpr std::size_t max_keys = 256;
+        if (!entry || paths_.keys_.size() == max_keys || !holds_storage(entry->value->type) ||
+            steps_to(*entry->collection).empty() || !is_unchanging_key(*entry->key)) {
+            return;
+        }
+        paths_.keys_.push_back(entry->key);
+        Steps const steps = paths_.steps_to(*entry);
+        paths_.ranges_.try_emplace(steps);
+        for (Local const* local : locals_named_in(*entry->key)) {
+            paths_.keyed_by_.emplace(local, steps);
+        }
+    }
+
+    MovePaths& paths_;
+};
+
+MovePaths::MovePaths(Expr& body)
+{
+    Collector collector(*this);
+    Expr* root = &body;
+    collector.visit(root);
+    // The map lists each place directly before its parts.
+    std::vector<PathRange*> enclosing;
+    std::size_t count = 0;
+    for (auto& [steps, range] : ranges_) {
+        enclosing.resize(steps.size());
+        enclosing.back() = &range;
+        range.first = count++;
+        for (PathRange* const whole : enclosing) {
+            whole->end = count;
+        }
+    }
+}
+
+MovePaths::Steps MovePaths::steps_to(Expr const& place)
+{
+    auto const within = [](Expr const& whole, std::uintptr_t step) {
+        Steps steps = steps_to(whole);
+        if (!steps.empty()) {
+            steps.push_back(step);
+        }
+        return steps;
+    };
+    if (place.kind == ExprKind::local && has_path(*as<LocalRef>(place).local)) {
+        return {reinterpret_cast<std::uintptr_t>(as<LocalRef>(place).local)};
+    }
+    if (place.kind == ExprKind::tuple_element) {
+        return within(*as<TupleElement>(place).base, as<TupleElement>(place).index);
+    }
+    if (place.kind == ExprKind::field) {
+        auto const& access = as<FieldAccess>(place);
+        Struct const* const owner = access.base->type->structure;
+        if (owner && !owner->builtin && !access.field->boxed) {
+            return within(*access.base, reinterpret_cast<std::uintptr_t>(access.field));
+        }
+    }
+    return {};
+}
+
+MovePaths::Steps MovePaths::steps_to(EntryAccess const& entry) const
+{
+    auto const key = std::ranges::find_if(
+        keys_, [&](Expr const* known) { return is_same_expression(*known, *entry.key); });
+    Steps steps = key == keys_.end() ? Steps() : steps_to(*entry.collection);
+    if (!steps.empty()) {
+        steps.push_back(static_cast<std::uintptr_t>(key - keys_.begin()));
+    }
+    return steps;
+}
+
+PathRange MovePaths::find(Steps const& steps) const
+{
+    auto const found = steps.empty() ? ranges_.end() : ranges_.find(steps);
+    return found == ranges_.end() ? PathRange() : found->second;
+}
+
+PathRange MovePaths::of(Local const& local) const
+{
+    return has_path(local) ? find({reinterpret_cast<std::uintptr_t>(&local)}) : PathRange();
+}
+
+PathRange MovePaths::of(Expr const& place) const
+{
+    return find(steps_to(place));
+}
+
+PathRange MovePaths::of(EntryAccess const& entry) const
+{
+    return find(steps_to(entry));
+}
+
+PathSet MovePaths::entries_keyed_by(Local const& local) const
+{
+    PathSet entries;
+    for (auto [at, end] = keyed_by_.equal_range(&local); at != end; ++at) {
+        entries.add(find(at->second));
+    }
+    return entries;
+}
+
+// Finds the paths whose values a piece of code needs while it runs, in whatever order C++
+// evaluates it. Pure; any thread.
+
+// -- The paths that code needs
+
+/// What is live where a `break` or a `continue` of one loop arrives.
+struct LoopExits {
+    PathSet after;
+    PathSet next;
+};
+using OpenLoops = std::map<semantics::Stmt const*, LoopExits>;
+
+/// Returns the paths that an `Expr`, a `Stmt` or a `Pattern` names, and those that are live where
+/// its jumps arrive.
+template <class Node>
+PathSet needed_paths(Node& node, MovePaths const& paths, OpenLoops const& loops);
+
+/// Returns whether the names of a pattern may be references into the matched value. Lowering copies
+/// a temporary value, and the parts of a variable that can change, unless `&mut` borrows it.
+bool is_bound_by_reference(semantics::Expr const& value, semantics::Pattern& pattern);
+/// Returns whether a loop over this value certainly refers to no variable.
+bool is_fresh_sequence(semantics::Expr const& iterable);
+
+namespace {
+
+struct NeededPaths final : Visitor {
+    NeededPaths(MovePaths const& all, OpenLoops const& open) : paths(all), loops(open) {}
+
+    using Visitor::visit;
+    void visit(Expr*& slot) override
+    {
+        if (PathRange const range = paths.of(*slot)) {
+            return found.add(range);
+        }
+        if (slot->kind == ExprKind::closure) { // A closure copies whole variables.
+            for (Local const* local : locals_named_in(*slot)) {
+                found.add(paths.of(*local));
+            }
+            return;
+        }
+        if (slot->kind == ExprKind::break_ || slot->kind == ExprKind::continue_) {
+            if (auto const loop = loops.find(as<Jump>(*slot).loop); loop != loops.end()) {
+                found.add(slot->kind == ExprKind::break_ ? loop->second.after : loop->second.next);
+            }
+        }
+        for_each_child(*slot, *this);
+    }
+
+    MovePaths const& paths;
+    OpenLoops const& loops;
+    PathSet found;
+};
+
+} // namespace
+
+template <class Node>
+PathSet needed_paths(Node& node, MovePaths const& paths, OpenLoops const& loops)
+{
+    NeededPaths needed(paths, loops);
+    Node* root = &node;
+    needed.visit(root);
+    return std::move(needed.found);
+}
+template PathSet needed_paths(Expr&, MovePaths const&, OpenLoops const&);
+template PathSet needed_paths(Stmt&, MovePaths const&, OpenLoops const&);
+template PathSet needed_paths(Pattern&, MovePaths const&, OpenLoops const&);
+
+bool is_bound_by_reference(Expr const& value, Pattern& pattern)
+{
+    if (is_borrowed_subject(value) && !bindings_of(pattern).empty()) {
+        return true; // Only the names that are not borrowed remain in the pattern.
+    }
+    Expr const& variable = variable_of(value);
+    Local const* const local =
+        variable.kind == ExprKind::local ? as<LocalRef>(variable).local : nullptr;
+    return local && !local->mutable_ && !local->assigned;
+}
+
+bool is_fresh_sequence(Expr const& iterable)
+{
+    return iterable.kind == ExprKind::range ||
+           library_method(iterable, {"keys", "values", "entries"}) ||
+           (iterable.kind == ExprKind::call && !is_native(*as<Call>(iterable).function));
+}
+
+// -- Liveness
 
 namespace {
 

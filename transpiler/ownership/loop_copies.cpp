@@ -1,8 +1,6 @@
 #include "ownership/loop_copies.hpp"
 
-#include "ownership/in_place.hpp"
 #include "ownership/liveness.hpp"
-#include "ownership/resources.hpp"
 #include "ownership/storage.hpp"
 #include "semantics/program/places.hpp"
 #include "semantics/program/walk.hpp"

@@ -1,13 +1,16 @@
-//! Recognises the types whose copies share storage, and the expressions that read and extend it.
-//! Pure; any thread.
+//! Facts about the storage behind values: which types share it between copies, which hold
+//! resources, and which statements can change it in place. These functions are pure.
 #pragma once
-
-#include "semantics/program/program.hpp"
 
 #include <optional>
 #include <vector>
 
+#include "semantics/program/program.hpp"
+
 namespace janus::ownership {
+
+// Recognises the types whose copies share storage, and the expressions that read and extend it.
+// Pure; any thread.
 
 /// Returns whether the type is copied like a number.
 bool is_scalar(semantics::TypeRef type);
@@ -46,5 +49,44 @@ std::vector<semantics::Local const*> bindings_of(semantics::Pattern& pattern);
 std::vector<semantics::Local const*> movable_bindings(semantics::Pattern& pattern);
 /// Returns the locals that the expression names, also inside closures.
 std::vector<semantics::Local const*> locals_named_in(semantics::Expr& code);
+
+// Finds the types whose destruction a program cannot observe. Such a type is *plain*, and only
+// plain values may be released earlier or later than their variables. Pure; any thread.
+
+/// Says which resources, such as files, replies or C++ objects, a value may hold.
+enum class Resources : std::uint8_t {
+    none,
+    of_type_arguments, ///< `janus::is_plain` decides for each instance of the generic code.
+    unknown,
+};
+
+/// Returns the resources of a type, without relying on the code of any other module.
+Resources resources_of(semantics::TypeRef type);
+/// Returns whether the type, or at least some instance of it, is plain.
+bool may_be_plain(semantics::TypeRef type);
+/// Returns whether a part of this list may keep the other elements alive. False for other types.
+bool can_share_parts(semantics::TypeRef list);
+
+// Recognises statements that can change a value where it is. The place never loses its value, so
+// it may be state, or any other variable that code can see after a panic. Pure; any thread.
+
+/// The assignment `place = head ++ tails[0] ++ tails[1] …`, where `head` is the same place.
+struct Append {
+    /// The place, or a call of `get` or `get_or` for an entry that is empty if it is absent.
+    semantics::Expr* head = nullptr;
+    std::vector<semantics::Expr*> tails;
+    bool restores_head = false; ///< A tail may change `head`, whose earlier value counts.
+};
+/// Returns the parts of the assignment if evaluating all tails and then appending them to the place
+/// has the same effect.
+std::optional<Append> as_append(semantics::Program const& program,
+                                semantics::Assign const& assignment);
+/// Does the same for a call of a map's `set`.
+std::optional<Append> as_append(semantics::Program const& program, semantics::Call const& call);
+
+/// Returns whether a call is a map's `update` whose function neither waits nor uses the map.
+bool is_isolated_update(semantics::Program const& program, semantics::Expr const& call);
+/// Returns whether the expression is a closure of the form `|value| value ++ tail`.
+bool is_appending_closure(semantics::Expr const& function);
 
 } // namespace janus::ownership

@@ -4,8 +4,7 @@
 
 #include "lowering/bodies/part.hpp"
 #include "lowering/values/computation.hpp"
-#include "ownership/in_place.hpp"
-#include "ownership/resources.hpp"
+#include "ownership/storage.hpp"
 
 namespace janus::lowering {
 

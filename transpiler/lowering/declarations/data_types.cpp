@@ -13,7 +13,7 @@
 #include "lowering/declarations/workflows.hpp"
 #include "lowering/spelling/names.hpp"
 #include "lowering/values/operations.hpp"
-#include "ownership/resources.hpp"
+#include "ownership/storage.hpp"
 #include "semantics/environment/traits.hpp"
 #include "semantics/program/program.hpp"
 #include "semantics/program/sendable.hpp"
