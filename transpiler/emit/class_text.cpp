@@ -5,9 +5,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "emit/code_text.hpp"
 #include "emit/declaration_text.hpp"
-#include "emit/expression_layout.hpp"
-#include "emit/statement_text.hpp"
 #include "emit/template_engine.hpp"
 #include "emit/type_text.hpp"
 

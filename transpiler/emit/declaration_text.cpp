@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "emit/expression_layout.hpp"
+#include "emit/code_text.hpp"
 
 namespace janus::emit {
 

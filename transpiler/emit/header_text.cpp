@@ -1,12 +1,9 @@
-#include "emit/header_text.hpp"
+#include "emit/emit.hpp"
 
 #include "emit/class_text.hpp"
 #include "emit/declaration_text.hpp"
-#include "emit/impl_text.hpp"
 #include "emit/runtime_headers.hpp"
-#include "emit/source_text.hpp"
 #include "emit/template_engine.hpp"
-#include "emit/trait_text.hpp"
 #include "emit/type_text.hpp"
 #include "emit/writer.hpp"
 

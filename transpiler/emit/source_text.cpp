@@ -1,19 +1,87 @@
-#include "emit/source_text.hpp"
-
-#include "emit/class_text.hpp"
-#include "emit/declaration_text.hpp"
-#include "emit/header_comments.hpp"
-#include "emit/runtime_headers.hpp"
-#include "emit/template_engine.hpp"
-#include "emit/type_text.hpp"
-#include "lowering/values/literals.hpp"
-
 #include <algorithm>
+#include <string>
 #include <utility>
 
 #include <fmt/format.h>
 
+#include "emit/class_text.hpp"
+#include "emit/declaration_text.hpp"
+#include "emit/emit.hpp"
+#include "emit/runtime_headers.hpp"
+#include "emit/template_engine.hpp"
+#include "emit/type_text.hpp"
+#include "lowering/cpp_unit.hpp"
+#include "lowering/values/literals.hpp"
+
 namespace janus::emit {
+
+// Prints the program's comments on the declarations in a module's header. They go into the source
+// file, because a build system recompiles every user of a header that changes in any way.
+
+// -- Comments on the header's declarations
+
+/// Returns a block of comments that begins with a blank line, or nothing if there are none.
+std::string header_comments_text(lowering::cpp::Unit const& unit);
+
+namespace cpp = lowering::cpp;
+
+namespace {
+
+/// Returns the name of a declaration and its indented comments, or nothing if it has none.
+std::string comment_entry(std::string const& name, cpp::Lines const& comments,
+                          cpp::Lines const& more = {})
+{
+    std::string text;
+    for (cpp::Lines const* const lines : {&comments, &more}) {
+        for (std::string_view line : *lines) {
+            line.remove_prefix(std::min(line.find_first_not_of('/'), line.size()));
+            text += line.empty() ? "" : fmt::format("//  {}\n", line);
+        }
+    }
+    return text.empty() ? text : fmt::format("// {}\n{}", name, text);
+}
+
+std::string field_comments(std::string const& owner, std::vector<cpp::Field> const& fields)
+{
+    std::string text;
+    for (cpp::Field const& field : fields) {
+        text += comment_entry(fmt::format("{}::{}", owner, field.name), field.doc);
+    }
+    return text;
+}
+
+} // namespace
+
+std::string header_comments_text(cpp::Unit const& unit)
+{
+    std::string text;
+    for (cpp::DataType const& type : unit.types) {
+        if (type.name_space != unit.name_space) {
+            continue;
+        }
+        text += comment_entry(type.name, type.doc) + field_comments(type.name, type.fields);
+        for (cpp::Case const& one : type.cases) {
+            std::string const name = fmt::format("{}::{}", type.name, one.name);
+            text += comment_entry(name, one.doc) + field_comments(name, one.fields);
+        }
+    }
+    for (cpp::Global const& global : unit.globals) {
+        text += global.is_private ? "" : comment_entry(global.name, global.doc);
+    }
+    for (cpp::Actor const& actor : unit.actors) {
+        text += actor.is_opaque() ? "" : comment_entry(actor.name, actor.doc, actor.comments);
+    }
+    for (cpp::Function const& function : unit.functions) {
+        if (function.in_header) {
+            text += comment_entry(function.name + "()", function.doc, function.comments);
+        }
+    }
+    return text.empty() ? text
+                        : fmt::format("\n// Comments on the declarations in {}.jan.hpp:\n//\n{}",
+                                      unit.module_path, text);
+}
+
+// -- The source file
 
 namespace cpp = lowering::cpp;
 
@@ -368,6 +436,14 @@ std::string source_text(cpp::Unit const& unit, source::SourceSet const& sources,
     return includes.empty()
                ? text
                : source_text_with(includes, unit, sources, lines, header, version, tables);
+}
+
+UnitText emit(lowering::cpp::Unit const& unit, source::SourceSet const& sources,
+              LineNames const& lines, std::string_view version, Build build)
+{
+    HeaderText header = header_text(unit, sources, lines, version, build);
+    std::string source = source_text(unit, sources, lines, header, version);
+    return {std::move(header), std::move(source)};
 }
 
 } // namespace janus::emit

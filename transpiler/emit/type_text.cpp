@@ -1,16 +1,93 @@
 #include "emit/type_text.hpp"
 
-#include "emit/declaration_text.hpp"
-#include "emit/template_engine.hpp"
-#include "emit/trait_text.hpp"
-#include "lowering/values/literals.hpp"
-
 #include <algorithm>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "emit/declaration_text.hpp"
+#include "emit/template_engine.hpp"
+#include "lowering/values/literals.hpp"
+
 namespace janus::emit {
+
+// -- Traits
+
+namespace cpp = lowering::cpp;
+
+namespace {
+
+std::string arguments_text(cpp::Function const& method, std::string first)
+{
+    for (cpp::Parameter const& parameter : method.parameters) {
+        first += (first.empty() ? "" : ", ") + parameter.name;
+    }
+    return first;
+}
+
+/// Returns a function whose body returns `statement`.
+std::string function_text(std::string signature, std::string const& indent,
+                          std::string const& statement)
+{
+    return fmt::format("{}{}{{\n{}    return {};\n{}}}\n", std::move(signature), indent, indent,
+                       statement, indent);
+}
+
+/// Returns the virtual function behind a method, whose own name belongs to the static function.
+cpp::Function member_of(cpp::Function const& method)
+{
+    cpp::Function member = method;
+    member.name += "_";
+    return member;
+}
+
+} // namespace
+
+std::string trait_text(cpp::DataType const& trait)
+{
+    std::string const head = trait.template_head.empty() ? "" : trait.template_head + "\n";
+    std::string text = head;
+    text += fmt::format(
+        "struct {} {{\n    template <class {}> struct Of;\n\n    virtual ~{}() = default;\n",
+        trait.name, trait.held, trait.name);
+    for (cpp::Function const& method : trait.methods) {
+        cpp::Function member = member_of(method);
+        member.result = "virtual " + member.result;
+        member.suffix = " = 0";
+        text += "    " + signature_text(member, false, ";", 4);
+    }
+    for (cpp::Function const& method : trait.methods) {
+        cpp::Function call = method;
+        call.result = "static " + call.result;
+        call.parameters.insert(call.parameters.begin(),
+                               {fmt::format("janus::Dyn<{}> const&", trait.name), "self", false});
+        text +=
+            function_text("\n    " + signature_text(call, false, "", 4), "    ",
+                          fmt::format("self->{}_({})", method.name, arguments_text(method, "")));
+    }
+    return text + "};\n";
+}
+
+std::string trait_object_text(cpp::DataType const& trait)
+{
+    std::string const head = trait.template_head.empty() ? "" : trait.template_head + "\n";
+    std::string const name = trait.name + trait.template_arguments;
+    std::string text =
+        fmt::format("{}template <class {}> struct {}::Of final : {} {{\n    explicit "
+                    "Of(std::shared_ptr<{}> held) : object(std::move(held)) {{}}\n",
+                    head, trait.held, name, name, trait.held);
+    for (std::size_t at = 0; at < trait.methods.size(); ++at) {
+        cpp::Function const& method = trait.methods[at];
+        cpp::Function member = member_of(method);
+        member.suffix = " override";
+        text += function_text("    " + signature_text(member, false, "", 4), "    ",
+                              fmt::format("{}::{}({})", trait.method_impls[at], method.name,
+                                          arguments_text(method, "*object")));
+    }
+    return text + "\n    std::shared_ptr<" + trait.held + "> object;\n};\n";
+}
+
+// -- Data types
 
 namespace cpp = lowering::cpp;
 
@@ -500,6 +577,61 @@ std::string wire_text(cpp::DataType const& type)
         return {};
     }
     return render("wire_message.cpp.in", {{"type", type.qualified}});
+}
+
+// -- Impls
+
+namespace cpp = lowering::cpp;
+
+namespace {
+
+std::string virtual_call_text(cpp::ImplMethod const& method)
+{
+    cpp::Function signature = method.signature;
+    signature.is_static = true;
+    std::vector<std::string> arguments;
+    for (std::size_t at = 1; at < signature.parameters.size(); ++at) {
+        arguments.push_back(signature.parameters[at].name);
+    }
+    return fmt::format(
+        "    {}    {{\n        {} {}->{}({});\n    }}\n", signature_text(signature, false, "", 4),
+        method.form == cpp::ImplMethod::Form::virtual_call ? "return" : "co_return co_await",
+        signature.parameters[0].name, method.target, fmt::join(arguments, ", "));
+}
+
+/// A pointer needs no complete types, and its own type chooses among the overloads of the target.
+std::string pointer_text(cpp::ImplMethod const& method)
+{
+    cpp::Function const& signature = method.signature;
+    std::vector<std::string> types;
+    for (cpp::Parameter const& parameter : signature.parameters) {
+        types.push_back(parameter.type);
+    }
+    std::string const head =
+        signature.template_head.empty() ? "" : fmt::format("    {}\n", signature.template_head);
+    if (method.form == cpp::ImplMethod::Form::returning_unit) {
+        return head + "    " +
+               list_text("static constexpr janus::ReturningUnit<", types,
+                         fmt::format("> {}{{&{}}};", signature.name, method.target), 4);
+    }
+    // The pointer is not constexpr, because g++ 16 then warns about a lambda that calls it.
+    return head + "    " +
+           list_text(fmt::format("static inline {} (*const {})(", signature.result, signature.name),
+                     types, fmt::format(") = &{};", method.target), 4);
+}
+
+} // namespace
+
+std::string impl_text(cpp::Impl const& impl)
+{
+    std::string text = fmt::format("{} struct {} {{\n", impl.template_head, impl.specialisation);
+    for (cpp::ImplMethod const& method : impl.methods) {
+        using enum cpp::ImplMethod::Form;
+        text += method.form == virtual_call || method.form == awaited_virtual_call
+                    ? virtual_call_text(method)
+                    : pointer_text(method);
+    }
+    return text + "};\n";
 }
 
 } // namespace janus::emit

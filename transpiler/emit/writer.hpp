@@ -4,7 +4,7 @@
 //! changes. Used by one thread.
 #pragma once
 
-#include "emit/statement_text.hpp"
+#include "emit/code_text.hpp"
 #include "lowering/cpp_unit.hpp"
 #include "source/source_file.hpp"
 

@@ -1,5 +1,4 @@
-#include "emit/expression_layout.hpp"
-#include "emit/statement_text.hpp"
+#include "emit/code_text.hpp"
 #include "emit/writer.hpp"
 
 #include <catch2.hpp>

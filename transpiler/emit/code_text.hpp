@@ -1,0 +1,38 @@
+//! Prints C++ expressions and statements as lines of at most 100 columns.
+#pragma once
+
+#include <cstddef>
+#include <string>
+#include <vector>
+
+#include "emit/layout.hpp"
+#include "lowering/cpp_code.hpp"
+
+namespace janus::emit {
+
+// Prints C++ expressions, with parentheses where precedence needs them and lines of at most 100
+// columns.
+
+void add_expression(Layout& layout, lowering::cpp::Expr const& expression);
+/// Adds the value after a `=`, with a space or a line break before it.
+void add_assigned(Layout& layout, lowering::cpp::Expr const& value);
+/// Returns the expression on one line, whatever its length.
+std::string expression_text(lowering::cpp::Expr const& expression);
+
+std::string parameter_text(lowering::cpp::Parameter const& parameter);
+/// With `may_be_unused`, an unused parameter gets `[[maybe_unused]]`, which only definitions need.
+void add_parameter(Layout& layout, lowering::cpp::Parameter const& parameter, bool may_be_unused);
+
+// Prints C++ statements as lines.
+
+/// `indent` is the number of columns the lines will be moved to the right; the lines themselves
+/// start at column 0.
+void add_statements(std::vector<lowering::cpp::Stmt> const& statements, std::size_t indent,
+                    Lines& lines);
+
+/// Returns the lines of a lambda's body.
+Lines body_lines(std::vector<lowering::cpp::Stmt> const& statements, std::size_t indent = 8);
+/// Returns the statements as text, with a line end after each line.
+std::string body_text(std::vector<lowering::cpp::Stmt> const& statements);
+
+} // namespace janus::emit
