@@ -1,7 +1,7 @@
 /// Finds the name that the programmer probably meant, for "did you mean" suggestions.
 #pragma once
 
-#include "diagnostics/diagnostic.hpp"
+#include "diagnostics/diagnostics.hpp"
 
 #include <cstddef>
 #include <string_view>

@@ -3,7 +3,7 @@
 //! indentation is the only evidence of what the author meant. See decision 107.
 #pragma once
 
-#include "diagnostics/diagnostic.hpp"
+#include "diagnostics/diagnostics.hpp"
 #include "source/source_file.hpp"
 #include "syntax/node_view.hpp"
 

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "diagnostics/code.hpp"
+#include "diagnostics/diagnostics.hpp"
 #include "syntax/lexer/token.hpp"
 
 #include <cstdint>

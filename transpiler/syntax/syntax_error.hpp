@@ -1,6 +1,6 @@
 #pragma once
 
-#include "diagnostics/diagnostic.hpp"
+#include "diagnostics/diagnostics.hpp"
 #include "source/source_file.hpp"
 #include "syntax/node.hpp"
 

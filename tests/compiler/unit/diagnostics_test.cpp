@@ -1,5 +1,4 @@
 #include "diagnostics/diagnostics.hpp"
-#include "diagnostics/display_width.hpp"
 #include "diagnostics/nearest_name.hpp"
 #include "diagnostics/render.hpp"
 

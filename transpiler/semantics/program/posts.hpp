@@ -1,7 +1,7 @@
 //! Finds the durable messages that a grain posts.
 #pragma once
 
-#include "diagnostics/diagnostic.hpp"
+#include "diagnostics/diagnostics.hpp"
 #include "semantics/program/program.hpp"
 
 #include <vector>

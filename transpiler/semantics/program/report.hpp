@@ -2,7 +2,6 @@
 #pragma once
 
 #include "diagnostics/diagnostics.hpp"
-#include "diagnostics/quoted.hpp"
 
 #include <fmt/format.h>
 #include <utility>

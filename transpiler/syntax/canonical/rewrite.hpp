@@ -1,7 +1,7 @@
 //! Replaces old forms in a text, and keeps only the replacements that pass a check.
 #pragma once
 
-#include "diagnostics/diagnostic.hpp"
+#include "diagnostics/diagnostics.hpp"
 
 #include <functional>
 #include <optional>

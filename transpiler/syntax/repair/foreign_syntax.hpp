@@ -1,7 +1,7 @@
 /// Recognises the syntax of other languages at the location of a syntax error.
 #pragma once
 
-#include "diagnostics/diagnostic.hpp"
+#include "diagnostics/diagnostics.hpp"
 #include "source/source_file.hpp"
 #include "syntax/lexer/token.hpp"
 #include "syntax/node.hpp"

@@ -1,6 +1,6 @@
 #include "build/side_by_side.hpp"
 
-#include "diagnostics/display_width.hpp"
+#include "diagnostics/render.hpp"
 
 #include <algorithm>
 #include <charconv>
