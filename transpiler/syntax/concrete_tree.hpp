@@ -3,7 +3,7 @@
 
 #include "source/source_file.hpp"
 #include "syntax/lexer/lexer.hpp"
-#include "syntax/node_view.hpp"
+#include "syntax/node.hpp"
 
 namespace janus::syntax {
 

@@ -5,7 +5,7 @@
 
 #include "diagnostics/diagnostics.hpp"
 #include "source/source_file.hpp"
-#include "syntax/node_view.hpp"
+#include "syntax/node.hpp"
 
 #include <memory>
 #include <optional>

@@ -1,6 +1,6 @@
 #include "syntax/outline.hpp"
 
-#include "syntax/grammar/layout.hpp"
+#include "syntax/grammar/input.hpp"
 
 #include <algorithm>
 

@@ -1,16 +1,487 @@
 #include "syntax/syntax_error.hpp"
 
-#include "diagnostics/nearest_name.hpp"
-#include "syntax/repair/foreign_syntax.hpp"
-
 #include <algorithm>
-#include <fmt/format.h>
+#include <optional>
 #include <string>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "diagnostics/nearest_name.hpp"
+#include "syntax/lexer/token.hpp"
 
 namespace janus::syntax {
 
+/// Recognises the syntax of other languages at the location of a syntax error.
+
+// -- The syntax of other languages
+
+/// Returns a specific diagnostic if the error comes from another language's syntax, or nothing.
+[[nodiscard]] std::optional<diagnostics::Diagnostic> foreign_syntax(SyntaxError const& error,
+                                                                    source::SourceFile const& file,
+                                                                    TokenList const& list);
+
 using diagnostics::Code;
 using diagnostics::Diagnostic;
+using diagnostics::insert_after;
+using diagnostics::insert_before;
+using T = TokenKind;
+
+namespace {
+
+class ForeignSyntax {
+public:
+    ForeignSyntax(SyntaxError const& error, source::SourceFile const& file, TokenList const& list)
+        : error_(error), file_(file), list_(list), at_(error.token)
+    {}
+
+    std::optional<Diagnostic> operator()() const
+    {
+        if (touches(at_, T::equal) && at_ > 0 && kind(at_ - 1) == T::equal_equal) {
+            return not_janus(at_ - 1, at_, "write `==`", "==");
+        }
+        if (touches(at_, T::equal) && at_ > 0 && kind(at_ - 1) == T::not_equal) {
+            return not_janus(at_ - 1, at_, "write `!=`", "!=");
+        }
+        if (touches(at_, T::greater) && kind(at_ - 1) == T::less) {
+            bool const text = at_ > 1 && is_string(kind(at_ - 2));
+            return text ? not_janus(at_ - 1, at_, "strings are joined with `++`", "++")
+                        : not_janus(at_ - 1, at_, "write `!=`", "!=");
+        }
+        if (auto const sign = increment_operator(); sign != 0) {
+            bool const is_minus = kind(sign) == T::minus;
+            auto const last = is_minus ? sign + 1 : sign;
+            return not_janus(sign, last, is_minus ? "write `-= 1`" : "write `+= 1`")
+                .fix({{span(sign, last), is_minus ? " -= 1" : " += 1"}});
+        }
+        if (touches(at_, T::exclamation) && is_name(kind(at_ - 1)) &&
+            kind(at_ + 1) == T::paren_open) {
+            return not_janus(at_ - 1, at_, fmt::format("write `{}`", text(at_ - 1, at_ - 1)),
+                             text(at_ - 1, at_ - 1));
+        }
+        bool const counts =
+            kind(at_) == T::semicolon || kind(at_) == T::keyword_var ||
+            kind(at_) == T::keyword_let || kind(at_) == T::walrus ||
+            (kind(line() + 1) == T::paren_open && is_name(kind(at_)) && is_name(kind(at_ - 1)));
+        if (counts && kind(line()) == T::keyword_for) {
+            return Diagnostic(Code::P0018, span(line(), line()),
+                              "`for` iterates over ranges and collections")
+                .suggest("write `for i in 0..<n do` or `while … do`");
+        }
+        if (auto const mark = ternary(); mark != 0) {
+            return not_janus(mark, mark, "write `if … do … else … end`");
+        }
+        if (auto block = foreign_block()) {
+            return block;
+        }
+        if (auto value = foreign_value()) {
+            return value;
+        }
+        return missing_colon();
+    }
+
+private:
+    [[nodiscard]] T kind(std::uint32_t token) const
+    {
+        return token < list_.size() ? list_.kinds[token] : T::end_of_file;
+    }
+    /// Returns whether the token has the kind `wanted` and no space precedes it.
+    [[nodiscard]] bool touches(std::uint32_t token, T wanted) const
+    {
+        return token > 0 && kind(token) == wanted && !list_.spaced(token);
+    }
+    [[nodiscard]] source::Span span(std::uint32_t first, std::uint32_t last) const
+    {
+        return {file_.id(), list_.tokens[first].begin, list_.tokens[last].end};
+    }
+    [[nodiscard]] std::string text(std::uint32_t first, std::uint32_t last) const
+    {
+        return std::string(file_.text(span(first, last)));
+    }
+    /// Returns the first token on the line of the error.
+    [[nodiscard]] std::uint32_t line() const
+    {
+        auto token = at_;
+        while (!list_.first_on_line(token)) {
+            --token;
+        }
+        return token;
+    }
+
+    /// Returns the edit that removes a token and the space after it.
+    [[nodiscard]] diagnostics::Edit removal(std::uint32_t token) const
+    {
+        return {{file_.id(), list_.tokens[token].begin, list_.tokens[token + 1].begin}, ""};
+    }
+
+    Diagnostic not_janus(std::uint32_t first, std::uint32_t last, std::string help,
+                         std::string replacement = {}) const
+    {
+        return Diagnostic(Code::P0018, span(first, last),
+                          fmt::format("`{}` is not Janus", text(first, last)))
+            .suggest(std::move(help), std::move(replacement));
+    }
+
+    /// Returns the first token of the operator in `x++` or `x--`, or 0 if the error is not that.
+    [[nodiscard]] std::uint32_t increment_operator() const
+    {
+        auto const end = at_ > 0 && kind(at_ - 1) == T::newline ? at_ - 1 : at_;
+        if (error_.code != Code::P0002 || end < 2) {
+            return 0;
+        }
+        if (touches(at_, T::minus) && touches(at_ - 1, T::minus)) {
+            return at_ - 1;
+        }
+        if (touches(end - 1, T::plus_plus)) {
+            return end - 1;
+        }
+        bool const minus = touches(end - 1, T::minus) && touches(end - 2, T::minus);
+        return minus ? end - 2 : 0;
+    }
+
+    /// Returns the `?` of `a ? b : c`, or 0 if the error is not that.
+    [[nodiscard]] std::uint32_t ternary() const
+    {
+        bool const asks = at_ > 0 && kind(at_ - 1) == T::question && list_.spaced(at_ - 1);
+        return asks && on_line(T::colon) ? at_ - 1 : 0;
+    }
+
+    /// Returns the `try` of `try:` or of `try {` at the end of a line, or 0 if there is none.
+    [[nodiscard]] std::uint32_t foreign_try() const
+    {
+        if (at_ > 0 && kind(at_) == T::colon && kind(at_ - 1) == T::keyword_try) {
+            return at_ - 1;
+        }
+        bool const braces = at_ > 2 && list_.first_on_line(at_) && kind(at_ - 2) == T::brace_open &&
+                            kind(at_ - 3) == T::keyword_try;
+        return braces ? at_ - 3 : 0;
+    }
+
+    /// Recognises foreign statements and declarations, such as `unless x do`, `until x do`, `try {
+    /// … } catch (e) { … }`, `match x with` and `public func f()`.
+    [[nodiscard]] std::optional<Diagnostic> foreign_block() const
+    {
+        auto const first = line();
+        std::string const word = text(first, first);
+        if (at_ == first && kind(at_) == T::keyword_unless) {
+            return Diagnostic(Code::P0018, span(at_, at_), "`unless` can only follow a statement")
+                .suggest("write `if not … do`, or `println(x) unless x > 4`");
+        }
+        if (word == "until" && kind(at_) == T::keyword_do) {
+            return not_janus(first, first, "write `while not … do`");
+        }
+        if (word == "case" && kind(at_) == T::keyword_do) {
+            return not_janus(first, first, "write `match`", "match");
+        }
+        if (word == "cond" && kind(at_) == T::keyword_do) {
+            return not_janus(first, first, "write `if … do … else if … do … end`");
+        }
+        if (word == "defmodule" && kind(at_) == T::keyword_do) {
+            return not_janus(first, first,
+                             "every file is already a module; remove `defmodule` and its `end`");
+        }
+        if (word == "type" && kind(at_) == T::keyword_struct) {
+            std::string const head = fmt::format("struct {}", text(at_ - 1, at_ - 1));
+            return not_janus(first, at_, fmt::format("write `{}`", head))
+                .fix({{span(first, at_), head}});
+        }
+        bool const binding = kind(first) == T::keyword_let || kind(first) == T::keyword_var;
+        if (kind(at_) == T::keyword_else && binding) {
+            return Diagnostic(Code::P0018, span(at_, at_), "only a pattern can have an `else`")
+                .suggest("write `Some(value)` for the name, or `?? return` for the `else`");
+        }
+        if (auto const word_try = foreign_try(); word_try != 0) {
+            return not_janus(word_try, word_try + 1,
+                             "write `call() catch |error| do … end`, or `call()?` to pass the "
+                             "error on");
+        }
+        if (at_ > 0 && kind(first) == T::keyword_match && kind(at_ - 1) == T::keyword_with) {
+            return not_janus(at_ - 1, at_ - 1, "write `do`", "do");
+        }
+        if (word == "import" && kind(at_) == T::dot && kind(at_ + 1) == T::brace_open) {
+            return not_janus(first, first, "import individual names with `use`", "use");
+        }
+        if (kind(at_) == T::colon && at_ > first && kind(at_ - 1) == T::paren_close &&
+            (kind(first) == T::keyword_func || kind(first + 1) == T::keyword_func)) {
+            return not_janus(at_, at_, "write the return type after `->`", " ->");
+        }
+        if (text(at_, at_) == "elif" || text(at_, at_) == "elsif") {
+            return not_janus(at_, at_, "write `else if`", "else if");
+        }
+        if (text(at_, at_) == "extends") {
+            return not_janus(at_, at_,
+                             "Janus has no inheritance; write `impl Trait for Type { … }`");
+        }
+        if (kind(at_) == T::keyword_else && at_ == first && at_ > 1 &&
+            kind(at_ - 2) == T::keyword_end) {
+            source::Span end = span(at_ - 2, at_ - 2);
+            end.begin = list_.first_on_line(at_ - 2) ? end.begin : list_.tokens[at_ - 3].end;
+            return Diagnostic(Code::P0001, span(at_ - 2, at_ - 2), "this `end` closes the `if`")
+                .suggest("remove it, because `else` comes before the `end`")
+                .fix({{end, ""}}, "remove this `end`")
+                .at(span(at_, at_), "`else` has no `if`");
+        }
+        if (word == "class") {
+            return not_janus(first, first, "write `struct Name { field: Type }`, or an `actor`");
+        }
+        // `int add(int a)`; a call has one name before its parenthesis.
+        if (is_name(kind(first)) && is_name(kind(first + 1)) && kind(first + 2) == T::paren_open &&
+            error_.code == Code::P0001) {
+            return not_janus(
+                first, first + 1,
+                fmt::format("write `func {}(x: i64) -> i64 do`", text(first + 1, first + 1)));
+        }
+        if (word == "def" && kind(at_) == T::colon) {
+            return not_janus(first, first, "write `func name(x: Type) do … end`", "func");
+        }
+        if (word == "public" || word == "private" || word == "protected" || word == "static") {
+            return foreign_modifier(first);
+        }
+        return std::nullopt;
+    }
+
+    /// Recognises forms such as `f(var x: i64)`, `f"{x}"`, `x => x + 1` and `fn(x) -> x + 1`.
+    [[nodiscard]] std::optional<Diagnostic> foreign_value() const
+    {
+        if (at_ == 0) {
+            return std::nullopt;
+        }
+        if (error_.expected == std::string_view("a `receive` arm") && kind(at_) == T::fat_arrow) {
+            return not_janus(at_, at_, "put each arm on a line of its own, or a `,` between them");
+        }
+        bool const sends = kind(at_) == T::exclamation || kind(at_) == T::back_arrow;
+        if (sends && (kind(at_ + 1) == T::dot || is_name(kind(at_ + 1)))) {
+            return not_janus(at_, at_, "write `actor.send(.Message)`");
+        }
+        if (kind(at_) == T::back_arrow) {
+            return not_janus(at_, at_, "write `channel.send(value)`");
+        }
+        if (kind(at_) == T::less && touches(at_ + 1, T::minus)) {
+            return not_janus(at_, at_ + 1, "write `channel.recv()`");
+        }
+        if (touches(at_, T::arrow) && is_word(kind(at_ + 1))) {
+            return not_janus(at_, at_, "write `.`", ".");
+        }
+        if (kind(at_) == T::colon_colon && kind(at_ + 1) == T::less) {
+            return not_janus(at_, at_, "write type arguments as `f[i64](…)`");
+        }
+        if (kind(at_) == T::exclamation && kind(at_ + 1) == T::square_open) {
+            return not_janus(at_ - 1, at_, "a list is written `[1, 2, 3]`");
+        }
+        if (kind(at_) == T::equal && at_ == line() + 2 && is_name(kind(at_ - 1)) &&
+            is_name(kind(at_ - 2))) {
+            return without_let();
+        }
+        if (kind(at_) == T::comma && at_ == line() + 1 && is_name(kind(at_ - 1))) {
+            return Diagnostic(Code::P0018, span(at_, at_),
+                              "declaring several names requires a pattern")
+                .suggest("write `let (a, b) = …`");
+        }
+        if (auto value = foreign_collection()) {
+            return value;
+        }
+        bool const begins = kind(at_ - 1) == T::paren_open || kind(at_ - 1) == T::comma;
+        if (kind(at_) == T::keyword_var && begins) {
+            return Diagnostic(Code::P0018, span(at_, at_),
+                              "a parameter cannot be declared with `var`")
+                .suggest("remove `var`, and copy the value in the body: `var x := x`");
+        }
+        bool const field = kind(at_) == T::keyword_var || kind(at_) == T::keyword_let;
+        if (field && error_.expected == std::string_view("`:` and the type of the field")) {
+            return not_janus(at_, at_,
+                             "remove it; fields are mutable when the struct is in a `var`")
+                .fix({removal(at_)}, fmt::format("remove `{}`", text(at_, at_)));
+        }
+        if (touches(at_, T::string) && text(at_ - 1, at_ - 1) == "f") {
+            return not_janus(at_ - 1, at_ - 1, "write `$`", "$");
+        }
+        // `(x: i64) => x + 1`
+        if (kind(at_) == T::colon && on_line(T::fat_arrow) &&
+            (kind(at_ - 2) == T::paren_open || kind(at_ - 2) == T::comma)) {
+            return not_janus(at_, at_, "write a closure as `|x: i64| x + 1`");
+        }
+        bool const arrow = kind(at_) == T::fat_arrow &&
+                           (kind(at_ - 1) == T::paren_close || is_name(kind(at_ - 1)));
+        bool const closure =
+            kind(at_) == T::keyword_fn && (error_.code == Code::P0002 || kind(at_ + 1) == T::arrow);
+        if (arrow || closure) {
+            return foreign_closure();
+        }
+        return std::nullopt;
+    }
+
+    /// Reports a word such as `public` or `static` before a declaration.
+    [[nodiscard]] Diagnostic foreign_modifier(std::uint32_t token) const
+    {
+        std::string const word = text(token, token);
+        Diagnostic problem =
+            not_janus(token, token, "remove it; `pub` makes a name visible to other files");
+        // Without `static`, a variable would no longer keep its value between calls.
+        if (word != "static" || kind(token + 1) == T::keyword_func) {
+            problem.fix({removal(token)}, fmt::format("remove `{}`", word));
+        }
+        return problem;
+    }
+
+    /// Reports `i64 n = 1` and `auto n = 1`.
+    [[nodiscard]] Diagnostic without_let() const
+    {
+        std::string const type = text(at_ - 2, at_ - 2);
+        std::string const head = fmt::format("let {}{}", text(at_ - 1, at_ - 1),
+                                             type == "auto" ? "" : fmt::format(": {}", type));
+        return Diagnostic(Code::P0018, span(at_ - 2, at_ - 1), "a variable needs `let` or `var`")
+            .suggest(fmt::format("write `{} = …`", head))
+            .fix({{span(at_ - 2, at_ - 1), head}});
+    }
+
+    /// Reports an arrow function, or a closure that begins with `fn`.
+    [[nodiscard]] Diagnostic foreign_closure() const
+    {
+        Diagnostic problem = not_janus(at_, at_, "write a closure as `|x| x + 1`");
+        T const before = kind(at_ - 2);
+        if (kind(at_) == T::fat_arrow && is_name(kind(at_ - 1)) &&
+            (before == T::paren_open || before == T::equal)) {
+            std::string const head = fmt::format("|{}|", text(at_ - 1, at_ - 1));
+            problem.fix({{span(at_ - 1, at_), head}}, fmt::format("write `{}`", head));
+        }
+        return problem;
+    }
+
+    /// Reports `return a, b`.
+    [[nodiscard]] Diagnostic several_results() const
+    {
+        auto last = at_;
+        while (kind(last + 1) != T::newline && kind(last + 1) != T::end_of_file &&
+               kind(last + 1) != T::keyword_when && kind(last + 1) != T::keyword_unless) {
+            ++last;
+        }
+        Diagnostic problem(Code::P0018, span(at_, at_),
+                           "several results must be returned as a tuple");
+        if (kind(last) != T::comma) { // After a comma, the values continue on the next line.
+            source::Span const values = span(line() + 1, last);
+            problem.fix({insert_before(values, "("), insert_after(values, ")")}, "return a tuple");
+        }
+        return problem.suggest("write `return (a, b)`");
+    }
+
+    /// Recognises `[x * 2 for x in xs]`, `a if b else c`, `%{a: 1}`, `return a, b` and `chan int`.
+    [[nodiscard]] std::optional<Diagnostic> foreign_collection() const
+    {
+        bool const inside = error_.expected == std::string_view("`,` or `]`") ||
+                            error_.expected == std::string_view("`,` or `)`");
+        if (kind(at_) == T::keyword_for && inside) {
+            return Diagnostic(Code::P0018, span(at_, at_), "Janus has no list comprehensions")
+                .suggest("write `xs.map(|x| …)`, or `xs.filter(|x| …)`");
+        }
+        if (kind(at_) == T::keyword_if && on_line(T::keyword_else)) {
+            return not_janus(at_, at_, "write `if … do … else … end`");
+        }
+        if (kind(at_) == T::percent && kind(at_ + 1) == T::brace_open) {
+            return not_janus(at_, at_, "a map is written `{\"a\": 1}`");
+        }
+        if (kind(at_) == T::comma && kind(line()) == T::keyword_return) {
+            return several_results();
+        }
+        if (text(at_ - 1, at_ - 1) == "chan") {
+            return not_janus(at_ - 1, at_ - 1, "write `Channel[i64].new()`");
+        }
+        return std::nullopt;
+    }
+
+    /// Returns whether a token of kind `wanted` occurs between the error and the end of its line.
+    [[nodiscard]] bool on_line(T wanted) const
+    {
+        auto token = at_;
+        while (kind(token) != wanted && kind(token) != T::newline &&
+               kind(token) != T::end_of_file) {
+            ++token;
+        }
+        return kind(token) == wanted;
+    }
+
+    /// Recognises a missing colon, as in `f(n = 3)` and `var x int`.
+    [[nodiscard]] std::optional<Diagnostic> missing_colon() const
+    {
+        bool const named = kind(at_) == T::equal && at_ > 0 && is_name(kind(at_ - 1)) &&
+                           error_.expected == std::string_view("`,` or `)`");
+        if (named) {
+            return Diagnostic(Code::P0018, span(at_, at_), "an argument is not named with `=`")
+                .suggest("write `:`", ":");
+        }
+        auto const first = line();
+        bool const parameter = is_name(kind(at_)) && at_ > 0 && is_name(kind(at_ - 1)) &&
+                               kind(first) == T::keyword_func && kind(at_ + 1) != T::colon &&
+                               error_.expected == std::string_view("`,` or `)`");
+        if (parameter) {
+            return without_colon(text(at_ - 1, at_ - 1), text(at_, at_));
+        }
+        bool const field = error_.expected == std::string_view("`:` and the type of the field");
+        if (field && at_ == first + 1 && is_name(kind(at_)) && is_name(kind(first))) {
+            return without_colon(text(first, first), text(at_, at_));
+        }
+        bool const declared = at_ == first + 2 && is_name(kind(first + 1)) && is_name(kind(at_)) &&
+                              (kind(first) == T::keyword_var || kind(first) == T::keyword_let ||
+                               kind(first) == T::keyword_const);
+        if (declared) {
+            return without_colon(text(at_ - 1, at_ - 1), text(at_, at_));
+        }
+        return missing_name();
+    }
+
+    /// Reports `n i64`, and also the C order `i64 n`.
+    [[nodiscard]] Diagnostic without_colon(std::string name, std::string type) const
+    {
+        constexpr std::string_view known =
+            " i8 i16 i32 i64 u8 u16 u32 u64 f32 f64 bool char int float double string ";
+        if (name.front() <= 'Z' ||
+            known.find(fmt::format(" {} ", name)) != std::string_view::npos) {
+            std::swap(name, type);
+        }
+        if (type == "map") {
+            type = "Map[…]";
+        }
+        Diagnostic problem(Code::P0006, span(at_, at_),
+                           fmt::format("expected `:` before the type, found `{}`", text(at_, at_)));
+        if (type != "Map[…]") {
+            problem.fix({{span(at_ - 1, at_), fmt::format("{}: {}", name, type)}});
+        }
+        return problem.suggest(fmt::format("write `{}: {}`", name, type));
+    }
+
+    /// Recognises a declaration without a name, such as `actor do` or `test do`.
+    [[nodiscard]] std::optional<Diagnostic> missing_name() const
+    {
+        if (!opens_block(kind(at_)) || at_ == 0 || !list_.first_on_line(at_ - 1)) {
+            return std::nullopt;
+        }
+        auto const word = kind(at_ - 1);
+        bool const named = word == T::word_actor || word == T::word_grain ||
+                           word == T::word_supervisor || word == T::word_message;
+        if (!named && word != T::word_test) {
+            return std::nullopt;
+        }
+        return Diagnostic(Code::P0004, span(at_, at_),
+                          fmt::format("expected a {} after `{}`, found `{}`",
+                                      named ? "name" : "string", text(at_ - 1, at_ - 1),
+                                      text(at_, at_)));
+    }
+
+    SyntaxError const& error_;
+    source::SourceFile const& file_;
+    TokenList const& list_;
+    std::uint32_t at_;
+};
+
+} // namespace
+
+std::optional<Diagnostic> foreign_syntax(SyntaxError const& error, source::SourceFile const& file,
+                                         TokenList const& list)
+{
+    return ForeignSyntax(error, file, list)();
+}
+
+// -- Syntax errors
+
 using T = TokenKind;
 
 namespace {

@@ -3,7 +3,7 @@
 #include "diagnostics/diagnostics.hpp"
 #include "source/source_file.hpp"
 #include "syntax/ast.hpp"
-#include "syntax/node_view.hpp"
+#include "syntax/node.hpp"
 
 #include <string>
 #include <string_view>

@@ -1,9 +1,209 @@
+//! Builds the items of a file: its imports and its declarations.
+
+#include <utility>
+
+#include <fmt/format.h>
+
 #include "syntax/builder/builder.hpp"
 
 namespace janus::syntax {
 
-using ast::DeclKind;
+// -- Items
+
+using ast::ItemKind;
 using diagnostics::Code;
+using K = NodeKind;
+using T = TokenKind;
+
+// ---------- tokens ----------
+
+source::Span Builder::span(std::uint32_t token) const
+{
+    auto const& where = list_.tokens[token];
+    return {file_.id(), where.begin, where.end};
+}
+
+// Returns the span of the tokens `[first, last)`, excluding line breaks at either end.
+source::Span Builder::span(std::uint32_t first, std::uint32_t last) const
+{
+    while (first < last && is(first, T::newline)) {
+        ++first;
+    }
+    while (last > first && is(last - 1, T::newline)) {
+        --last;
+    }
+    if (first == last) {
+        auto const at = list_.tokens[first].begin;
+        return {file_.id(), at, at};
+    }
+    return {file_.id(), list_.tokens[first].begin, list_.tokens[last - 1].end};
+}
+
+std::string_view Builder::text(std::uint32_t token) const
+{
+    bool const is_missing = is(token, T::identifier) && span(token).empty();
+    return is_missing ? ast::missing_name : file_.text(span(token));
+}
+
+ast::Name Builder::name(NodeView node) const
+{
+    return name(node.first());
+}
+
+// Returns the names among the tokens `[first, last)`, skipping dots and `[…]`.
+ast::Path Builder::path(std::uint32_t first, std::uint32_t last)
+{
+    Names names;
+    for (std::uint32_t token = first; token < last; token = past(token)) {
+        if (is_word(kind(token))) {
+            names.push_back(name(token));
+        }
+    }
+    return list(names);
+}
+
+std::uint32_t Builder::past(std::uint32_t token) const
+{
+    std::uint32_t const partner = list_.tokens[token].partner;
+    bool const brackets = is(token, T::square_open) && partner != no_token && partner > token;
+    return brackets ? partner + 1 : token + 1;
+}
+
+void Builder::report(Code code, source::Span span, std::string message)
+{
+    diagnostics_.report(code, span, std::move(message));
+}
+
+// ---------- items ----------
+
+void Builder::item(NodeView node, std::vector<ast::Item>& items)
+{
+    if (node.kind() != K::item) {
+        statement_item(error_statement(node), items);
+        return;
+    }
+    NodeView const inner = node.front();
+    ast::Item result;
+    result.span = span(node);
+    switch (inner.kind()) {
+    case K::profile:
+        result.kind = ItemKind::profile;
+        result.profile = profile(inner);
+        break;
+    case K::module: {
+        result.kind = ItemKind::module;
+        NodeView const named = inner.front();
+        result.module = named.kind() == K::path
+                            ? path(named.first(), named.last())
+                            : list<ast::Name>({{string_value(named.first()), span(named)}});
+        break;
+    }
+    case K::import:
+    case K::use:
+    case K::use_foreign:
+    case K::graft:
+        result.kind = ItemKind::import;
+        result.import = import(inner);
+        break;
+    default:
+        statement_item(statement(inner), items);
+        for (auto* const after : std::exchange(after_actor_, {})) {
+            statement_item(after, items);
+        }
+        return;
+    }
+    items.push_back(result);
+}
+
+void Builder::statement_item(ast::Stmt* statement, std::vector<ast::Item>& items)
+{
+    ast::Item result;
+    result.kind = ItemKind::statement;
+    result.span = statement->span;
+    result.statement = statement;
+    items.push_back(result);
+}
+
+std::string_view Builder::without_spaces(NodeView node)
+{
+    std::string joined;
+    for (std::uint32_t token = node.first(); token < node.last(); ++token) {
+        joined += text(token);
+    }
+    return arena_.text(joined);
+}
+
+ast::ProfileDirective* Builder::profile(NodeView node)
+{
+    auto* const result = arena_.make<ast::ProfileDirective>();
+    result->span = span(node);
+    result->profile = without_spaces(node.find(K::directive_value));
+    result->extra = annotations(node);
+    return result;
+}
+
+ast::Import* Builder::import(NodeView node)
+{
+    auto* const result = arena_.make<ast::Import>();
+    result->span = span(node);
+    switch (node.kind()) {
+    case K::import:
+        result->kind = ast::Import::Kind::import;
+        break;
+    case K::use:
+        result->kind = ast::Import::Kind::use;
+        break;
+    case K::use_foreign:
+        result->kind = ast::Import::Kind::use_foreign;
+        break;
+    default:
+        result->kind = ast::Import::Kind::graft;
+        break;
+    }
+    if (node.kind() == K::use_foreign && text(node.first() + 1) == "janus") {
+        result->kind = ast::Import::Kind::import; // `use janus "std/log"`
+    }
+    bool const foreign =
+        result->kind == ast::Import::Kind::use_foreign || result->kind == ast::Import::Kind::graft;
+    for (NodeView const child : node) {
+        switch (child.kind()) {
+        case K::path:
+            result->path = path(child.first(), child.last());
+            break;
+        case K::use_names: {
+            Names names;
+            for (NodeView const part : child) {
+                names.push_back(name(part));
+            }
+            result->names = list(names);
+            break;
+        }
+        case K::literal: {
+            result->text = string_value(child.first());
+            Names parts;
+            for (std::size_t at = 0; !foreign && at <= result->text.size();) {
+                auto const slash = std::min(result->text.find('/', at), result->text.size());
+                parts.push_back({result->text.substr(at, slash - at), span(child)});
+                at = slash + 1;
+            }
+            result->path = list(parts);
+            break;
+        }
+        default: // a name: the alias, or a graft's alias and language, or a language
+            if (node.kind() == K::use_foreign || (node.kind() == K::graft && result->alias)) {
+                result->language = text(child.first());
+            } else {
+                result->alias = name(child);
+            }
+            break;
+        }
+    }
+    return result;
+}
+
+// -- Declarations
+
+using ast::DeclKind;
 using K = NodeKind;
 using T = TokenKind;
 
@@ -308,6 +508,226 @@ ast::Decl* Builder::name_space(NodeView node)
         }
     }
     result->items = list(items);
+    return result;
+}
+
+// -- Functions
+
+using K = NodeKind;
+using T = TokenKind;
+
+namespace {
+
+/// Returns whether a type is a function type, or a name that could be an alias for one.
+bool may_be_function(ast::Type const* type)
+{
+    auto const* named = ast::get_if<ast::NamedType>(type);
+    bool const declared = named && named->path.size() == 1 && named->path[0].text != "String" &&
+                          named->path[0].text.front() >= 'A' && named->path[0].text.front() <= 'Z';
+    return declared || ast::get_if<ast::FunctionType>(type) != nullptr;
+}
+
+} // namespace
+
+ast::Function* Builder::function(NodeView node)
+{
+    auto* const result = arena_.make<ast::Function>();
+    result->kind = DeclKind::function;
+    result->span = span(node);
+    result->async = is(node.first(), T::keyword_async);
+    std::vector<ast::Bound> bounds;
+    std::vector<ast::Contract> contracts;
+    for (NodeView const child : node) {
+        switch (child.kind()) {
+        case K::function_name: {
+            auto const names = path(child.first(), child.last());
+            result->name = names.back();
+            result->owner = names.first(names.size() - 1);
+            break;
+        }
+        case K::generics:
+            result->generics = generics(child);
+            break;
+        case K::parameters:
+            result->parameters = parameters(child);
+            break;
+        case K::return_type:
+            result->arrow = is(child.first(), T::arrow);
+            result->result = type(child.front());
+            break;
+        case K::block:
+            result->body = block(child);
+            if (auto const given = child.find(K::closure_parameters)) {
+                // In `-> fn(i64) -> i64 do |x| x + n end`, the body is the closure that is
+                // returned.
+                if (may_be_function(result->result)) {
+                    result->body = block_of(closure(child));
+                } else {
+                    report(Code::P0006, span(given),
+                           "the parameters of a function are written after its name");
+                }
+            }
+            break;
+        case K::error_head:
+            result->kind = DeclKind::error; // already reported; the parameters are unreliable
+            break;
+        default:
+            function_clause(*result, child, bounds, contracts);
+            break;
+        }
+    }
+    result->annotations = annotations(node);
+    result->bounds = list(bounds);
+    result->contracts = list(contracts);
+    return result;
+}
+
+void Builder::function_clause(ast::Function& function, NodeView node,
+                              std::vector<ast::Bound>& bounds,
+                              std::vector<ast::Contract>& contracts)
+{
+    switch (node.kind()) {
+    case K::clause_with:
+        function.context = name(node.front());
+        if (auto const where = node.find(K::expression)) {
+            function.context_where = expression(where);
+        }
+        break;
+    case K::clause_where:
+        for (NodeView const child : node) {
+            ast::Bound bound;
+            bound.name = name(child.front());
+            bound.bounds = types_in(child);
+            bounds.push_back(bound);
+        }
+        break;
+    case K::contract:
+        contracts.push_back({is(node.first(), T::word_ensures), expression(node.front())});
+        break;
+    default: // `{.directive.}` between head and body
+        break;
+    }
+}
+
+void Builder::require_body(ast::Function const& function)
+{
+    if (function.body == nullptr) {
+        diagnostics_.add(
+            diagnostics::Diagnostic{Code::P0015, function.name.span,
+                                    fmt::format("function `{}` has no body", function.name.text)}
+                .suggest("add `do … end`, or `extern` if it is written in C++"));
+    }
+}
+
+// Builds a member function, including its annotations and visibility.
+ast::Function* Builder::method(NodeView node)
+{
+    auto const before = modifiers(node);
+    auto* const result = function(node.find(K::function));
+    result->annotations = joined(before.annotations, result->annotations);
+    result->visible = before.visible;
+    return result;
+}
+
+ast::List<ast::Parameter> Builder::parameters(NodeView node)
+{
+    std::vector<ast::Parameter> result;
+    for (NodeView const child : node) {
+        result.push_back(parameter(child));
+    }
+    return list(result);
+}
+
+ast::Parameter Builder::parameter(NodeView node)
+{
+    ast::Parameter result;
+    result.span = span(node);
+    result.annotations = annotations(node);
+    NodeView const written = node.find(K::name);
+    result.name = name(written);
+    for (std::uint32_t token = node.first(); token < written.first(); ++token) {
+        result.mut = result.mut || is(token, T::word_mut);
+        result.comptime = result.comptime || is(token, T::word_comptime);
+        result.reference = result.reference || is(token, T::ampersand) || is(token, T::star);
+    }
+    for (NodeView const child : node) {
+        if (child.kind() == K::type) {
+            result.type = type(child);
+        } else if (child.kind() == K::expression) {
+            result.value = expression(child);
+        }
+    }
+    return result;
+}
+
+ast::List<ast::GenericParameter> Builder::generics(NodeView node)
+{
+    if (is(node.first(), T::less)) {
+        diagnostics_.add(
+            diagnostics::Diagnostic(Code::W0004, span(node), "generics are written in `[…]`")
+                .suggest("write `[T]` for `<T>`")
+                .fix(diagnostics::replace_ends(span(node), '[', ']')));
+    }
+    std::vector<ast::GenericParameter> result;
+    for (NodeView const child : node) {
+        result.push_back({name(child.first()), types_in(child)});
+    }
+    return list(result);
+}
+
+ast::List<ast::Annotation> Builder::annotations(NodeView node)
+{
+    std::vector<ast::Annotation> result;
+    for (NodeView const child : node) {
+        if (child.kind() == K::annotation || child.kind() == K::directive) {
+            result.push_back(annotation(child));
+        }
+    }
+    return list(result);
+}
+
+// Concatenates the annotations before a declaration and the directives in its head.
+ast::List<ast::Annotation> Builder::joined(ast::List<ast::Annotation> before,
+                                           ast::List<ast::Annotation> inside)
+{
+    if (before.empty() || inside.empty()) {
+        return before.empty() ? inside : before;
+    }
+    std::vector<ast::Annotation> all(before.begin(), before.end());
+    all.insert(all.end(), inside.begin(), inside.end());
+    return list(all);
+}
+
+ast::Annotation Builder::annotation(NodeView node)
+{
+    ast::Annotation result;
+    result.span = span(node);
+    if (node.kind() == K::annotation) {
+        result.name = name(node.front());
+        result.arguments = arguments(node);
+        return result;
+    }
+    result.name = name(node.first());
+    if (auto const value = node.find(K::directive_value)) {
+        auto const token = value.first();
+        auto* argument_value = syntax::is_name(kind(token)) ? name_expression(token)
+                               : is(token, T::brace_open)   ? error_expression(span(value))
+                                                            : literal(token);
+        ast::Argument argument;
+        argument.value = argument_value;
+        result.arguments = list<ast::Argument>({argument});
+    }
+    return result;
+}
+
+Builder::Modifiers Builder::modifiers(NodeView node)
+{
+    Modifiers result;
+    result.annotations = annotations(node);
+    if (auto const written = node.find(K::visibility)) {
+        result.visible = true;
+        result.span = span(written);
+    }
     return result;
 }
 

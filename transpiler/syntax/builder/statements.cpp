@@ -1,9 +1,14 @@
-#include "syntax/builder/builder.hpp"
+//! Builds statements, and the `if` and `match` expressions that contain them.
 
 #include <algorithm>
+
 #include <fmt/format.h>
 
+#include "syntax/builder/builder.hpp"
+
 namespace janus::syntax {
+
+// -- Simple statements
 
 using ast::StmtKind;
 using diagnostics::Code;
@@ -350,6 +355,414 @@ void Builder::check_target(ast::Expr const* target)
         report(Code::P0014, target->span, "this cannot be assigned to");
         return;
     }
+}
+
+// -- Loops and other compound statements
+
+using K = NodeKind;
+using T = TokenKind;
+
+ast::Stmt* Builder::defer_statement(NodeView node)
+{
+    auto* const result = finish(arena_.make<ast::Defer>(), StmtKind::defer, span(node));
+    bool single = false;
+    result->body = arm_body(node.front(), single);
+    result->block_form = !single;
+    result->on_error = is(node.first(), T::word_errdefer);
+    return result;
+}
+
+ast::Stmt* Builder::while_statement(NodeView node)
+{
+    auto* const result = finish(arena_.make<ast::While>(), StmtKind::while_, span(node));
+    for (NodeView const child : node) {
+        switch (child.kind()) {
+        case K::label:
+            result->label = name(child.first());
+            break;
+        case K::condition:
+            result->condition = condition(child);
+            break;
+        case K::error_head:
+            result->condition.value = error_expression(span(child));
+            break;
+        default:
+            result->body = block(child);
+            break;
+        }
+    }
+    return result;
+}
+
+ast::Stmt* Builder::for_statement(NodeView node)
+{
+    auto* const result = finish(arena_.make<ast::For>(), StmtKind::for_, span(node));
+    std::vector<ast::Pattern*> patterns;
+    for (NodeView const child : node) {
+        switch (child.kind()) {
+        case K::label:
+            result->label = name(child.first());
+            break;
+        case K::pattern:
+            patterns.push_back(pattern(child));
+            break;
+        case K::block: {
+            result->body = block(child);
+            // `for xs do |x| … end`
+            for (auto const& parameter : closure_parameters(child)) {
+                patterns.push_back(parameter.pattern);
+                result->block_parameter = true;
+            }
+            break;
+        }
+        case K::guard:
+            break;
+        case K::error_head:
+            result->iterable = error_expression(span(child));
+            break;
+        default:
+            result->iterable = expression(child);
+            break;
+        }
+    }
+    result->patterns = list(patterns);
+    if (NodeView const filter = node.find(K::guard)) {
+        result->body = filtered(result->body, filter);
+    }
+    return result;
+}
+
+// `for x in xs when c do … end` means `for x in xs do if c do … end end`.
+ast::Block* Builder::filtered(ast::Block* body, NodeView filter)
+{
+    ast::Guard const written = guard(filter);
+    auto* const test =
+        finish(arena_.make<ast::If>(), ast::ExprKind::if_, join(span(filter), body->span));
+    test->condition.value = written.condition;
+    test->then = body;
+    if (written.unless) {
+        auto* const negated =
+            finish(arena_.make<ast::Unary>(), ast::ExprKind::unary, written.condition->span);
+        negated->op = ast::UnaryOp::not_;
+        negated->operand = written.condition;
+        test->condition.value = negated;
+    }
+    return block_of(test);
+}
+
+ast::Stmt* Builder::using_statement(NodeView node)
+{
+    auto* const result = finish(arena_.make<ast::Using>(), StmtKind::using_, span(node));
+    result->shared =
+        is(node.first() + 1, T::word_shared) && node.front().first() > node.first() + 1;
+    for (NodeView const child : node) {
+        switch (child.kind()) {
+        case K::name:
+            result->name = name(child);
+            break;
+        case K::type:
+            result->type = type(child);
+            break;
+        case K::expression:
+            result->value = expression(child);
+            break;
+        default:
+            result->body = block(child);
+            break;
+        }
+    }
+    return result;
+}
+
+ast::Stmt* Builder::with_chain(NodeView node)
+{
+    auto* const result = finish(arena_.make<ast::WithChain>(), StmtKind::with_chain, span(node));
+    std::vector<ast::WithStep> steps;
+    for (NodeView const child : node) {
+        if (child.kind() == K::with_step) {
+            auto const bound = child.find(K::pattern);
+            steps.push_back(
+                {bound ? pattern(bound) : nullptr, expression(child.find(K::expression))});
+        } else if (child.kind() == K::block) {
+            result->body = block(child);
+        } else {
+            for (NodeView const part : child) {
+                if (part.kind() == K::name) {
+                    result->error = name(part);
+                } else {
+                    result->otherwise = block(part);
+                }
+            }
+        }
+    }
+    result->steps = list(steps);
+    return result;
+}
+
+ast::Stmt* Builder::with_block(NodeView node)
+{
+    auto* const result = finish(arena_.make<ast::WithBlock>(), StmtKind::with_block, span(node));
+    auto const parts = node.children();
+    result->context = expression(parts[0]);
+    result->body = block(parts[1]);
+    return result;
+}
+
+ast::Expr* Builder::select(NodeView node)
+{
+    auto* const result = finish(arena_.make<ast::Select>(), ast::ExprKind::select, span(node));
+    std::vector<ast::SelectCase> cases;
+    for (NodeView const child : node) {
+        ast::SelectCase one;
+        switch (child.kind()) {
+        case K::select_operation:
+            one.kind = ast::SelectCase::Kind::operation;
+            break;
+        case K::select_timeout:
+            one.kind = ast::SelectCase::Kind::timeout;
+            break;
+        case K::select_default:
+            one.kind = ast::SelectCase::Kind::default_;
+            break;
+        default:
+            continue;
+        }
+        one.span = span(child);
+        for (NodeView const part : child) {
+            bool single = false;
+            if (part.kind() == K::name) {
+                one.binding = name(part);
+            } else if (part.kind() == K::expression) {
+                one.value = expression(part);
+            } else {
+                one.body = arm_body(part, single);
+            }
+        }
+        cases.push_back(one);
+    }
+    result->cases = list(cases);
+    return result;
+}
+
+ast::Receive* Builder::receive(NodeView node)
+{
+    auto* const result = finish(arena_.make<ast::Receive>(), StmtKind::receive, span(node));
+    std::vector<ast::ReceiveArm> arms;
+    for (NodeView const child : node) {
+        switch (child.kind()) {
+        case K::receive_arm:
+            arms.push_back(receive_arm(child));
+            break;
+        case K::error_arm:
+            result->incomplete = true;
+            break;
+        case K::name:
+            result->name = name(child);
+            break;
+        case K::block:
+            result->body = block(child);
+            break;
+        case K::after: {
+            auto const parts = child.children();
+            bool single = false;
+            result->after = arena_.make<ast::After>();
+            result->after->span = span(child);
+            result->after->timeout = expression(parts[0]);
+            result->after->body = arm_body(parts[1], single);
+            break;
+        }
+        default:
+            break;
+        }
+    }
+    result->arms = list(arms);
+    return result;
+}
+
+ast::ReceiveArm Builder::receive_arm(NodeView node)
+{
+    ast::ReceiveArm arm;
+    arm.span = span(node);
+    arm.annotations = annotations(node);
+    arm.guard = guard_expression(node);
+    for (NodeView const part : node) {
+        switch (part.kind()) {
+        case K::annotation:
+        case K::directive:
+        case K::guard:
+            break;
+        case K::pattern:
+            arm.bar = is(part.first() - 1, T::bar);
+            arm.pattern = pattern(part);
+            break;
+        default:
+            arm.body = arm_body(part, arm.expression);
+            break;
+        }
+    }
+    return arm;
+}
+
+// -- `if` and `match`
+
+using ast::ExprKind;
+using K = NodeKind;
+using T = TokenKind;
+
+ast::Condition Builder::condition(NodeView node)
+{
+    ast::Condition result;
+    if (node.kind() == K::error_head) {
+        result.value = error_expression(span(node));
+    }
+    for (NodeView const child : node) {
+        if (child.kind() == K::pattern) {
+            result.pattern = pattern(child);
+        } else if (child.kind() == K::expression) {
+            result.value = expression(child);
+        } else {
+            result.value = error_expression(span(child));
+        }
+    }
+    return result;
+}
+
+ast::Expr* Builder::if_expression(NodeView node)
+{
+    // An `else if` chain nests in the tree, so a long chain could overflow the stack later.
+    constexpr std::size_t max_parts = 500;
+    auto const parts = node.children();
+    if (parts.size() > max_parts) {
+        report(Code::P0016, span(parts[0]), "this `if` has too many branches; use `match`");
+        return error_expression(span(node));
+    }
+    return if_parts(parts, 0, span(node));
+}
+
+// The parts are: condition, branch, then `else if`s and at most one `else`.
+ast::If* Builder::if_parts(std::vector<NodeView> const& parts, std::size_t at, source::Span span)
+{
+    auto* const result = arena_.make<ast::If>();
+    result->kind = ExprKind::if_;
+    result->span = span;
+    result->condition = condition(parts[at]);
+    NodeView const branch = parts[at + 1];
+    if (branch.kind() == K::flat_branch) {
+        result->flat = true;
+        NodeView const inner = branch.front();
+        result->then = block_of(expression(inner));
+        bool const has_else = at + 2 < parts.size() && parts[at + 2].kind() == K::else_branch;
+        auto const* const value = result->condition.value;
+        if (!has_else && value != nullptr && value->kind != ExprKind::paren) {
+            diagnostics_.add(
+                diagnostics::Diagnostic(Code::P0006, value->span,
+                                        "the condition of an `if` without a block needs "
+                                        "parentheses")
+                    .suggest("write `if (…)`, or use `do … end`")
+                    .fix({diagnostics::insert_before(value->span, "("),
+                          diagnostics::insert_after(value->span, ")")},
+                         "put the condition in parentheses"));
+        }
+    } else {
+        result->then = block(branch);
+    }
+    result->otherwise = otherwise(parts, at + 2);
+    return result;
+}
+
+ast::Expr* Builder::otherwise(std::vector<NodeView> const& parts, std::size_t at)
+{
+    if (at >= parts.size()) {
+        return nullptr;
+    }
+    auto const wrap = [&](ast::Block* inner, source::Span place) {
+        auto* const result = arena_.make<ast::BlockExpr>();
+        result->kind = ExprKind::block;
+        result->span = place;
+        result->block = inner;
+        return result;
+    };
+    NodeView const node = parts[at];
+    if (node.kind() == K::else_branch) {
+        if (at + 1 < parts.size()) {
+            report(Code::P0001, span(parts[at + 1].first()), "a second `else` for the same `if`");
+        }
+        NodeView const inner = node.front();
+        if (inner.kind() == K::block) {
+            return wrap(block(inner), span(node));
+        }
+        auto* const value = expression(inner);
+        return wrap(block_of(value), value->span);
+    }
+    // An `else if` has its own condition and branch, and takes over the rest of the chain.
+    auto inner = node.children();
+    NodeView more;
+    if (inner.back().kind() == K::block && inner.size() > 2 &&
+        inner[inner.size() - 1].first() >= inner[inner.size() - 2].last()) {
+        more = inner.back();
+        inner.pop_back();
+    }
+    inner.insert(inner.end(), parts.begin() + static_cast<std::ptrdiff_t>(at) + 1, parts.end());
+    auto const place = span(node.first() + 1, parts.back().last());
+    auto* const chained = if_parts(inner, 0, place);
+    if (!more || !more.has_children()) {
+        return chained;
+    }
+    // Statements after a braced `else if` inside `do … end` belong to that branch.
+    std::vector<ast::Stmt*> statements{expression_statement(chained)};
+    for (NodeView const child : more) {
+        statements.push_back(statement(child));
+    }
+    return wrap(block_of(statements, place), place);
+}
+
+ast::Expr* Builder::guard_expression(NodeView node)
+{
+    auto const written = node.find(K::guard);
+    return written ? expression(written.front()) : nullptr;
+}
+
+ast::Expr* Builder::match_expression(NodeView node)
+{
+    auto* const result = arena_.make<ast::Match>();
+    result->kind = ExprKind::match;
+    result->span = span(node);
+    result->brace = is(node.last() - 1, T::brace_close);
+    std::vector<ast::MatchArm> arms;
+    for (NodeView const child : node) {
+        if (child.kind() == K::expression) {
+            result->value = expression(child);
+        } else if (child.kind() == K::error_head) {
+            result->value = error_expression(span(child));
+        } else if (child.kind() == K::error_arm) {
+            result->incomplete = true;
+        } else if (child.kind() == K::match_arm) {
+            ast::MatchArm arm;
+            arm.span = span(child);
+            arm.pattern = pattern(child.front());
+            arm.guard = guard_expression(child);
+            for (NodeView const part : child) {
+                if (part.kind() != K::pattern && part.kind() != K::guard) {
+                    arm.body = arm_body(part, arm.expression);
+                }
+            }
+            arms.push_back(arm);
+        }
+    }
+    result->arms = list(arms);
+    return result;
+}
+
+// A body without `do` or braces is a single statement, and sets `expression` to true.
+ast::Block* Builder::arm_body(NodeView node, bool& expression)
+{
+    if (node.kind() == K::block) {
+        expression = false;
+        return block(node);
+    }
+    expression = true;
+    auto* const one = statement(node);
+    return block_of({one}, one->span);
 }
 
 } // namespace janus::syntax

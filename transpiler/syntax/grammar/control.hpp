@@ -1,6 +1,6 @@
 #pragma once
 
-#include "syntax/grammar/items.hpp"
+#include "syntax/grammar/declarations.hpp"
 
 /// The PEGTL control class, which produces a record whenever a rule with a `node_kind` succeeds.
 namespace janus::grammar {

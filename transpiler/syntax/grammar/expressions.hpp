@@ -1,7 +1,7 @@
 #pragma once
 
-#include "syntax/grammar/lookahead.hpp"
-#include "syntax/grammar/patterns.hpp"
+#include "syntax/grammar/combinators.hpp"
+#include "syntax/grammar/types.hpp"
 
 /// Expressions. An `expression` record is a flat list of operands, with their prefixes, suffixes
 /// and tails (such as `catch` and `as`), and the operators between them. The builder applies

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "syntax/grammar/lookahead.hpp"
+#include "syntax/grammar/combinators.hpp"
 
 #include <algorithm>
 

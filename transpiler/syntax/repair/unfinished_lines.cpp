@@ -1,6 +1,6 @@
 #include "syntax/repair/unfinished_lines.hpp"
 
-#include "syntax/grammar/layout.hpp"
+#include "syntax/grammar/input.hpp"
 #include "syntax/repair/repair.hpp"
 
 #include <algorithm>

@@ -1,5 +1,5 @@
 #include "diagnostics/nearest_name.hpp"
-#include "syntax/grammar/layout.hpp"
+#include "syntax/grammar/input.hpp"
 #include "syntax/repair/repair.hpp"
 
 #include <algorithm>
