@@ -1,7 +1,7 @@
 //! Conversions between imports, file paths and module paths. They never access the file system.
 #pragma once
 
-#include "syntax/ast_module.hpp"
+#include "syntax/ast.hpp"
 
 #include <string>
 #include <string_view>

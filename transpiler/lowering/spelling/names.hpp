@@ -1,5 +1,6 @@
 //! Spells Janus names in C++, and suggests names for the temporaries of generated code. A name
-//! keeps its spelling unless C++ or the runtime uses it.
+//! keeps its spelling unless C++ or the runtime uses it, in which case `_` is appended. Names that
+//! C++ reserves get the prefix `u_`.
 #pragma once
 
 #include <cstddef>

@@ -3,7 +3,7 @@
 #include "semantics/check/names/names.hpp"
 
 #include "semantics/check/body/parts.hpp"
-#include "syntax/ast_module.hpp"
+#include "syntax/ast.hpp"
 
 namespace janus::semantics {
 
