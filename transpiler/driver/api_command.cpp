@@ -1,8 +1,6 @@
 #include "driver/api_command.hpp"
 
-#include "api/describe.hpp"
-#include "api/openapi.hpp"
-#include "api/typescript.hpp"
+#include "api/description.hpp"
 #include "build/output_file.hpp"
 #include "driver/commands.hpp"
 #include "driver/disk.hpp"

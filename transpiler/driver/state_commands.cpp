@@ -1,5 +1,4 @@
-#include "api/describe.hpp"
-#include "api/openapi.hpp"
+#include "api/description.hpp"
 #include "build/jobs.hpp"
 #include "build/process.hpp"
 #include "driver/apply_project.hpp"

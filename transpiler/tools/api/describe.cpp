@@ -1,4 +1,4 @@
-#include "api/describe.hpp"
+#include "api/description.hpp"
 
 #include "doc/excerpts.hpp"
 #include "semantics/program/program.hpp"

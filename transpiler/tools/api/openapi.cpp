@@ -1,6 +1,6 @@
 // The choice of keywords follows what real generators and validators accept; see the section on
 // OpenAPI in docs/internals/api-clients.md.
-#include "api/openapi.hpp"
+#include "api/description.hpp"
 
 #include "api/embedded_client.hpp"
 #include "source/utf8.hpp"

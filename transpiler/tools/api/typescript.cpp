@@ -1,5 +1,5 @@
 // Here and in templates/api, whatever only TypeScript has is written between « and ».
-#include "api/typescript.hpp"
+#include "api/description.hpp"
 
 #include "api/embedded_client.hpp"
 #include "diagnostics/render.hpp"

@@ -1,13 +1,493 @@
 #include "format/formatter.hpp"
 
-#include "format/indentation.hpp"
-#include "format/spacing.hpp"
+#include <algorithm>
+#include <cstdint>
+#include <set>
+#include <vector>
+
 #include "syntax/canonical/rewrite.hpp"
+#include "syntax/concrete_tree.hpp"
 #include "syntax/parser.hpp"
 
-#include <algorithm>
-
 namespace janus::syntax {
+
+// -- Indentation
+
+using K = NodeKind;
+using T = TokenKind;
+
+/// Computes the indentation level of each line from the blocks and brackets of the syntax tree. The
+/// caller must pass every line in order.
+class Indentation {
+public:
+    explicit Indentation(ConcreteTree const& tree) : tree_(tree), levels_(tree.list().size())
+    {
+        for (Node const& node : tree.nodes()) {
+            if (node.kind == K::shared_end) {
+                if (NodeView const receive = tree.parent(NodeView(&node)).find(K::receive)) {
+                    shared_ends_.insert(receive.last() - 1);
+                }
+            }
+        }
+    }
+
+    /// Returns the level of the line with the tokens `[first, last)`, and records what the line
+    /// opens and closes.
+    [[nodiscard]] std::uint32_t next_line(std::uint32_t first, std::uint32_t last)
+    {
+        std::uint32_t level = inside();
+        if (std::size_t const closed = closed_by(first)) {
+            level = frames_[frames_.size() - closed].base;
+        } else if (divides_block(first)) {
+            level = statement_level_ = frames_.back().base;
+        } else if (opens(first) && head_of(first) < first) {
+            level = levels_[head_of(first)];
+        } else if (continues(first)) {
+            level = statement_level_ + 1;
+            // The body of an arm is a statement, whose own continuation lines go further in.
+            if (T const before = tree_.kind(first - 2);
+                before == T::fat_arrow || before == T::arrow) {
+                statement_level_ = level;
+            }
+        } else {
+            statement_level_ = level;
+        }
+        for (std::uint32_t token = first; token < last; ++token) {
+            levels_[token] = level;
+            for (std::size_t closed = closed_by(token); closed > 0; --closed) {
+                statement_level_ = frames_.back().statement_level;
+                frames_.pop_back();
+            }
+            if (opens(token)) {
+                frames_.push_back({tree_.owner(token), levels_[head_of(token)], statement_level_});
+            }
+        }
+        return level;
+    }
+
+    /// Returns the level inside the innermost open block or bracket.
+    [[nodiscard]] std::uint32_t inside() const
+    {
+        return frames_.empty() ? 0 : frames_.back().base + 1;
+    }
+
+    /// Returns the level for a comment above the line that begins with token `first`.
+    [[nodiscard]] std::uint32_t before(std::uint32_t first) const
+    {
+        return continues(first) ? statement_level_ + 1 : inside();
+    }
+
+private:
+    struct Frame {
+        NodeView owner;
+        std::uint32_t base = 0;            // the level of its closing token
+        std::uint32_t statement_level = 0; // of the statement around it
+    };
+
+    [[nodiscard]] bool opens(std::uint32_t token) const
+    {
+        T const kind = tree_.kind(token);
+        if (kind == T::keyword_do || kind == T::word_then) {
+            // The `do` after an `else` usually has no `end` of its own.
+            NodeView const owner = tree_.owner(token);
+            return owner.is(K::actor) || tree_.own(owner, T::keyword_end) != no_token;
+        }
+        return kind == T::paren_open || kind == T::square_open || kind == T::brace_open;
+    }
+
+    // Returns how many blocks or brackets the token closes.
+    [[nodiscard]] std::size_t closed_by(std::uint32_t token) const
+    {
+        T const kind = tree_.kind(token);
+        bool const closes = kind == T::keyword_end || kind == T::paren_close ||
+                            kind == T::square_close || kind == T::brace_close;
+        return closes ? std::min(1 + shared_ends_.count(token), frames_.size()) : 0;
+    }
+
+    // Returns whether the token is an `else`, or its `do`, between the branches of one `do … end`.
+    [[nodiscard]] bool divides_block(std::uint32_t token) const
+    {
+        NodeView const owner = tree_.owner(token);
+        return owner.is(K::else_branch, K::else_if, K::with_else) && !frames_.empty() &&
+               frames_.back().owner == tree_.parent(owner);
+    }
+
+    // Returns the token under whose line the block ends, such as the `while` of a long condition.
+    [[nodiscard]] std::uint32_t head_of(std::uint32_t opener) const
+    {
+        NodeView head = tree_.owner(opener);
+        head = head.is(K::block) ? tree_.parent(head) : head;
+        bool const has_head =
+            head.is(K::function, K::hook, K::actor, K::supervisor, K::if_expression, K::else_if,
+                    K::while_statement, K::for_statement, K::using_statement, K::with_chain,
+                    K::with_block, K::match_expression, K::match_arm, K::receive_arm, K::after,
+                    K::select_operation, K::select_timeout, K::select_default);
+        return !has_head ? opener : head.first() + (tree_.kind(head.first()) == T::newline ? 1 : 0);
+    }
+
+    [[nodiscard]] bool continues(std::uint32_t first) const
+    {
+        return first >= 2 && (leaves_statement_open(first - 2) ||
+                              tree_.owner(first).is(K::binary_operator, K::member, K::catch_handler,
+                                                    K::or_handler, K::actor_clause, K::clause_with,
+                                                    K::clause_where, K::contract, K::return_type));
+    }
+
+    // Returns whether a statement must continue after a line that ends with the token `last`.
+    [[nodiscard]] bool leaves_statement_open(std::uint32_t last) const
+    {
+        NodeView const owner = tree_.owner(last);
+        switch (tree_.kind(last)) {
+        case T::comma: // The elements of a list in brackets are on one level.
+            return frames_.empty() || frames_.back().owner != owner;
+        case T::equal:
+        case T::walrus:
+        case T::fat_arrow:
+        case T::arrow:
+        case T::colon:
+        case T::keyword_or:
+        case T::keyword_with:
+            return true;
+        default:
+            return owner.is(K::binary_operator, K::assign_operator, K::actor_clause, K::pattern);
+        }
+    }
+
+    ConcreteTree const& tree_;
+    std::set<std::uint32_t> shared_ends_; // the tokens that close both a `receive` and its actor
+    std::vector<Frame> frames_;
+    std::vector<std::uint32_t> levels_; // for each token so far, the level of its line
+    std::uint32_t statement_level_ = 0; // of the line that began the current statement
+};
+
+// -- Spacing
+
+using T = TokenKind;
+
+namespace {
+
+bool is_operator(TokenKind kind)
+{
+    return in_range(kind, T::colon, T::tilde);
+}
+
+bool opens(TokenKind kind)
+{
+    return kind == T::paren_open || kind == T::square_open || kind == T::brace_open;
+}
+
+bool closes(TokenKind kind)
+{
+    return kind == T::paren_close || kind == T::square_close || kind == T::brace_close;
+}
+
+} // namespace
+
+/// Decides where spaces go within a line. Where a space changes the meaning,
+/// as in `P {` versus `P{` or `>>` versus `> >`, the original spacing is kept.
+class Spacing {
+public:
+    explicit Spacing(ConcreteTree const& tree)
+        : tree_(tree), list_(tree.list()), roles_(list_.size(), Role::other)
+    {
+        classify();
+    }
+
+    /// Returns whether a space separates the token from the previous token on its line.
+    [[nodiscard]] bool space_before(std::uint32_t token) const
+    {
+        auto const before = kind(token - 1);
+        auto const here = kind(token);
+        auto const role = roles_[token];
+        auto const last = roles_[token - 1];
+        bool space = false;
+        if (around_brackets(token, space)) {
+            return space;
+        }
+        if (before == T::comma || before == T::semicolon) {
+            return true;
+        }
+        if (keeps_original_spacing(token)) {
+            return list_.spaced(token);
+        }
+        if (here == T::colon || role == Role::slice_colon || last == Role::slice_colon) {
+            return here == T::colon && before == T::colon && last != Role::slice_colon;
+        }
+        if (before == T::colon) {
+            // In `strategy: :one_for_one`, the second colon belongs to the name.
+            return token < 2 || kind(token - 2) != T::colon;
+        }
+        if (might_fuse(token)) {
+            return true;
+        }
+        if (role == Role::bar_close || last == Role::bar_open || last == Role::prefix ||
+            last == Role::tight || role == Role::tight || role == Role::directive ||
+            last == Role::directive) {
+            return false;
+        }
+        if ((here == T::question && role == Role::other) || role == Role::type_close) {
+            return false;
+        }
+        return true;
+    }
+
+private:
+    enum class Role : std::uint8_t {
+        other,
+        prefix,      // binds to what follows: `-x`, `?T`, `..rest`, `**more`
+        infix,       // a space on both sides
+        tight,       // no space on either side: `a..b`
+        bar_open,    // `|` before closure parameters
+        bar_close,   // `|` after closure parameters
+        type_close,  // the `>` of `List<T>`
+        slice_colon, // `a[1:2]`
+        directive,   // the dots of `{.name.}`
+    };
+
+    void classify()
+    {
+        for (std::uint32_t token = 0; token < list_.size(); ++token) {
+            auto const here = kind(token);
+            if (here == T::bar) {
+                classify_bar(token);
+            } else if (here == T::colon &&
+                       tree_.owner(token).is(NodeKind::slice, NodeKind::type_pointer)) {
+                roles_[token] = Role::slice_colon;
+            } else if (here == T::dot && token > 0 && bounds_directive(token)) {
+                roles_[token] = Role::directive;
+            } else if (is_operator(here)) {
+                classify_operator(token);
+            }
+        }
+    }
+
+    // Returns whether the dot delimits a directive such as `{.core.}`. In `{.Low => 1}` it does
+    // not.
+    [[nodiscard]] bool bounds_directive(std::uint32_t token) const
+    {
+        auto const partner_of = [&](std::uint32_t brace) { return list_.tokens[brace].partner; };
+        bool const before = kind(token - 1) == T::brace_open && !list_.spaced(token) &&
+                            partner_of(token - 1) != no_token &&
+                            kind(partner_of(token - 1) - 1) == T::dot;
+        bool const after = kind(token + 1) == T::brace_close && !list_.spaced(token + 1) &&
+                           partner_of(token + 1) != no_token &&
+                           kind(partner_of(token + 1) + 1) == T::dot;
+        return before || after;
+    }
+
+    // Distinguishes closure parameters `|x, y|` from the operator `a | b` and from the `|` of an
+    // arm.
+    void classify_bar(std::uint32_t token)
+    {
+        NodeView const owner = tree_.owner(token);
+        if (owner.is(NodeKind::closure_parameters, NodeKind::catch_handler, NodeKind::or_handler,
+                     NodeKind::nursery, NodeKind::with_else)) {
+            bool const is_first = owner.is(NodeKind::closure_parameters)
+                                      ? token == owner.first()
+                                      : !tree_.owner(token - 1).is(NodeKind::name);
+            roles_[token] = is_first ? Role::bar_open : Role::bar_close;
+        } else {
+            roles_[token] = Role::infix;
+        }
+    }
+
+    void classify_operator(std::uint32_t token)
+    {
+        bool const operand = token > 0 && !first_on_line(token) && ends_operand(token - 1);
+        bool const continues = token > 1 && first_on_line(token);
+        bool const before = list_.spaced(token);
+        bool const after = list_.spaced(token + 1);
+        switch (kind(token)) {
+        case T::minus: // At the start of a line, the space makes it a subtraction.
+            roles_[token] = operand || (continues && after) ? Role::infix : Role::prefix;
+            return;
+        case T::ampersand:
+        case T::star_star:
+            roles_[token] = operand ? Role::infix : Role::prefix;
+            return;
+        case T::question_question: // the binary operator, or the type `??T`
+            roles_[token] = operand || continues ? Role::infix : Role::prefix;
+            return;
+        case T::star:
+            roles_[token] = operand || continues ? Role::infix : Role::prefix;
+            if (token > 0 && kind(token - 1) == T::dot) {
+                roles_[token] = Role::tight;
+            }
+            return;
+        case T::exclamation:
+            roles_[token] = operand && !(before && !after) ? Role::infix : Role::prefix;
+            return;
+        case T::question:
+            roles_[token] = operand && !(before && !after) ? Role::other : Role::prefix;
+            return;
+        case T::at: // `name @ pattern`, or one of several annotations
+            roles_[token] = operand && is_name(kind(token - 1)) && !in_annotation(token - 1)
+                                ? Role::infix
+                                : Role::prefix;
+            return;
+        case T::dot_dot:
+        case T::dot_dot_less:
+        case T::dot_dot_equal:
+            roles_[token] = operand ? Role::tight : Role::prefix;
+            return;
+        case T::tilde:
+        case T::dot_dot_dot:
+            roles_[token] = Role::prefix;
+            return;
+        case T::dot:
+            roles_[token] = operand ? Role::tight : Role::prefix;
+            return;
+        case T::question_dot:
+        case T::colon_colon:
+            roles_[token] = Role::tight;
+            return;
+        case T::less:
+            roles_[token] = Role::infix;
+            classify_type_arguments(token);
+            return;
+        case T::greater:
+            if (roles_[token] == Role::other) {
+                roles_[token] = Role::infix;
+            }
+            return;
+        case T::colon:
+            return;
+        default:
+            roles_[token] = Role::infix;
+            return;
+        }
+    }
+
+    // Marks the angle brackets of `Map<K, List<V>>`, provided that they enclose only tokens of
+    // types.
+    void classify_type_arguments(std::uint32_t token)
+    {
+        if (token == 0 || list_.spaced(token) || list_.spaced(token + 1) ||
+            !is_name(kind(token - 1))) {
+            return;
+        }
+        std::uint32_t depth = 1;
+        for (std::uint32_t at = token + 1; at < list_.size(); ++at) {
+            auto const here = kind(at);
+            if (here == T::less) {
+                ++depth;
+            } else if (here == T::greater && --depth == 0) {
+                roles_[token] = Role::tight;
+                roles_[at] = Role::type_close;
+                return;
+            } else if (here == T::greater) {
+                roles_[at] = Role::type_close;
+            }
+            bool const type_token = is_name(here) || opens(here) || closes(here) ||
+                                    here == T::comma || here == T::dot || here == T::question ||
+                                    here == T::less || here == T::greater || here == T::ampersand ||
+                                    here == T::star;
+            if (!type_token || here == T::brace_open) {
+                return;
+            }
+        }
+    }
+
+    // Returns whether the token ends an operand, so that an operator after it is binary.
+    [[nodiscard]] bool ends_operand(std::uint32_t token) const
+    {
+        switch (kind(token)) {
+        case T::keyword_end:
+        case T::keyword_nursery:
+        case T::keyword_true:
+        case T::keyword_false:
+        case T::keyword_null:
+        case T::interpolation:
+        case T::interpolation_end:
+        case T::question:
+            return true;
+        case T::star:
+            return token > 0 && kind(token - 1) == T::dot;
+        case T::paren_close:
+            return !tree_.owner(token).is(NodeKind::annotation);
+        default:
+            return kind(token) == T::identifier || closes(kind(token)) ||
+                   in_range(kind(token), T::integer, T::string_regex) ||
+                   (is_name(kind(token)) &&
+                    tree_.owner(token).is(NodeKind::hook, NodeKind::child, NodeKind::select_timeout,
+                                          NodeKind::directive, NodeKind::directive_value));
+        }
+    }
+
+    [[nodiscard]] bool first_on_line(std::uint32_t token) const
+    {
+        return list_.first_on_line(token);
+    }
+
+    // Returns whether the token is part of an annotation's name, such as `@persist` or `@net.raw`.
+    [[nodiscard]] bool in_annotation(std::uint32_t name) const
+    {
+        while (name > 1 && kind(name - 1) == T::dot) {
+            name -= 2;
+        }
+        return name > 0 && kind(name - 1) == T::at;
+    }
+
+    // Returns whether removing the space before the token could merge two operators into one.
+    [[nodiscard]] bool might_fuse(std::uint32_t token) const
+    {
+        auto const before = kind(token - 1);
+        auto const here = kind(token);
+        return list_.spaced(token) && is_operator(before) && is_operator(here);
+    }
+
+    [[nodiscard]] bool around_brackets(std::uint32_t token, bool& space) const
+    {
+        auto const before = kind(token - 1);
+        auto const here = kind(token);
+        if (before == T::paren_open || before == T::square_open || here == T::paren_close ||
+            here == T::square_close || here == T::comma || here == T::semicolon) {
+            space = false;
+            return true;
+        }
+        if (before == T::brace_open || here == T::brace_close) {
+            bool const empty = before == T::brace_open && here == T::brace_close;
+            bool const directive =
+                roles_[token] == Role::directive || roles_[token - 1] == Role::directive;
+            space = !empty && !directive;
+            return true;
+        }
+        if (here == T::interpolation_middle || here == T::interpolation_end ||
+            before == T::interpolation_begin || before == T::interpolation_middle) {
+            // Two braces in a row would be an escape.
+            space = here == T::brace_open || (before == T::brace_close && list_.spaced(token));
+            return true;
+        }
+        return false;
+    }
+
+    // Returns whether the space before the token may be significant, as it is between an operand
+    // and an opening bracket.
+    [[nodiscard]] bool keeps_original_spacing(std::uint32_t token) const
+    {
+        auto const before = kind(token - 1);
+        auto const here = kind(token);
+        if (before == T::greater && (here == T::greater || here == T::greater_equal)) {
+            return true;
+        }
+        if (before == T::square_close && (is_word(here) || opens(here) || here == T::question)) {
+            return true;
+        }
+        if (!opens(here)) {
+            return false;
+        }
+        bool const function_type = before == T::keyword_func || before == T::keyword_fn;
+        return ends_operand(token - 1) || function_type || before == T::greater;
+    }
+
+    [[nodiscard]] TokenKind kind(std::uint32_t token) const { return list_.kinds[token]; }
+
+    ConcreteTree const& tree_;
+    TokenList const& list_;
+    std::vector<Role> roles_;
+};
+
+// -- The formatter
 
 using T = TokenKind;
 
