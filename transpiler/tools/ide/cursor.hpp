@@ -1,13 +1,39 @@
-//! What all editor features share. A feature is a function of a checked program and a position. It
-//! does no input or output, and knows nothing about the protocol that carries its result.
+//! What all editor features share: a position in a checked program, and the tokens around it. A
+//! feature is a function of a checked program and a position.
 #pragma once
 
+#include <cstdint>
+
 #include "driver/workspace.hpp"
-#include "ide/kind.hpp"
+#include "syntax/lexer/lexer.hpp"
 
 namespace janus::ide {
 
+/// What a name stands for. Editors choose an icon or a colour from it.
+enum class Kind : std::uint8_t {
+    module,
+    type, ///< An alias, an `extern type`, or a built-in type such as `i64`.
+    type_parameter,
+    structure,
+    variants,
+    trait,
+    impl,
+    actor, ///< An actor, a grain or a supervisor.
+    function,
+    method,
+    field, ///< A field of a type, or a state field of an actor.
+    case_,
+    message_case,
+    constant,
+    variable,
+    parameter,
+    keyword,
+};
+
 using source::Span;
+
+// What all editor features share. A feature is a function of a checked program and a position. It
+// does no input or output, and knows nothing about the protocol that carries its result.
 
 /// A position in one file of a program. The workspace must be up to date.
 struct Cursor {
@@ -27,5 +53,40 @@ using Edit = diagnostics::Edit;
 {
     return span.begin <= offset && offset <= span.end;
 }
+
+using syntax::no_token;
+using syntax::TokenKind;
+
+// The tokens around a position. They answer questions about code that is too incomplete to parse.
+
+/// The tokens of one file, which must outlive them. An index may be out of range, so that callers
+/// can look before the first token and after the last one. Such a token is an empty `end_of_file`.
+class Tokens {
+public:
+    explicit Tokens(source::SourceFile const& file);
+
+    [[nodiscard]] std::uint32_t size() const { return lexed_.list.size(); }
+    [[nodiscard]] TokenKind kind(std::uint32_t index) const;
+    [[nodiscard]] source::Span span(std::uint32_t index) const;
+    [[nodiscard]] std::string_view text(std::uint32_t index) const;
+    [[nodiscard]] bool is_word(std::uint32_t index) const { return syntax::is_word(kind(index)); }
+    /// Returns whether the token is `.` or `?.`.
+    [[nodiscard]] bool is_dot(std::uint32_t index) const;
+
+    /// Returns the first token that begins at the offset or after it.
+    [[nodiscard]] std::uint32_t first_from(std::uint32_t offset) const;
+    /// Returns the name or keyword that touches the offset, or `no_token`.
+    [[nodiscard]] std::uint32_t word_at(std::uint32_t offset) const;
+    /// Returns the first token of the line that contains the token.
+    [[nodiscard]] std::uint32_t first_on_line(std::uint32_t index) const;
+    /// Returns the innermost bracket or `do` that is still open before the token, or `no_token`.
+    [[nodiscard]] std::uint32_t enclosing(std::uint32_t index) const;
+    /// Returns whether a character typed at the offset would belong to a comment or a literal.
+    [[nodiscard]] bool is_in_comment_or_literal(std::uint32_t offset) const;
+
+private:
+    source::SourceFile const& file_;
+    syntax::Lexed lexed_;
+};
 
 } // namespace janus::ide

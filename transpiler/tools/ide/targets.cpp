@@ -1,11 +1,194 @@
 #include "ide/targets.hpp"
 
-#include "ide/library_manual.hpp"
+#include <algorithm>
+#include <array>
+#include <map>
+#include <vector>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "ide/library_pages.hpp"
 #include "semantics/passes/index_builder.hpp"
+#include "source/source_file.hpp"
 
 namespace janus::ide {
 
+// Documents the library with the tables of the manual, so that each function is described once.
+
+// -- The library's manual
+
+/// Returns the manual's row for a name that a part of the prelude declares, as Markdown. Returns an
+/// empty string if no table has such a row.
+[[nodiscard]] std::string library_documentation(source::SourceFile const& part, source::Span name);
+
+namespace {
+
+constexpr std::string_view path_characters =
+    "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_.";
+
+/// The pages or sections that describe the members of each type, in the order of their search.
+constexpr std::pair<std::string_view, std::string_view> sections_of_types[] = {
+    {"ActorRef", "concurrency.md#`ActorRef"},
+    {"Adapters", "iterators.md"},
+    {"AskError", "concurrency.md#`AskError"},
+    {"Bytes", "strings.md#Bytes"},
+    {"Caller", "api.md#`Caller"},
+    {"CancelToken", "concurrency.md#Cancellation"},
+    {"Channel", "concurrency.md#Channels"},
+    {"ClusterGroup", "concurrency.md#Groups"},
+    {"Context", "concurrency.md#Contexts"},
+    {"Deque", "collections.md#Deques"},
+    {"Duration", "time.md#Durations"},
+    {"ExitReason", "concurrency.md#`ExitReason"},
+    {"File", "files.md#Open files"},
+    {"HashMap", "collections.md#Maps"},
+    {"HttpEventSource", "network.md#Server-sent events"},
+    {"HttpRequest", "network.md#`http.Request"},
+    {"HttpResponse", "network.md#`http.Response"},
+    {"Iter", "iterators.md#Iterators"},
+    {"Iter", "iterators.md"},
+    {"JsonValue", "json.md#`JsonValue"},
+    {"JwtClaims", "sign-in.md#Claims"},
+    {"JwtIssuer", "sign-in.md#Issuers"},
+    {"List", "collections.md#Lists"},
+    {"List", "iterators.md"},
+    {"MapMethods", "collections.md#Maps"},
+    {"NetEvent", "network.md#Sockets"},
+    {"NetSocket", "network.md#Sockets"},
+    {"Option", "options-and-results.md#Methods of `?T"},
+    {"PriorityQueue", "collections.md#Priority queues"},
+    {"Range", "collections.md#Ranges"},
+    {"Regex", "regex.md#Searching"},
+    {"RegexMatch", "regex.md#Matches"},
+    {"Reply", "concurrency.md#`Reply"},
+    {"Result", "options-and-results.md#Methods of `T"},
+    {"Set", "collections.md#Sets"},
+    {"SortedMap", "collections.md#Sorted maps"},
+    {"SqlDatabase", "sql.md#`sql.Database"},
+    {"SqlStatement", "sql.md#Stand-ins"},
+    {"String", "strings.md"},
+    {"Timestamp", "time.md#Timestamps"},
+};
+
+struct ManualRow {
+    std::string section; // the page, `#` and the heading
+    bool is_function = false;
+    std::string text;
+};
+using ManualRows = std::multimap<std::string_view, ManualRow>;
+
+std::vector<std::string_view> split_at(std::string_view text, std::string_view separator)
+{
+    std::vector<std::string_view> parts;
+    while (!text.empty()) {
+        parts.push_back(text.substr(0, text.find(separator)));
+        text.remove_prefix(std::min(parts.back().size() + separator.size(), text.size()));
+    }
+    return parts;
+}
+
+/// Removes the targets of links, which are relative to the manual, and the escapes of a table.
+std::string without_links(std::string text)
+{
+    for (std::size_t at = text.find("\\|"); at != text.npos; at = text.find("\\|", at)) {
+        text.erase(at, 1);
+    }
+    for (std::size_t at = text.find("]("); at != text.npos; at = text.find("](", at + 1)) {
+        std::string const target = text.substr(at, text.find(')', at) + 1 - at);
+        if (target.find(".md") != target.npos || target.starts_with("](#")) {
+            text.erase(at, target.size());
+            text.erase(std::min(text.rfind('[', at - 1), text.size()), 1);
+        }
+    }
+    return text;
+}
+
+/// Adds a row under each name in its first cell, such as "`get(i)`, `first`".
+void add_row(std::vector<std::string_view> const& headings,
+             std::vector<std::string_view> const& cells, std::string const& section,
+             ManualRows& rows)
+{
+    std::string text{cells.front()};
+    for (std::size_t at = 1; at < std::min(cells.size(), headings.size()); ++at) {
+        text += fmt::format("  \n{}: {}", headings[at], cells[at]);
+    }
+    std::vector<std::string_view> const parts = split_at(cells.front(), "`");
+    for (std::size_t at = 1; at < parts.size(); at += 2) {
+        rows.emplace(parts[at].substr(0, parts[at].find_first_not_of(path_characters)),
+                     ManualRow{section, headings.front() == "Function", without_links(text)});
+    }
+}
+
+ManualRows read_manual()
+{
+    ManualRows rows;
+    for (std::string_view const page : embedded_template_names()) {
+        std::string section;
+        std::vector<std::string_view> headings; // of the table that the line is in
+        for (std::string_view const line : split_at(embedded_template(page), "\n")) {
+            if (line.starts_with('#')) {
+                section = fmt::format("{}#{}", page, line.substr(line.find(' ') + 1));
+            } else if (!line.starts_with('|')) {
+                headings.clear();
+            } else if (line.starts_with("| ") && line.size() > 4) {
+                auto const cells = split_at(line.substr(2, line.size() - 4), " | ");
+                if (headings.empty()) {
+                    headings = cells;
+                } else {
+                    add_row(headings, cells, section, rows);
+                }
+            }
+        }
+    }
+    return rows;
+}
+
+/// Returns the name of the type whose declaration contains the line, or an empty string.
+std::string_view enclosing_type(source::SourceFile const& part, std::uint32_t line)
+{
+    while (part.line_text(line).starts_with(' ')) {
+        --line;
+    }
+    std::vector<std::string_view> const words = split_at(part.line_text(line), " ");
+    auto const keyword = std::ranges::find_if(words, [](std::string_view word) {
+        return word == "struct" || word == "union" || word == "error" || word == "message";
+    });
+    return words.end() - keyword < 2 ? "" : keyword[1].substr(0, keyword[1].find('['));
+}
+
+} // namespace
+
+std::string library_documentation(source::SourceFile const& part, source::Span name)
+{
+    static ManualRows const rows = read_manual();
+    auto const find = [&](std::string_view key, auto const& is_wanted) {
+        auto const [first, last] = rows.equal_range(key);
+        auto const found =
+            std::find_if(first, last, [&](auto const& row) { return is_wanted(row.second); });
+        return found == last ? std::string{} : found->second.text;
+    };
+    std::string_view const type = enclosing_type(part, part.position(name.begin).line);
+    if (type.empty()) {
+        std::size_t const begin = part.text().find_last_not_of(path_characters, name.begin) + 1;
+        return find(part.text().substr(begin, name.end - begin),
+                    [&](ManualRow const& row) { return row.is_function || begin != name.begin; });
+    }
+    std::string text =
+        find(fmt::format("{}.{}", type, part.text(name)), [](ManualRow const&) { return true; });
+    for (auto const& entry : sections_of_types) {
+        if (text.empty() && entry.first == type) {
+            text = find(part.text(name), [&](ManualRow const& row) {
+                return row.section.starts_with(entry.second);
+            });
+        }
+    }
+    return text;
+}
+
 using namespace semantics;
+
+// -- Declarations
 
 namespace {
 
@@ -158,6 +341,228 @@ std::string documentation_of(driver::Workspace& program, Target const& target)
         text = comments_above(*name);
     }
     return text.substr(0, text.find_last_not_of('\n') + 1);
+}
+
+// -- Signatures
+
+namespace {
+
+class SignatureWriter {
+public:
+    SignatureWriter(driver::Workspace& program, TypeRef owner) : program_(program), owner_(owner)
+    {
+        if (owner && owner->structure) {
+            bind(owner->structure->generics);
+        } else if (owner && owner->variants) {
+            bind(owner->variants->generics);
+        }
+    }
+
+    Signature operator()(Local const* local) const
+    {
+        if (local->function) {
+            Signature nested = (*this)(local->function);
+            nested.before = fmt::format("func {}(", local->name);
+            return nested;
+        }
+        bool const is_parameter = kind_of(local) == Kind::parameter;
+        return line((is_parameter ? "" : local->mutable_ ? "var " : "let ") + parameter(*local));
+    }
+
+    Signature operator()(Function const* function) const
+    {
+        Signature made{fmt::format("{}func {}{}(", function->async ? "async " : "", function->name,
+                                   generics(function->generics)),
+                       {},
+                       ")"};
+        for (Local const* const local : function->parameters) {
+            made.parameters.push_back(parameter(*local) +
+                                      default_value(*function, made.parameters.size()));
+        }
+        if (function->result && function->result->kind != TypeKind::void_) {
+            made.after += " -> " + shown(function->result);
+        }
+        return made;
+    }
+
+    Signature operator()(Global const* global) const
+    {
+        return line(fmt::format("{} {}: {}", global->mutable_ ? "var" : "let", global->name,
+                                shown(global->type)));
+    }
+
+    Signature operator()(Struct const* type) const
+    {
+        return with_fields(fmt::format("struct {}{}", type->name, generics(type->generics)),
+                           type->fields, false);
+    }
+
+    Signature operator()(Variants const* type) const
+    {
+        constexpr std::array words{"enum", "flags", "union", "message", "error"};
+        Signature made{fmt::format("{} {}{} {{ ", words[static_cast<std::size_t>(type->kind)],
+                                   type->name, generics(type->generics)),
+                       {},
+                       " }"};
+        for (Case const& case_ : type->cases) {
+            made.parameters.push_back(
+                with_fields(std::string(case_.name), case_.fields, case_.tuple).text());
+        }
+        return made;
+    }
+
+    Signature operator()(Case const* case_) const
+    {
+        std::string const qualifier =
+            owner_ && owner_->variants ? fmt::format("{}.", owner_->variants->name) : "";
+        return with_fields(qualifier + std::string(case_->name), case_->fields, case_->tuple);
+    }
+
+    Signature operator()(Actor const* actor) const
+    {
+        Signature made = with_parameters(fmt::format("{} {}{}", actor->grain ? "grain" : "actor",
+                                                     actor->name, generics(actor->generics)),
+                                         actor->parameters);
+        for (TypeRef const protocol : actor->protocols) {
+            made.after += protocol == actor->protocols.front() ? " implements " : ", ";
+            made.after += shown(protocol);
+        }
+        return made;
+    }
+
+    Signature operator()(Supervisor const* supervisor) const
+    {
+        return with_parameters(fmt::format("supervisor {}", supervisor->name),
+                               supervisor->parameters);
+    }
+
+    Signature operator()(AliasEntity const* alias) const
+    {
+        bool const is_unique = alias->resolved && alias->resolved->kind == TypeKind::unique &&
+                               alias->resolved->name == alias->name;
+        return line(fmt::format(
+            "type {}{} = {}{}", alias->name, generics(alias->generics), is_unique ? "unique " : "",
+            shown(is_unique ? alias->resolved->arguments[0] : alias->resolved)));
+    }
+
+    Signature operator()(Trait const* trait) const
+    {
+        return line(fmt::format("trait {}{}", trait->name, generics(trait->generics)));
+    }
+
+    Signature operator()(ExternType const* type) const
+    {
+        return line(fmt::format("extern type {} = \"{}\"", type->name, type->cpp_name));
+    }
+
+    Signature operator()(Field const* field) const
+    {
+        return line(fmt::format("{}: {}", field->name, shown(field->type)));
+    }
+
+    Signature operator()(ModuleScope const* scope) const
+    {
+        return line((scope->parent ? "namespace in " : "module ") + module_name(*scope));
+    }
+
+    Signature operator()(TypeRef type) const { return line(to_string(type)); }
+
+private:
+    static Signature line(std::string text) { return {std::move(text), {}, {}}; }
+
+    void bind(std::vector<TypeParameter> const& parameters)
+    {
+        for (std::size_t at = 0; at < std::min(parameters.size(), owner_->arguments.size()); ++at) {
+            arguments_[parameters[at].type->number] = owner_->arguments[at];
+        }
+    }
+
+    std::string shown(TypeRef type) const
+    {
+        return type ? to_string(substitute(program_.environment()->types, type, arguments_)) : "_";
+    }
+
+    std::string generics(std::vector<TypeParameter> const& parameters) const
+    {
+        std::vector<std::string_view> names;
+        for (TypeParameter const& one : parameters) {
+            if (one.type && !one.type->flag && !arguments_.contains(one.type->number)) {
+                names.push_back(one.name);
+            }
+        }
+        return names.empty() ? "" : fmt::format("[{}]", fmt::join(names, ", "));
+    }
+
+    std::string parameter(Local const& local) const
+    {
+        if (local.self) {
+            return "self";
+        }
+        return fmt::format("{}: {}{}", local.name, local.reference ? "&mut " : "",
+                           shown(local.type));
+    }
+
+    /// Returns the default value of a parameter as it is written, with its `=`.
+    std::string default_value(Function const& function, std::size_t position) const
+    {
+        auto const& known = program_.environment()->function_syntax;
+        auto const found = known.find(&function);
+        ast::Function const* const syntax = found == known.end() ? nullptr : found->second.syntax;
+        if (!syntax || syntax->parameters.size() != function.parameters.size() ||
+            !syntax->parameters[position].value) {
+            return {};
+        }
+        Span const value = syntax->parameters[position].value->span;
+        std::optional<Location> const name = declaration_of(program_, &function);
+        return name ? fmt::format(" = {}", name->file->text(value)) : "";
+    }
+
+    template <class Fields>
+    Signature with_fields(std::string const& head, Fields const& fields, bool is_tuple) const
+    {
+        if (fields.empty()) {
+            return line(head);
+        }
+        Signature made{head + (is_tuple ? "(" : " { "), {}, is_tuple ? ")" : " }"};
+        for (Field const& field : fields) {
+            made.parameters.push_back(is_tuple ? shown(field.type) : (*this)(&field).before);
+        }
+        return made;
+    }
+
+    Signature with_parameters(std::string const& head, std::vector<Local*> const& locals) const
+    {
+        if (locals.empty()) {
+            return line(head);
+        }
+        Signature made{head + "(", {}, ")"};
+        for (Local const* const local : locals) {
+            made.parameters.push_back(parameter(*local));
+        }
+        return made;
+    }
+
+    driver::Workspace& program_;
+    TypeRef owner_;
+    Substitution arguments_;
+};
+
+} // namespace
+
+std::string Signature::text() const
+{
+    return fmt::format("{}{}{}", before, fmt::join(parameters, ", "), after);
+}
+
+Signature signature_of(driver::Workspace& program, Target const& target, TypeRef owner)
+{
+    return std::visit(SignatureWriter{program, owner}, target);
+}
+
+std::string_view parameter_name(std::string_view parameter)
+{
+    std::size_t const colon = parameter.find(':');
+    return parameter.substr(0, colon == parameter.npos ? 0 : colon);
 }
 
 } // namespace janus::ide

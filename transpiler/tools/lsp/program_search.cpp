@@ -3,7 +3,7 @@
 #include "driver/compile.hpp"
 #include "driver/import_path.hpp"
 #include "driver/time_zones.hpp"
-#include "ide/display/runnables.hpp"
+#include "ide/display.hpp"
 #include "packages/package_graph.hpp"
 #include "syntax/parser.hpp"
 

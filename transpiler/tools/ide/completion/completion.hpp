@@ -1,11 +1,15 @@
-//! Completes the word at the cursor.
+//! Helps while the user types: completes the word at the cursor, and shows the parameters of a
+//! call.
 #pragma once
-
-#include "ide/cursor.hpp"
 
 #include <functional>
 
+#include "ide/cursor.hpp"
+#include "ide/targets.hpp"
+
 namespace janus::ide {
+
+// Completes the word at the cursor.
 
 struct Completion {
     std::string name;
@@ -29,5 +33,16 @@ struct Completions {
 [[nodiscard]] Completions complete(
     Cursor const& at,
     std::function<std::vector<std::string>(std::string const& folder)> const& neighbours);
+
+// Shows the parameters of the call, or the fields of the literal, that the user is typing.
+
+struct SignatureHelp {
+    Signature signature; ///< Without the parameter that the receiver fills.
+    std::string documentation;
+    std::size_t active = 0; ///< The parameter at the cursor; out of range if there is none.
+};
+
+/// Returns one entry for each overload, the chosen one first. Returns none outside of a call.
+[[nodiscard]] std::vector<SignatureHelp> signature_help(Cursor const& at);
 
 } // namespace janus::ide

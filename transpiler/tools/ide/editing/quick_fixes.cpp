@@ -1,17 +1,294 @@
 #include "ide/editing/quick_fixes.hpp"
 
-#include "ide/editing/declaration_fixes.hpp"
-#include "ide/editing/missing_arms.hpp"
-#include "ide/targets.hpp"
-#include "ide/tokens.hpp"
-#include "syntax/parser.hpp"
-
 #include <cctype>
+
 #include <fmt/format.h>
+
+#include "ide/editing/layout.hpp"
+#include "ide/navigation/references.hpp"
+#include "ide/targets.hpp"
+#include "semantics/exhaustiveness/exhaustiveness.hpp"
+#include "syntax/parser.hpp"
 
 namespace janus::ide {
 
 using namespace semantics;
+
+// -- Missing arms
+
+namespace {
+
+constexpr std::string_view arm_body = " => todo()";
+
+/// Returns a fix that puts an arm for each pattern on its own line after the token `last`.
+Fix insert_arms(source::SourceFile const& file, Tokens const& tokens, std::uint32_t last,
+                std::string const& prefix, std::vector<std::string> const& patterns)
+{
+    std::uint32_t line = file.position(tokens.span(last).end).line;
+    while (line < file.line_count() && tokens.is_in_comment_or_literal(file.line_begin(line + 1))) {
+        ++line; // A block comment continues in the next line.
+    }
+    auto const line_end =
+        file.line_begin(line) + static_cast<std::uint32_t>(file.line_text(line).size());
+    std::string_view const line_break = line_break_of(file);
+    Edit edit{{file.id(), line_end, line_end}, {}};
+    for (std::string const& pattern : patterns) {
+        edit.text += fmt::format("{}{}{}{}", line_break, prefix, pattern, arm_body);
+    }
+    Span const next = tokens.span(last + (tokens.kind(last + 1) == TokenKind::newline ? 2 : 1));
+    if (next.begin < line_end) {
+        // The block ends on the same line, so its closer moves to a line of its own.
+        auto const last_visible = file.text().find_last_not_of(" \t", next.begin - 1);
+        edit.span = {file.id(), static_cast<std::uint32_t>(last_visible + 1), next.begin};
+        edit.text += fmt::format("{}{}", line_break, indentation_at(file, tokens.span(last).end));
+    }
+    return {patterns.size() == 1 ? "Add the missing arm" : "Add the missing arms", {edit}};
+}
+
+/// Returns the patterns of the messages for which the actor has no arm.
+std::vector<std::string> unhandled_messages(Actor const& actor, FileIndex const& index)
+{
+    auto const is_handled = [&](Case const& case_) {
+        return std::ranges::any_of(index.arms, [&](ArmSite const& arm) {
+            return arm.actor == &actor && std::ranges::count(arm.cases, &case_) != 0;
+        });
+    };
+    auto const is_ambiguous = [&](Case const& case_) {
+        return 1 < std::ranges::count_if(actor.protocols, [&](TypeRef protocol) {
+                   return std::ranges::count(protocol->variants->cases, case_.name, &Case::name) !=
+                          0;
+               });
+    };
+    std::vector<std::string> patterns;
+    for (TypeRef const protocol : actor.protocols) {
+        for (Case const& case_ : protocol->variants->cases) {
+            if (!is_handled(case_)) {
+                std::string const qualifier = fmt::format("{}.", protocol->variants->name);
+                patterns.push_back((is_ambiguous(case_) ? qualifier : "") +
+                                   whole_case_pattern(case_));
+            }
+        }
+    }
+    return patterns;
+}
+
+std::optional<Fix> add_handlers_to(Cursor const& at, ast::Actor const& syntax,
+                                   ast::Receive const& receive)
+{
+    FileIndex const& index = at.index();
+    Reference const* const name = index.reference_at(syntax.name.span.begin);
+    Actor const* const actor = name ? target_as<Actor>(name->target) : nullptr;
+    if (!actor || receive.incomplete || (receive.body && !receive.body->statements.empty())) {
+        return std::nullopt;
+    }
+    std::vector<std::string> const patterns = unhandled_messages(*actor, index);
+    if (patterns.empty()) {
+        return std::nullopt;
+    }
+    // The new arms must precede an arm that takes every other message.
+    ast::ReceiveArm const* previous = nullptr;
+    for (ast::ReceiveArm const& arm : receive.arms) {
+        auto const site = std::ranges::find(index.arms, arm.pattern->span, &ArmSite::head);
+        if (!arm.guard && site != index.arms.end() && site->cases.empty()) {
+            break;
+        }
+        previous = &arm;
+    }
+    Tokens const tokens{at.source()};
+    std::uint32_t last = previous ? tokens.first_from(previous->span.end) - 1
+                                  : tokens.first_from(receive.span.begin) + 1;
+    last += tokens.kind(last + 1) == TokenKind::comma ? 1U : 0U;
+    std::string const prefix =
+        fmt::format("{}{}{}", indentation_at(at.source(), receive.span.begin), indentation_step,
+                    receive.arms.empty() || receive.arms.front().bar ? "| " : "");
+    return insert_arms(at.source(), tokens, last, prefix, patterns);
+}
+
+std::optional<Fix> add_handlers_in(Cursor const& at, ast::List<ast::Item> items)
+{
+    auto const is_on_line = [&](Span span) {
+        return at.source().position(span.begin).line == at.source().position(at.offset).line;
+    };
+    for (ast::Item const& item : items) {
+        auto const* const nested = ast::get_if<ast::DeclStmt>(item.statement);
+        if (!nested || !touches(item.span, at.offset)) {
+            continue;
+        }
+        if (auto const* const space = ast::get_if<ast::Namespace>(nested->declaration)) {
+            return add_handlers_in(at, space->items);
+        }
+        if (auto const* const actor = ast::get_if<ast::Actor>(nested->declaration)) {
+            for (ast::ActorMember const& member : actor->members) {
+                if (member.receive &&
+                    (is_on_line(actor->name.span) || is_on_line(member.receive->span))) {
+                    return add_handlers_to(at, *actor, *member.receive);
+                }
+            }
+        }
+    }
+    return std::nullopt;
+}
+
+} // namespace
+
+std::optional<Fix> add_missing_handlers(Cursor const& at)
+{
+    return add_handlers_in(at, at.program.syntax(at.file).items);
+}
+
+Fix add_missing_arms(driver::Workspace& program, Diagnostic const& problem)
+{
+    // The checker knows the patterns but not the layout of the text, so its lines are laid out
+    // here.
+    std::string_view rest = problem.edits.front().text;
+    std::vector<std::string> patterns;
+    for (std::size_t end = rest.find(arm_body); end != rest.npos; end = rest.find(arm_body)) {
+        std::size_t const begin = rest.rfind('\n', end) + 1;
+        patterns.emplace_back(rest.substr(begin, end - begin));
+        rest.remove_prefix(end + arm_body.size());
+    }
+    Span const match = problem.span;
+    source::SourceFile const& file = program.sources()[match.file];
+    Tokens const tokens{file};
+    std::uint32_t last = tokens.first_from(match.end) - 2; // the token before `end` or `}`
+    while (tokens.kind(last) == TokenKind::newline) {
+        --last;
+    }
+    std::string const prefix =
+        fmt::format("{}{}{}", indentation_at(file, match.begin), indentation_step,
+                    file.text(match).ends_with('}') ? "" : "| ");
+    return insert_arms(file, tokens, last, prefix, patterns);
+}
+
+// The quick fixes that change a declaration. The checker does not keep the positions of keywords
+// and the layout of the text, so these fixes are derived from the tokens. Each function returns
+// nothing if the declaration does not have the expected form.
+
+// -- Changes to declarations
+
+/// For a change of an immutable variable (S0004), turns its `let` into `var`, or copies the
+/// parameter into a `var`.
+[[nodiscard]] std::optional<Fix> make_mutable(driver::Workspace& program,
+                                              diagnostics::Diagnostic const& problem);
+
+/// For a name that its module does not export (S4004), adds `pub` to the declaration.
+[[nodiscard]] std::optional<Fix> make_public(driver::Workspace& program,
+                                             diagnostics::Diagnostic const& problem);
+
+/// For a function that is named like a hook (W0017), removes `func` and empty parentheses.
+[[nodiscard]] std::optional<Fix> make_hook(driver::Workspace& program,
+                                           diagnostics::Diagnostic const& problem);
+
+/// For an `impl` that lacks a method (S0010), adds a method that calls `todo()`. The text of the
+/// diagnostic's edit is the signature.
+[[nodiscard]] Fix add_missing_method(driver::Workspace& program,
+                                     diagnostics::Diagnostic const& problem);
+
+namespace {
+
+/// Returns the first token of that kind from `index` to the end of its line, or `no_token`.
+std::uint32_t find_on_line(Tokens const& tokens, std::uint32_t index, TokenKind wanted)
+{
+    for (; tokens.kind(index) != wanted; ++index) {
+        if (tokens.kind(index) == TokenKind::newline || index >= tokens.size()) {
+            return no_token;
+        }
+    }
+    return index;
+}
+
+std::optional<Fix> copy_parameter(source::SourceFile const& file, Tokens const& tokens,
+                                  std::uint32_t name)
+{
+    std::uint32_t const list = tokens.enclosing(name);
+    if (tokens.kind(list) != TokenKind::paren_open ||
+        find_on_line(tokens, tokens.first_on_line(list), TokenKind::keyword_func) > list) {
+        return std::nullopt;
+    }
+    std::uint32_t const opener = find_on_line(tokens, name, TokenKind::keyword_do);
+    if (opener == no_token || tokens.kind(opener + 1) != TokenKind::newline) {
+        return std::nullopt;
+    }
+    Span const first = tokens.span(opener + 2);
+    std::string const copy = fmt::format("var {0} := {0}{1}{2}", tokens.text(name),
+                                         line_break_of(file), indentation_at(file, first.begin));
+    return Fix{fmt::format("Copy `{}` into a `var`", tokens.text(name)),
+               {insert_before(first, copy)}};
+}
+
+} // namespace
+
+std::optional<Fix> make_mutable(driver::Workspace& program, Diagnostic const& problem)
+{
+    Reference const* const use = reference_under({program, problem.span.file, problem.span.begin});
+    std::optional<Span> const name = use ? program.definition(use->target) : std::nullopt;
+    if (!name || name->file >= program.sources().size()) {
+        return std::nullopt;
+    }
+    source::SourceFile const& file = program.sources()[name->file];
+    Tokens const tokens{file};
+    std::uint32_t const declared = tokens.first_from(name->begin);
+    if (tokens.kind(declared - 1) == TokenKind::keyword_let) {
+        return Fix{fmt::format("Declare `{}` with `var`", tokens.text(declared)),
+                   {{tokens.span(declared - 1), "var"}}};
+    }
+    // After `list.push(1)` or `point.x = 1`, the author may expect the caller to see the change.
+    std::uint32_t const next = tokens.first_from(problem.span.begin) + 1;
+    bool const changes_part = tokens.is_dot(next) || tokens.kind(next) == TokenKind::square_open;
+    return problem.help.starts_with("copy") && !changes_part
+               ? copy_parameter(file, tokens, declared)
+               : std::nullopt;
+}
+
+std::optional<Fix> make_public(driver::Workspace& program, Diagnostic const& problem)
+{
+    if (!problem.help.empty() || problem.places.empty() ||
+        problem.places.front().span.file >= program.sources().size()) {
+        return std::nullopt;
+    }
+    Span const declared = problem.places.front().span;
+    Tokens const tokens{program.sources()[declared.file]};
+    std::uint32_t const name = tokens.first_from(declared.begin);
+    std::uint32_t const first = tokens.first_on_line(name);
+    if (find_on_line(tokens, first, TokenKind::semicolon) < name) {
+        return std::nullopt;
+    }
+    return Fix{"Add `pub` to the declaration", {insert_before(tokens.span(first), "pub ")}};
+}
+
+std::optional<Fix> make_hook(driver::Workspace& program, Diagnostic const& problem)
+{
+    Tokens const tokens{program.sources()[problem.span.file]};
+    std::uint32_t const name = tokens.first_from(problem.span.begin);
+    if (tokens.kind(name - 1) != TokenKind::keyword_func) {
+        return std::nullopt;
+    }
+    bool const has_empty_list = tokens.kind(name + 2) == TokenKind::paren_close;
+    Span const head =
+        source::join(tokens.span(name - 1), tokens.span(has_empty_list ? name + 2 : name));
+    return Fix{"Remove `func` to make it a hook", {{head, std::string(tokens.text(name))}}};
+}
+
+Fix add_missing_method(driver::Workspace& program, Diagnostic const& problem)
+{
+    source::SourceFile const& file = program.sources()[problem.span.file];
+    Tokens const tokens{file};
+    Span const closer = tokens.span(tokens.first_from(problem.span.end) - 1);
+    std::string_view const before = file.text().substr(0, closer.begin);
+    auto const begin = static_cast<std::uint32_t>(before.find_last_not_of(" \t\r\n") + 1);
+    std::string_view signature = problem.edits.front().text;
+    if (constexpr std::string_view no_result = " -> void"; signature.ends_with(no_result)) {
+        signature.remove_suffix(no_result.size());
+    }
+    std::string const new_line =
+        fmt::format("{}{}", line_break_of(file), indentation_at(file, problem.span.begin));
+    return {problem.edits_title,
+            {{{file.id(), begin, closer.begin},
+              fmt::format("{0}{1}{2} do{0}{1}{1}todo(){0}{1}end{0}", new_line, indentation_step,
+                          signature)}}};
+}
+
+// -- Choosing the fix
 
 namespace {
 

@@ -1,9 +1,28 @@
 //! Turns the hint of a diagnostic into edits.
 #pragma once
 
-#include "ide/editing/fix.hpp"
+#include "ide/cursor.hpp"
 
 namespace janus::ide {
+
+/// A change that the editor offers to the user.
+struct Fix {
+    std::string title;
+    std::vector<Edit> edits;
+};
+
+// Adds the arms that a `receive` or a `match` lacks. Each new arm binds its fields and calls
+// `todo()`.
+
+/// Returns the fix for the actor whose name, or the first line of whose `receive`, is at the
+/// cursor.
+[[nodiscard]] std::optional<Fix> add_missing_handlers(Cursor const& at);
+
+/// Returns the fix for the diagnostic of a `match` that is not exhaustive, which must have an edit.
+[[nodiscard]] Fix add_missing_arms(driver::Workspace& program,
+                                   diagnostics::Diagnostic const& problem);
+
+// Turns the hint of a diagnostic into edits.
 
 /// Returns the fixes for a diagnostic of the program, the likeliest first. Most hints need a
 /// decision by the user, and have none.

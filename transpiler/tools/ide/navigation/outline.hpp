@@ -1,7 +1,7 @@
 //! The declarations of a file as a tree. It needs only the syntax, and so works despite errors.
 #pragma once
 
-#include "ide/kind.hpp"
+#include "ide/cursor.hpp"
 #include "source/source_file.hpp"
 #include "syntax/ast.hpp"
 

@@ -1,6 +1,5 @@
 #include "driver/import_path.hpp"
 #include "format/formatter.hpp"
-#include "ide/editing/missing_arms.hpp"
 #include "ide/editing/quick_fixes.hpp"
 #include "ide/editing/rename.hpp"
 #include "ide/navigation/references.hpp"

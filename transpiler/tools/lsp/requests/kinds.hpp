@@ -1,7 +1,7 @@
 //! The protocol's three classifications of a name.
 #pragma once
 
-#include "ide/kind.hpp"
+#include "ide/cursor.hpp"
 
 #include <array>
 #include <string_view>

@@ -1,5 +1,4 @@
 #include "ide/navigation/definition.hpp"
-#include "ide/navigation/messages.hpp"
 #include "ide/navigation/references.hpp"
 #include "lsp/prelude_files.hpp"
 #include "lsp/requests/requests.hpp"

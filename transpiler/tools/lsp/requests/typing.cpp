@@ -1,5 +1,4 @@
 #include "ide/completion/completion.hpp"
-#include "ide/completion/signature_help.hpp"
 #include "lsp/requests/kinds.hpp"
 #include "lsp/requests/requests.hpp"
 

@@ -1,13 +1,360 @@
-#include "ide/completion/members.hpp"
-
-#include "ide/completion/names.hpp"
-#include "semantics/environment/library.hpp"
+#include "ide/completion/candidates.hpp"
 
 #include <cctype>
 
+#include "ide/navigation/outline.hpp"
+#include "semantics/environment/environment.hpp"
+#include "semantics/environment/library.hpp"
+
 namespace janus::ide {
 
+// -- Built-in functions
+
+namespace {
+
+using After = Builtin::After;
+
+constexpr Builtin all_builtins[] = {
+    {After::nothing, "print", "(values…)", "Writes its arguments to standard output."},
+    {After::nothing, "println", "(values…)", "Writes its arguments and a line break."},
+    {After::nothing, "eprint", "(values…)", "Writes its arguments to standard error."},
+    {After::nothing, "eprintln", "(values…)",
+     "Writes its arguments and a line break to standard error."},
+    {After::nothing, "assert", "(condition: bool, message: String = \"\")",
+     "Panics if the condition is false."},
+    {After::nothing, "min", "(a: T, b: T) -> T", "Returns the smaller value."},
+    {After::nothing, "max", "(a: T, b: T) -> T", "Returns the larger value."},
+    {After::nothing, "abs", "(number: T) -> T", "Returns the absolute value."},
+    {After::nothing, "Some", "(value: T) -> ?T", "Makes an option that has a value."},
+    {After::nothing, "None", ": ?T", "The option without a value, which is the same as `null`."},
+    {After::nothing, "Ok", "(value: T) -> T ! E", "Makes a successful result."},
+    {After::nothing, "Err", "(error: E) -> T ! E", "Makes a failed result."},
+    {After::nothing, "whereis", "(name: String) -> ?ActorRef[M]",
+     "Returns the actor that is registered under this name."},
+    {After::any_value, "to_string", "() -> String", "Returns the text that `print` would write."},
+    {After::number, "abs", "() -> Self", "Returns the absolute value."},
+    {After::number, "min", "(other: Self) -> Self", "Returns the smaller number."},
+    {After::number, "max", "(other: Self) -> Self", "Returns the larger number."},
+    {After::integer_type, "MIN", ": Self", "The smallest value of the type."},
+    {After::integer_type, "MAX", ": Self", "The largest value of the type."},
+    {After::enum_type, "variants", "() -> [Self]",
+     "Returns all variants, in the order of their declaration."},
+    {After::array, "len", ": i64", "The number of elements."},
+    {After::flags, "has", "(flags: Self) -> bool", "Returns whether all these flags are set."},
+    {After::error, "name", "() -> String", "Returns the name of the error's case."},
+    {After::actor_ref, "send", "(message: M)",
+     "Puts a message into the mailbox. In a loop, it waits while the mailbox is full."},
+    {After::actor_ref, "try_send", "(message: M) -> bool",
+     "Sends a message, or returns `false` if the mailbox is full or the actor has ended."},
+    {After::actor_ref, "ask",
+     "(message: M, timeout: i64 = 5000, key: ?String = null) -> T ! AskError",
+     "Sends a request and returns the reply. A grain handles it at most once for each `key`.",
+     true},
+    {After::actor_ref, "send_after", "(delay: Duration, message: M) -> Timer",
+     "Sends a message later."},
+    {After::actor_ref, "deactivate", "()", "Deactivates a grain."},
+    {After::grain_ref, "post", "(message: M)",
+     "Stores a durable message with the current turn of the calling grain."},
+    {After::reply, "fail", "(error: Error)", "Replies with an error."},
+    {After::reply, "ok", "()", "Replies to a request that expects no value."},
+    {After::nursery, "spawn", "(function: F, arguments…) -> Task[T]",
+     "Starts a task in the nursery."},
+    {After::supervisor_ref, "child", "(id: String) -> ActorRef[M]",
+     "Returns the reference of a child."},
+    {After::supervisor_ref, "start_child", "(id: String, arguments…) -> ActorRef[M]",
+     "Adds a member to a pool, and returns its reference.", true},
+    {After::self, "stop", "(reason: ExitReason = .normal)", "Stops this actor."},
+    {After::self_of_grain, "remind",
+     "(name: String, after: Duration, at: Timestamp, every: Duration, cron: String, zone: String)",
+     "Sets a durable reminder for `on_reminder`. Name one of `after`, `at` and `cron`."},
+    {After::self_of_grain, "forget", "(name: String)", "Cancels a reminder."},
+    {After::actor_name, "spawn", "(arguments…) -> ActorRef[M]", "Starts the actor."},
+    {After::grain_name, "get", "(key…) -> GrainRef[M]",
+     "Returns a reference without activating the grain."},
+    {After::grain_name, "all",
+     "(prefix: String = \"\", after: ?K = null, limit: i64 = 1000) -> [K] ! AskError",
+     "Returns one page of the stored keys.", true},
+    {After::indexed_grain_name, "by_",
+     "(value: T, from: T, to: T, descending: bool = false, limit: i64 = 100, after: ?Row = null)"
+     " -> ![Row]",
+     "Returns the rows of the grains whose indexed field has this value, or is in this range.",
+     true},
+    {After::supervisor_name, "start", "(arguments…)", "Starts the supervisor and its children.",
+     true},
+    {After::void_type, "ok", "()", "Returns the value of a `void` that has succeeded."},
+    {After::cluster, "idle", "()", "Returns when every message has been handled.", true},
+    {After::cluster, "run", "()", "Returns when the program receives SIGINT or SIGTERM.", true},
+    {After::log, "debug", "(message: String, fields…)", "Logs a line at the level `debug`."},
+    {After::log, "info", "(message: String, fields…)", "Logs a line at the level `info`."},
+    {After::log, "warn", "(message: String, fields…)", "Logs a line at the level `warn`."},
+    {After::log, "error", "(message: String, fields…)", "Logs a line at the level `error`."},
+};
+
+constexpr AnnotationWords all_annotations[] = {
+    {"blocking"},
+    {"borrowed"},
+    {"column"},
+    {"consumed"},
+    {"evolve", "keep refuse"},
+    {"expose"},
+    {"free"},
+    {"idempotency"},
+    {"independent"},
+    {"index"},
+    {"invalidates"},
+    {"json"},
+    {"kept"},
+    {"length"},
+    {"length_of"},
+    {"lifecycle", "idle_timeout on_first_message"},
+    {"mailbox", "suspend reject drop_new drop_oldest unbounded"},
+    {"memory"},
+    {"name"},
+    {"opaque"},
+    {"persist", "turn interval none"},
+    {"placement", "movable pinned"},
+    {"pledge"},
+    {"reductions"},
+    {"reentrant"},
+    {"requires"},
+    {"resume"},
+    {"retry"},
+    {"revision"},
+    {"serializable"},
+    {"simulable"},
+    {"tag"},
+    {"transient"},
+    {"view"},
+    {"waits"},
+    {"was"},
+};
+
+} // namespace
+
+std::span<Builtin const> builtins()
+{
+    return all_builtins;
+}
+
+std::span<AnnotationWords const> annotations()
+{
+    return all_annotations;
+}
+
 using namespace semantics;
+
+// -- Candidates
+
+namespace {
+
+/// Removes the text up to the next separator and returns it.
+std::string_view take_part(std::string_view& text, std::string_view separator)
+{
+    std::string_view const part = text.substr(0, text.find(separator));
+    text.remove_prefix(std::min(part.size() + separator.size(), text.size()));
+    return part;
+}
+
+Signature builtin_signature(std::string const& name, std::string_view text)
+{
+    if (!text.starts_with('(')) {
+        return {name + std::string(text), {}, {}};
+    }
+    std::size_t const closer = text.find(')');
+    Signature made{"func " + name + "(", {}, std::string(text.substr(closer))};
+    for (std::string_view rest = text.substr(1, closer - 1); !rest.empty();) {
+        made.parameters.emplace_back(take_part(rest, ", "));
+    }
+    return made;
+}
+
+} // namespace
+
+Signature Candidate::signature(driver::Workspace& program) const
+{
+    if (auto const* const target = std::get_if<Target>(&meaning)) {
+        return signature_of(program, *target, owner);
+    }
+    auto const* const builtin = std::get_if<Builtin const*>(&meaning);
+    return builtin ? builtin_signature(name, (*builtin)->signature) : Signature{};
+}
+
+std::string Candidate::documentation(driver::Workspace& program) const
+{
+    if (auto const* const target = std::get_if<Target>(&meaning)) {
+        return documentation_of(program, *target);
+    }
+    auto const* const builtin = std::get_if<Builtin const*>(&meaning);
+    return builtin ? std::string((*builtin)->documentation) : "";
+}
+
+bool Candidate::is_called() const
+{
+    if (auto const* const builtin = std::get_if<Builtin const*>(&meaning)) {
+        return (*builtin)->signature.starts_with('(');
+    }
+    return kind == Kind::function || kind == Kind::method;
+}
+
+bool Candidate::waits() const
+{
+    if (auto const* const builtin = std::get_if<Builtin const*>(&meaning)) {
+        return (*builtin)->waits;
+    }
+    Function const* const function = as<Local>() ? as<Local>()->function : as<Function>();
+    return function && ((function->suspends && !function->only_yields) || function->blocking);
+}
+
+Candidate candidate_for(Target const& target, TypeRef owner)
+{
+    auto const* const function = target_as<Function>(target);
+    bool const is_property = function && function->property;
+    return {name_of(target), is_property ? Kind::field : kind_of(target, owner), target, owner};
+}
+
+void add_builtins(Builtin::After after, Candidates& candidates)
+{
+    for (Builtin const& builtin : builtins()) {
+        if (builtin.after == after) {
+            Kind const called = after == Builtin::After::nothing ? Kind::function : Kind::method;
+            candidates.push_back({std::string(builtin.name),
+                                  builtin.signature.starts_with('(') ? called : Kind::constant,
+                                  &builtin});
+        }
+    }
+}
+
+void add_symbol(std::string_view name, Symbol const& symbol, Candidates& candidates)
+{
+    if (symbol.kind == SymbolKind::functions) {
+        for (Function const* const overload : *symbol.functions) {
+            candidates.emplace_back(candidate_for(overload)).name = name;
+        }
+    } else if (symbol) {
+        candidates.emplace_back(candidate_for(target_of(symbol))).name = name;
+    }
+}
+
+void add_words(std::string_view words, Kind kind, Candidates& candidates)
+{
+    while (!words.empty()) {
+        candidates.push_back({std::string(take_part(words, " ")), kind});
+    }
+}
+
+// -- Unqualified names
+
+namespace {
+
+// The language accepts more words than these, for code from older compilers.
+constexpr std::string_view keywords =
+    "actor after and as async await break catch child const continue defer do else end enum "
+    "errdefer error extern fail false flags for func grain if impl implements import in let loop "
+    "match message namespace not null nursery or pub receive return select spawn struct supervisor "
+    "test trait true type unless use using var when where while with";
+constexpr std::string_view keywords_in_actors =
+    "self on_start on_stop on_crash on_down on_activate on_deactivate on_reminder on_returned "
+    "on_authorize on_run migrate";
+constexpr std::string_view scalar_types =
+    "bool char f32 f64 i8 i16 i32 i64 i128 u8 u16 u32 u64 u128 void never Error";
+
+void add_actor_names(Actor const& actor, Environment const& environment, Candidates& candidates)
+{
+    for (Function const* const function : actor.functions) {
+        candidates.push_back(candidate_for(function));
+    }
+    if (actor.grain) {
+        for (auto const& [name, overloads] : environment.prelude.functions) {
+            if (name.starts_with("grain.")) {
+                candidates.push_back(candidate_for(overloads.front()));
+            }
+        }
+    }
+}
+
+} // namespace
+
+std::vector<ModuleScope const*> visible_scopes(ModuleScope const& scope)
+{
+    std::vector<ModuleScope const*> scopes{&scope};
+    while (scopes.back()->parent) {
+        scopes.push_back(scopes.back()->parent);
+    }
+    ModuleScope const& file = *scopes.back();
+    scopes.insert(scopes.end(), file.open_imports.begin(), file.open_imports.end());
+    if (file.siblings) {
+        std::ranges::remove_copy(file.siblings->scopes, std::back_inserter(scopes), &file);
+    }
+    if (file.prelude) {
+        scopes.push_back(file.prelude);
+    }
+    return scopes;
+}
+
+void add_declared_names(ModuleScope const& from, ModuleScope const& user, std::string_view query,
+                        Candidates& candidates)
+{
+    bool const is_own = from.module == user.module;
+    auto const add = [&](std::string_view name) {
+        // The prelude declares `math.sqrt` under that whole name.
+        if (!matches_query(name, query) || name.find('.') != name.npos) {
+            return;
+        }
+        Symbol const symbol = from.find_own(name);
+        bool const is_import = symbol.kind == SymbolKind::module && !symbol.module->parent;
+        // A library module repeats every type of the prelude.
+        bool const is_repeated = !from.library.empty() && symbol.is_type();
+        if (is_own || ((symbol.visible || !from.uses_visibility) && !is_import && !is_repeated)) {
+            add_symbol(name, symbol, candidates);
+        }
+    };
+    for (auto const& [name, symbol] : from.names) {
+        add(name);
+    }
+    for (auto const& [name, overloads] : from.functions) {
+        add(name);
+    }
+}
+
+Candidates names_in_scope(Cursor const& at, std::string_view query)
+{
+    Candidates candidates;
+    VisibleNames const visible = at.index().names_at(at.offset);
+    for (Local const* const local : visible.locals) {
+        candidates.push_back(candidate_for(local));
+    }
+    if (Actor const* const actor = visible.region.actor) {
+        add_actor_names(*actor, *at.program.environment(), candidates);
+        add_words(keywords_in_actors, Kind::keyword, candidates);
+    }
+    if (Function const* const function = visible.region.function) {
+        for (TypeParameter const& parameter : function->generics) {
+            if (parameter.type && !parameter.type->flag) {
+                candidates.push_back(candidate_for(parameter.type));
+            }
+        }
+    }
+    if (ModuleScope const* const own = visible.region.names) {
+        for (ModuleScope const* const scope : visible_scopes(*own)) {
+            add_declared_names(*scope, *own, query, candidates);
+            for (auto const& [name, symbol] : scope->selected) {
+                if (scope->module == own->module) {
+                    add_symbol(name, symbol, candidates);
+                }
+            }
+        }
+    }
+    add_builtins(Builtin::After::nothing, candidates);
+    add_words(keywords, Kind::keyword, candidates);
+    add_words(scalar_types, Kind::type, candidates);
+    add_words("cluster", Kind::module, candidates);
+    for (std::string_view const path : library_paths()) {
+        add_words(library_of(path), Kind::module, candidates);
+    }
+    return candidates;
+}
+
+// -- Members
 
 namespace {
 

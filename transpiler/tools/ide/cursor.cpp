@@ -1,4 +1,4 @@
-#include "ide/tokens.hpp"
+#include "ide/cursor.hpp"
 
 #include <algorithm>
 

@@ -1,0 +1,128 @@
+//! The names that may be written at a position. Completion lists these candidates, and hover and
+//! signature help describe one of them.
+#pragma once
+
+#include <cstdint>
+#include <span>
+#include <string_view>
+
+#include "ide/cursor.hpp"
+#include "ide/targets.hpp"
+
+namespace janus::ide {
+
+// Describes the functions and words that the checker implements itself, such as `ask` and
+// `println`. The prelude does not declare them, because no Janus signature could express them.
+
+struct Builtin {
+    /// What precedes the name.
+    enum class After : std::uint8_t {
+        nothing,
+        any_value,
+        number,
+        integer_type,
+        enum_type,
+        array,
+        flags,
+        error,
+        actor_ref,
+        grain_ref,
+        reply,
+        nursery,
+        supervisor_ref,
+        self,
+        self_of_grain,
+        actor_name,
+        grain_name,
+        indexed_grain_name, ///< The name is a prefix, which the name of an indexed field follows.
+        supervisor_name,
+        void_type,
+        cluster,
+        log,
+    };
+
+    After after{};
+    std::string_view name;
+    std::string_view signature; ///< What follows the name. No parameter contains a comma.
+    std::string_view documentation;
+    bool waits = false;
+};
+
+[[nodiscard]] std::span<Builtin const> builtins();
+
+/// An annotation, with the words that its arguments may have after a dot.
+struct AnnotationWords {
+    std::string_view name;
+    std::string_view words = {}; ///< Separated by spaces.
+};
+
+[[nodiscard]] std::span<AnnotationWords const> annotations();
+
+// A name that may be written at some position. Completion lists the candidates, and hover and
+// signature help look up the one that is written there.
+
+struct Candidate {
+    std::string name;
+    Kind kind{};
+    /// A plain word, such as a keyword, stands for nothing.
+    std::variant<std::monostate, semantics::Target, Builtin const*> meaning = {};
+    semantics::TypeRef owner = nullptr; ///< The type of which the candidate is a member, or null.
+    bool takes_receiver = false; ///< The value before the dot is the function's first argument.
+
+    /// Returns the declaration as a `T`, or null.
+    template <class T> [[nodiscard]] T const* as() const
+    {
+        auto const* const target = std::get_if<semantics::Target>(&meaning);
+        return target ? target_as<T>(*target) : nullptr;
+    }
+
+    [[nodiscard]] Signature signature(driver::Workspace& program) const;
+    [[nodiscard]] std::string documentation(driver::Workspace& program) const;
+    /// Returns whether the name is followed by arguments in parentheses.
+    [[nodiscard]] bool is_called() const;
+    /// Returns whether a call may suspend its caller.
+    [[nodiscard]] bool waits() const;
+};
+
+using Candidates = std::vector<Candidate>;
+
+[[nodiscard]] Candidate candidate_for(semantics::Target const& target,
+                                      semantics::TypeRef owner = nullptr);
+/// Adds the built-in functions that may follow `after`.
+void add_builtins(Builtin::After after, Candidates& candidates);
+/// Adds a candidate for a symbol under this name, or one for each overload.
+void add_symbol(std::string_view name, semantics::Symbol const& symbol, Candidates& candidates);
+/// Adds a plain word for each part of a list that is separated by spaces.
+void add_words(std::string_view words, Kind kind, Candidates& candidates);
+
+// The names that may be written without a qualifier.
+
+/// Returns the scopes whose names are visible in `scope`, in the order in which they are searched.
+[[nodiscard]] std::vector<semantics::ModuleScope const*> visible_scopes(
+    semantics::ModuleScope const& scope);
+
+/// Adds the names that `from` declares and that `user` may see, if they match the query.
+void add_declared_names(semantics::ModuleScope const& from, semantics::ModuleScope const& user,
+                        std::string_view query, Candidates& candidates);
+
+/// Returns the locals, declarations, modules and keywords at the cursor that may match the query.
+/// A name that shadows another comes first.
+[[nodiscard]] Candidates names_in_scope(Cursor const& at, std::string_view query);
+
+// The names that may follow a dot.
+
+/// Returns what may follow the token `dot`, which is in the cursor's file.
+[[nodiscard]] Candidates members_after(Cursor const& at, Tokens const& tokens, std::uint32_t dot);
+
+/// Adds the cases with which a value of this type can be written, including those inside an option,
+/// a result or a choice of protocols.
+void add_cases(semantics::TypeRef type, Candidates& candidates);
+
+/// Returns the actor whose declaration has its `actor` or `grain` at this token, or null.
+[[nodiscard]] semantics::Actor const* actor_declared_at(Cursor const& at, Tokens const& tokens,
+                                                        std::uint32_t keyword);
+
+/// Returns what the word at this token stands for, followed by its other overloads.
+[[nodiscard]] Candidates meanings_of(Cursor const& at, Tokens const& tokens, std::uint32_t word);
+
+} // namespace janus::ide
