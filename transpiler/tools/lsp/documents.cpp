@@ -1,12 +1,49 @@
 #include "lsp/documents.hpp"
 
-#include "lsp/uri.hpp"
-
 #include <algorithm>
 #include <filesystem>
 #include <set>
 
+#include "build/build_cache.hpp"
+#include "build/output_file.hpp"
+#include "driver/import_path.hpp"
+#include "lsp/protocol.hpp"
+#include "platform/platform.hpp"
+
 namespace janus::lsp {
+
+// -- Changes on disk
+
+DiskWatch::Stamp DiskWatch::stamp_of(std::string const& path)
+{
+    struct stat status{};
+    if (::stat(path.c_str(), &status) != 0) {
+        return {};
+    }
+    timespec const time = platform::modification_time(status);
+    return {time.tv_sec, time.tv_nsec, status.st_size, status.st_ino};
+}
+
+void DiskWatch::add(std::string const& path)
+{
+    if (!stamps_.contains(path)) {
+        stamps_.emplace(path, stamp_of(path));
+    }
+}
+
+std::vector<std::string> DiskWatch::take_changes()
+{
+    std::vector<std::string> changed;
+    for (auto& [path, stamp] : stamps_) {
+        if (Stamp const current = stamp_of(path); current != stamp) {
+            stamp = current;
+            changed.push_back(path);
+        }
+    }
+    return changed;
+}
+
+// -- Documents
 
 namespace {
 
@@ -179,6 +216,37 @@ std::vector<std::string> Documents::sources_below(std::string const& folder) con
     }
     std::ranges::sort(found);
     return found;
+}
+
+// -- Files of the prelude
+
+namespace {
+
+std::string const& prelude_folder()
+{
+    static std::string const folder = real_path(
+        (std::filesystem::absolute(driver::BuildCache::default_folder()) / "prelude").string());
+    return folder;
+}
+
+} // namespace
+
+std::string write_prelude_file(source::SourceFile const& part)
+{
+    auto const path = std::filesystem::path{prelude_folder()} / JANUS_VERSION / part.path();
+    if (driver::read_whole(path) != part.text()) {
+        auto const read_only = std::filesystem::perms{0444};
+        if (auto const problem = driver::replace_file(path, part.text(), read_only)) {
+            throw RequestError(ErrorCode::request_failed,
+                               *problem + "; set JANUS_CACHE_DIR to a folder that you can write");
+        }
+    }
+    return path.string();
+}
+
+bool is_prelude_file(std::string const& path)
+{
+    return driver::is_below(prelude_folder(), path);
 }
 
 } // namespace janus::lsp

@@ -1,12 +1,43 @@
 //! The files as the user sees them: the texts that are open in the editor, and otherwise the disk.
 #pragma once
 
-#include "driver/disk.hpp"
-#include "lsp/disk_watch.hpp"
-
+#include <cstdint>
 #include <map>
+#include <string>
+#include <vector>
+
+#include "driver/disk.hpp"
+#include "source/source_file.hpp"
 
 namespace janus::lsp {
+
+// Notices changes on disk by comparing file times, because some editors report none.
+
+class DiskWatch {
+public:
+    /// Remembers the state of a file or folder, or its absence, unless it is watched already. Call
+    /// this before reading the file, so that no later change is missed.
+    void add(std::string const& path);
+    /// Returns the paths that have been changed, created or removed since the last call. Takes one
+    /// system call for each watched path.
+    [[nodiscard]] std::vector<std::string> take_changes();
+
+private:
+    /// All members are 0 for a path that does not exist.
+    struct Stamp {
+        std::int64_t seconds = 0;
+        std::int64_t nanoseconds = 0;
+        std::int64_t size = 0;
+        std::uint64_t inode = 0;
+
+        friend bool operator==(Stamp const&, Stamp const&) = default;
+    };
+    static Stamp stamp_of(std::string const& path);
+
+    std::map<std::string, Stamp> stamps_;
+};
+
+// The files as the user sees them: the texts that are open in the editor, and otherwise the disk.
 
 /// A text that is open in the editor.
 struct Document {
@@ -63,5 +94,15 @@ private:
     std::vector<std::string> folders_;
     std::map<std::string, std::string> linked_folders_; // the editor's path for a real path
 };
+
+// The prelude is part of janusc, but editors can show only files. A part of the prelude is
+// therefore copied to the cache folder when the user asks for a declaration in it.
+
+/// Writes the part to a read-only file, and returns its path. Throws RequestError if that fails.
+[[nodiscard]] std::string write_prelude_file(source::SourceFile const& part);
+
+/// Returns whether a real path is such a copy. Only the prelude may use its syntax, so checking the
+/// copy as a program would report errors.
+[[nodiscard]] bool is_prelude_file(std::string const& path);
 
 } // namespace janus::lsp

@@ -1,14 +1,246 @@
 #include "lsp/server.hpp"
 
-#include "ide/editing/rename.hpp"
-#include "lsp/connection.hpp"
-#include "lsp/notifications.hpp"
-#include "lsp/requests/requests.hpp"
-
+#include <algorithm>
+#include <array>
+#include <cctype>
+#include <cerrno>
+#include <charconv>
+#include <chrono>
+#include <csignal>
 #include <deque>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include <poll.h>
+#include <unistd.h>
+
 #include <fmt/format.h>
 
+#include "ide/editing/rename.hpp"
+#include "lsp/requests.hpp"
+#include "lsp/session.hpp"
+
 namespace janus::lsp {
+
+// The base protocol of LSP, in which each message has a header with its `Content-Length`.
+
+// -- The base protocol
+
+namespace {
+
+// This is several times the largest source file, and a larger length is more likely a damaged one.
+constexpr std::size_t max_content_bytes = std::size_t{256} << 20;
+
+/// Returns the length that a header announces, or 0. The field is searched anywhere in the header,
+/// so that the next message is found again after a length that was too small.
+std::size_t content_length(std::string header)
+{
+    constexpr std::string_view field = "content-length:";
+    std::ranges::transform(header, header.begin(),
+                           [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
+    std::size_t const found = header.rfind(field);
+    if (found == header.npos) {
+        return 0;
+    }
+    std::size_t const digits =
+        std::min(header.find_first_not_of(' ', found + field.size()), header.size());
+    std::size_t length = 0;
+    std::from_chars(header.data() + digits, header.data() + header.size(), length);
+    return length <= max_content_bytes ? length : 0;
+}
+
+bool wait_until_ready(int descriptor, short event, int milliseconds)
+{
+    pollfd wanted{descriptor, event, 0};
+    return ::poll(&wanted, 1, milliseconds) > 0;
+}
+
+} // namespace
+
+/// The connection to the editor over standard input and output. A process has at most one.
+class Connection {
+public:
+    /// Takes standard output for itself, and sends anything else that the process prints there to
+    /// standard error, so that no stray output can corrupt the protocol.
+    Connection() : output_(::dup(STDOUT_FILENO))
+    {
+        ::dup2(STDERR_FILENO, STDOUT_FILENO);
+        std::signal(SIGPIPE, SIG_IGN);
+    }
+
+    Connection(Connection const&) = delete;
+    Connection& operator=(Connection const&) = delete;
+
+    ~Connection() { ::close(output_); }
+
+    /// Reads the available input, and waits up to `timeout` if there is none. Returns whether it
+    /// has read anything.
+    bool read(std::chrono::milliseconds timeout)
+    {
+        if (is_closed_ ||
+            !wait_until_ready(STDIN_FILENO, POLLIN, static_cast<int>(timeout.count()))) {
+            return false;
+        }
+        std::array<char, 64 * 1024> bytes;
+        ssize_t const count = ::read(STDIN_FILENO, bytes.data(), bytes.size());
+        if (count <= 0) {
+            is_closed_ = count == 0 || (errno != EINTR && errno != EAGAIN);
+            return false;
+        }
+        input_.append(bytes.data(), static_cast<std::size_t>(count));
+        return true;
+    }
+
+    /// Returns the content of the next message that has been read completely. The content is empty
+    /// if the header has no valid length.
+    [[nodiscard]] std::optional<std::string> next_message()
+    {
+        constexpr std::string_view separator = "\r\n\r\n";
+        std::size_t const header_size = input_.find(separator);
+        if (header_size == input_.npos) {
+            return std::nullopt;
+        }
+        std::size_t const begin = header_size + separator.size();
+        std::size_t const length = content_length(input_.substr(0, header_size));
+        if (input_.size() < begin + length) {
+            return std::nullopt;
+        }
+        std::string content = input_.substr(begin, length);
+        input_.erase(0, begin + length);
+        return content;
+    }
+
+    void send(std::string_view content)
+    {
+        std::string const message =
+            fmt::format("Content-Length: {}\r\n\r\n{}", content.size(), content);
+        for (std::string_view rest = message; !rest.empty();) {
+            ssize_t const count = ::write(output_, rest.data(), rest.size());
+            if (count >= 0) {
+                rest.remove_prefix(static_cast<std::size_t>(count));
+            } else if (errno == EAGAIN) {
+                wait_until_ready(output_, POLLOUT, -1);
+            } else if (errno != EINTR) {
+                is_closed_ = true;
+                return;
+            }
+        }
+    }
+
+    /// Returns whether the input has ended or the editor has stopped reading.
+    [[nodiscard]] bool is_closed() const { return is_closed_; }
+
+private:
+    int output_;
+    std::string input_; // bytes that have been read and not yet returned
+    bool is_closed_ = false;
+};
+
+// The notifications with which the editor reports changes to documents and folders.
+
+// -- Notifications
+
+/// Applies a notification, and ignores one that is unknown or concerns an unknown document. Throws
+/// RequestError if its parameters are invalid, and then changes no document.
+void apply_notification(std::string_view method, Json const& params, Session& session,
+                        Publisher& publisher);
+
+namespace {
+
+std::int64_t version_in(Json const& params)
+{
+    std::int64_t const* const version = member(params, "textDocument.version").if_int64();
+    return version ? *version : 0;
+}
+
+/// The server asks for whole texts, but also understands changes to ranges.
+std::string changed_text(std::string text, Array const& changes, Encoding encoding)
+{
+    for (Json const& change : changes) {
+        if (Json const& range = member(change, "range"); range.is_null()) {
+            text = string_at(change, "text");
+        } else {
+            source::Span const span = Positions{{0, {}, {}, text}, encoding}.span(range);
+            text.replace(span.begin, span.size(), string_at(change, "text"));
+        }
+    }
+    return text;
+}
+
+void open_document(Json const& params, Session& session, Publisher& publisher)
+{
+    Document& document = session.documents.open(
+        string_at(params, "textDocument.uri"), std::string(string_at(params, "textDocument.text")));
+    document.version = version_in(params);
+    session.programs.mark_changed(document.path);
+    session.programs.search_again();
+    session.poll_disk();
+    publisher.mark_edited(document);
+}
+
+void change_document(Json const& params, Session& session, Publisher& publisher)
+{
+    Document* const document = session.documents.find(string_at(params, "textDocument.uri"));
+    if (!document) {
+        return;
+    }
+    std::string text =
+        changed_text(document->text, array_at(params, "contentChanges"), session.client.encoding);
+    if (import_lines(text) != import_lines(document->text)) {
+        session.programs.search_again();
+    }
+    document->text = std::move(text);
+    document->version = version_in(params);
+    session.programs.mark_changed(document->path);
+    publisher.mark_edited(*document);
+}
+
+void close_document(Json const& params, Session& session, Publisher& publisher)
+{
+    if (Document const* const document =
+            session.documents.find(string_at(params, "textDocument.uri"))) {
+        session.programs.mark_changed(document->path);
+        session.programs.search_again();
+        session.documents.close(*document);
+        publisher.mark_outdated();
+    }
+}
+
+void change_folders(Json const& params, Session& session, Publisher& publisher)
+{
+    for (Json const& folder : array_at(params, "event.removed")) {
+        session.documents.remove_folder(string_at(folder, "uri"));
+    }
+    for (Json const& folder : array_at(params, "event.added")) {
+        session.documents.add_folder(string_at(folder, "uri"));
+    }
+    session.programs.search_again();
+    publisher.mark_outdated();
+}
+
+} // namespace
+
+void apply_notification(std::string_view method, Json const& params, Session& session,
+                        Publisher& publisher)
+{
+    if (method == "textDocument/didOpen") {
+        open_document(params, session, publisher);
+    } else if (method == "textDocument/didChange") {
+        change_document(params, session, publisher);
+    } else if (method == "textDocument/didClose") {
+        close_document(params, session, publisher);
+    } else if (method == "workspace/didChangeWorkspaceFolders") {
+        change_folders(params, session, publisher);
+    } else if (method == "textDocument/didSave" || method == "workspace/didChangeWatchedFiles") {
+        // After "save as", some editors name the wrong file, so only the disk is believed.
+        if (session.poll_disk()) {
+            publisher.mark_outdated();
+        }
+    }
+}
+
+// -- The server
 
 namespace {
 
