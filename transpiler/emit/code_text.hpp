@@ -10,9 +10,7 @@
 
 namespace janus::emit {
 
-// Prints C++ expressions, with parentheses where precedence needs them and lines of at most 100
-// columns.
-
+/// Adds the expression, with parentheses where precedence needs them.
 void add_expression(Layout& layout, lowering::cpp::Expr const& expression);
 /// Adds the value after a `=`, with a space or a line break before it.
 void add_assigned(Layout& layout, lowering::cpp::Expr const& value);
@@ -23,10 +21,8 @@ std::string parameter_text(lowering::cpp::Parameter const& parameter);
 /// With `may_be_unused`, an unused parameter gets `[[maybe_unused]]`, which only definitions need.
 void add_parameter(Layout& layout, lowering::cpp::Parameter const& parameter, bool may_be_unused);
 
-// Prints C++ statements as lines.
-
-/// `indent` is the number of columns the lines will be moved to the right; the lines themselves
-/// start at column 0.
+/// Prints the statements as lines. `indent` is the number of columns the lines will be moved to the
+/// right; the lines themselves start at column 0.
 void add_statements(std::vector<lowering::cpp::Stmt> const& statements, std::size_t indent,
                     Lines& lines);
 

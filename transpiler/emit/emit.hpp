@@ -1,4 +1,5 @@
-//! The last phase, which prints the C++ model of one module as a header and a source file.
+//! The last phase, which prints the C++ model of one module as a header and a source file. The
+//! functions of this folder have no side effects, and may be called from any thread.
 #pragma once
 
 #include <string>
@@ -11,11 +12,6 @@
 #include "source/source_file.hpp"
 
 namespace janus::emit {
-
-// Prints the header of a module, which has only what importers need: types, prototypes, the
-// interfaces of actors, and templates. It has none of the program's comments or line numbers, and
-// does not depend on other bodies or on the fields of actors, so editing those recompiles no other
-// module.
 
 /// Says how the files will be compiled.
 enum class Build {
@@ -31,20 +27,20 @@ struct HeaderText {
     std::vector<MarkedLine> lines; // the source lines of the template bodies
 };
 
+/// Prints the header of a module, which has only what importers need: types, prototypes, the
+/// interfaces of actors, and templates. It has none of the program's comments or line numbers, and
+/// does not depend on other bodies or on the fields of actors, so editing those recompiles no other
+/// module.
 HeaderText header_text(lowering::cpp::Unit const& unit, source::SourceSet const& sources,
                        LineNames const& lines, std::string_view version, Build build);
-
-// Prints the source file of a module, with the classes of its actors and all bodies, in the order
-// of the Janus file.
 
 /// Writes the member functions of an actor. For a generic actor, `writer` is that of the header.
 void define_members(Writer& writer, lowering::cpp::Actor const& actor);
 
+/// Prints the source file of a module, with the classes of its actors and all bodies, in the order
+/// of the Janus file.
 std::string source_text(lowering::cpp::Unit const& unit, source::SourceSet const& sources,
                         LineNames const& lines, HeaderText const& header, std::string_view version);
-
-// The last phase, which prints the C++ model of one module as a header and a source file. The
-// functions of this folder have no side effects, and may be called from any thread.
 
 struct UnitText {
     HeaderText header;

@@ -15,13 +15,7 @@
 
 namespace janus::emit {
 
-// Prints the program's comments on the declarations in a module's header. They go into the source
-// file, because a build system recompiles every user of a header that changes in any way.
-
 // -- Comments on the header's declarations
-
-/// Returns a block of comments that begins with a blank line, or nothing if there are none.
-std::string header_comments_text(lowering::cpp::Unit const& unit);
 
 namespace cpp = lowering::cpp;
 
@@ -52,7 +46,10 @@ std::string field_comments(std::string const& owner, std::vector<cpp::Field> con
 
 } // namespace
 
-std::string header_comments_text(cpp::Unit const& unit)
+/// Prints the program's comments on the declarations in a module's header. They go into the source
+/// file, because a build system recompiles every user of a header that changes in any way. Returns
+/// a block of comments that begins with a blank line, or nothing if there are none.
+static std::string header_comments_text(cpp::Unit const& unit)
 {
     std::string text;
     for (cpp::DataType const& type : unit.types) {

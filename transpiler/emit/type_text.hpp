@@ -7,15 +7,10 @@
 
 namespace janus::emit {
 
-// Prints traits: the class behind `&dyn Trait`, and the template `Of` that implements this class
-// for any type with the trait's methods.
-
-/// Returns the abstract class, with a static function for each method.
+/// Returns the abstract class behind `&dyn Trait`, with a static function for each method.
 std::string trait_text(lowering::cpp::DataType const& trait);
 /// Returns the template `Of`, which must follow the declarations of the functions that it calls.
 std::string trait_object_text(lowering::cpp::DataType const& trait);
-
-// Prints the data types of a module, and the traits that describe them to the runtime.
 
 /// Returns the definition of the type, which belongs inside the module's namespace.
 std::string type_text(lowering::cpp::DataType const& type);
@@ -42,9 +37,7 @@ std::string standalone_type_text(lowering::cpp::DataType const& type);
 /// Returns the same within a guard, because every module that uses an anonymous struct defines it.
 std::string anonymous_struct_text(lowering::cpp::DataType const& type);
 
-// Prints a specialisation of `janus::Impl`.
-
-/// Returns the definition, which belongs outside of every namespace.
+/// Returns the specialisation of `janus::Impl`, which belongs outside of every namespace.
 std::string impl_text(lowering::cpp::Impl const& impl);
 
 } // namespace janus::emit

@@ -15,10 +15,6 @@ namespace janus::lowering::cpp {
 
 struct Lambda;
 
-// The model of C++ expressions that lowering builds and emit prints. An expression is a small tree
-// whose leaves are names and literals. Create expressions with the functions below, which never
-// fail and may be called from any thread.
-
 enum class ExprKind : std::uint8_t {
     name,        // also literals and everything else that never needs parentheses
     call,        // parts[0] is the callee
@@ -43,6 +39,7 @@ enum class WorkflowCall : std::uint8_t {
     other,
 };
 
+/// An expression is a small tree whose leaves are names and literals.
 struct Expr {
     ExprKind kind = ExprKind::name;
     std::string text;
@@ -141,9 +138,6 @@ inline Expr negate(Expr value)
     return prefix("!", std::move(value));
 }
 
-// The model of C++ statements that lowering builds and emit prints. All statements share one
-// struct, and `StmtKind` shows which members each kind uses. These are plain values.
-
 enum class StmtKind : std::uint8_t {
     expression, // value;
     declare,    // type name = value; (braced: type name{value};)
@@ -172,6 +166,7 @@ struct SwitchCase {
     std::string jump_label = {}; // the target of a `goto`, or empty
 };
 
+/// All statements share this struct, and `StmtKind` shows which members each kind uses.
 struct Stmt {
     StmtKind kind = StmtKind::expression;
     source::Span span;                 // of the Janus statement; empty for generated code

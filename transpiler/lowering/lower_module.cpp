@@ -24,12 +24,7 @@
 
 namespace janus::lowering {
 
-// Decides when the node of a program begins to serve. See docs/guides/node-lifecycle.md.
-
 // -- Readiness of a node
-
-/// Returns the name of the program's `janus::Readiness`, or an empty string for the default.
-std::string_view readiness_of(semantics::Program const& program, semantics::Function const& main);
 
 namespace {
 
@@ -104,7 +99,9 @@ struct ReadySearch final : Visitor {
 
 } // namespace
 
-std::string_view readiness_of(Program const& program, Function const& main)
+/// Decides when the node of a program begins to serve. See docs/guides/node-lifecycle.md. Returns
+/// the name of the program's `janus::Readiness`, or an empty string for the default.
+static std::string_view readiness_of(Program const& program, Function const& main)
 {
     ReadySearch ready;
     for_each_root(const_cast<Program&>(program), ready); // the search replaces no node

@@ -14,9 +14,7 @@
 
 namespace janus::ownership {
 
-// Numbers the places of one body that can be moved separately: its locals, their fields, and the
-// entries that it replaces under an unchanging key. Locals that other code can reach through a
-// reference, a view or a shared cell have no path.
+using namespace semantics;
 
 // -- Move paths
 
@@ -89,6 +87,9 @@ private:
     std::vector<std::uint64_t> words_;
 };
 
+/// Numbers the places of one body that can be moved separately: its locals, their fields, and the
+/// entries that it replaces under an unchanging key. Locals that other code can reach through a
+/// reference, a view or a shared cell have no path.
 class MovePaths {
 public:
     explicit MovePaths(semantics::Expr& body);
@@ -117,8 +118,6 @@ private:
     std::multimap<semantics::Local const*, Steps> keyed_by_;
     std::vector<semantics::Local const*> deferred_;
 };
-
-using namespace semantics;
 
 namespace {
 
@@ -284,10 +283,10 @@ PathSet MovePaths::entries_keyed_by(Local const& local) const
     return entries;
 }
 
+// -- The paths that code needs
+
 // Finds the paths whose values a piece of code needs while it runs, in whatever order C++
 // evaluates it. Pure; any thread.
-
-// -- The paths that code needs
 
 /// What is live where a `break` or a `continue` of one loop arrives.
 struct LoopExits {
@@ -295,17 +294,6 @@ struct LoopExits {
     PathSet next;
 };
 using OpenLoops = std::map<semantics::Stmt const*, LoopExits>;
-
-/// Returns the paths that an `Expr`, a `Stmt` or a `Pattern` names, and those that are live where
-/// its jumps arrive.
-template <class Node>
-PathSet needed_paths(Node& node, MovePaths const& paths, OpenLoops const& loops);
-
-/// Returns whether the names of a pattern may be references into the matched value. Lowering copies
-/// a temporary value, and the parts of a variable that can change, unless `&mut` borrows it.
-bool is_bound_by_reference(semantics::Expr const& value, semantics::Pattern& pattern);
-/// Returns whether a loop over this value certainly refers to no variable.
-bool is_fresh_sequence(semantics::Expr const& iterable);
 
 namespace {
 
@@ -339,19 +327,20 @@ struct NeededPaths final : Visitor {
 
 } // namespace
 
+/// Returns the paths that an `Expr`, a `Stmt` or a `Pattern` names, and those that are live where
+/// its jumps arrive.
 template <class Node>
-PathSet needed_paths(Node& node, MovePaths const& paths, OpenLoops const& loops)
+static PathSet needed_paths(Node& node, MovePaths const& paths, OpenLoops const& loops)
 {
     NeededPaths needed(paths, loops);
     Node* root = &node;
     needed.visit(root);
     return std::move(needed.found);
 }
-template PathSet needed_paths(Expr&, MovePaths const&, OpenLoops const&);
-template PathSet needed_paths(Stmt&, MovePaths const&, OpenLoops const&);
-template PathSet needed_paths(Pattern&, MovePaths const&, OpenLoops const&);
 
-bool is_bound_by_reference(Expr const& value, Pattern& pattern)
+/// Returns whether the names of a pattern may be references into the matched value. Lowering copies
+/// a temporary value, and the parts of a variable that can change, unless `&mut` borrows it.
+static bool is_bound_by_reference(Expr const& value, Pattern& pattern)
 {
     if (is_borrowed_subject(value) && !bindings_of(pattern).empty()) {
         return true; // Only the names that are not borrowed remain in the pattern.
@@ -362,7 +351,8 @@ bool is_bound_by_reference(Expr const& value, Pattern& pattern)
     return local && !local->mutable_ && !local->assigned;
 }
 
-bool is_fresh_sequence(Expr const& iterable)
+/// Returns whether a loop over this value certainly refers to no variable.
+static bool is_fresh_sequence(Expr const& iterable)
 {
     return iterable.kind == ExprKind::range ||
            library_method(iterable, {"keys", "values", "entries"}) ||

@@ -9,8 +9,7 @@
 
 namespace janus::ownership {
 
-// Recognises the types whose copies share storage, and the expressions that read and extend it.
-// Pure; any thread.
+// -- Types whose copies share storage, and the expressions that read and extend it
 
 /// Returns whether the type is copied like a number.
 bool is_scalar(semantics::TypeRef type);

@@ -12,19 +12,15 @@
 
 namespace janus::syntax {
 
-/// Recognises the syntax of other languages at the location of a syntax error.
-
-// -- The syntax of other languages
-
-/// Returns a specific diagnostic if the error comes from another language's syntax, or nothing.
-[[nodiscard]] std::optional<diagnostics::Diagnostic> foreign_syntax(SyntaxError const& error,
-                                                                    source::SourceFile const& file,
-                                                                    TokenList const& list);
-
 using diagnostics::Code;
 using diagnostics::Diagnostic;
 using diagnostics::insert_after;
 using diagnostics::insert_before;
+
+/// Recognises the syntax of other languages at the location of a syntax error.
+
+// -- The syntax of other languages
+
 using T = TokenKind;
 
 namespace {
@@ -474,8 +470,10 @@ private:
 
 } // namespace
 
-std::optional<Diagnostic> foreign_syntax(SyntaxError const& error, source::SourceFile const& file,
-                                         TokenList const& list)
+/// Returns a specific diagnostic if the error comes from another language's syntax, or nothing.
+static std::optional<Diagnostic> foreign_syntax(SyntaxError const& error,
+                                                source::SourceFile const& file,
+                                                TokenList const& list)
 {
     return ForeignSyntax(error, file, list)();
 }

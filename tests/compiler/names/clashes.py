@@ -130,7 +130,7 @@ def check_runtime_calls(work, headers):
     file = work / "qcalls.jan"
     write_accepted(file, "", {"end": "func $[QT](qa: QT) do end"}, usable(called - HARMLESS_CALLS))
     if kept := called & set(re.findall(r"void (\w+)\(", run(JANUSC, "emit", file))):
-        sys.exit(f"qualify the calls of {sorted(kept)}, or add the names to runtime_calls.cpp")
+        sys.exit(f"qualify the calls of {sorted(kept)}, or add the names to entity_names.cpp")
 
 
 def write_modules(work):

@@ -19,24 +19,11 @@
 
 namespace janus::lowering {
 
-// Arranges the arguments of a library function as a C++ programmer would pass them: options by
-// name, and without default arguments. Pure; any thread.
+using namespace semantics;
 
 // -- Arguments of library functions
 
-/// Returns whether the argument is a default of a library function. Such a default is a constant.
-bool is_library_default(semantics::Function const& function, semantics::Expr const& argument);
-
-/// Returns the C++ arguments for `lowered`, which has one expression for each of `arguments`.
-/// Expressions beyond those are never omitted, and those beyond the parameters follow the options.
-std::vector<cpp::Expr> library_arguments(semantics::Function const& function,
-                                         std::span<semantics::Expr* const> arguments,
-                                         std::vector<cpp::Expr> lowered);
-
-/// Adds `template` to a method with type arguments, if C++ may need that.
-std::string library_method_name(semantics::Call const& call, std::string const& name);
-
-using namespace semantics;
+// They are arranged as a C++ programmer would pass them: options by name, and no default arguments.
 
 /// Appends the designated initialiser for `path`, such as "tls" or "limits.timeout".
 static void add_option(cpp::Expr& options, std::string_view path, cpp::Expr value)
@@ -53,14 +40,18 @@ static void add_option(cpp::Expr& options, std::string_view path, cpp::Expr valu
     add_option(options.parts.back().parts[1], path.substr(dot + 1), std::move(value));
 }
 
-// Only a default argument is written in the prelude.
-bool is_library_default(Function const& function, Expr const& argument)
+/// Returns whether the argument is a default of a library function. Such a default is a constant.
+/// Only a default argument is written in the prelude.
+static bool is_library_default(Function const& function, Expr const& argument)
 {
     return !function.module && argument.span.file == function.span.file;
 }
 
-std::vector<cpp::Expr> library_arguments(Function const& function, std::span<Expr* const> arguments,
-                                         std::vector<cpp::Expr> lowered)
+/// Returns the C++ arguments for `lowered`, which has one expression for each of `arguments`.
+/// Expressions beyond those are never omitted, and those beyond the parameters follow the options.
+static std::vector<cpp::Expr> library_arguments(Function const& function,
+                                                std::span<Expr* const> arguments,
+                                                std::vector<cpp::Expr> lowered)
 {
     if (function.module) {
         return lowered;
@@ -120,15 +111,15 @@ static bool may_be_dependent(Expr const* value)
            value->kind != ExprKind::integer && value->kind != ExprKind::string;
 }
 
-std::string library_method_name(Call const& call, std::string const& name)
+/// Adds `template` to a method with type arguments, if C++ may need that.
+static std::string library_method_name(Call const& call, std::string const& name)
 {
     return name.ends_with('>') && may_be_dependent(call.arguments[0]) ? "template " + name : name;
 }
 
-// Lowers the call of an `extern func`, which may run on the blocking pool or have a stand-in.
-
 // -- Foreign functions
 
+/// The call of an `extern func`, which may run on the blocking pool or have a stand-in.
 struct ForeignCall {
     semantics::Function const& function;
     std::string callee;
@@ -136,14 +127,6 @@ struct ForeignCall {
     /// The types of the arguments and then of the result, which matter for a generic function.
     std::vector<semantics::TypeRef> types;
 };
-
-/// Returns the result of the call, or its task if the function waits.
-cpp::Expr lower_foreign_call(ModuleContext const& module, LocalNames& names, ForeignCall call);
-
-/// Does the same for a call of an `extern func`, or of a free function of the library.
-cpp::Expr lower_native_call(ModuleContext const& module, LocalNames& names,
-                            semantics::Call const& call, std::string const& callee,
-                            std::vector<cpp::Expr> arguments);
 
 static cpp::Expr real_foreign_call(ForeignCall const& call, std::vector<cpp::Expr> arguments)
 {
@@ -188,7 +171,9 @@ static std::string stand_in_signature(ModuleContext const& module, ForeignCall c
                        parameters);
 }
 
-cpp::Expr lower_foreign_call(ModuleContext const& module, LocalNames& names, ForeignCall call)
+/// Returns the result of the call, or its task if the function waits.
+static cpp::Expr lower_foreign_call(ModuleContext const& module, LocalNames& names,
+                                    ForeignCall call)
 {
     Function const& function = call.function;
     if (!module.has_stand_ins || function.result->kind == TypeKind::never) {
@@ -212,8 +197,9 @@ cpp::Expr lower_foreign_call(ModuleContext const& module, LocalNames& names, For
         "call", std::move(call.arguments));
 }
 
-cpp::Expr lower_native_call(ModuleContext const& module, LocalNames& names, Call const& call,
-                            std::string const& callee, std::vector<cpp::Expr> arguments)
+/// Does the same for a call of an `extern func`, or of a free function of the library.
+static cpp::Expr lower_native_call(ModuleContext const& module, LocalNames& names, Call const& call,
+                                   std::string const& callee, std::vector<cpp::Expr> arguments)
 {
     if (call.function->role == LibraryRole::installs_stand_in) {
         arguments[0] = stand_in_key(*as<FunctionRef>(*call.arguments[0]).function);

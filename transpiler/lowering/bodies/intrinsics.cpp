@@ -450,8 +450,6 @@ cpp::Expr Intrinsics::send_reply(Call& made)
     return cpp::name("");
 }
 
-// Lowers `send`, `post`, `ask` and queries.
-
 // -- Messages and queries
 
 /// C++ evaluates the receiver of a method first, but several arguments in any order.

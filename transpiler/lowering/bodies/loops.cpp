@@ -390,9 +390,9 @@ void Loops::for_each(For& loop)
     parts_.tight_loops.add_loop(std::move(made), std::move(tight));
 }
 
-// A chain is only fused if its functions are pure, because fusing interleaves their calls.
-
 // -- Pipelines
+
+// A chain is only fused if its functions are pure, because fusing interleaves their calls.
 
 namespace {
 

@@ -15,11 +15,11 @@ namespace janus::lowering {
 
 using namespace semantics;
 
+// -- Order of evaluation
+
 // This file keeps C++ from holding a reference that other code can invalidate (decision 102).
 // Operands are evaluated from left to right, places are looked up last, and whatever the operation
 // itself may change is passed as a copy or as a loan.
-
-// -- Order of evaluation
 
 namespace {
 
@@ -341,10 +341,10 @@ std::vector<cpp::Expr> Operands::operands(std::vector<Operand> const& wanted, Op
     return texts;
 }
 
+// -- Places
+
 // The indices of a place such as `graph.edges[i]` are evaluated in source order. The C++ expression
 // that looks up the storage comes after everything else that must run first.
-
-// -- Places
 
 cpp::Expr Places::place(Expr& expression, Effect later, Intent intent)
 {
@@ -516,10 +516,9 @@ cpp::Expr Places::route(Expr& place)
     }
 }
 
-// Arguments that a call may change and that a plain C++ reference cannot carry. Each gets a loan,
-// which begins after all operands have been evaluated and ends right after the call.
-
 // -- Loans
+
+// A loan begins after all operands have been evaluated, and ends right after the call.
 
 bool Loans::needs_loan(Expr const& call, Expr const& argument) const
 {

@@ -22,8 +22,6 @@
 
 namespace janus::lowering {
 
-// The state that the parts share while they lower one body, and the types that they all use.
-
 using Stmts = std::vector<cpp::Stmt>;
 
 /// Describes the C++ function to which a body belongs.
@@ -151,14 +149,13 @@ struct BodyState {
 
 struct Parts;
 
-// The base class of the parts that lower a body. It collects the C++ statements, declares
-// temporaries, and reaches the other parts through `parts_`.
-
 /// Returns the declaration of a variable, as `T x{a}` rather than `T x = T{a}`.
 cpp::Stmt declaration(std::string type, std::string name, cpp::Expr value);
 /// Removes `std::move` around a local, because `return` moves the local by itself.
 cpp::Expr return_operand(cpp::Expr value);
 
+/// The base class of the parts that lower a body. It collects the C++ statements, declares
+/// temporaries, and reaches the other parts through `parts_`.
 class BodyPart {
 public:
     BodyPart(BodyState& body, Parts& parts)

@@ -8,9 +8,8 @@
 
 namespace janus::lowering {
 
-// Lowers the outermost piece of code: a whole body, an initialiser or a guard. `Body` documents
-// the members.
-
+/// Lowers the outermost piece of code: a whole body, an initialiser or a guard. `Body` documents
+/// the members.
 class FunctionBodies : BodyPart {
 public:
     using BodyPart::BodyPart;
@@ -26,15 +25,14 @@ private:
     void check_stack(semantics::Expr const& body);
 };
 
-// Sends the value of an expression to its `Target`, as statements where C++ has no suitable
-// expression.
-
 // -- Statements and control flow
 
 /// Returns whether the expression is a variable or a part of a value. Such an expression has a C++
 /// value even if its type is `void`.
 bool is_stored_value(semantics::Expr const& expression);
 
+/// Sends the value of an expression to its `Target`, as statements where C++ has no suitable
+/// expression.
 class Targets : BodyPart {
 public:
     using BodyPart::BodyPart;
@@ -61,8 +59,7 @@ private:
     bool into_converted(semantics::Convert& made, Target const& target);
 };
 
-// Lowers sequences of statements, `let`, assignments and `defer`.
-
+/// Lowers sequences of statements, `let`, assignments and `defer`.
 class Statements : BodyPart {
 public:
     using BodyPart::BodyPart;
@@ -86,8 +83,7 @@ private:
     void let_reference(semantics::Let& let);
 };
 
-// Lowers `if`, blocks, jumps, and the handling of errors and missing values.
-
+/// Lowers `if`, blocks, jumps, and the handling of errors and missing values.
 class ControlFlow : BodyPart {
 public:
     using BodyPart::BodyPart;
@@ -111,8 +107,6 @@ private:
     cpp::Expr none_result() const;
 };
 
-// Turns a pattern into conditions and bindings.
-
 /// The conditions under which a pattern matches, and the expression for each name that it binds.
 struct Bindings {
     std::vector<cpp::Expr> conditions;
@@ -124,6 +118,7 @@ cpp::Expr all_of(std::vector<cpp::Expr> conditions);
 /// Returns whether the expression of a binding makes a new list or new bytes for a `..rest`.
 bool is_rest_of_list(cpp::Expr const& path);
 
+/// Turns a pattern into conditions and bindings.
 class Patterns : BodyPart {
 public:
     using BodyPart::BodyPart;
@@ -148,8 +143,7 @@ private:
     void test_either(semantics::ManyPattern& pattern, cpp::Expr const& subject, Bindings& bindings);
 };
 
-// Lowers `match` to a `switch` or to a chain of `if` statements.
-
+/// Lowers `match` to a `switch` or to a chain of `if` statements.
 class Matches : BodyPart {
 public:
     using BodyPart::BodyPart;
@@ -186,9 +180,8 @@ private:
                             bool copy);
 };
 
-// Lowers the blocks that have work to do at their end: nurseries, `errdefer`, and a `defer` that
-// waits.
-
+/// Lowers the blocks that have work to do at their end: nurseries, `errdefer`, and a `defer` that
+/// waits.
 class Regions : BodyPart {
 public:
     using BodyPart::BodyPart;
@@ -232,8 +225,7 @@ private:
     std::vector<Region> regions_; // the innermost is last
 };
 
-// Lowers `select` and loops over channels.
-
+/// Lowers `select` and loops over channels.
 class Channels : BodyPart {
 public:
     using BodyPart::BodyPart;
@@ -249,13 +241,12 @@ private:
     void select_inside(semantics::Select& made, Target const& target);
 };
 
-// Lowers `while` and `for`.
-
 /// Returns whether an iteration of the loop may end the actor's turn.
 bool may_yield(semantics::Stmt const& loop);
 /// Returns whether the type is a list, or a range that `janus::indexed` accepts.
 bool is_indexed(semantics::TypeRef type);
 
+/// Lowers `while` and `for`.
 class Loops : BodyPart {
 public:
     using BodyPart::BodyPart;
@@ -279,8 +270,6 @@ private:
     std::string loop_variable(semantics::For& loop, std::string& type, Stmts& before);
     void end_label(semantics::Stmt const& loop);
 };
-
-// Optimises loops whose iterations only compute, in constant time.
 
 /// A list, or a row of a list, whose elements are looked up once before a loop.
 struct HoistedList {
@@ -311,6 +300,7 @@ struct TightLoop {
     std::map<semantics::Local const*, cpp::Expr> copied; // with their spelling outside of the loop
 };
 
+/// Optimises loops whose iterations only compute, in constant time.
 class TightLoops : BodyPart {
 public:
     using BodyPart::BodyPart;
@@ -340,8 +330,7 @@ private:
     Stmts with_hoisted_lists(cpp::Stmt loop, TightLoop const& tight);
 };
 
-// Fuses chains such as `xs.map(f).filter(g).sum()` into one loop.
-
+/// Fuses chains such as `xs.map(f).filter(g).sum()` into one loop.
 class Pipelines : BodyPart {
 public:
     using BodyPart::BodyPart;
@@ -349,8 +338,6 @@ public:
     /// Returns the fused form of the chain that ends in `last`, or nothing if it cannot be fused.
     std::optional<cpp::Expr> pipeline(semantics::Call& last);
 };
-
-// Lowers variables, literals and constructors, and dispatches all other expressions.
 
 // -- Expressions
 
@@ -361,6 +348,7 @@ std::string case_name(semantics::Case const& one, semantics::Variants const& own
 std::string case_type(ModuleContext const& module, semantics::TypeRef owner,
                       semantics::Case const& one);
 
+/// Lowers variables, literals and constructors, and dispatches all other expressions.
 class Values : BodyPart {
 public:
     using BodyPart::BodyPart;
@@ -400,14 +388,13 @@ private:
     bool sends_ = false; // the value being lowered goes into a message
 };
 
-// Lowers unary and binary operators and conversions.
-
 /// Returns whether C++ could take a value of this type for the error of a result, if the
 /// conversions that make the value were left implicit.
 bool may_look_like_error(semantics::TypeRef type);
 /// Returns the error in a form that C++ cannot take for the value of the type `result`.
 cpp::Expr as_failure(cpp::Expr error, semantics::TypeRef result);
 
+/// Lowers unary and binary operators and conversions.
 class Operators : BodyPart {
 public:
     using BodyPart::BodyPart;
@@ -430,8 +417,6 @@ private:
     cpp::Expr convert_nominal(semantics::Convert& made, Use use);
     cpp::Expr convert_result(semantics::Convert& made);
 };
-
-// Lowers calls of functions, methods and function values, and the waits for their results.
 
 /// Suggested names for the two temporaries of a wait.
 struct AwaitNames {
@@ -461,6 +446,7 @@ std::string_view name_hint(semantics::Expr const& expression);
 /// Returns whether the function is the method `name` of `Reply`.
 bool is_reply_method(semantics::Function const& function, std::string_view name);
 
+/// Lowers calls of functions, methods and function values, and the waits for their results.
 class Calls : BodyPart {
 public:
     using BodyPart::BodyPart;
@@ -488,10 +474,10 @@ private:
     /// Reserves the name of the task early if an argument is a closure that waits. That closure is
     /// part of the task's initialiser, so its own temporaries must not shadow the task.
     void name_task(semantics::Call const& call, ResultVariable& wanted);
-    /// Returns the callee of a trait method: a static function of the trait for a `&dyn`, and a
-    /// member of `janus::Impl` for a type parameter.
     /// Returns the template arguments of `http_api`, or an empty string for any other call.
     std::string grain_classes(semantics::Call const& call) const;
+    /// Returns the callee of a trait method: a static function of the trait for a `&dyn`, and a
+    /// member of `janus::Impl` for a type parameter.
     std::string trait_method(semantics::Call const& call) const;
     /// Returns the name of a runtime or C++ function. A trailing `<>` is filled with the first type
     /// argument.
@@ -509,8 +495,7 @@ private:
 
 class Body;
 
-// Lowers closures to lambdas.
-
+/// Lowers closures to lambdas.
 class Closures : BodyPart {
 public:
     using BodyPart::BodyPart;
@@ -542,13 +527,12 @@ private:
                                                    bool by_value);
 };
 
-// Lowers the operations that are built into the compiler, such as `spawn`, `send`, `ask` and
-// `assert`.
-
 /// Returns `spelled` as a `janus::Duration`. If `given` is a number, it is a count of `unit`.
 cpp::Expr as_time(semantics::Expr const& given, cpp::Expr spelled,
                   std::string_view unit = "milliseconds");
 
+/// Lowers the operations that are built into the compiler, such as `spawn`, `send`, `ask` and
+/// `assert`.
 class Intrinsics : BodyPart {
 public:
     using BodyPart::BodyPart;
@@ -579,11 +563,10 @@ private:
     std::string assertion_text(semantics::IntrinsicCall const& made) const;
 };
 
-// Orders the operands of one operation, and copies or lends those that the operation may
-// invalidate.
-
 // -- Operands, places and ownership
 
+/// Orders the operands of one operation, and copies or lends those that the operation may
+/// invalidate.
 class Operands : BodyPart {
 public:
     using BodyPart::BodyPart;
@@ -620,10 +603,9 @@ private:
                                        semantics::Expr const* operation) const;
 };
 
-// Lowers places, the expressions that name storage.
-
 enum class Intent : unsigned char { read, change };
 
+/// Lowers places, the expressions that name storage.
 class Places : BodyPart {
 public:
     using BodyPart::BodyPart;
@@ -644,8 +626,7 @@ private:
     cpp::Expr place_of_element(semantics::Index& made, Effect later, Intent intent);
 };
 
-// Lends the arguments that a call may change and that a plain C++ reference cannot carry.
-
+/// Lends the arguments that a call may change and that a plain C++ reference cannot carry.
 class Loans : BodyPart {
 public:
     using BodyPart::BodyPart;
@@ -663,12 +644,11 @@ private:
     std::vector<std::string> open_loans_; // of the call that is being lowered
 };
 
-// Turns the results of the liveness analysis into `std::move`, and releases dead copies.
-
 /// Returns the runtime function `janus::name`, or its form in `janus::if_plain` if type arguments
 /// decide whether the type is plain. `may_be_plain(type)` must be true.
 std::string optimisation(std::string_view name, semantics::TypeRef type);
 
+/// Turns the results of the liveness analysis into `std::move`, and releases dead copies.
 class Moves : BodyPart {
 public:
     using BodyPart::BodyPart;
@@ -713,8 +693,7 @@ private:
     std::map<semantics::Local const*, ownership::Resources> moved_bindings_;
 };
 
-// Lowers the operations that have a form which avoids building a new collection.
-
+/// Lowers the operations that have a form which avoids building a new collection.
 class Reuse : BodyPart {
 public:
     using BodyPart::BodyPart;
@@ -744,9 +723,8 @@ private:
     std::set<semantics::Function const*> borrowing_;
 };
 
-// The parts that lower one body, one for each area of the language. They call each other, because
-// any expression may appear inside any other.
-
+/// The parts that lower one body, one for each area of the language. They call each other, because
+/// any expression may appear inside any other.
 struct Parts {
     explicit Parts(BodyState& state) : body(state) {}
     Parts(Parts const&) = delete;

@@ -11,11 +11,11 @@ namespace janus::lowering {
 
 using namespace semantics;
 
+// -- Regions
+
 // A region is a block whose end has work that a C++ destructor cannot do, because the work waits or
 // must know how the block was left. The block becomes a `try`. Each exit from it is recorded, and
 // is carried out after the work.
-
-// -- Regions
 
 void Regions::leave()
 {

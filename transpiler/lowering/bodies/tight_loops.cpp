@@ -1,4 +1,4 @@
-// A tight loop checks for the end of the turn and for shared lists outside of its iterations.
+//! A tight loop checks for the end of the turn and for shared lists outside of its iterations.
 #include "lowering/bodies/parts.hpp"
 
 #include <algorithm>

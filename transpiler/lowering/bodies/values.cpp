@@ -14,8 +14,6 @@ namespace janus::lowering {
 
 using namespace semantics;
 
-// Spells the cases of enums, unions and messages in C++.
-
 // -- Names of cases
 
 std::string case_name(Case const& one, Variants const& owner)
@@ -530,8 +528,6 @@ cpp::Expr Values::construct_case(Expr& expression, bool whole)
         cpp::construct(case_type(module_, expression.type, *made.case_), std::move(fields));
     return whole ? cpp::construct(type, {std::move(payload)}) : payload;
 }
-
-// Lowers the uses of module-level variables.
 
 cpp::Expr Values::global_variable(Global const& variable) const
 {

@@ -17,17 +17,11 @@
 
 namespace janus::lowering {
 
-// Names the member functions for the arms of a `receive`. runtime-lib/gdb/lines.py maps these
-// names back to the cases.
+using namespace semantics;
 
 // -- Names of arms
 
-/// Returns a name for each arm, such as `on_Pay` or `on_Pay_or_Deposit`. If a later arm would have
-/// the same name, the condition is added: `on_Pay_when_amount_above_balance`. The caller must still
-/// make the names unique.
-std::vector<std::string> arm_names(ModuleContext const& module, semantics::Actor const& actor);
-
-using namespace semantics;
+// runtime-lib/gdb/lines.py maps these names back to the cases.
 
 namespace {
 
@@ -107,7 +101,10 @@ std::string condition_of_arm(ModuleContext const& module, Arm const& arm)
 
 } // namespace
 
-std::vector<std::string> arm_names(ModuleContext const& module, Actor const& actor)
+/// Returns a name for each arm, such as `on_Pay` or `on_Pay_or_Deposit`. If a later arm would have
+/// the same name, the condition is added: `on_Pay_when_amount_above_balance`. The caller must still
+/// make the names unique.
+static std::vector<std::string> arm_names(ModuleContext const& module, Actor const& actor)
 {
     std::vector<std::string> names(actor.arms.size());
     NameSet later;
@@ -120,8 +117,6 @@ std::vector<std::string> arm_names(ModuleContext const& module, Actor const& act
     }
     return names;
 }
-
-// Generates the body of an actor's `handle`, which chooses the arm for a message.
 
 // -- Choosing the arm
 
@@ -140,12 +135,11 @@ struct HandlerNames {
     bool waits = false;          // `handle` returns a task
 };
 
-std::vector<cpp::Stmt> dispatch_message(ModuleContext& module, semantics::Actor const& actor,
-                                        std::vector<LoweredArm> const& arms,
-                                        HandlerNames const& names, LocalNames& locals);
-
 /// Returns whether the arm may get a message that has a `Reply`.
-bool matches_reply_field(semantics::Arm const& arm);
+static bool matches_reply_field(Arm const& arm)
+{
+    return std::ranges::any_of(arm.cases, [](Case const* one) { return one->reply_field >= 0; });
+}
 
 namespace {
 
@@ -583,14 +577,10 @@ private:
 
 } // namespace
 
-bool matches_reply_field(Arm const& arm)
-{
-    return std::ranges::any_of(arm.cases, [](Case const* one) { return one->reply_field >= 0; });
-}
-
-std::vector<cpp::Stmt> dispatch_message(ModuleContext& module, Actor const& actor,
-                                        std::vector<LoweredArm> const& arms,
-                                        HandlerNames const& names, LocalNames& locals)
+/// Generates the body of an actor's `handle`, which chooses the arm for a message.
+static std::vector<cpp::Stmt> dispatch_message(ModuleContext& module, Actor const& actor,
+                                               std::vector<LoweredArm> const& arms,
+                                               HandlerNames const& names, LocalNames& locals)
 {
     return Dispatch(module, actor, arms, names, locals).run();
 }

@@ -6,8 +6,6 @@
 
 namespace janus::lowering {
 
-// Generates `run`, `handle` and the arms of an actor.
-
 /// Adds the loop, `handle`, the arms and the `after` clause to the class.
 void lower_handler(ModuleContext& module, semantics::Actor& actor, cpp::Actor& made);
 

@@ -25,18 +25,9 @@
 
 namespace janus::lowering {
 
-// Lowers what a grain declares for its clients: `@expose` and `on_authorize`.
+using namespace semantics;
 
 // -- What a grain declares for its clients
-
-/// Returns nothing for a grain that exposes no case.
-std::optional<cpp::Api> lower_api(ModuleContext const& module, semantics::Actor const& grain);
-
-/// Lowers `on_authorize`. The C++ function has both parameters, even if the hook names fewer.
-cpp::Function lower_authorization(ModuleContext& module, semantics::Actor& grain,
-                                  semantics::Hook& hook);
-
-using namespace semantics;
 
 namespace {
 
@@ -62,7 +53,8 @@ std::vector<TypeRef> generic_types_in_arms(Program const& program, Actor const& 
 
 } // namespace
 
-std::optional<cpp::Api> lower_api(ModuleContext const& module, Actor const& grain)
+/// Returns nothing for a grain that exposes no case.
+static std::optional<cpp::Api> lower_api(ModuleContext const& module, Actor const& grain)
 {
     if (grain.exposed.empty()) {
         return std::nullopt;
@@ -86,7 +78,8 @@ std::optional<cpp::Api> lower_api(ModuleContext const& module, Actor const& grai
     return made;
 }
 
-cpp::Function lower_authorization(ModuleContext& module, Actor& grain, Hook& hook)
+/// Lowers `on_authorize`. The C++ function has both parameters, even if the hook names fewer.
+static cpp::Function lower_authorization(ModuleContext& module, Actor& grain, Hook& hook)
 {
     LocalNames names = names_around(module, &grain);
     names.open();

@@ -7,9 +7,8 @@
 
 namespace janus::lowering {
 
-// Lowers actors and grains to classes. A class has a member function for each arm, `handle` to
-// choose the arm, and `run` to receive messages.
-
+/// Lowers an actor or a grain. Its class has a member function for each arm, `handle` to choose the
+/// arm, and `run` to receive messages.
 cpp::Actor lower_actor(ModuleContext& module, semantics::Actor& actor);
 
 /// Turns constructor parameters into constant members with the same names.
@@ -20,11 +19,8 @@ void lower_parameters(ModuleContext const& module, std::vector<semantics::Local*
 /// Returns the name that logs and stores use, such as "chat.room.Room".
 std::string stored_name(ModuleContext const& module, std::string_view name);
 
-// Lowers supervisors to classes that list their children.
-
+/// Lowers a supervisor to a class that lists its children.
 cpp::Supervisor lower_supervisor(ModuleContext& module, semantics::Supervisor& supervisor);
-
-// Lets the body of a function of an actor or supervisor reach the members of its class.
 
 /// Binds state and constructor parameters to the members of the class.
 inline void bind_members(ModuleContext const& module, semantics::Actor const& actor, Body& body)

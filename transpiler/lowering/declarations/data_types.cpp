@@ -21,10 +21,10 @@
 
 namespace janus::lowering {
 
+// -- The order of types
+
 // Orders types for C++. Each type comes after the types that it holds by value, and after forward
 // declarations of the types that it only refers to.
-
-// -- The order of types
 
 struct OrderedType {
     semantics::Declaration const* declaration = nullptr;
@@ -33,8 +33,6 @@ struct OrderedType {
     /// At this position, a type that is needed to compare the fields is still incomplete.
     bool defers_equality = false;
 };
-
-std::vector<OrderedType> ordered_types(std::vector<semantics::Module const*> const& modules);
 
 namespace {
 
@@ -220,17 +218,12 @@ private:
 
 } // namespace
 
-std::vector<OrderedType> ordered_types(std::vector<Module const*> const& modules)
+static std::vector<OrderedType> ordered_types(std::vector<Module const*> const& modules)
 {
     return Order(modules).run();
 }
 
-// Lowers a trait to the abstract class behind `&dyn Trait`. The class has a virtual function for
-// each method that can be called dynamically.
-
 // -- Trait objects
-
-cpp::DataType lower_trait(ModuleContext& module, semantics::Trait const& trait);
 
 namespace {
 
@@ -271,7 +264,9 @@ void bind_supertraits(ModuleContext& module, Trait const& trait)
 
 } // namespace
 
-cpp::DataType lower_trait(ModuleContext& module, Trait const& trait)
+/// Lowers a trait to the abstract class behind `&dyn Trait`. The class has a virtual function for
+/// each method that can be called dynamically.
+static cpp::DataType lower_trait(ModuleContext& module, Trait const& trait)
 {
     module.place = trait.span;
     cpp::DataType made;

@@ -8,7 +8,7 @@
 
 namespace janus::lowering {
 
-// Makes the C++ compiler hold the `extern` declarations for C++ to their Janus types.
+// -- C++, whose compiler holds each declaration to its Janus types
 
 /// Adds the function with Janus's types through which all calls of a C++ function go.
 void wrap_cpp_function(ModuleContext& module, semantics::Function const& function, cpp::Unit& unit);
@@ -25,7 +25,7 @@ std::optional<cpp::Stmt> check_of_cases(semantics::Function const& function,
                                         std::vector<cpp::Parameter> const& parameters,
                                         std::string const& result);
 
-// Declares the symbols of C and Zig functions, and wraps them in functions with Janus's types.
+// -- C and Zig, whose symbols are declared and wrapped in functions with Janus's types
 
 /// Adds what an `extern func` needs to the unit.
 void lower_foreign_function(ModuleContext& module, semantics::Function const& function,

@@ -9,8 +9,6 @@
 
 namespace janus::lowering {
 
-// Lowers functions, methods and module-level variables.
-
 /// Returns the names for a new body, in which those of the module and of `owner` are taken.
 LocalNames names_around(ModuleContext const& module, semantics::Entity const* owner = nullptr);
 
@@ -41,10 +39,8 @@ void lower_global(ModuleContext& module, semantics::Global& global, bool is_priv
 /// Returns a reference to a variable with `Global::is_on_demand`, which initialises it if needed.
 cpp::Expr on_demand_value(ModuleContext const& module, semantics::Global const& global);
 
-// The specialisations of `janus::Impl`, through which generic code finds the methods of a trait
-// wherever their impl is declared. Used by one thread.
-
-/// Lowers an impl of a trait of the program.
+/// Lowers an impl of a trait of the program to a specialisation of `janus::Impl`, through which
+/// generic code finds the methods of the trait wherever their impl is declared.
 cpp::Impl lower_impl(ModuleContext& module, semantics::Impl const& impl);
 
 /// Lowers the implicit impl of `trait` for every `&dyn` of it or of one of its subtraits.

@@ -8,8 +8,7 @@
 
 namespace janus::lowering {
 
-// Lowers the description of a workflow's steps, which the runtime reads.
-
+/// Lowers the description of a workflow's steps, which the runtime reads.
 cpp::StepTable lower_step_table(ModuleContext const& module,
                                 semantics::WorkflowSteps const& workflow);
 
@@ -21,13 +20,12 @@ bool is_omitted_workflow_type(semantics::Program const& program,
 /// Returns whether the struct holds the variables of a workflow that is not generic.
 bool is_workflow_frame(semantics::Struct const& type);
 
-// Gives the lowered body of `janus_resume` its final form. The checked code is a loop around a
-// match, whose transitions have become `goto`s. The result is a single `switch` that has a `case`
-// for each place at which a segment can begin, and plain labels for the other states.
-
 /// Returns the label to which a transition to this position of a workflow jumps.
 std::string label_of_position(semantics::Case const& position, semantics::Variants const& type);
 
+/// Gives the lowered body of `janus_resume` its final form. The checked code is a loop around a
+/// match, whose transitions have become `goto`s. The result is a single `switch` that has a `case`
+/// for each place at which a segment can begin, and plain labels for the other states.
 void flatten_resume_body(std::vector<cpp::Stmt>& body, semantics::WorkflowSteps const& workflow);
 
 } // namespace janus::lowering

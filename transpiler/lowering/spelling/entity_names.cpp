@@ -12,14 +12,12 @@
 
 namespace janus::lowering {
 
-// The functions that templates of the runtime and of its libraries call without a namespace.
-// Argument-dependent lookup would let such a call choose a function of the program instead.
-// tests/compiler/names compares the list with the public headers. Pure; any thread.
+using namespace semantics;
 
-/// Returns whether a template may call a function of this name with a value of the program.
-bool is_called_by_runtime(std::string_view name);
-
-bool is_called_by_runtime(std::string_view name)
+/// Returns whether templates of the runtime or of its libraries call a function of this name
+/// without a namespace. Argument-dependent lookup would let such a call choose a function of the
+/// program instead. tests/compiler/names compares the list with the public headers.
+static bool is_called_by_runtime(std::string_view name)
 {
     // clang-format off
     static std::unordered_set<std::string_view> const names{
@@ -51,8 +49,6 @@ bool is_called_by_runtime(std::string_view name)
     // clang-format on
     return names.contains(name);
 }
-
-using namespace semantics;
 
 /// Returns a name such as `Record_id_name`. A field with an underscore is preceded by its length,
 /// so that different fields never result in the same name.

@@ -10,6 +10,9 @@
 #include "semantics/program/value_parts.hpp"
 
 namespace janus::lowering {
+
+using namespace semantics;
+
 namespace {
 
 constexpr auto owned_names = std::to_array<std::string_view>({
@@ -373,8 +376,6 @@ std::string LocalNames::take_unless_taken_since(std::size_t first, std::string_v
     taken_.push_back(&use);
     return spelled;
 }
-
-using namespace semantics;
 
 // -- Names of temporaries
 

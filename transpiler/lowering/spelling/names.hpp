@@ -14,9 +14,6 @@
 
 namespace janus::lowering {
 
-// Spells Janus names in C++. A name keeps its spelling unless C++ or the runtime uses it, in which
-// case `_` is appended. Names that C++ reserves get the prefix `u_`.
-
 using NameSet = std::unordered_set<std::string>;
 
 /// Returns the C++ name for a declaration, field, parameter or local.
@@ -69,8 +66,6 @@ private:
     std::vector<Use*> taken_;         // in the order in which they were taken
     std::vector<std::size_t> scopes_; // for each open scope, the size of `taken_` when it began
 };
-
-// Suggests names for the temporaries of generated code. Pure; any thread.
 
 /// Returns a name that says where the value comes from, or else what type it has.
 std::string value_name(semantics::Expr const& value);

@@ -11,9 +11,6 @@
 
 namespace janus::lowering {
 
-// Classifies the effects of an expression, as far as they matter for the order of evaluation. The
-// analysis is conservative.
-
 enum class Effect : unsigned char {
     none,   // has the same value at any time
     reads,  // reads something that may change
@@ -21,6 +18,8 @@ enum class Effect : unsigned char {
     any,
 };
 
+/// Classifies the effects of an expression, as far as they matter for the order of evaluation. The
+/// analysis is conservative.
 Effect effect_of(semantics::Expr& expression);
 
 /// Returns whether the program can observe in which order two expressions are evaluated.
@@ -45,8 +44,6 @@ bool breaks_out(semantics::Expr& body);
 /// Returns whether the expression is a place that other code may assign to while it is read.
 bool is_mutable_place(semantics::Expr const& place);
 
-// Finds the locals that a body uses and declares, for captures and unused parameters.
-
 struct LocalUsage {
     std::vector<semantics::Local const*> used;         // in order of first mention
     std::unordered_set<semantics::Local const*> bound; // declared in the body
@@ -55,9 +52,8 @@ struct LocalUsage {
     bool uses(semantics::Local const* local) const;
 };
 
+/// Finds the locals that a body uses and declares, for captures and unused parameters.
 LocalUsage local_usage_in(semantics::Expr& body);
-
-// Finds the order in which the operands of one expression appear in the source.
 
 /// Returns the indices of the operands in source order. Defaults, which are outside of `whole`,
 /// come last.

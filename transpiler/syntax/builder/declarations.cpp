@@ -8,14 +8,16 @@
 
 namespace janus::syntax {
 
-// -- Items
-
+using ast::DeclKind;
 using ast::ItemKind;
 using diagnostics::Code;
+
+// -- Items
+
 using K = NodeKind;
 using T = TokenKind;
 
-// ---------- tokens ----------
+// -- Tokens
 
 source::Span Builder::span(std::uint32_t token) const
 {
@@ -74,7 +76,7 @@ void Builder::report(Code code, source::Span span, std::string message)
     diagnostics_.report(code, span, std::move(message));
 }
 
-// ---------- items ----------
+// -- Items
 
 void Builder::item(NodeView node, std::vector<ast::Item>& items)
 {
@@ -203,7 +205,6 @@ ast::Import* Builder::import(NodeView node)
 
 // -- Declarations
 
-using ast::DeclKind;
 using K = NodeKind;
 using T = TokenKind;
 

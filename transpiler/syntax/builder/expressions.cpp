@@ -9,11 +9,12 @@
 
 namespace janus::syntax {
 
-// -- Operators
-
 using ast::BinaryOp;
 using ast::ExprKind;
 using diagnostics::Code;
+
+// -- Operators
+
 using K = NodeKind;
 using T = TokenKind;
 

@@ -12,6 +12,7 @@
 namespace janus::syntax {
 
 using diagnostics::Code;
+
 using K = NodeKind;
 using T = TokenKind;
 

@@ -8,10 +8,12 @@
 
 namespace janus::syntax {
 
-// -- Simple statements
-
+using ast::ExprKind;
 using ast::StmtKind;
 using diagnostics::Code;
+
+// -- Simple statements
+
 using K = NodeKind;
 using T = TokenKind;
 
@@ -605,7 +607,6 @@ ast::ReceiveArm Builder::receive_arm(NodeView node)
 
 // -- `if` and `match`
 
-using ast::ExprKind;
 using K = NodeKind;
 using T = TokenKind;
 

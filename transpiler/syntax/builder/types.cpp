@@ -4,9 +4,11 @@
 
 namespace janus::syntax {
 
+using ast::PatternKind;
+using ast::TypeKind;
+
 // -- Types
 
-using ast::TypeKind;
 using K = NodeKind;
 using T = TokenKind;
 
@@ -242,7 +244,6 @@ ast::Type* Builder::function_type(NodeView node)
 
 // -- Patterns
 
-using ast::PatternKind;
 using K = NodeKind;
 using T = TokenKind;
 

@@ -13,12 +13,7 @@
 
 namespace janus::syntax {
 
-// Finds the old forms that have the same syntax tree as their canonical forms.
-
 // -- Finding old forms
-
-/// Returns the uses of old syntax. Their edits are proposals, which `rewrite` must verify.
-[[nodiscard]] std::vector<OldUse> find_old_syntax(ConcreteTree const& tree);
 
 using K = NodeKind;
 using T = TokenKind;
@@ -369,7 +364,9 @@ private:
 
 } // namespace
 
-std::vector<OldUse> find_old_syntax(ConcreteTree const& tree)
+/// Finds the old forms that have the same syntax tree as their canonical forms. Returns the uses of
+/// old syntax. Their edits are proposals, which `rewrite` must verify.
+static std::vector<OldUse> find_old_syntax(ConcreteTree const& tree)
 {
     return OldSyntaxSearch{tree}.run();
 }

@@ -13,6 +13,8 @@
 
 namespace janus::syntax {
 
+using diagnostics::Code;
+
 /// The implementation of `lex`. Only the files in this folder use it. Each `lex_…` function
 /// consumes the construct that it is named after, and appends the token.
 class Lexer {
@@ -91,8 +93,6 @@ private:
     Restart interpolation_start_; // where the outermost interpolated string has begun
     bool strings_end_with_line_ = false;
 };
-
-using diagnostics::Code;
 
 namespace {
 

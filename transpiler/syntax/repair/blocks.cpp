@@ -123,7 +123,7 @@ Repaired BlockRepair::run() &&
     return std::move(result_);
 }
 
-// ---------- inspecting the original tokens ----------
+// -- Inspecting the original tokens
 
 bool BlockRepair::opens(std::uint32_t token) const
 {
@@ -215,7 +215,7 @@ bool BlockRepair::has_error(Chunk const& chunk) const
     });
 }
 
-// ---------- writing the repaired tokens ----------
+// -- Writing the repaired tokens
 
 void BlockRepair::copy(std::uint32_t token)
 {

@@ -12,9 +12,6 @@
 
 namespace janus::api {
 
-// Describes what a program exposes, in terms of JSON and without any type of Janus. The writers of
-// OpenAPI and TypeScript read only this description. Plain values.
-
 /// A member of an object. It is a template only because `Shape` and this type contain each other.
 template <class Value> struct MemberOf {
     std::string name;
@@ -98,20 +95,16 @@ inline bool is_enumeration(Shape const& shape)
     return shape.kind == Shape::Kind::choice;
 }
 
-// Turns the exposed grains of a checked program into a description of their JSON, by the rules of
-// docs/internals/api.md. Not thread-safe for one program.
-
 /// Describes the grains that some `http.api` lists, or all exposed grains if the program has
-/// neither such a call nor `main`. It must have no errors. The comments come from `sources`.
+/// neither such a call nor `main`, by the rules of docs/internals/api.md. The program must have no
+/// errors, and no other thread may use it. The comments come from `sources`.
 Description describe(semantics::Program& program, source::SourceSet const& sources,
                      std::string title);
 
-// Writes a description as OpenAPI 3.1, and as the JSON Schemas that `janusc schema diff` compares.
-
-/// Returns the OpenAPI document as indented JSON.
+/// Returns the OpenAPI 3.1 document as indented JSON.
 std::string openapi_text(Description const& description);
 
-/// Returns the member `api` of the grain's schema, which has this form:
+/// Returns the member `api` of the grain's schema, which `janusc schema diff` compares:
 ///
 ///   {name, prefix, retries: bool, key: [schema…],
 ///    cases: {name: {view: bool, arguments: schema, reply: schema}…}, schemas: {name: schema…}}
@@ -119,9 +112,7 @@ std::string openapi_text(Description const& description);
 /// A `$ref` ends with a key of `schemas`, and the `title` of an alternative names its case.
 std::string exposure_text(Description const& description, Grain const& grain);
 
-// Writes the client for a description, as one module without imports.
-
-/// Returns the client as TypeScript.
+/// Returns the client as TypeScript, in one module without imports.
 std::string typescript_text(Description const& description);
 
 /// Returns the same client without its types, which a browser can load as it is.

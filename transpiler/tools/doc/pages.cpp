@@ -16,8 +16,6 @@
 
 namespace janus::documentation {
 
-// Finds the entry to which a name in a signature or a comment refers.
-
 // -- Cross references
 
 /// An entry and the index of its module. Without an entry, it stands for the module itself.
@@ -55,6 +53,7 @@ std::string percent_encoded(std::string_view text)
 
 } // namespace
 
+/// Finds the entry to which a name in a signature or a comment refers.
 class CrossReferences {
 public:
     /// The outlines must outlive this object.
@@ -136,13 +135,7 @@ private:
     std::map<Entry const*, std::vector<Place>> receivers_;             // by message type
 };
 
-// Renders Janus code and Markdown as HTML. No input can produce a script, an element that the
-// browser would load, or any other HTML of its own.
-
 // -- Markup
-
-/// Escapes text for use in an element or in a quoted attribute.
-[[nodiscard]] std::string escape_html(std::string_view text);
 
 namespace {
 
@@ -235,7 +228,8 @@ Tagged coloured(std::uint32_t begin, std::uint32_t end, std::string_view css_cla
 
 } // namespace
 
-std::string escape_html(std::string_view text)
+/// Escapes text for use in an element or in a quoted attribute.
+static std::string escape_html(std::string_view text)
 {
     std::string html;
     for (char const each : text) {
@@ -259,7 +253,9 @@ std::string escape_html(std::string_view text)
     return html;
 }
 
-/// Renders the text that belongs to one entry or module, and links the names in it.
+/// Renders the Janus code and the Markdown of one entry or module as HTML, and links the names in
+/// it. No input can produce a script, an element that the browser would load, or any other HTML of
+/// its own.
 class Markup {
 public:
     Markup(CrossReferences const& references, Place origin)

@@ -1,5 +1,6 @@
 //! What all editor features share: a position in a checked program, and the tokens around it. A
-//! feature is a function of a checked program and a position.
+//! feature is a function of a checked program and a position. It does no input or output, and
+//! knows nothing about the protocol that carries its result.
 #pragma once
 
 #include <cstdint>
@@ -32,9 +33,6 @@ enum class Kind : std::uint8_t {
 
 using source::Span;
 
-// What all editor features share. A feature is a function of a checked program and a position. It
-// does no input or output, and knows nothing about the protocol that carries its result.
-
 /// A position in one file of a program. The workspace must be up to date.
 struct Cursor {
     driver::Workspace& program;
@@ -57,8 +55,7 @@ using Edit = diagnostics::Edit;
 using syntax::no_token;
 using syntax::TokenKind;
 
-// The tokens around a position. They answer questions about code that is too incomplete to parse.
-
+/// The tokens around a position. They answer questions about code that is too incomplete to parse.
 /// The tokens of one file, which must outlive them. An index may be out of range, so that callers
 /// can look before the first token and after the last one. Such a token is an empty `end_of_file`.
 class Tokens {

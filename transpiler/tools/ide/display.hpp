@@ -11,33 +11,27 @@
 
 namespace janus::ide {
 
-// Explains the name or the expression at the cursor.
-
 struct Hover {
     Span span;
     std::string code; ///< The declaration, or the type of an expression.
     std::string text; ///< Markdown that says whether a call waits, and the documentation.
 };
 
+/// Explains the name or the expression at the cursor.
 [[nodiscard]] std::optional<Hover> hover(Cursor const& at);
-
-// Shows the inferred types of variables and closure parameters after their names.
 
 struct InlayType {
     std::uint32_t offset = 0; ///< The end of the name.
     std::string type;
 };
 
-/// Returns the types for the names inside `range`, in source order.
+/// Returns the inferred types of the variables and closure parameters in `range`, in source order.
 [[nodiscard]] std::vector<InlayType> inlay_types(driver::Workspace& program, Span range);
 
-// Marks the values that a loop copies in each iteration.
-
-/// Returns the reason for each copy inside `range`, by the offset at which the copied value begins.
+/// Marks the values that a loop copies in each iteration. Returns the reason for each copy inside
+/// `range`, by the offset at which the copied value begins.
 [[nodiscard]] std::map<std::uint32_t, std::string_view> inlay_copies(driver::Workspace& program,
                                                                      Span range);
-
-// Classifies each name of a file by what it refers to, which a grammar cannot know.
 
 struct ColouredName {
     Span span;
@@ -47,11 +41,10 @@ struct ColouredName {
     bool waits = false; ///< The name is a function that may suspend its caller.
 };
 
-/// Returns the names in source order. They do not overlap, and each is on one line.
+/// Classifies each name of a file by what it refers to, which a grammar cannot know. Returns the
+/// names in source order. They do not overlap, and each is on one line.
 [[nodiscard]] std::vector<ColouredName> name_colours(driver::Workspace& program,
                                                      std::uint32_t file);
-
-// The parts of a file that the user can run: its tests, and the start of its program.
 
 /// Returns the `test` blocks of a file, including those in namespaces.
 [[nodiscard]] std::vector<ast::Test const*> find_tests(ast::List<ast::Item> items);

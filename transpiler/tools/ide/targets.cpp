@@ -14,13 +14,11 @@
 
 namespace janus::ide {
 
-// Documents the library with the tables of the manual, so that each function is described once.
+using namespace semantics;
 
 // -- The library's manual
 
-/// Returns the manual's row for a name that a part of the prelude declares, as Markdown. Returns an
-/// empty string if no table has such a row.
-[[nodiscard]] std::string library_documentation(source::SourceFile const& part, source::Span name);
+// Documents the library with the tables of the manual, so that each function is described once.
 
 namespace {
 
@@ -159,7 +157,9 @@ std::string_view enclosing_type(source::SourceFile const& part, std::uint32_t li
 
 } // namespace
 
-std::string library_documentation(source::SourceFile const& part, source::Span name)
+/// Returns the manual's row for a name that a part of the prelude declares, as Markdown. Returns an
+/// empty string if no table has such a row.
+static std::string library_documentation(source::SourceFile const& part, source::Span name)
 {
     static ManualRows const rows = read_manual();
     auto const find = [&](std::string_view key, auto const& is_wanted) {
@@ -185,8 +185,6 @@ std::string library_documentation(source::SourceFile const& part, source::Span n
     }
     return text;
 }
-
-using namespace semantics;
 
 // -- Declarations
 

@@ -11,8 +11,7 @@
 
 namespace janus::lsp {
 
-// Notices changes on disk by comparing file times, because some editors report none.
-
+/// Notices changes on disk by comparing file times, because some editors report none.
 class DiskWatch {
 public:
     /// Remembers the state of a file or folder, or its absence, unless it is watched already. Call
@@ -36,8 +35,6 @@ private:
 
     std::map<std::string, Stamp> stamps_;
 };
-
-// The files as the user sees them: the texts that are open in the editor, and otherwise the disk.
 
 /// A text that is open in the editor.
 struct Document {
@@ -95,10 +92,8 @@ private:
     std::map<std::string, std::string> linked_folders_; // the editor's path for a real path
 };
 
-// The prelude is part of janusc, but editors can show only files. A part of the prelude is
-// therefore copied to the cache folder when the user asks for a declaration in it.
-
-/// Writes the part to a read-only file, and returns its path. Throws RequestError if that fails.
+/// Writes a part of the prelude to a read-only file in the cache folder, because editors can show
+/// only files, and returns its path. Throws RequestError if that fails.
 [[nodiscard]] std::string write_prelude_file(source::SourceFile const& part);
 
 /// Returns whether a real path is such a copy. Only the prelude may use its syntax, so checking the

@@ -9,9 +9,6 @@
 
 namespace janus::lsp {
 
-// Finds the programs to which a file belongs. An editor opens single files, whereas the compiler
-// needs the command line with which the user would check the whole program.
-
 /// The arguments of a `janusc check`. All paths are absolute.
 struct ProgramFiles {
     std::string folder;               ///< The folder of janus.toml, or else of the first file.
@@ -28,7 +25,8 @@ struct ProgramFiles {
 /// Returns the lines of a text that import other files. A search remains valid until they change.
 [[nodiscard]] std::string import_lines(std::string_view text);
 
-/// The search for the programs of one file.
+/// Finds the programs to which one file belongs. An editor opens single files, whereas the compiler
+/// needs the command line with which the user would check the whole program.
 class ProgramSearch {
 public:
     ProgramSearch(Documents const& documents, std::string file);
@@ -52,9 +50,6 @@ private:
     std::optional<ProgramFiles> project_;
     std::string project_error_;
 };
-
-// The checked programs of the open documents. A program is checked only when a result is needed,
-// so that a burst of keystrokes costs one check.
 
 /// A workspace whose files can be found by their real paths.
 class CheckedProgram {
@@ -82,6 +77,8 @@ private:
     bool is_current_ = false;
 };
 
+/// The checked programs of the open documents. A program is checked only when a result is needed,
+/// so that a burst of keystrokes costs one check.
 class Programs {
 public:
     explicit Programs(Documents const& documents) : documents_(documents) {}

@@ -16,8 +16,7 @@
 
 namespace janus::lsp {
 
-// The JSON values of the Language Server Protocol, and the errors of JSON-RPC. The functions that
-// read a value accept any value, because a client may leave out or misspell every part of it.
+// The functions that read JSON accept any value, because a client may omit or misspell any part.
 
 using Json = boost::json::value;
 using Object = boost::json::object;
@@ -61,7 +60,7 @@ struct RequestError : std::runtime_error {
 /// is none.
 [[nodiscard]] std::uint32_t number_at(Json const& value, std::string_view path);
 
-// Converts between byte offsets and the positions of LSP, whose lines and columns start at 0.
+// -- Positions, whose lines and columns start at 0
 
 /// The unit in which the editor counts columns.
 enum class Encoding { utf8, utf16 };
@@ -92,7 +91,7 @@ private:
 /// Returns how many columns the text takes.
 [[nodiscard]] std::uint32_t column_count(std::string_view text, Encoding encoding);
 
-// Converts between `file:` URIs (RFC 8089) and paths, without looking at the file system.
+// -- `file:` URIs (RFC 8089), which are converted without looking at the file system
 
 /// Returns the absolute path that a URI names, or nothing if it does not name a local file.
 [[nodiscard]] std::optional<std::string> path_of_uri(std::string_view uri);

@@ -28,8 +28,7 @@
 
 namespace janus::lsp {
 
-// The protocol's three classifications of a name.
-
+/// The protocol's three classifications of a name.
 struct ProtocolKinds {
     int symbol = 0;     ///< A `SymbolKind`.
     int completion = 0; ///< A `CompletionItemKind`.

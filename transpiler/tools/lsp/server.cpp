@@ -23,8 +23,6 @@
 
 namespace janus::lsp {
 
-// The base protocol of LSP, in which each message has a header with its `Content-Length`.
-
 // -- The base protocol
 
 namespace {
@@ -58,7 +56,8 @@ bool wait_until_ready(int descriptor, short event, int milliseconds)
 
 } // namespace
 
-/// The connection to the editor over standard input and output. A process has at most one.
+/// The base protocol of LSP, in which each message has a header with its `Content-Length`. The
+/// connection to the editor over standard input and output. A process has at most one.
 class Connection {
 public:
     /// Takes standard output for itself, and sends anything else that the process prints there to
@@ -137,14 +136,7 @@ private:
     bool is_closed_ = false;
 };
 
-// The notifications with which the editor reports changes to documents and folders.
-
 // -- Notifications
-
-/// Applies a notification, and ignores one that is unknown or concerns an unknown document. Throws
-/// RequestError if its parameters are invalid, and then changes no document.
-void apply_notification(std::string_view method, Json const& params, Session& session,
-                        Publisher& publisher);
 
 namespace {
 
@@ -221,8 +213,10 @@ void change_folders(Json const& params, Session& session, Publisher& publisher)
 
 } // namespace
 
-void apply_notification(std::string_view method, Json const& params, Session& session,
-                        Publisher& publisher)
+/// Applies a notification, and ignores one that is unknown or concerns an unknown document. Throws
+/// RequestError if its parameters are invalid, and then changes no document.
+static void apply_notification(std::string_view method, Json const& params, Session& session,
+                               Publisher& publisher)
 {
     if (method == "textDocument/didOpen") {
         open_document(params, session, publisher);

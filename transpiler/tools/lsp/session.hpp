@@ -46,13 +46,12 @@ public:
     Programs programs{documents};
 };
 
-// Decides which diagnostics the editor must be sent. They are only ever pushed, because an editor
-// that can also pull them would show each one twice.
-
 /// Returns a diagnostic of the program in the form of the protocol.
 [[nodiscard]] Object diagnostic_json(Session const& session, source::SourceSet const& sources,
                                      diagnostics::Diagnostic const& problem);
 
+/// Decides which diagnostics the editor must be sent. They are only ever pushed, because an editor
+/// that can also pull them would show each one twice.
 class Publisher {
 public:
     /// Notes that diagnostics may have changed.

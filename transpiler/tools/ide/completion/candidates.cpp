@@ -8,6 +8,8 @@
 
 namespace janus::ide {
 
+using namespace semantics;
+
 // -- Built-in functions
 
 namespace {
@@ -140,8 +142,6 @@ std::span<AnnotationWords const> annotations()
 {
     return all_annotations;
 }
-
-using namespace semantics;
 
 // -- Candidates
 

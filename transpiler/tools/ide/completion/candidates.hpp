@@ -58,9 +58,8 @@ struct AnnotationWords {
 
 [[nodiscard]] std::span<AnnotationWords const> annotations();
 
-// A name that may be written at some position. Completion lists the candidates, and hover and
-// signature help look up the one that is written there.
-
+/// A name that may be written at some position. Completion lists the candidates, and hover and
+/// signature help look up the one that is written there.
 struct Candidate {
     std::string name;
     Kind kind{};
@@ -95,7 +94,7 @@ void add_symbol(std::string_view name, semantics::Symbol const& symbol, Candidat
 /// Adds a plain word for each part of a list that is separated by spaces.
 void add_words(std::string_view words, Kind kind, Candidates& candidates);
 
-// The names that may be written without a qualifier.
+// -- Names without a qualifier
 
 /// Returns the scopes whose names are visible in `scope`, in the order in which they are searched.
 [[nodiscard]] std::vector<semantics::ModuleScope const*> visible_scopes(
@@ -109,7 +108,7 @@ void add_declared_names(semantics::ModuleScope const& from, semantics::ModuleSco
 /// A name that shadows another comes first.
 [[nodiscard]] Candidates names_in_scope(Cursor const& at, std::string_view query);
 
-// The names that may follow a dot.
+// -- Names after a dot
 
 /// Returns what may follow the token `dot`, which is in the cursor's file.
 [[nodiscard]] Candidates members_after(Cursor const& at, Tokens const& tokens, std::uint32_t dot);

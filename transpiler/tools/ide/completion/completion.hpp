@@ -9,8 +9,6 @@
 
 namespace janus::ide {
 
-// Completes the word at the cursor.
-
 struct Completion {
     std::string name;
     Kind kind{};
@@ -28,13 +26,11 @@ struct Completions {
     bool is_cut = false;           ///< More names match, so the editor must ask again.
 };
 
-/// `neighbours` returns the names of the modules in a folder, given relative to the cursor's file.
-/// It is called only inside an import.
+/// Completes the word at the cursor. `neighbours` returns the names of the modules in a folder,
+/// given relative to the cursor's file. It is called only inside an import.
 [[nodiscard]] Completions complete(
     Cursor const& at,
     std::function<std::vector<std::string>(std::string const& folder)> const& neighbours);
-
-// Shows the parameters of the call, or the fields of the literal, that the user is typing.
 
 struct SignatureHelp {
     Signature signature; ///< Without the parameter that the receiver fills.
@@ -42,7 +38,8 @@ struct SignatureHelp {
     std::size_t active = 0; ///< The parameter at the cursor; out of range if there is none.
 };
 
-/// Returns one entry for each overload, the chosen one first. Returns none outside of a call.
+/// Shows the parameters of the call, or the fields of the literal, that the user is typing. Returns
+/// one entry for each overload, the chosen one first. Returns none outside of a call.
 [[nodiscard]] std::vector<SignatureHelp> signature_help(Cursor const& at);
 
 } // namespace janus::ide

@@ -160,29 +160,11 @@ Fix add_missing_arms(driver::Workspace& program, Diagnostic const& problem)
     return insert_arms(file, tokens, last, prefix, patterns);
 }
 
+// -- Changes to declarations
+
 // The quick fixes that change a declaration. The checker does not keep the positions of keywords
 // and the layout of the text, so these fixes are derived from the tokens. Each function returns
 // nothing if the declaration does not have the expected form.
-
-// -- Changes to declarations
-
-/// For a change of an immutable variable (S0004), turns its `let` into `var`, or copies the
-/// parameter into a `var`.
-[[nodiscard]] std::optional<Fix> make_mutable(driver::Workspace& program,
-                                              diagnostics::Diagnostic const& problem);
-
-/// For a name that its module does not export (S4004), adds `pub` to the declaration.
-[[nodiscard]] std::optional<Fix> make_public(driver::Workspace& program,
-                                             diagnostics::Diagnostic const& problem);
-
-/// For a function that is named like a hook (W0017), removes `func` and empty parentheses.
-[[nodiscard]] std::optional<Fix> make_hook(driver::Workspace& program,
-                                           diagnostics::Diagnostic const& problem);
-
-/// For an `impl` that lacks a method (S0010), adds a method that calls `todo()`. The text of the
-/// diagnostic's edit is the signature.
-[[nodiscard]] Fix add_missing_method(driver::Workspace& program,
-                                     diagnostics::Diagnostic const& problem);
 
 namespace {
 
@@ -218,7 +200,9 @@ std::optional<Fix> copy_parameter(source::SourceFile const& file, Tokens const& 
 
 } // namespace
 
-std::optional<Fix> make_mutable(driver::Workspace& program, Diagnostic const& problem)
+/// For a change of an immutable variable (S0004), turns its `let` into `var`, or copies the
+/// parameter into a `var`.
+static std::optional<Fix> make_mutable(driver::Workspace& program, Diagnostic const& problem)
 {
     Reference const* const use = reference_under({program, problem.span.file, problem.span.begin});
     std::optional<Span> const name = use ? program.definition(use->target) : std::nullopt;
@@ -240,7 +224,8 @@ std::optional<Fix> make_mutable(driver::Workspace& program, Diagnostic const& pr
                : std::nullopt;
 }
 
-std::optional<Fix> make_public(driver::Workspace& program, Diagnostic const& problem)
+/// For a name that its module does not export (S4004), adds `pub` to the declaration.
+static std::optional<Fix> make_public(driver::Workspace& program, Diagnostic const& problem)
 {
     if (!problem.help.empty() || problem.places.empty() ||
         problem.places.front().span.file >= program.sources().size()) {
@@ -256,7 +241,8 @@ std::optional<Fix> make_public(driver::Workspace& program, Diagnostic const& pro
     return Fix{"Add `pub` to the declaration", {insert_before(tokens.span(first), "pub ")}};
 }
 
-std::optional<Fix> make_hook(driver::Workspace& program, Diagnostic const& problem)
+/// For a function that is named like a hook (W0017), removes `func` and empty parentheses.
+static std::optional<Fix> make_hook(driver::Workspace& program, Diagnostic const& problem)
 {
     Tokens const tokens{program.sources()[problem.span.file]};
     std::uint32_t const name = tokens.first_from(problem.span.begin);
@@ -269,7 +255,9 @@ std::optional<Fix> make_hook(driver::Workspace& program, Diagnostic const& probl
     return Fix{"Remove `func` to make it a hook", {{head, std::string(tokens.text(name))}}};
 }
 
-Fix add_missing_method(driver::Workspace& program, Diagnostic const& problem)
+/// For an `impl` that lacks a method (S0010), adds a method that calls `todo()`. The text of the
+/// diagnostic's edit is the signature.
+static Fix add_missing_method(driver::Workspace& program, Diagnostic const& problem)
 {
     source::SourceFile const& file = program.sources()[problem.span.file];
     Tokens const tokens{file};

@@ -11,18 +11,13 @@ struct Fix {
     std::vector<Edit> edits;
 };
 
-// Adds the arms that a `receive` or a `match` lacks. Each new arm binds its fields and calls
-// `todo()`.
-
-/// Returns the fix for the actor whose name, or the first line of whose `receive`, is at the
-/// cursor.
+/// Adds the arms that the `receive` of an actor lacks. The cursor is at the actor's name or in the
+/// first line of that `receive`. Each new arm binds its fields and calls `todo()`.
 [[nodiscard]] std::optional<Fix> add_missing_handlers(Cursor const& at);
 
 /// Returns the fix for the diagnostic of a `match` that is not exhaustive, which must have an edit.
 [[nodiscard]] Fix add_missing_arms(driver::Workspace& program,
                                    diagnostics::Diagnostic const& problem);
-
-// Turns the hint of a diagnostic into edits.
 
 /// Returns the fixes for a diagnostic of the program, the likeliest first. Most hints need a
 /// decision by the user, and have none.

@@ -18,21 +18,11 @@
 
 namespace janus::ide {
 
-// Keeps stored state readable, and messages understood by older nodes, when a name changes.
+using namespace semantics;
 
 // -- Former names
 
-/// Returns the edits to the `@was` annotations of a declaration that is renamed to `new_name`.
-/// There are none if the name is neither stored nor sent, or if an annotation already fixes it.
-[[nodiscard]] std::vector<Edit> keep_former_name(driver::Workspace& program,
-                                                 semantics::Target const& target,
-                                                 std::string_view new_name);
-
-/// Returns the actor that has the local as a state field, or null.
-[[nodiscard]] semantics::Actor const* actor_with_state(semantics::Program const& program,
-                                                       semantics::Local const* local);
-
-using namespace semantics;
+// Former names keep stored state readable, and messages understood by older nodes.
 
 namespace {
 
@@ -382,7 +372,8 @@ std::vector<Edit> keep_type_name(OutlineEntry const& entry, source::SourceFile c
 
 } // namespace
 
-Actor const* actor_with_state(Program const& program, Local const* local)
+/// Returns the actor that has the local as a state field, or null.
+static Actor const* actor_with_state(Program const& program, Local const* local)
 {
     auto const found = std::ranges::find_if(program.actors, [&](Actor const& actor) {
         return std::ranges::count(actor.state_locals, local) != 0;
@@ -390,8 +381,10 @@ Actor const* actor_with_state(Program const& program, Local const* local)
     return found == program.actors.end() ? nullptr : &*found;
 }
 
-std::vector<Edit> keep_former_name(driver::Workspace& program, Target const& target,
-                                   std::string_view new_name)
+/// Returns the edits to the `@was` annotations of a declaration that is renamed to `new_name`.
+/// There are none if the name is neither stored nor sent, or if an annotation already fixes it.
+static std::vector<Edit> keep_former_name(driver::Workspace& program, Target const& target,
+                                          std::string_view new_name)
 {
     Span const name = program.definition(target).value();
     source::SourceFile const& file = program.sources()[name.file];

@@ -11,6 +11,8 @@
 
 namespace janus::ide {
 
+using namespace semantics;
+
 // -- C++ headers
 
 namespace {
@@ -163,8 +165,6 @@ std::optional<HeaderPlace> find_in_header(source::FileSystem const& files,
     }
     return std::nullopt;
 }
-
-using namespace semantics;
 
 // -- Definitions
 

@@ -7,9 +7,6 @@
 
 namespace janus::ide {
 
-// Finds a declaration in a C++ header. It looks only at names and braces and expands no macros,
-// which is enough to move a cursor there.
-
 /// A place in a header, which was read for this result.
 struct HeaderPlace {
     source::SourceFile file;
@@ -23,12 +20,11 @@ struct HeaderPlace {
                                                             std::string_view header);
 
 /// Finds the function or the type with a qualified name such as `geo::Route`, in the header or in
-/// the headers that it includes with quotes.
+/// the headers that it includes with quotes. It looks only at names and braces and expands no
+/// macros, which is enough to move a cursor there.
 [[nodiscard]] std::optional<HeaderPlace> find_in_header(source::FileSystem const& files,
                                                         source::SourceFile header,
                                                         std::string_view cpp_name);
-
-// Finds where the name at the cursor is declared.
 
 /// Returns the name in the Janus declaration, which may be in the prelude.
 [[nodiscard]] std::optional<Location> find_declaration(Cursor const& at);

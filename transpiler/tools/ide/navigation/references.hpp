@@ -7,8 +7,6 @@
 
 namespace janus::ide {
 
-// Finds all names that refer to one declaration.
-
 /// Returns the reference at the cursor, or null. In the shorthand `Point { x }`, that is the
 /// variable and not the field.
 [[nodiscard]] semantics::Reference const* reference_under(Cursor const& at);
@@ -28,7 +26,7 @@ namespace janus::ide {
     driver::Workspace& program, semantics::Target const& target,
     std::optional<std::uint32_t> only_file = {});
 
-// Connects the places that send a message with the arms that handle it.
+// -- Messages
 
 /// Returns the case of a message that the cursor names, or that the surrounding `send`, `ask` or
 /// `post` sends. Returns null if there is none.
