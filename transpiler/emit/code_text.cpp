@@ -643,7 +643,9 @@ private:
 
 } // namespace
 
-void add_statements(std::vector<Stmt> const& statements, std::size_t indent, Lines& lines)
+/// Prints the statements as lines. `indent` is the number of columns the lines will be moved to the
+/// right; the lines themselves start at column 0.
+static void add_statements(std::vector<Stmt> const& statements, std::size_t indent, Lines& lines)
 {
     Text text(lines, indent);
     for (Stmt const& statement : statements) {

@@ -21,11 +21,6 @@ std::string parameter_text(lowering::cpp::Parameter const& parameter);
 /// With `may_be_unused`, an unused parameter gets `[[maybe_unused]]`, which only definitions need.
 void add_parameter(Layout& layout, lowering::cpp::Parameter const& parameter, bool may_be_unused);
 
-/// Prints the statements as lines. `indent` is the number of columns the lines will be moved to the
-/// right; the lines themselves start at column 0.
-void add_statements(std::vector<lowering::cpp::Stmt> const& statements, std::size_t indent,
-                    Lines& lines);
-
 /// Returns the lines of a lambda's body.
 Lines body_lines(std::vector<lowering::cpp::Stmt> const& statements, std::size_t indent = 8);
 /// Returns the statements as text, with a line end after each line.

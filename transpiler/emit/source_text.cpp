@@ -15,9 +15,9 @@
 
 namespace janus::emit {
 
-// -- Comments on the header's declarations
-
 namespace cpp = lowering::cpp;
+
+// -- Comments on the header's declarations
 
 namespace {
 
@@ -79,8 +79,6 @@ static std::string header_comments_text(cpp::Unit const& unit)
 }
 
 // -- The source file
-
-namespace cpp = lowering::cpp;
 
 namespace {
 

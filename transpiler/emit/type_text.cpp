@@ -11,9 +11,9 @@
 
 namespace janus::emit {
 
-// -- Traits
-
 namespace cpp = lowering::cpp;
+
+// -- Traits
 
 namespace {
 
@@ -88,8 +88,6 @@ std::string trait_object_text(cpp::DataType const& trait)
 }
 
 // -- Data types
-
-namespace cpp = lowering::cpp;
 
 namespace {
 
@@ -580,8 +578,6 @@ std::string wire_text(cpp::DataType const& type)
 }
 
 // -- Impls
-
-namespace cpp = lowering::cpp;
 
 namespace {
 

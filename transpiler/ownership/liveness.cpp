@@ -92,31 +92,31 @@ private:
 /// reference, a view or a shared cell have no path.
 class MovePaths {
 public:
-    explicit MovePaths(semantics::Expr& body);
+    explicit MovePaths(Expr& body);
 
     bool is_empty() const { return ranges_.empty(); }
-    PathRange of(semantics::Local const& local) const;
+    PathRange of(Local const& local) const;
     /// Returns the path of a local, or of a field or tuple element of one at any depth.
-    PathRange of(semantics::Expr const& place) const;
+    PathRange of(Expr const& place) const;
     /// Returns the path of an entry. Entries under different keys may be the same entry.
     PathRange of(EntryAccess const& entry) const;
     /// Returns the entries whose keys depend on `local`.
-    PathSet entries_keyed_by(semantics::Local const& local) const;
+    PathSet entries_keyed_by(Local const& local) const;
     /// Returns the locals that the bodies of `defer` statements name.
-    std::vector<semantics::Local const*> const& deferred() const { return deferred_; }
+    std::vector<Local const*> const& deferred() const { return deferred_; }
 
 private:
     class Collector;
     using Steps = std::vector<std::uintptr_t>; // the local, and then a number for each step
 
-    static Steps steps_to(semantics::Expr const& place);
+    static Steps steps_to(Expr const& place);
     Steps steps_to(EntryAccess const& entry) const;
     PathRange find(Steps const& steps) const;
 
     std::map<Steps, PathRange> ranges_;
-    std::vector<semantics::Expr const*> keys_;
-    std::multimap<semantics::Local const*, Steps> keyed_by_;
-    std::vector<semantics::Local const*> deferred_;
+    std::vector<Expr const*> keys_;
+    std::multimap<Local const*, Steps> keyed_by_;
+    std::vector<Local const*> deferred_;
 };
 
 namespace {
@@ -293,7 +293,7 @@ struct LoopExits {
     PathSet after;
     PathSet next;
 };
-using OpenLoops = std::map<semantics::Stmt const*, LoopExits>;
+using OpenLoops = std::map<Stmt const*, LoopExits>;
 
 namespace {
 

@@ -19,9 +19,9 @@ using diagnostics::insert_before;
 
 /// Recognises the syntax of other languages at the location of a syntax error.
 
-// -- The syntax of other languages
-
 using T = TokenKind;
+
+// -- The syntax of other languages
 
 namespace {
 
@@ -479,8 +479,6 @@ static std::optional<Diagnostic> foreign_syntax(SyntaxError const& error,
 }
 
 // -- Syntax errors
-
-using T = TokenKind;
 
 namespace {
 

@@ -49,8 +49,7 @@ std::vector<cpp::Stmt> FunctionBodies::lower(Expr& body, LocalUsage usage)
         body_.facts.learn_counters(body);
     }
     bool const returns = !is_void(shape_.result);
-    Target target;
-    target.kind = returns ? Target::Kind::return_ : Target::Kind::discard;
+    Target const target = returns ? Target::returned() : Target{};
     if (body.kind == ExprKind::block) {
         parts_.control_flow.block(body, target);
     } else {

@@ -121,11 +121,11 @@ static std::string library_method_name(Call const& call, std::string const& name
 
 /// The call of an `extern func`, which may run on the blocking pool or have a stand-in.
 struct ForeignCall {
-    semantics::Function const& function;
+    Function const& function;
     std::string callee;
     std::vector<cpp::Expr> arguments;
     /// The types of the arguments and then of the result, which matter for a generic function.
-    std::vector<semantics::TypeRef> types;
+    std::vector<TypeRef> types;
 };
 
 static cpp::Expr real_foreign_call(ForeignCall const& call, std::vector<cpp::Expr> arguments)

@@ -27,10 +27,7 @@ Target Targets::declare_first(Target const& target)
         type.resize(type.size() - 6);
     }
     add(declare_placeholder(module_, target.value_type, type, target.name));
-    Target assign;
-    assign.kind = Target::Kind::assign;
-    assign.place = cpp::name(target.name);
-    return assign;
+    return Target::assigned(cpp::name(target.name));
 }
 
 void Targets::finish_unit(Target const& target)
@@ -396,9 +393,7 @@ void ControlFlow::return_(Jump& jump)
         }
         return;
     }
-    Target target;
-    target.kind = Target::Kind::return_;
-    into(*given, target);
+    into(*given, Target::returned());
 }
 
 void ControlFlow::jump(Expr& expression)

@@ -55,6 +55,13 @@ struct Target {
     std::string type;                        // for `declare`
     std::string name;                        // for `declare`
     semantics::TypeRef value_type = nullptr; // for `declare`
+
+    static Target returned() { return {Kind::return_, {}, {}, {}}; }
+    static Target assigned(cpp::Expr place) { return {Kind::assign, std::move(place), {}, {}}; }
+    static Target declared(std::string type, std::string name, semantics::TypeRef value_type)
+    {
+        return {Kind::declare, {}, std::move(type), std::move(name), value_type};
+    }
 };
 
 /// An operand of a call or an operator, before it is lowered.

@@ -182,12 +182,7 @@ void Statements::let(Stmt& statement)
         cpp::Expr nothing = value(*made.value);
         add(cpp::declare(type, name, std::move(nothing)));
     } else {
-        Target target;
-        target.kind = Target::Kind::declare;
-        target.type = type;
-        target.name = name;
-        target.value_type = local.type;
-        into(*made.value, target);
+        into(*made.value, Target::declared(type, name, local.type));
     }
     bind(&local, cpp::name(name), true);
 }
@@ -295,10 +290,7 @@ void Statements::assign(Stmt& statement)
             cpp::call(module_.spell(made.value->type), {value(*made.value, use_store)});
         return add(cpp::assign(target, std::move(copy)));
     }
-    Target into_place;
-    into_place.kind = Target::Kind::assign;
-    into_place.place = target;
-    into(*made.value, into_place);
+    into(*made.value, Target::assigned(target));
     if (made.value->type->kind == TypeKind::void_) {
         add(cpp::assign(target, cpp::name("janus::Unit{}")));
     }

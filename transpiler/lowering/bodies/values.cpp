@@ -264,11 +264,9 @@ cpp::Expr Values::branching_value(Expr& expression, Use use)
         into(expression, Target{});
         return cpp::name("");
     }
-    Target target;
-    target.kind = Target::Kind::declare;
-    target.type = module_.spell(expression.type);
-    target.name = names_.make(hint_for(expression));
-    target.value_type = expression.type;
+    std::string const type = module_.spell(expression.type);
+    Target const target =
+        Target::declared(type, names_.make(hint_for(expression)), expression.type);
     body_.temporaries.insert(target.name);
     into(expression, target);
     cpp::Expr made = cpp::name(target.name);

@@ -122,10 +122,10 @@ static std::vector<std::string> arm_names(ModuleContext const& module, Actor con
 
 /// An arm and the member function that was generated for it.
 struct LoweredArm {
-    semantics::Arm* arm = nullptr;
+    Arm* arm = nullptr;
     std::string function;
     /// The names that the pattern binds, in the function's order.
-    std::vector<semantics::Local const*> parameters;
+    std::vector<Local const*> parameters;
 };
 
 /// The names of the parameters of `handle`.

@@ -115,9 +115,10 @@ std::string stored_name(ModuleContext const& module, std::string_view name)
     return fmt::format("{}.{}", path, name);
 }
 
-void lower_parameters(ModuleContext const& module, std::vector<Local*> const& declared,
-                      NameSet taken, std::vector<cpp::Parameter>& parameters,
-                      std::vector<cpp::Field>& members)
+/// Turns constructor parameters into constant members with the same names.
+static void lower_parameters(ModuleContext const& module, std::vector<Local*> const& declared,
+                             NameSet taken, std::vector<cpp::Parameter>& parameters,
+                             std::vector<cpp::Field>& members)
 {
     NameSet own;
     for (Local const* parameter : declared) {

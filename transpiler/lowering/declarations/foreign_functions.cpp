@@ -221,7 +221,8 @@ std::optional<cpp::Stmt> check_of_cases(Function const& function,
     return cpp::expression(cpp::call("janus::require_known_cases", std::move(arguments)));
 }
 
-void wrap_cpp_function(ModuleContext& module, Function const& function, cpp::Unit& unit)
+/// Adds the function with Janus's types through which all calls of a C++ function go.
+static void wrap_cpp_function(ModuleContext& module, Function const& function, cpp::Unit& unit)
 {
     unit.functions.push_back(CppWrapper(module, function).run());
     if (!unit.functions.back().in_header) {

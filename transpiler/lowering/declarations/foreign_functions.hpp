@@ -10,9 +10,6 @@ namespace janus::lowering {
 
 // -- C++, whose compiler holds each declaration to its Janus types
 
-/// Adds the function with Janus's types through which all calls of a C++ function go.
-void wrap_cpp_function(ModuleContext& module, semantics::Function const& function, cpp::Unit& unit);
-
 /// Returns the statement that follows the call of a foreign function with the result `never`.
 cpp::Stmt panic_after_return(semantics::Function const& function);
 

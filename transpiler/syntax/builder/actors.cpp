@@ -52,9 +52,7 @@ std::uint64_t revision(std::string_view digits)
 
 ast::Decl* Builder::actor(NodeView node)
 {
-    auto* const result = arena_.make<ast::Actor>();
-    result->kind = DeclKind::actor;
-    result->span = span(node);
+    auto* const result = make<ast::Actor>(DeclKind::actor, span(node));
     result->grain = is(node.first(), T::word_grain);
     result->brace = is(node.last() - 1, T::brace_close);
     result->shared_end = static_cast<bool>(node.find(K::shared_end));
@@ -172,9 +170,7 @@ ast::Hook* Builder::hook(NodeView node)
 
 ast::Decl* Builder::supervisor(NodeView node)
 {
-    auto* const result = arena_.make<ast::Supervisor>();
-    result->kind = DeclKind::supervisor;
-    result->span = span(node);
+    auto* const result = make<ast::Supervisor>(DeclKind::supervisor, span(node));
     std::vector<ast::Option> header;
     std::vector<ast::SupervisorMember> members;
     // Options in the header are told from members by their position before the `do` or `{`.

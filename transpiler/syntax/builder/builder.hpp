@@ -11,14 +11,6 @@
 
 namespace janus::syntax {
 
-/// Sets the kind and the span of a new node, and returns the node.
-template <class Node, class Kind> Node* finish(Node* node, Kind kind, source::Span span)
-{
-    node->kind = kind;
-    node->span = span;
-    return node;
-}
-
 /// Turns the grammar's records (see syntax/node.hpp) into the syntax tree. It reports the errors
 /// that the grammar does not detect, such as invalid literals, chained comparisons and misplaced
 /// guards. Each file gets its own builder. Each source file in this folder handles one part of the
@@ -52,6 +44,14 @@ private:
     /// Returns the token after `token`, or after the matching `]` if `token` is a `[`.
     [[nodiscard]] std::uint32_t past(std::uint32_t token) const;
     void report(diagnostics::Code code, source::Span span, std::string message);
+    /// Returns a new node of the syntax tree.
+    template <class Made, class Kind> Made* make(Kind kind, source::Span span)
+    {
+        Made* const node = arena_.make<Made>();
+        node->kind = kind;
+        node->span = span;
+        return node;
+    }
     template <class T> ast::List<T> list(std::vector<T> const& elements)
     {
         return arena_.list(elements);
@@ -68,7 +68,7 @@ private:
     ast::Type* function_type(NodeView node);
     ast::List<ast::Type*> types_in(NodeView node);
 
-    // Patterns (patterns.cpp).
+    // Patterns (types.cpp).
     ast::Pattern* pattern(NodeView node);
     ast::Pattern* pattern_item(NodeView node);
     ast::Pattern* pattern_path(NodeView node);
@@ -88,7 +88,7 @@ private:
     std::string_view string_value(std::uint32_t token);
     std::string_view unescape(std::string_view text, std::uint32_t offset, bool interpolated);
 
-    // Expressions (expressions.cpp, operands.cpp, primaries.cpp).
+    // Expressions (expressions.cpp).
     friend class ExpressionBuilder;
     ast::Expr* expression(NodeView node);
     ast::Expr* value(NodeView node);
@@ -117,7 +117,7 @@ private:
     ast::Expr* jump(NodeView node);
     ast::List<ast::ClosureParameter> closure_parameters(NodeView node);
 
-    // `if` and `match` (branches.cpp).
+    // `if` and `match` (statements.cpp).
     ast::Expr* if_expression(NodeView node);
     ast::If* if_parts(std::vector<NodeView> const& parts, std::size_t at, source::Span span);
     ast::Expr* otherwise(std::vector<NodeView> const& parts, std::size_t at);
@@ -126,7 +126,7 @@ private:
     ast::Expr* guard_expression(NodeView node);
     ast::Block* arm_body(NodeView node, bool& expression);
 
-    // Statements (statements.cpp, control.cpp).
+    // Statements (statements.cpp).
     ast::Block* block(NodeView node);
     ast::Block* block_of(std::vector<ast::Stmt*> const& statements, source::Span span);
     ast::Block* block_of(ast::Expr* value);
@@ -151,7 +151,7 @@ private:
     ast::Guard guard(NodeView node);
     void check_target(ast::Expr const* target);
 
-    // Declarations (declarations.cpp, functions.cpp, actors.cpp).
+    // Declarations (declarations.cpp, actors.cpp).
     struct Modifiers {
         ast::List<ast::Annotation> annotations;
         bool visible = false;
@@ -189,7 +189,7 @@ private:
     ast::Child* child(NodeView node);
     ast::Option* option(NodeView node);
 
-    // Items (items.cpp).
+    // Items (declarations.cpp).
     ast::ProfileDirective* profile(NodeView node);
     ast::Import* import(NodeView node);
     void statement_item(ast::Stmt* statement, std::vector<ast::Item>& items);

@@ -11,9 +11,6 @@ namespace janus::syntax {
 using ast::DeclKind;
 using ast::ItemKind;
 using diagnostics::Code;
-
-// -- Items
-
 using K = NodeKind;
 using T = TokenKind;
 
@@ -205,9 +202,6 @@ ast::Import* Builder::import(NodeView node)
 
 // -- Declarations
 
-using K = NodeKind;
-using T = TokenKind;
-
 ast::Decl* Builder::declaration(NodeView node)
 {
     auto const before = modifiers(node);
@@ -251,13 +245,13 @@ ast::Decl* Builder::declaration_core(NodeView node)
     case K::supervisor:
         return supervisor(node);
     default:
-        return finish(arena_.make<ast::Decl>(), DeclKind::error, span(node));
+        return make<ast::Decl>(DeclKind::error, span(node));
     }
 }
 
 ast::Struct* Builder::structure(NodeView node)
 {
-    auto* const result = finish(arena_.make<ast::Struct>(), DeclKind::structure, span(node));
+    auto* const result = make<ast::Struct>(DeclKind::structure, span(node));
     Names names;
     std::vector<ast::Field> fields;
     std::vector<ast::Function*> methods;
@@ -310,7 +304,7 @@ ast::Field Builder::field(NodeView node)
 
 ast::Variants* Builder::variants(NodeView node)
 {
-    auto* const result = finish(arena_.make<ast::Variants>(), DeclKind::variants, span(node));
+    auto* const result = make<ast::Variants>(DeclKind::variants, span(node));
     switch (kind(node.first())) {
     case T::keyword_enum:
         result->variants_kind = ast::VariantsKind::enumeration;
@@ -388,7 +382,7 @@ ast::Variant Builder::variant(NodeView node)
 
 ast::Decl* Builder::trait(NodeView node)
 {
-    auto* const result = finish(arena_.make<ast::Trait>(), DeclKind::trait, span(node));
+    auto* const result = make<ast::Trait>(DeclKind::trait, span(node));
     std::vector<ast::Function*> methods;
     for (NodeView const child : node) {
         if (child.kind() == K::name) {
@@ -406,7 +400,7 @@ ast::Decl* Builder::trait(NodeView node)
 
 ast::Decl* Builder::impl(NodeView node)
 {
-    auto* const result = finish(arena_.make<ast::Impl>(), DeclKind::impl, span(node));
+    auto* const result = make<ast::Impl>(DeclKind::impl, span(node));
     std::vector<ast::Function*> methods;
     for (NodeView const child : node) {
         switch (child.kind()) {
@@ -449,7 +443,7 @@ ast::Decl* Builder::alias(NodeView node)
     if (auto const inner = node.find(K::variants)) {
         return aggregate(variants(inner));
     }
-    auto* const result = aggregate(finish(arena_.make<ast::Alias>(), DeclKind::alias, span(node)));
+    auto* const result = aggregate(make<ast::Alias>(DeclKind::alias, span(node)));
     auto const written = node.find(K::type);
     result->type = type(written);
     result->unique = is(written.first() - 1, T::word_unique);
@@ -458,7 +452,7 @@ ast::Decl* Builder::alias(NodeView node)
 
 ast::Decl* Builder::external(NodeView node)
 {
-    auto* const result = finish(arena_.make<ast::Extern>(), DeclKind::extern_, span(node));
+    auto* const result = make<ast::Extern>(DeclKind::extern_, span(node));
     std::vector<ast::Name> cases;
     result->extern_kind = is(node.first() + 1, T::word_type)      ? ast::ExternKind::type
                           : is(node.first() + 1, T::keyword_enum) ? ast::ExternKind::enumeration
@@ -489,7 +483,7 @@ ast::Decl* Builder::external(NodeView node)
 
 ast::Decl* Builder::test(NodeView node)
 {
-    auto* const result = finish(arena_.make<ast::Test>(), DeclKind::test, span(node));
+    auto* const result = make<ast::Test>(DeclKind::test, span(node));
     auto const parts = node.children();
     result->title = string_value(parts[0].first());
     result->name = {result->title, span(parts[0])};
@@ -499,7 +493,7 @@ ast::Decl* Builder::test(NodeView node)
 
 ast::Decl* Builder::name_space(NodeView node)
 {
-    auto* const result = finish(arena_.make<ast::Namespace>(), DeclKind::namespace_, span(node));
+    auto* const result = make<ast::Namespace>(DeclKind::namespace_, span(node));
     std::vector<ast::Item> items;
     for (NodeView const child : node) {
         if (child.kind() == K::name) {
@@ -513,9 +507,6 @@ ast::Decl* Builder::name_space(NodeView node)
 }
 
 // -- Functions
-
-using K = NodeKind;
-using T = TokenKind;
 
 namespace {
 
@@ -532,9 +523,7 @@ bool may_be_function(ast::Type const* type)
 
 ast::Function* Builder::function(NodeView node)
 {
-    auto* const result = arena_.make<ast::Function>();
-    result->kind = DeclKind::function;
-    result->span = span(node);
+    auto* const result = make<ast::Function>(DeclKind::function, span(node));
     result->async = is(node.first(), T::keyword_async);
     std::vector<ast::Bound> bounds;
     std::vector<ast::Contract> contracts;

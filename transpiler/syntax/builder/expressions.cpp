@@ -12,11 +12,10 @@ namespace janus::syntax {
 using ast::BinaryOp;
 using ast::ExprKind;
 using diagnostics::Code;
-
-// -- Operators
-
 using K = NodeKind;
 using T = TokenKind;
+
+// -- Operators
 
 namespace {
 
@@ -310,16 +309,12 @@ private:
             break;
         }
         if (unary) {
-            auto* const result = b_.arena_.make<ast::Unary>();
-            result->kind = kind;
-            result->span = whole;
+            auto* const result = b_.make<ast::Unary>(kind, whole);
             result->op = *unary;
             result->operand = operand;
             return result;
         }
-        auto* const result = b_.arena_.make<ast::Wrapped>();
-        result->kind = kind;
-        result->span = whole;
+        auto* const result = b_.make<ast::Wrapped>(kind, whole);
         result->operand = operand;
         return result;
     }
@@ -354,22 +349,17 @@ ast::Expr* Builder::expression(NodeView node)
 
 ast::Expr* Builder::error_expression(source::Span span)
 {
-    auto* const result = arena_.make<ast::Expr>();
-    result->kind = ExprKind::error;
-    result->span = span;
+    auto* const result = make<ast::Expr>(ExprKind::error, span);
     return result;
 }
 
 // -- Operands
 
-using K = NodeKind;
-using T = TokenKind;
-
 ast::Expr* Builder::suffix(ast::Expr* base, NodeView node)
 {
     auto const whole = join(base->span, span(node));
     auto const wrap = [&](ast::Expr* operand, ExprKind kind, source::Span place) {
-        auto* const result = finish(arena_.make<ast::Wrapped>(), kind, place);
+        auto* const result = make<ast::Wrapped>(kind, place);
         result->operand = operand;
         return result;
     };
@@ -395,7 +385,7 @@ ast::Expr* Builder::member(ast::Expr* base, NodeView node)
     std::uint32_t const last = node.last() - 1;
     auto const whole = join(base->span, span(last));
     if (is(last, T::integer)) {
-        auto* const result = finish(arena_.make<ast::TupleIndex>(), ExprKind::tuple_index, whole);
+        auto* const result = make<ast::TupleIndex>(ExprKind::tuple_index, whole);
         result->base = base;
         result->optional = is(last - 1, T::question_dot);
         auto const* const number = static_cast<ast::IntLiteral const*>(integer(last));
@@ -408,7 +398,7 @@ ast::Expr* Builder::member(ast::Expr* base, NodeView node)
         }
         return result;
     }
-    auto* const result = finish(arena_.make<ast::Member>(), ExprKind::member, whole);
+    auto* const result = make<ast::Member>(ExprKind::member, whole);
     result->base = base;
     result->name = name(last);
     result->optional = is(last - 1, T::question_dot);
@@ -417,8 +407,7 @@ ast::Expr* Builder::member(ast::Expr* base, NodeView node)
 
 ast::Expr* Builder::index(ast::Expr* base, NodeView node)
 {
-    auto* const result =
-        finish(arena_.make<ast::Index>(), ExprKind::index, join(base->span, span(node)));
+    auto* const result = make<ast::Index>(ExprKind::index, join(base->span, span(node)));
     result->base = base;
     result->optional = node.kind() == K::optional_index;
     std::vector<ast::IndexArgument> arguments;
@@ -447,8 +436,7 @@ ast::Expr* Builder::index(ast::Expr* base, NodeView node)
 
 ast::Expr* Builder::call(ast::Expr* callee, NodeView node)
 {
-    auto* const result =
-        finish(arena_.make<ast::Call>(), ExprKind::call, join(callee->span, span(node)));
+    auto* const result = make<ast::Call>(ExprKind::call, join(callee->span, span(node)));
     result->callee = callee;
     result->arguments = arguments(node);
     return result;
@@ -463,14 +451,14 @@ ast::Expr* Builder::trailing_block(ast::Expr* callee, NodeView node)
     if (inner.kind() == K::closure) {
         block_argument = closure(inner);
     } else {
-        auto* const plain = finish(arena_.make<ast::Closure>(), ExprKind::closure, span(inner));
+        auto* const plain = make<ast::Closure>(ExprKind::closure, span(inner));
         plain->body = block(inner);
         plain->parameters = closure_parameters(inner);
         block_argument = plain;
     }
     auto const* const before = ast::get_if<ast::Call>(callee);
     bool const extend = before != nullptr && !before->trailing && !before->command;
-    auto* const result = finish(arena_.make<ast::Call>(), ExprKind::call, whole);
+    auto* const result = make<ast::Call>(ExprKind::call, whole);
     result->callee = extend ? before->callee : callee;
     std::vector<ast::Argument> all;
     if (extend) {
@@ -508,8 +496,8 @@ ast::Argument Builder::argument(NodeView node)
             result.type = type(child);
             break;
         case K::operator_reference: {
-            auto* const reference = finish(arena_.make<ast::OperatorReference>(),
-                                           ExprKind::operator_reference, span(child));
+            auto* const reference =
+                make<ast::OperatorReference>(ExprKind::operator_reference, span(child));
             std::uint32_t const token =
                 is(child.first(), T::paren_open) ? child.first() + 1 : child.first();
             switch (kind(token)) {
@@ -561,18 +549,18 @@ ast::Expr* Builder::tail(ast::Expr* operand, NodeView node)
                          "propagate both errors"));
             return error_expression(whole);
         }
-        auto* const result = finish(arena_.make<ast::Wrapped>(), ExprKind::propagate, whole);
+        auto* const result = make<ast::Wrapped>(ExprKind::propagate, whole);
         result->operand = operand;
         return result;
     }
     case K::cast: {
-        auto* const result = finish(arena_.make<ast::Cast>(), ExprKind::cast, whole);
+        auto* const result = make<ast::Cast>(ExprKind::cast, whole);
         result->operand = operand;
         result->type = type(node.front());
         return result;
     }
     case K::with_context: {
-        auto* const result = finish(arena_.make<ast::WithContext>(), ExprKind::with_context, whole);
+        auto* const result = make<ast::WithContext>(ExprKind::with_context, whole);
         auto const parts = node.children();
         result->operand = operand;
         result->context = expression(parts[0]);
@@ -588,8 +576,7 @@ ast::Expr* Builder::tail(ast::Expr* operand, NodeView node)
 
 ast::Expr* Builder::catch_tail(ast::Expr* operand, NodeView node)
 {
-    auto* const result =
-        finish(arena_.make<ast::Catch>(), ExprKind::catch_, join(operand->span, span(node)));
+    auto* const result = make<ast::Catch>(ExprKind::catch_, join(operand->span, span(node)));
     result->operand = operand;
     result->form = node.kind() == K::or_handler ? ast::CatchForm::or_do : ast::CatchForm::block;
     for (NodeView const child : node) {
@@ -621,9 +608,6 @@ ast::Expr* Builder::catch_tail(ast::Expr* operand, NodeView node)
 }
 
 // -- Primary expressions
-
-using K = NodeKind;
-using T = TokenKind;
 
 ast::Expr* Builder::primary(NodeView node)
 {
@@ -663,12 +647,12 @@ ast::Expr* Builder::primary(NodeView node)
     case K::jump:
         return jump(node);
     case K::block_expression: {
-        auto* const result = finish(arena_.make<ast::BlockExpr>(), ExprKind::block, span(node));
+        auto* const result = make<ast::BlockExpr>(ExprKind::block, span(node));
         result->block = block(node.front());
         return result;
     }
     case K::at_call: {
-        auto* const result = finish(arena_.make<ast::AtCall>(), ExprKind::at_call, span(node));
+        auto* const result = make<ast::AtCall>(ExprKind::at_call, span(node));
         result->name = name(node.front());
         result->arguments = arguments(node);
         return result;
@@ -683,16 +667,16 @@ ast::Expr* Builder::name_expression(std::uint32_t token)
     if (is(token, T::word_nil)) {
         diagnostics_.add(diagnostics::Diagnostic(Code::P0018, span(token), "`nil` is not Janus")
                              .suggest("write `null`", "null"));
-        return finish(arena_.make<ast::Expr>(), ExprKind::error, span(token));
+        return make<ast::Expr>(ExprKind::error, span(token));
     }
-    auto* const result = finish(arena_.make<ast::NameExpr>(), ExprKind::name, span(token));
+    auto* const result = make<ast::NameExpr>(ExprKind::name, span(token));
     result->name = name(token);
     return result;
 }
 
 ast::Expr* Builder::literal_with_fields(ExprKind kind, NodeView node)
 {
-    auto* const result = finish(arena_.make<ast::Literal>(), kind, span(node));
+    auto* const result = make<ast::Literal>(kind, span(node));
     std::uint32_t path_end = node.first() + (kind == ExprKind::anonymous_literal ? 1U : 0U);
     while (path_end < node.last() && !is(path_end, T::brace_open)) {
         path_end = past(path_end);
@@ -724,7 +708,7 @@ ast::Expr* Builder::literal_with_fields(ExprKind kind, NodeView node)
 
 ast::Expr* Builder::many(ExprKind kind, NodeView node)
 {
-    auto* const result = finish(arena_.make<ast::Many>(), kind, span(node));
+    auto* const result = make<ast::Many>(kind, span(node));
     std::vector<ast::Expr*> elements;
     for (NodeView const child : node) {
         if (child.kind() == K::type) {
@@ -747,7 +731,7 @@ ast::Expr* Builder::group(NodeView node)
     if (parts.size() != 1 || is(before_close, T::comma)) {
         return many(ExprKind::tuple, node);
     }
-    auto* const result = finish(arena_.make<ast::Wrapped>(), ExprKind::paren, span(node));
+    auto* const result = make<ast::Wrapped>(ExprKind::paren, span(node));
     result->operand = expression(parts[0]);
     return result;
 }
@@ -758,8 +742,7 @@ ast::Expr* Builder::array(NodeView node)
     if (!count) {
         return many(ExprKind::array, node);
     }
-    auto* const result =
-        finish(arena_.make<ast::ArrayRepeat>(), ExprKind::array_repeat, span(node));
+    auto* const result = make<ast::ArrayRepeat>(ExprKind::array_repeat, span(node));
     result->value = expression(node.front());
     result->count = expression(count.front());
     return result;
@@ -767,7 +750,7 @@ ast::Expr* Builder::array(NodeView node)
 
 ast::Expr* Builder::table(NodeView node)
 {
-    auto* const result = finish(arena_.make<ast::Table>(), ExprKind::table, span(node));
+    auto* const result = make<ast::Table>(ExprKind::table, span(node));
     std::vector<ast::TableEntry> entries;
     for (NodeView const child : node) {
         ast::TableEntry entry;
@@ -775,7 +758,7 @@ ast::Expr* Builder::table(NodeView node)
             if (part.kind() == K::expression) {
                 (part.last() == child.last() ? entry.value : entry.key) = expression(part);
             } else if (part.kind() == K::name) {
-                auto* const key = finish(arena_.make<ast::NameExpr>(), ExprKind::name, span(part));
+                auto* const key = make<ast::NameExpr>(ExprKind::name, span(part));
                 key->name = name(part);
                 entry.key = key;
             } else {
@@ -804,15 +787,13 @@ ast::List<ast::ClosureParameter> Builder::closure_parameters(NodeView node)
 
 ast::Expr* Builder::closure(NodeView node)
 {
-    auto* const result = finish(arena_.make<ast::Closure>(), ExprKind::closure, span(node));
+    auto* const result = make<ast::Closure>(ExprKind::closure, span(node));
     result->func_form = is(node.first(), T::keyword_func) || is(node.first(), T::keyword_fn);
     result->parameters = closure_parameters(node);
     if (result->func_form) {
         std::vector<ast::ClosureParameter> closed;
         for (auto const& parameter : parameters(node.find(K::parameters))) {
-            auto* const bound = arena_.make<ast::PathPattern>();
-            bound->kind = ast::PatternKind::path;
-            bound->span = parameter.name.span;
+            auto* const bound = make<ast::PathPattern>(ast::PatternKind::path, parameter.name.span);
             bound->path = list<ast::Name>({parameter.name});
             closed.push_back({bound, parameter.type});
         }
@@ -841,7 +822,7 @@ ast::Expr* Builder::closure(NodeView node)
 
 ast::Expr* Builder::spawn(NodeView node)
 {
-    auto* const result = finish(arena_.make<ast::Spawn>(), ExprKind::spawn, span(node));
+    auto* const result = make<ast::Spawn>(ExprKind::spawn, span(node));
     result->async = kind(node.first()) == T::keyword_async;
     std::vector<ast::Expr*> more;
     std::vector<ast::Argument> options;
@@ -870,7 +851,7 @@ ast::Expr* Builder::spawn(NodeView node)
 
 ast::Expr* Builder::nursery(NodeView node)
 {
-    auto* const result = finish(arena_.make<ast::Nursery>(), ExprKind::nursery, span(node));
+    auto* const result = make<ast::Nursery>(ExprKind::nursery, span(node));
     result->arguments = arguments(node);
     for (NodeView const child : node) {
         bool const in_handler = result->body != nullptr;
@@ -905,7 +886,7 @@ ast::Expr* Builder::jump(NodeView node)
             return ExprKind::fail;
         }
     };
-    auto* const result = finish(arena_.make<ast::Jump>(), kind_of(), span(node));
+    auto* const result = make<ast::Jump>(kind_of(), span(node));
     for (NodeView const child : node) {
         if (child.kind() == K::label) {
             result->label = name(child.first());

@@ -12,7 +12,6 @@
 namespace janus::syntax {
 
 using diagnostics::Code;
-
 using K = NodeKind;
 using T = TokenKind;
 
@@ -69,7 +68,7 @@ bool bad_underscores(std::string_view digits)
 ast::Expr* Builder::literal(NodeView node)
 {
     if (is(node.first(), T::minus)) {
-        auto* const result = finish(arena_.make<ast::Unary>(), ast::ExprKind::unary, span(node));
+        auto* const result = make<ast::Unary>(ast::ExprKind::unary, span(node));
         result->op = ast::UnaryOp::minus;
         result->operand = literal(node.first() + 1);
         return result;
@@ -88,13 +87,12 @@ ast::Expr* Builder::literal(std::uint32_t token)
         return character(token);
     case T::keyword_true:
     case T::keyword_false: {
-        auto* const result =
-            finish(arena_.make<ast::BoolLiteral>(), ast::ExprKind::bool_literal, span(token));
+        auto* const result = make<ast::BoolLiteral>(ast::ExprKind::bool_literal, span(token));
         result->value = is(token, T::keyword_true);
         return result;
     }
     case T::keyword_null:
-        return finish(arena_.make<ast::Expr>(), ast::ExprKind::null_literal, span(token));
+        return make<ast::Expr>(ast::ExprKind::null_literal, span(token));
     default:
         return string(token);
     }
@@ -102,8 +100,7 @@ ast::Expr* Builder::literal(std::uint32_t token)
 
 ast::Expr* Builder::integer(std::uint32_t token)
 {
-    auto* const result =
-        finish(arena_.make<ast::IntLiteral>(), ast::ExprKind::int_literal, span(token));
+    auto* const result = make<ast::IntLiteral>(ast::ExprKind::int_literal, span(token));
     auto rest = text(token);
     unsigned base = 10;
     if (rest.size() > 1 && rest[0] == '0') {
@@ -135,8 +132,7 @@ ast::Expr* Builder::integer(std::uint32_t token)
 
 ast::Expr* Builder::floating(std::uint32_t token)
 {
-    auto* const result =
-        finish(arena_.make<ast::FloatLiteral>(), ast::ExprKind::float_literal, span(token));
+    auto* const result = make<ast::FloatLiteral>(ast::ExprKind::float_literal, span(token));
     auto const whole = text(token);
     std::size_t size = 0;
     std::string digits;
@@ -175,8 +171,7 @@ ast::Expr* Builder::floating(std::uint32_t token)
 
 ast::Expr* Builder::character(std::uint32_t token)
 {
-    auto* const result =
-        finish(arena_.make<ast::CharLiteral>(), ast::ExprKind::char_literal, span(token));
+    auto* const result = make<ast::CharLiteral>(ast::ExprKind::char_literal, span(token));
     auto content = text(token);
     content.remove_prefix(1);
     if (!content.empty() && content.back() == '\'') {
@@ -195,8 +190,7 @@ ast::Expr* Builder::character(std::uint32_t token)
 
 ast::Expr* Builder::string(std::uint32_t token)
 {
-    auto* const result =
-        finish(arena_.make<ast::StringLiteral>(), ast::ExprKind::string_literal, span(token));
+    auto* const result = make<ast::StringLiteral>(ast::ExprKind::string_literal, span(token));
     result->value = string_value(token);
     switch (kind(token)) {
     case T::string_multi_line:
@@ -238,8 +232,7 @@ std::string_view Builder::string_value(std::uint32_t token)
 
 ast::Expr* Builder::interpolation(NodeView node)
 {
-    auto* const result =
-        finish(arena_.make<ast::Interpolation>(), ast::ExprKind::interpolation, span(node));
+    auto* const result = make<ast::Interpolation>(ast::ExprKind::interpolation, span(node));
     std::vector<ast::InterpolationPart> parts;
     auto const piece = [&](std::uint32_t token, std::size_t skip, std::size_t drop) {
         auto const whole = text(token);

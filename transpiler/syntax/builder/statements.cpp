@@ -11,11 +11,10 @@ namespace janus::syntax {
 using ast::ExprKind;
 using ast::StmtKind;
 using diagnostics::Code;
-
-// -- Simple statements
-
 using K = NodeKind;
 using T = TokenKind;
+
+// -- Simple statements
 
 // This also accepts other records that hold parameters and statements, such as closures.
 ast::Block* Builder::block(NodeView node)
@@ -49,14 +48,14 @@ ast::Block* Builder::block_of(ast::Expr* value)
 
 ast::Stmt* Builder::expression_statement(ast::Expr* value)
 {
-    auto* const result = finish(arena_.make<ast::ExprStmt>(), StmtKind::expression, value->span);
+    auto* const result = make<ast::ExprStmt>(StmtKind::expression, value->span);
     result->value = value;
     return result;
 }
 
 ast::Stmt* Builder::error_statement(NodeView node)
 {
-    auto* const result = finish(arena_.make<ast::DamagedStmt>(), StmtKind::error, span(node));
+    auto* const result = make<ast::DamagedStmt>(StmtKind::error, span(node));
     std::vector<ast::Name> names;
     if (is(node.first(), T::keyword_let) || is(node.first(), T::keyword_var) ||
         is(node.first(), T::keyword_const)) {
@@ -96,8 +95,7 @@ ast::Stmt* Builder::statement(NodeView node)
     case K::receive:
         return receive(node);
     case K::declaration: {
-        auto* const result =
-            finish(arena_.make<ast::DeclStmt>(), StmtKind::declaration, span(node));
+        auto* const result = make<ast::DeclStmt>(StmtKind::declaration, span(node));
         result->declaration = declaration(node);
         return result;
     }
@@ -109,9 +107,7 @@ ast::Stmt* Builder::statement(NodeView node)
         return result;
     }
     case K::do_statement: {
-        auto* const inner = arena_.make<ast::BlockExpr>();
-        inner->kind = ast::ExprKind::block;
-        inner->span = span(node);
+        auto* const inner = make<ast::BlockExpr>(ast::ExprKind::block, span(node));
         inner->block = block(node.front());
         return expression_statement(inner);
     }
@@ -147,7 +143,7 @@ ast::Stmt* Builder::simple(NodeView node)
     case K::jump:
         return expression_statement(jump(node));
     case K::yield_statement: {
-        auto* const result = finish(arena_.make<ast::Yield>(), StmtKind::yield, span(node));
+        auto* const result = make<ast::Yield>(StmtKind::yield, span(node));
         if (node.has_children()) {
             result->value = expression(node.front());
         }
@@ -208,16 +204,13 @@ ast::Expr* Builder::command(NodeView node)
     NodeView const words = node.front();
     ast::Expr* callee = name_expression(words.first());
     for (std::uint32_t token = words.first() + 2; token < words.last(); token += 2) {
-        auto* const inner = arena_.make<ast::Member>();
-        inner->kind = ast::ExprKind::member;
-        inner->span = join(callee->span, span(token));
+        auto* const inner =
+            make<ast::Member>(ast::ExprKind::member, join(callee->span, span(token)));
         inner->base = callee;
         inner->name = name(token);
         callee = inner;
     }
-    auto* const result = arena_.make<ast::Call>();
-    result->kind = ast::ExprKind::call;
-    result->span = span(node);
+    auto* const result = make<ast::Call>(ast::ExprKind::call, span(node));
     result->callee = callee;
     result->arguments = arguments(node);
     result->command = true;
@@ -226,16 +219,14 @@ ast::Expr* Builder::command(NodeView node)
 
 ast::Stmt* Builder::let_statement(NodeView node)
 {
-    auto* const result = finish(arena_.make<ast::Let>(), StmtKind::let, span(node));
+    auto* const result = make<ast::Let>(StmtKind::let, span(node));
     result->constant = is(node.first(), T::keyword_const);
     result->mutable_ = is(node.first(), T::keyword_var) || is(node.first() + 1, T::word_mut);
     result->walrus = node.kind() == K::walrus_statement;
     for (NodeView const child : node) {
         switch (child.kind()) {
         case K::name: {
-            auto* const bound = arena_.make<ast::PathPattern>();
-            bound->kind = ast::PatternKind::path;
-            bound->span = span(child);
+            auto* const bound = make<ast::PathPattern>(ast::PatternKind::path, span(child));
             bound->path = list<ast::Name>({name(child)});
             result->pattern = bound;
             break;
@@ -264,7 +255,7 @@ ast::Stmt* Builder::let_statement(NodeView node)
 
 ast::Stmt* Builder::var_statement(NodeView node)
 {
-    auto* const result = finish(arena_.make<ast::Var>(), StmtKind::var, span(node));
+    auto* const result = make<ast::Var>(StmtKind::var, span(node));
     for (NodeView const child : node) {
         switch (child.kind()) {
         case K::name:
@@ -289,8 +280,7 @@ ast::Stmt* Builder::assign(NodeView node)
         return part.kind() == K::assign_operator;
     });
     NodeView const target = operation[-1];
-    auto* const result =
-        finish(arena_.make<ast::Assign>(), StmtKind::assign, span(target.first(), node.last()));
+    auto* const result = make<ast::Assign>(StmtKind::assign, span(target.first(), node.last()));
     result->target = expression(target);
     result->op_span = span(*operation);
     result->value = value(operation[1]);
@@ -361,12 +351,9 @@ void Builder::check_target(ast::Expr const* target)
 
 // -- Loops and other compound statements
 
-using K = NodeKind;
-using T = TokenKind;
-
 ast::Stmt* Builder::defer_statement(NodeView node)
 {
-    auto* const result = finish(arena_.make<ast::Defer>(), StmtKind::defer, span(node));
+    auto* const result = make<ast::Defer>(StmtKind::defer, span(node));
     bool single = false;
     result->body = arm_body(node.front(), single);
     result->block_form = !single;
@@ -376,7 +363,7 @@ ast::Stmt* Builder::defer_statement(NodeView node)
 
 ast::Stmt* Builder::while_statement(NodeView node)
 {
-    auto* const result = finish(arena_.make<ast::While>(), StmtKind::while_, span(node));
+    auto* const result = make<ast::While>(StmtKind::while_, span(node));
     for (NodeView const child : node) {
         switch (child.kind()) {
         case K::label:
@@ -398,7 +385,7 @@ ast::Stmt* Builder::while_statement(NodeView node)
 
 ast::Stmt* Builder::for_statement(NodeView node)
 {
-    auto* const result = finish(arena_.make<ast::For>(), StmtKind::for_, span(node));
+    auto* const result = make<ast::For>(StmtKind::for_, span(node));
     std::vector<ast::Pattern*> patterns;
     for (NodeView const child : node) {
         switch (child.kind()) {
@@ -438,13 +425,11 @@ ast::Stmt* Builder::for_statement(NodeView node)
 ast::Block* Builder::filtered(ast::Block* body, NodeView filter)
 {
     ast::Guard const written = guard(filter);
-    auto* const test =
-        finish(arena_.make<ast::If>(), ast::ExprKind::if_, join(span(filter), body->span));
+    auto* const test = make<ast::If>(ast::ExprKind::if_, join(span(filter), body->span));
     test->condition.value = written.condition;
     test->then = body;
     if (written.unless) {
-        auto* const negated =
-            finish(arena_.make<ast::Unary>(), ast::ExprKind::unary, written.condition->span);
+        auto* const negated = make<ast::Unary>(ast::ExprKind::unary, written.condition->span);
         negated->op = ast::UnaryOp::not_;
         negated->operand = written.condition;
         test->condition.value = negated;
@@ -454,7 +439,7 @@ ast::Block* Builder::filtered(ast::Block* body, NodeView filter)
 
 ast::Stmt* Builder::using_statement(NodeView node)
 {
-    auto* const result = finish(arena_.make<ast::Using>(), StmtKind::using_, span(node));
+    auto* const result = make<ast::Using>(StmtKind::using_, span(node));
     result->shared =
         is(node.first() + 1, T::word_shared) && node.front().first() > node.first() + 1;
     for (NodeView const child : node) {
@@ -478,7 +463,7 @@ ast::Stmt* Builder::using_statement(NodeView node)
 
 ast::Stmt* Builder::with_chain(NodeView node)
 {
-    auto* const result = finish(arena_.make<ast::WithChain>(), StmtKind::with_chain, span(node));
+    auto* const result = make<ast::WithChain>(StmtKind::with_chain, span(node));
     std::vector<ast::WithStep> steps;
     for (NodeView const child : node) {
         if (child.kind() == K::with_step) {
@@ -503,7 +488,7 @@ ast::Stmt* Builder::with_chain(NodeView node)
 
 ast::Stmt* Builder::with_block(NodeView node)
 {
-    auto* const result = finish(arena_.make<ast::WithBlock>(), StmtKind::with_block, span(node));
+    auto* const result = make<ast::WithBlock>(StmtKind::with_block, span(node));
     auto const parts = node.children();
     result->context = expression(parts[0]);
     result->body = block(parts[1]);
@@ -512,7 +497,7 @@ ast::Stmt* Builder::with_block(NodeView node)
 
 ast::Expr* Builder::select(NodeView node)
 {
-    auto* const result = finish(arena_.make<ast::Select>(), ast::ExprKind::select, span(node));
+    auto* const result = make<ast::Select>(ast::ExprKind::select, span(node));
     std::vector<ast::SelectCase> cases;
     for (NodeView const child : node) {
         ast::SelectCase one;
@@ -548,7 +533,7 @@ ast::Expr* Builder::select(NodeView node)
 
 ast::Receive* Builder::receive(NodeView node)
 {
-    auto* const result = finish(arena_.make<ast::Receive>(), StmtKind::receive, span(node));
+    auto* const result = make<ast::Receive>(StmtKind::receive, span(node));
     std::vector<ast::ReceiveArm> arms;
     for (NodeView const child : node) {
         switch (child.kind()) {
@@ -607,9 +592,6 @@ ast::ReceiveArm Builder::receive_arm(NodeView node)
 
 // -- `if` and `match`
 
-using K = NodeKind;
-using T = TokenKind;
-
 ast::Condition Builder::condition(NodeView node)
 {
     ast::Condition result;
@@ -643,9 +625,7 @@ ast::Expr* Builder::if_expression(NodeView node)
 // The parts are: condition, branch, then `else if`s and at most one `else`.
 ast::If* Builder::if_parts(std::vector<NodeView> const& parts, std::size_t at, source::Span span)
 {
-    auto* const result = arena_.make<ast::If>();
-    result->kind = ExprKind::if_;
-    result->span = span;
+    auto* const result = make<ast::If>(ExprKind::if_, span);
     result->condition = condition(parts[at]);
     NodeView const branch = parts[at + 1];
     if (branch.kind() == K::flat_branch) {
@@ -677,9 +657,7 @@ ast::Expr* Builder::otherwise(std::vector<NodeView> const& parts, std::size_t at
         return nullptr;
     }
     auto const wrap = [&](ast::Block* inner, source::Span place) {
-        auto* const result = arena_.make<ast::BlockExpr>();
-        result->kind = ExprKind::block;
-        result->span = place;
+        auto* const result = make<ast::BlockExpr>(ExprKind::block, place);
         result->block = inner;
         return result;
     };
@@ -725,9 +703,7 @@ ast::Expr* Builder::guard_expression(NodeView node)
 
 ast::Expr* Builder::match_expression(NodeView node)
 {
-    auto* const result = arena_.make<ast::Match>();
-    result->kind = ExprKind::match;
-    result->span = span(node);
+    auto* const result = make<ast::Match>(ExprKind::match, span(node));
     result->brace = is(node.last() - 1, T::brace_close);
     std::vector<ast::MatchArm> arms;
     for (NodeView const child : node) {

@@ -6,11 +6,10 @@ namespace janus::syntax {
 
 using ast::PatternKind;
 using ast::TypeKind;
-
-// -- Types
-
 using K = NodeKind;
 using T = TokenKind;
+
+// -- Types
 
 ast::Type* Builder::type(NodeView node)
 {
@@ -28,9 +27,7 @@ ast::Type* Builder::type(NodeView node)
         }
     }
     ++at;
-    auto* const result = arena_.make<ast::ResultType>();
-    result->kind = TypeKind::result;
-    result->span = span(node);
+    auto* const result = make<ast::ResultType>(TypeKind::result, span(node));
     if (at == parts.size()) {
         report(diagnostics::Code::P0005, span(parts.back()),
                "expected an error type after `!`; write `!T` to allow any error");
@@ -53,9 +50,8 @@ ast::Type* Builder::type_sum(std::vector<NodeView> const& parts, std::size_t& at
     if (types.size() == 1) {
         return types.front();
     }
-    auto* const result = arena_.make<ast::ManyType>();
-    result->kind = TypeKind::one_of;
-    result->span = join(types.front()->span, types.back()->span);
+    auto* const result =
+        make<ast::ManyType>(TypeKind::one_of, join(types.front()->span, types.back()->span));
     result->parts = list(types);
     return result;
 }
@@ -65,9 +61,8 @@ ast::Type* Builder::type_postfix(std::vector<NodeView> const& parts, std::size_t
     ast::Type* result = type_primary(parts[at++]);
     while (at < parts.size() && parts[at].kind() == K::type_operator &&
            is(parts[at].first(), T::question)) {
-        auto* const optional = arena_.make<ast::WrappedType>();
-        optional->kind = TypeKind::optional;
-        optional->span = join(result->span, span(parts[at]));
+        auto* const optional =
+            make<ast::WrappedType>(TypeKind::optional, join(result->span, span(parts[at])));
         optional->inner = result;
         result = optional;
         ++at;
@@ -85,9 +80,7 @@ ast::Type* Builder::type_primary(NodeView node)
         if (!is(node.first(), T::question_question)) {
             return result;
         }
-        auto* const outer = arena_.make<ast::WrappedType>();
-        outer->kind = TypeKind::optional;
-        outer->span = result->span;
+        auto* const outer = make<ast::WrappedType>(TypeKind::optional, result->span);
         outer->inner = result;
         return outer;
     }
@@ -102,9 +95,7 @@ ast::Type* Builder::type_primary(NodeView node)
         return result;
     }
     case K::type_dyn: {
-        auto* const result = arena_.make<ast::DynType>();
-        result->kind = TypeKind::dyn;
-        result->span = span(node);
+        auto* const result = make<ast::DynType>(TypeKind::dyn, span(node));
         result->trait = static_cast<ast::NamedType*>(named_type(node.front()));
         return result;
     }
@@ -119,16 +110,12 @@ ast::Type* Builder::type_primary(NodeView node)
         if (types.size() == 1 && !trailing_comma) {
             return types.front();
         }
-        auto* const result = arena_.make<ast::ManyType>();
-        result->kind = TypeKind::tuple;
-        result->span = span(node);
+        auto* const result = make<ast::ManyType>(TypeKind::tuple, span(node));
         result->parts = types;
         return result;
     }
     default: {
-        auto* const result = arena_.make<ast::RecordType>();
-        result->kind = TypeKind::structure;
-        result->span = span(node);
+        auto* const result = make<ast::RecordType>(TypeKind::structure, span(node));
         std::vector<ast::Name> names;
         std::vector<ast::Type*> types;
         for (NodeView const child : node) {
@@ -162,9 +149,7 @@ ast::List<ast::Type*> Builder::types_in(NodeView node)
 
 ast::Type* Builder::named_type(NodeView node)
 {
-    auto* const result = arena_.make<ast::NamedType>();
-    result->kind = TypeKind::named;
-    result->span = span(node);
+    auto* const result = make<ast::NamedType>(TypeKind::named, span(node));
     std::uint32_t end = node.first();
     while (end < node.last() && !is(end, T::square_open) && !is(end, T::less) &&
            !is(end, T::paren_open)) {
@@ -178,9 +163,7 @@ ast::Type* Builder::named_type(NodeView node)
 
 ast::Type* Builder::wrapped_type(NodeView node, TypeKind kind)
 {
-    auto* const result = arena_.make<ast::WrappedType>();
-    result->kind = kind;
-    result->span = span(node);
+    auto* const result = make<ast::WrappedType>(kind, span(node));
     result->inner = type(node.find(K::type));
     return result;
 }
@@ -191,9 +174,7 @@ ast::Type* Builder::bracket_type(NodeView node)
     if (parts.size() == 1) {
         return wrapped_type(node, TypeKind::list);
     }
-    auto* const result = arena_.make<ast::ArrayType>();
-    result->kind = TypeKind::array;
-    result->span = span(node);
+    auto* const result = make<ast::ArrayType>(TypeKind::array, span(node));
     result->element = type(parts[1]);
     if (node.kind() == K::type_array) {
         result->size = expression(parts[0]);
@@ -208,15 +189,12 @@ ast::Type* Builder::bracket_type(NodeView node)
         result->size = error_expression(size->span);
         return result;
     }
-    auto* base = arena_.make<ast::NameExpr>();
-    base->kind = ast::ExprKind::name;
-    base->span = named->path[0].span;
+    auto* base = make<ast::NameExpr>(ast::ExprKind::name, named->path[0].span);
     base->name = named->path[0];
     result->size = base;
     for (auto const& part : named->path.subspan(1)) {
-        auto* const inner = arena_.make<ast::Member>();
-        inner->kind = ast::ExprKind::member;
-        inner->span = join(result->size->span, part.span);
+        auto* const inner =
+            make<ast::Member>(ast::ExprKind::member, join(result->size->span, part.span));
         inner->base = result->size;
         inner->name = part;
         result->size = inner;
@@ -226,9 +204,7 @@ ast::Type* Builder::bracket_type(NodeView node)
 
 ast::Type* Builder::function_type(NodeView node)
 {
-    auto* const result = arena_.make<ast::FunctionType>();
-    result->kind = TypeKind::function;
-    result->span = span(node);
+    auto* const result = make<ast::FunctionType>(TypeKind::function, span(node));
     result->async = is(node.first(), T::keyword_async);
     std::vector<ast::Type*> parameters;
     for (NodeView const child : node) {
@@ -244,9 +220,6 @@ ast::Type* Builder::function_type(NodeView node)
 
 // -- Patterns
 
-using K = NodeKind;
-using T = TokenKind;
-
 ast::Pattern* Builder::pattern(NodeView node)
 {
     std::vector<ast::Pattern*> alternatives;
@@ -256,9 +229,7 @@ ast::Pattern* Builder::pattern(NodeView node)
     if (alternatives.size() == 1) {
         return alternatives.front();
     }
-    auto* const result = arena_.make<ast::ManyPattern>();
-    result->kind = PatternKind::either;
-    result->span = span(node);
+    auto* const result = make<ast::ManyPattern>(PatternKind::either, span(node));
     result->elements = list(alternatives);
     return result;
 }
@@ -345,15 +316,11 @@ ast::Pattern* Builder::pattern_literal(NodeView node)
 {
     auto const parts = node.children();
     if (parts.size() == 1) {
-        auto* const result = arena_.make<ast::LiteralPattern>();
-        result->kind = PatternKind::literal;
-        result->span = span(node);
+        auto* const result = make<ast::LiteralPattern>(PatternKind::literal, span(node));
         result->value = literal(parts[0]);
         return result;
     }
-    auto* const result = arena_.make<ast::RangePattern>();
-    result->kind = PatternKind::range;
-    result->span = span(node);
+    auto* const result = make<ast::RangePattern>(PatternKind::range, span(node));
     auto const bound = [this](NodeView part) {
         return part.kind() == K::literal ? literal(part) : expression(part);
     };
@@ -371,14 +338,10 @@ ast::Pattern* Builder::pattern_path(NodeView node)
     }
     std::uint32_t const end = payload ? payload.first() : node.last();
     if (!payload && end == node.first() + 1 && text(node.first()) == "_") {
-        auto* const result = arena_.make<ast::Pattern>();
-        result->kind = PatternKind::wildcard;
-        result->span = span(node);
+        auto* const result = make<ast::Pattern>(PatternKind::wildcard, span(node));
         return result;
     }
-    auto* const result = arena_.make<ast::PathPattern>();
-    result->kind = PatternKind::path;
-    result->span = span(node);
+    auto* const result = make<ast::PathPattern>(PatternKind::path, span(node));
     result->leading_dot = is(node.first(), T::dot);
     result->path = path(node.first(), end);
     if (payload && payload.kind() == K::pattern_tuple) {

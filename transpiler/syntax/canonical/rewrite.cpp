@@ -13,10 +13,10 @@
 
 namespace janus::syntax {
 
-// -- Finding old forms
-
 using K = NodeKind;
 using T = TokenKind;
+
+// -- Finding old forms
 
 namespace {
 

@@ -3,9 +3,10 @@
 
 #include "syntax/grammar/input.hpp"
 
-/// The building blocks that the grammar needs in addition to PEGTL's: terminals over token kinds,
-/// rules that produce a record, and rules that raise an error instead of backtracking.
 namespace janus::grammar {
+
+// The building blocks that the grammar needs in addition to PEGTL's: terminals over token kinds,
+// rules that produce a record, and rules that raise an error instead of backtracking.
 
 using pegtl::at;
 using pegtl::not_at;
@@ -279,13 +280,10 @@ SyntaxError enclosed<Open, Body, Close>::unclosed(TokenInput& in, std::uint32_t 
     return {code, found, opening, ""};
 }
 
-} // namespace janus::grammar
-
-/// Predicates that look ahead at tokens instead of trying a rule. They keep parsing linear, because
-/// no construct that may contain statements is ever parsed twice.
-namespace janus::grammar {
-
 // -- Looking ahead
+
+// Predicates that look ahead at tokens instead of trying a rule. They keep parsing linear, because
+// no construct that may contain statements is ever parsed twice.
 
 /// Returns the index after the bracket that matches `index`, or `index + 1` if there is none.
 inline std::uint32_t past_bracket(TokenInput const& in, std::uint32_t index)

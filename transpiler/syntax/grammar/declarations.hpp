@@ -3,11 +3,10 @@
 
 #include "syntax/grammar/statements.hpp"
 
-/// Declarations other than actors and supervisors. Once the keyword and the name of a declaration
-/// have matched, the parser does not backtrack, and reports any mismatch as an error.
 namespace janus::grammar {
 
-// -- Declarations
+// Once the keyword and the name of a declaration have matched, the parser does not backtrack, and
+// reports any mismatch as an error.
 
 struct expect_parameters {
     static constexpr Code code = Code::P0006;
@@ -55,7 +54,7 @@ struct need_terminator : need<expect_line_end, at<terminator>> {};
 
 template <class Inside> using body = seq<opener_line, do_or_braces<Inside>>;
 
-// ---------- annotations, visibility ----------
+// -- Annotations, visibility
 
 struct directive_value;
 struct directive_value_list
@@ -83,7 +82,7 @@ struct annotation
 struct visibility
     : node<K::visibility, sor<tok<T::keyword_pub>, seq<tok<T::word_export>, at<word_token>>>> {};
 
-// ---------- functions ----------
+// -- Functions
 
 struct parameter_name : sor<name, seq<at<word_token, tok<T::colon>>, any_name>> {};
 struct parameter_modifiers
@@ -163,7 +162,7 @@ struct function_declaration
            sor<seq<check<function_body_ahead>, nl, block>, body_without_do, at<terminator>,
                check<next_function_ahead>>> {};
 
-// ---------- structs, variants ----------
+// -- Structs, variants
 
 struct field : node<K::field, star<annotation>, opt<visibility>, field_name, tok<T::colon>,
                     need_type, opt<tok<T::equal>, nl, need_expression>> {};
@@ -252,7 +251,7 @@ struct message_declaration
 struct error_declaration
     : node<K::variants, tok<T::word_error, T::word_flags>, name, opt<generics>, variants_body> {};
 
-// ---------- traits, types ----------
+// -- Traits, types
 
 struct method_recovery : member_recovery<field_begins> {};
 struct expect_method {
@@ -297,7 +296,7 @@ struct test_declaration : node<K::test, tok<T::word_test, T::word_spec>,
 struct namespace_declaration : node<K::namespace_, tok<T::word_namespace>, name, opener_line,
                                     enclosed<brace_begin, seq<seps, items>, brace_end>> {};
 
-// ---------- all of them ----------
+// -- All of them
 
 inline bool declaration_ahead(TokenInput const& in)
 {
@@ -345,20 +344,11 @@ struct annotated_arm_body
 struct declaration : sor<node<K::declaration, sor<modified_declaration, declaration_core>>,
                          public_statement, annotated_statement> {};
 
-} // namespace janus::grammar
-
-/// Actors, grains, `receive` and supervisors.
-namespace janus::grammar {
-
 // -- Actors and supervisors
 
 struct expect_arm {
     static constexpr Code code = Code::P0001;
     static constexpr char const* text = "a `receive` arm";
-};
-struct expect_receive_end {
-    static constexpr Code code = Code::P0008;
-    static constexpr char const* text = "`end` of the `receive`";
 };
 struct expect_member {
     static constexpr Code code = Code::P0010;
@@ -375,7 +365,7 @@ inline bool opener_at(TokenInput const& in, std::uint32_t offset)
     return syntax::opens_block(in.kind(in.kind(offset) == T::newline ? offset + 1 : offset));
 }
 
-// ---------- receive ----------
+// -- Receive
 
 struct receive_arm
     : node<K::receive_arm, star<annotation>,
@@ -437,7 +427,7 @@ inline bool receive_ahead(TokenInput const& in)
 struct receive : node<K::receive, check<receive_ahead>, tok<T::word_receive>, opener_line,
                       sor<receive_with_arms, receive_with_body>> {};
 
-// ---------- actors ----------
+// -- Actors
 
 inline bool hook_kind(TokenKind kind)
 {
@@ -551,7 +541,7 @@ struct actor_declaration
     : node<K::actor, tok<T::word_actor, T::word_grain>, name, opt<generics>, opt<parameters>,
            star<actor_clause>, nl, need<expect_body, sor<actor_brace_body, actor_do_body>>> {};
 
-// ---------- supervisors ----------
+// -- Supervisors
 
 struct option_value : sor<seq<tok<T::colon>, any_name>, head_expression> {};
 struct option
@@ -607,12 +597,9 @@ struct supervisor_declaration
                                 enclosed<brace_begin, seq<seps, supervisor_members>, brace_end>>>> {
 };
 
-} // namespace janus::grammar
-
-/// The file level: directives, imports and statements, which include declarations.
-namespace janus::grammar {
-
 // -- Items
+
+// The file level: directives, imports and statements, which include declarations.
 
 struct expect_item {
     static constexpr Code code = Code::P0010;

@@ -8,8 +8,9 @@
 #include "syntax/node.hpp"
 #include "syntax/repair/lost_names.hpp"
 
-/// Backtracking, in the forms that PEGTL 3 and PEGTL 4 expect of a custom input and control.
 namespace janus::grammar {
+
+// Backtracking, in the forms that PEGTL 3 and PEGTL 4 expect of a custom input and control.
 
 namespace pegtl = tao::pegtl;
 
@@ -183,11 +184,8 @@ inline void TokenInput::record(SyntaxError const& error)
     errors_.push_back(error);
 }
 
-} // namespace janus::grammar
-
-/// Helpers that use indentation and line breaks to locate errors and to recover from them. The
-/// parse of a correct program never depends on its indentation.
-namespace janus::grammar {
+// Helpers that use indentation and line breaks to locate errors and to recover from them. The
+// parse of a correct program never depends on its indentation.
 
 using T = TokenKind;
 

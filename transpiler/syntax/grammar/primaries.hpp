@@ -6,10 +6,6 @@
 /// The smallest expressions: literals, closures, `if`, `match`, brackets, blocks.
 namespace janus::grammar {
 
-struct expect_end {
-    static constexpr Code code = Code::P0008;
-    static constexpr char const* text = "`end`";
-};
 struct expect_block {
     static constexpr Code code = Code::P0006;
     static constexpr char const* text = "`do` or `{`";

@@ -19,10 +19,6 @@ struct expect_initialiser {
     static constexpr Code code = Code::P0006;
     static constexpr char const* text = "`=` or `:=`";
 };
-struct expect_in {
-    static constexpr Code code = Code::P0001;
-    static constexpr char const* text = "`in`";
-};
 struct statement;
 struct declaration;
 struct receive;

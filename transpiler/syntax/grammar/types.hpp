@@ -3,11 +3,12 @@
 
 #include "syntax/grammar/combinators.hpp"
 
-/// Types. A `type` record holds a flat list of primary types and `type_operator`s (`?`, `|` and
-/// `!`), which the builder groups by precedence.
 namespace janus::grammar {
 
 // -- Types
+
+// A `type` record holds a flat list of primary types and `type_operator`s (`?`, `|` and
+// `!`), which the builder groups by precedence.
 
 struct expect_type {
     static constexpr Code code = Code::P0005;
@@ -137,13 +138,10 @@ struct type_primary
 
 struct need_type : need<expect_type, type> {};
 
-} // namespace janus::grammar
-
-/// Patterns. These rules never raise a syntax error, because several constructs try a pattern first
-/// and then backtrack.
-namespace janus::grammar {
-
 // -- Patterns
+
+// These rules never raise a syntax error, because several constructs try a pattern first
+// and then backtrack.
 
 struct expect_pattern {
     static constexpr Code code = Code::P0001;

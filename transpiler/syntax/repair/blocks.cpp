@@ -7,7 +7,6 @@
 #include "syntax/grammar/input.hpp"
 #include "syntax/repair/repair.hpp"
 
-/// The implementation of `repair_blocks`. Only blocks.cpp and block_layout.cpp use it.
 namespace janus::syntax {
 
 /// The tokens from one declaration without indentation to the next.
@@ -332,16 +331,10 @@ Repaired repair_blocks(Repaired const& before, std::string_view text,
     return BlockRepair(before, text, errors).run();
 }
 
-} // namespace janus::syntax
-
-/// Uses indentation to decide which block a line or a closer belongs to. Repairs are limited by the
-/// imbalance between openers and closers, so an unusual layout alone changes nothing.
-namespace janus::syntax {
-
 // -- Indentation
 
-using diagnostics::Code;
-using T = TokenKind;
+// Uses indentation to decide which block a line or a closer belongs to. Repairs are limited by the
+// imbalance between openers and closers, so an unusual layout alone changes nothing.
 
 namespace {
 

@@ -11,10 +11,10 @@
 
 namespace janus::syntax {
 
-// -- Indentation
-
 using K = NodeKind;
 using T = TokenKind;
+
+// -- Indentation
 
 /// Computes the indentation level of each line from the blocks and brackets of the syntax tree. The
 /// caller must pass every line in order.
@@ -161,8 +161,6 @@ private:
 };
 
 // -- Spacing
-
-using T = TokenKind;
 
 namespace {
 
@@ -488,8 +486,6 @@ private:
 };
 
 // -- The formatter
-
-using T = TokenKind;
 
 namespace {
 

@@ -107,7 +107,9 @@ std::string_view string_at(Json const& value, std::string_view path)
     return {found->data(), found->size()};
 }
 
-std::uint32_t number_at(Json const& value, std::string_view path)
+/// Returns the number at `path`, clamped to the range of the result. Throws RequestError if there
+/// is none.
+static std::uint32_t number_at(Json const& value, std::string_view path)
 {
     Json const& found = member(value, path);
     if (!found.is_number()) {

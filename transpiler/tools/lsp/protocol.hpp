@@ -56,9 +56,6 @@ struct RequestError : std::runtime_error {
 [[nodiscard]] bool is_true_at(Json const& value, std::string_view path);
 /// Returns the string at `path`. Throws RequestError if there is none.
 [[nodiscard]] std::string_view string_at(Json const& value, std::string_view path);
-/// Returns the number at `path`, clamped to the range of the result. Throws RequestError if there
-/// is none.
-[[nodiscard]] std::uint32_t number_at(Json const& value, std::string_view path);
 
 // -- Positions, whose lines and columns start at 0
 

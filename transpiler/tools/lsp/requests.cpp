@@ -1,5 +1,3 @@
-//! Translates the requests that the server answers into calls of the features in `ide`.
-
 #include "lsp/requests.hpp"
 
 #include <algorithm>
@@ -116,16 +114,7 @@ Array search_all_programs(Session& session, ide::Cursor const& at, semantics::Ta
 
 } // namespace
 
-Json definition(Session& session, Json const& params)
-{
-    if (auto const place =
-            ide::find_cpp_declaration(session.cursor_in(params), session.documents)) {
-        return session.location(place->file, place->span);
-    }
-    return declaration(session, params);
-}
-
-Json declaration(Session& session, Json const& params)
+static Json declaration(Session& session, Json const& params)
 {
     std::optional<ide::Location> const name = ide::find_declaration(session.cursor_in(params));
     if (!name) {
@@ -138,7 +127,16 @@ Json declaration(Session& session, Json const& params)
     return session.location(*name->file, name->span);
 }
 
-Json implementation(Session& session, Json const& params)
+static Json definition(Session& session, Json const& params)
+{
+    if (auto const place =
+            ide::find_cpp_declaration(session.cursor_in(params), session.documents)) {
+        return session.location(place->file, place->span);
+    }
+    return declaration(session, params);
+}
+
+static Json implementation(Session& session, Json const& params)
 {
     ide::Cursor const at = session.cursor_in(params);
     if (semantics::Case const* const message = ide::message_at(at)) {
@@ -156,7 +154,7 @@ Json implementation(Session& session, Json const& params)
     return search_all_programs(session, at, name->target, &ide::find_implementations);
 }
 
-Json references(Session& session, Json const& params)
+static Json references(Session& session, Json const& params)
 {
     ide::Cursor const at = session.cursor_in(params);
     semantics::Reference const* const name = ide::reference_under(at);
@@ -177,7 +175,7 @@ Json references(Session& session, Json const& params)
                                });
 }
 
-Json document_highlight(Session& session, Json const& params)
+static Json document_highlight(Session& session, Json const& params)
 {
     ide::Cursor const at = session.cursor_in(params);
     Array highlights;
@@ -264,7 +262,8 @@ std::set<std::string> workspace_files(Documents const& documents)
 
 } // namespace
 
-Json document_symbols(Session& session, Json const& params)
+// symbols.cpp
+static Json document_symbols(Session& session, Json const& params)
 {
     ide::Cursor const at = session.file_in(params);
     OutlineEntries const entries = ide::outline(at.source(), at.program.syntax(at.file));
@@ -276,7 +275,7 @@ Json document_symbols(Session& session, Json const& params)
     return symbols;
 }
 
-Json workspace_symbols(Session& session, Json const& params)
+static Json workspace_symbols(Session& session, Json const& params)
 {
     std::string_view const query = string_at(params, "query");
     Array symbols;
@@ -329,7 +328,7 @@ Array janusc_arguments(char const* command, ProgramFiles const& program, std::st
 
 } // namespace
 
-Json hover(Session& session, Json const& params)
+static Json hover(Session& session, Json const& params)
 {
     ide::Cursor const at = session.cursor_in(params);
     std::optional<ide::Hover> const found = ide::hover(at);
@@ -345,7 +344,7 @@ Json hover(Session& session, Json const& params)
                   {"range", session.positions(at.source()).range(found->span)}};
 }
 
-Json inlay_hints(Session& session, Json const& params)
+static Json inlay_hints(Session& session, Json const& params)
 {
     constexpr int type_hint = 1;
     ide::Cursor const at = session.file_in(params);
@@ -366,7 +365,7 @@ Json inlay_hints(Session& session, Json const& params)
     return hints;
 }
 
-Json semantic_tokens(Session& session, Json const& params)
+static Json semantic_tokens(Session& session, Json const& params)
 {
     ide::Cursor const at = session.file_in(params);
     Positions const positions = session.positions(at.source());
@@ -392,7 +391,7 @@ Json semantic_tokens(Session& session, Json const& params)
     return Object{{"data", std::move(data)}};
 }
 
-Json code_lenses(Session& session, Json const& params)
+static Json code_lenses(Session& session, Json const& params)
 {
     ide::Cursor const at = session.file_in(params);
     ProgramFiles const& program = session.programs.of_file(session.path_in(params)).files();
@@ -475,7 +474,7 @@ std::vector<std::string> names_in_packages(Session& session, driver::Packages co
 
 } // namespace
 
-Json completion(Session& session, Json const& params)
+static Json completion(Session& session, Json const& params)
 {
     constexpr int plain_text = 1;
     constexpr int snippet = 2;
@@ -514,7 +513,7 @@ Json completion(Session& session, Json const& params)
     return Object{{"isIncomplete", found.is_cut}, {"items", std::move(items)}};
 }
 
-Json signature_help(Session& session, Json const& params)
+static Json signature_help(Session& session, Json const& params)
 {
     std::vector<ide::SignatureHelp> const overloads =
         ide::signature_help(session.cursor_in(params));
@@ -583,7 +582,8 @@ std::vector<FileEdit> merged_edits(std::vector<FileEdit> const& edits, std::stri
 
 } // namespace
 
-Json code_actions(Session& session, Json const& params)
+// editing.cpp
+static Json code_actions(Session& session, Json const& params)
 {
     ide::Cursor at = session.file_in(params);
     Positions const positions = session.positions(at.source());
@@ -618,13 +618,13 @@ Json code_actions(Session& session, Json const& params)
     return actions;
 }
 
-Json prepare_rename(Session& session, Json const& params)
+static Json prepare_rename(Session& session, Json const& params)
 {
     ide::Cursor const at = session.cursor_in(params);
     return session.positions(at.source()).range(ide::renamable_name(at));
 }
 
-Json rename(Session& session, Json const& params)
+static Json rename(Session& session, Json const& params)
 {
     ide::Cursor const at = session.cursor_in(params);
     std::string const new_name{string_at(params, "newName")};
@@ -648,7 +648,7 @@ Json rename(Session& session, Json const& params)
     return session.workspace_edit(merged_edits(edits, real_path(at.source().path())));
 }
 
-Json formatting(Session& session, Json const& params)
+static Json formatting(Session& session, Json const& params)
 {
     ide::Cursor const at = session.file_in(params);
     std::string const text = syntax::format(at.source(), at.program.syntax(at.file))

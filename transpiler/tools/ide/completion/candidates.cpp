@@ -212,7 +212,8 @@ Candidate candidate_for(Target const& target, TypeRef owner)
     return {name_of(target), is_property ? Kind::field : kind_of(target, owner), target, owner};
 }
 
-void add_builtins(Builtin::After after, Candidates& candidates)
+/// Adds the built-in functions that may follow `after`.
+static void add_builtins(Builtin::After after, Candidates& candidates)
 {
     for (Builtin const& builtin : builtins()) {
         if (builtin.after == after) {
@@ -224,7 +225,8 @@ void add_builtins(Builtin::After after, Candidates& candidates)
     }
 }
 
-void add_symbol(std::string_view name, Symbol const& symbol, Candidates& candidates)
+/// Adds a candidate for a symbol under this name, or one for each overload.
+static void add_symbol(std::string_view name, Symbol const& symbol, Candidates& candidates)
 {
     if (symbol.kind == SymbolKind::functions) {
         for (Function const* const overload : *symbol.functions) {
@@ -274,7 +276,8 @@ void add_actor_names(Actor const& actor, Environment const& environment, Candida
 
 } // namespace
 
-std::vector<ModuleScope const*> visible_scopes(ModuleScope const& scope)
+/// Returns the scopes whose names are visible in `scope`, in the order in which they are searched.
+static std::vector<ModuleScope const*> visible_scopes(ModuleScope const& scope)
 {
     std::vector<ModuleScope const*> scopes{&scope};
     while (scopes.back()->parent) {
@@ -291,8 +294,9 @@ std::vector<ModuleScope const*> visible_scopes(ModuleScope const& scope)
     return scopes;
 }
 
-void add_declared_names(ModuleScope const& from, ModuleScope const& user, std::string_view query,
-                        Candidates& candidates)
+/// Adds the names that `from` declares and that `user` may see, if they match the query.
+static void add_declared_names(ModuleScope const& from, ModuleScope const& user,
+                               std::string_view query, Candidates& candidates)
 {
     bool const is_own = from.module == user.module;
     auto const add = [&](std::string_view name) {

@@ -87,22 +87,10 @@ using Candidates = std::vector<Candidate>;
 
 [[nodiscard]] Candidate candidate_for(semantics::Target const& target,
                                       semantics::TypeRef owner = nullptr);
-/// Adds the built-in functions that may follow `after`.
-void add_builtins(Builtin::After after, Candidates& candidates);
-/// Adds a candidate for a symbol under this name, or one for each overload.
-void add_symbol(std::string_view name, semantics::Symbol const& symbol, Candidates& candidates);
 /// Adds a plain word for each part of a list that is separated by spaces.
 void add_words(std::string_view words, Kind kind, Candidates& candidates);
 
 // -- Names without a qualifier
-
-/// Returns the scopes whose names are visible in `scope`, in the order in which they are searched.
-[[nodiscard]] std::vector<semantics::ModuleScope const*> visible_scopes(
-    semantics::ModuleScope const& scope);
-
-/// Adds the names that `from` declares and that `user` may see, if they match the query.
-void add_declared_names(semantics::ModuleScope const& from, semantics::ModuleScope const& user,
-                        std::string_view query, Candidates& candidates);
 
 /// Returns the locals, declarations, modules and keywords at the cursor that may match the query.
 /// A name that shadows another comes first.

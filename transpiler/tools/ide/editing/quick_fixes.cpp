@@ -136,7 +136,8 @@ std::optional<Fix> add_missing_handlers(Cursor const& at)
     return add_handlers_in(at, at.program.syntax(at.file).items);
 }
 
-Fix add_missing_arms(driver::Workspace& program, Diagnostic const& problem)
+/// Returns the fix for the diagnostic of a `match` that is not exhaustive, which must have an edit.
+static Fix add_missing_arms(driver::Workspace& program, Diagnostic const& problem)
 {
     // The checker knows the patterns but not the layout of the text, so its lines are laid out
     // here.

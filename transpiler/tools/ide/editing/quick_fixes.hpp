@@ -15,10 +15,6 @@ struct Fix {
 /// first line of that `receive`. Each new arm binds its fields and calls `todo()`.
 [[nodiscard]] std::optional<Fix> add_missing_handlers(Cursor const& at);
 
-/// Returns the fix for the diagnostic of a `match` that is not exhaustive, which must have an edit.
-[[nodiscard]] Fix add_missing_arms(driver::Workspace& program,
-                                   diagnostics::Diagnostic const& problem);
-
 /// Returns the fixes for a diagnostic of the program, the likeliest first. Most hints need a
 /// decision by the user, and have none.
 [[nodiscard]] std::vector<Fix> quick_fixes(driver::Workspace& program,
