@@ -6,7 +6,6 @@
 #include <fmt/ranges.h>
 
 #include "emit/code_text.hpp"
-#include "emit/declaration_text.hpp"
 #include "emit/template_engine.hpp"
 #include "emit/type_text.hpp"
 

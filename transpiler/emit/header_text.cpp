@@ -1,7 +1,7 @@
 #include "emit/emit.hpp"
 
 #include "emit/class_text.hpp"
-#include "emit/declaration_text.hpp"
+#include "emit/code_text.hpp"
 #include "emit/runtime_headers.hpp"
 #include "emit/template_engine.hpp"
 #include "emit/type_text.hpp"

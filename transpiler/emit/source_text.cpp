@@ -5,7 +5,7 @@
 #include <fmt/format.h>
 
 #include "emit/class_text.hpp"
-#include "emit/declaration_text.hpp"
+#include "emit/code_text.hpp"
 #include "emit/emit.hpp"
 #include "emit/runtime_headers.hpp"
 #include "emit/template_engine.hpp"

@@ -5,7 +5,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "emit/declaration_text.hpp"
+#include "emit/code_text.hpp"
 #include "emit/template_engine.hpp"
 #include "lowering/values/literals.hpp"
 

@@ -12,12 +12,10 @@
 
 #include "lowering/declarations/actors.hpp"
 #include "lowering/declarations/data_types.hpp"
-#include "lowering/declarations/field_defaults.hpp"
 #include "lowering/declarations/foreign_functions.hpp"
 #include "lowering/declarations/foreign_types.hpp"
 #include "lowering/declarations/functions.hpp"
 #include "lowering/values/effects.hpp"
-#include "lowering/values/operations.hpp"
 #include "semantics/environment/traits.hpp"
 #include "semantics/program/text/schema.hpp"
 #include "semantics/program/walk.hpp"
@@ -99,8 +97,8 @@ struct ReadySearch final : Visitor {
 
 } // namespace
 
-/// Decides when the node of a program begins to serve. See docs/guides/node-lifecycle.md. Returns
-/// the name of the program's `janus::Readiness`, or an empty string for the default.
+/// Returns the name of the `janus::Readiness` that decides when the program's node begins to serve,
+/// or an empty string for the default. See docs/guides/node-lifecycle.md.
 static std::string_view readiness_of(Program const& program, Function const& main)
 {
     ReadySearch ready;

@@ -996,11 +996,11 @@ struct Module {
     std::vector<Comment> comments; // in source order; attached by position when code is emitted
     bool complete = false;         // true if there was no syntax error
     std::vector<Body> bodies;      // in source order
-    /// The lines outside bodies that the parser has completed; see repair/unfinished_lines.hpp.
+    /// The lines outside bodies that the parser has completed; see repair/repair.hpp.
     std::vector<Span> unfinished;
     /// The names that unparsable code outside bodies may declare.
     std::unordered_set<std::string_view> lost_names;
-    std::unordered_set<std::string_view> record_names; // see repair/undeclared_records.hpp
+    std::unordered_set<std::string_view> record_names; // see repair/undeclared_names.hpp
 };
 
 } // namespace janus::ast

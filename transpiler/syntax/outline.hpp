@@ -5,7 +5,7 @@
 #include "source/source_file.hpp"
 #include "syntax/ast.hpp"
 #include "syntax/lexer/token.hpp"
-#include "syntax/repair/lost_names.hpp"
+#include "syntax/repair/undeclared_names.hpp"
 
 #include <vector>
 

@@ -2,14 +2,11 @@
 
 #include "syntax/builder/builder.hpp"
 #include "syntax/grammar/control.hpp"
-#include "syntax/layout_check.hpp"
 #include "syntax/lexer/lexer.hpp"
-#include "syntax/misleading_operators.hpp"
+#include "syntax/lints.hpp"
 #include "syntax/outline.hpp"
-#include "syntax/repair/lost_names.hpp"
 #include "syntax/repair/repair.hpp"
-#include "syntax/repair/undeclared_records.hpp"
-#include "syntax/repair/unfinished_lines.hpp"
+#include "syntax/repair/undeclared_names.hpp"
 #include "syntax/syntax_error.hpp"
 
 #include <algorithm>

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "lowering/bodies/parts.hpp"
-#include "lowering/declarations/field_defaults.hpp"
+#include "lowering/declarations/data_types.hpp"
 #include "lowering/declarations/workflows.hpp"
 #include "lowering/values/effects.hpp"
 #include "semantics/analyse/aliasing/overlap.hpp"

@@ -1,8 +1,8 @@
 #include "lowering/bodies/parts.hpp"
 
-#include "lowering/declarations/field_defaults.hpp"
+#include "lowering/declarations/data_types.hpp"
+#include "lowering/declarations/functions.hpp"
 #include "lowering/values/effects.hpp"
-#include "lowering/values/operations.hpp"
 
 #include <array>
 #include <string_view>

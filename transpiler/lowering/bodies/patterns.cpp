@@ -5,9 +5,9 @@
 #include <fmt/format.h>
 
 #include "lowering/bodies/parts.hpp"
+#include "lowering/declarations/functions.hpp"
 #include "lowering/values/effects.hpp"
 #include "lowering/values/literals.hpp"
-#include "lowering/values/operations.hpp"
 #include "ownership/storage.hpp"
 #include "semantics/program/walk.hpp"
 

@@ -1,4 +1,6 @@
-#include "lowering/declarations/actor_handler.hpp"
+//! Generates `run`, `handle` and the arms of an actor.
+
+#include "lowering/declarations/actors.hpp"
 
 #include <algorithm>
 #include <cctype>
@@ -9,7 +11,6 @@
 #include <fmt/format.h>
 
 #include "lowering/bodies/parts.hpp"
-#include "lowering/declarations/actors.hpp"
 #include "lowering/declarations/functions.hpp"
 #include "lowering/spelling/names.hpp"
 #include "semantics/program/value_parts.hpp"

@@ -8,7 +8,6 @@
 #include <fmt/format.h>
 
 #include "lowering/bodies/parts.hpp"
-#include "lowering/declarations/actor_handler.hpp"
 #include "lowering/declarations/data_types.hpp"
 #include "lowering/declarations/functions.hpp"
 #include "lowering/declarations/workflows.hpp"

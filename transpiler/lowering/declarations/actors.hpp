@@ -37,4 +37,7 @@ inline void bind_members(ModuleContext const& module, semantics::Supervisor cons
     }
 }
 
+/// Adds the loop, `handle`, the arms and the `after` clause to the class.
+void lower_handler(ModuleContext& module, semantics::Actor& actor, cpp::Actor& made);
+
 } // namespace janus::lowering

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "lowering/bodies/body.hpp"
 #include "lowering/cpp_unit.hpp"
@@ -45,5 +46,16 @@ cpp::Impl lower_impl(ModuleContext& module, semantics::Impl const& impl);
 
 /// Lowers the implicit impl of `trait` for every `&dyn` of it or of one of its subtraits.
 cpp::Impl lower_impl_of_dyn(ModuleContext& module, semantics::Trait const& trait);
+
+/// Lowers an impl of a built-in trait (`impl Ord for …`), with which a type defines how it
+/// compares, hashes and prints. Returns C++ operators, and functions that the runtime finds by
+/// argument-dependent lookup, which forward to the methods.
+std::vector<cpp::Function> lower_operations(ModuleContext& module, semantics::Impl const& impl);
+
+/// Returns whether one of the methods defines equality for its type.
+bool has_custom_equality(std::vector<semantics::Function*> const& methods);
+/// Returns whether `==` and `<` compare the numbers of an enum without payloads, because neither an
+/// impl nor a C++ header can have replaced them.
+bool has_built_in_comparisons(semantics::Variants const& enumeration);
 
 } // namespace janus::lowering

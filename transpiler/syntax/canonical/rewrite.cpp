@@ -8,7 +8,7 @@
 
 #include "syntax/concrete_tree.hpp"
 #include "syntax/dump/dump.hpp"
-#include "syntax/misleading_operators.hpp"
+#include "syntax/lints.hpp"
 #include "syntax/parser.hpp"
 
 namespace janus::syntax {
@@ -364,8 +364,8 @@ private:
 
 } // namespace
 
-/// Finds the old forms that have the same syntax tree as their canonical forms. Returns the uses of
-/// old syntax. Their edits are proposals, which `rewrite` must verify.
+/// Finds the old forms that have the same syntax tree as their canonical forms. Their edits are
+/// proposals, which `rewrite` must verify.
 static std::vector<OldUse> find_old_syntax(ConcreteTree const& tree)
 {
     return OldSyntaxSearch{tree}.run();

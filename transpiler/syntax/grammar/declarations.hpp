@@ -296,7 +296,7 @@ struct test_declaration : node<K::test, tok<T::word_test, T::word_spec>,
 struct namespace_declaration : node<K::namespace_, tok<T::word_namespace>, name, opener_line,
                                     enclosed<brace_begin, seq<seps, items>, brace_end>> {};
 
-// -- All of them
+// -- Any declaration
 
 inline bool declaration_ahead(TokenInput const& in)
 {
@@ -343,8 +343,6 @@ struct annotated_arm_body
            sor<while_statement, for_statement, with_commas<Commas::in_arm, simple_post>>> {};
 struct declaration : sor<node<K::declaration, sor<modified_declaration, declaration_core>>,
                          public_statement, annotated_statement> {};
-
-// -- Actors and supervisors
 
 struct expect_arm {
     static constexpr Code code = Code::P0001;

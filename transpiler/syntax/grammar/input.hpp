@@ -6,7 +6,7 @@
 #include <tao/pegtl.hpp>
 
 #include "syntax/node.hpp"
-#include "syntax/repair/lost_names.hpp"
+#include "syntax/repair/undeclared_names.hpp"
 
 namespace janus::grammar {
 

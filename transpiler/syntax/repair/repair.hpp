@@ -2,12 +2,13 @@
 //! can be parsed again. A file without errors is never repaired. The functions are pure.
 #pragma once
 
-#include "syntax/lexer/token.hpp"
-#include "syntax/node.hpp"
-
 #include <cstddef>
 #include <string_view>
 #include <vector>
+
+#include "source/source_file.hpp"
+#include "syntax/lexer/token.hpp"
+#include "syntax/node.hpp"
 
 namespace janus::syntax {
 
@@ -37,5 +38,18 @@ struct Repaired {
 /// Pairs the brackets again, so that no pair extends beyond the declaration that contains it. No
 /// token may have a partner yet.
 void pair_brackets(TokenList& list, std::string_view text);
+
+struct CompletedLines {
+    TokenList list; ///< The inserted tokens have zero width.
+    /// For each completion, the text from the start of its line to the inserted tokens.
+    std::vector<source::Span> lines;
+};
+
+/// Completes the lines that their author is still writing, so that the checker sees what is already
+/// there. `if near(a, b.` is parsed as `if near(a, b.<missing>) do end`. The completed tokens only
+/// yield the tree; the syntax errors are those of the original tokens. The function is pure.
+/// Inserts missing names, operands and closers. `errors` are those of parsing `list`.
+[[nodiscard]] CompletedLines complete_lines(source::SourceFile const& file, TokenList const& list,
+                                            std::vector<SyntaxError> const& errors);
 
 } // namespace janus::syntax

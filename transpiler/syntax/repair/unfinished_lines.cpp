@@ -1,7 +1,6 @@
-#include "syntax/repair/unfinished_lines.hpp"
+#include "syntax/repair/repair.hpp"
 
 #include "syntax/grammar/input.hpp"
-#include "syntax/repair/repair.hpp"
 
 #include <algorithm>
 #include <initializer_list>

@@ -1,6 +1,6 @@
 #include "api/description.hpp"
 
-#include "doc/excerpts.hpp"
+#include "doc/outline.hpp"
 #include "semantics/program/program.hpp"
 #include "semantics/program/text/schema.hpp"
 #include "semantics/program/type.hpp"

@@ -36,9 +36,9 @@ template <class T> [[nodiscard]] T const* target_as(semantics::Target const& tar
 [[nodiscard]] std::string documentation_of(driver::Workspace& program,
                                            semantics::Target const& target);
 
-/// A declaration in one line of Janus, with the types that the checker has inferred. A declaration
-/// as `before`, the parameters separated by commas, and `after`. The fields of a case or a struct
-/// count as parameters.
+/// A declaration in one line of Janus, with the types that the checker has inferred: `before`, the
+/// parameters separated by commas, and `after`. The fields of a case or a struct count as
+/// parameters.
 struct Signature {
     std::string before;
     std::vector<std::string> parameters; ///< Such as `count: i64 = 1`.

@@ -262,7 +262,6 @@ std::set<std::string> workspace_files(Documents const& documents)
 
 } // namespace
 
-// symbols.cpp
 static Json document_symbols(Session& session, Json const& params)
 {
     ide::Cursor const at = session.file_in(params);
@@ -582,7 +581,6 @@ std::vector<FileEdit> merged_edits(std::vector<FileEdit> const& edits, std::stri
 
 } // namespace
 
-// editing.cpp
 static Json code_actions(Session& session, Json const& params)
 {
     ide::Cursor at = session.file_in(params);

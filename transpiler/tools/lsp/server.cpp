@@ -56,8 +56,8 @@ bool wait_until_ready(int descriptor, short event, int milliseconds)
 
 } // namespace
 
-/// The base protocol of LSP, in which each message has a header with its `Content-Length`. The
-/// connection to the editor over standard input and output. A process has at most one.
+/// The connection to the editor over standard input and output, on which each message has a header
+/// with its `Content-Length`. A process has at most one.
 class Connection {
 public:
     /// Takes standard output for itself, and sends anything else that the process prints there to
