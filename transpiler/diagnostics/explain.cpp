@@ -1,6 +1,7 @@
 #include "diagnostics/explain.hpp"
 
 #include <array>
+#include <span>
 
 namespace janus::diagnostics {
 
@@ -118,15 +119,6 @@ constexpr auto syntax_table = std::to_array<Explanation>({
      "        & 255\n"
      "end\n"},
 });
-
-} // namespace
-
-std::span<Explanation const> syntax_explanations() noexcept
-{
-    return syntax_table;
-}
-
-namespace {
 
 constexpr auto semantic_table = std::to_array<Explanation>({
     {Code::S0001,
@@ -601,15 +593,6 @@ constexpr auto semantic_table = std::to_array<Explanation>({
      ""},
 });
 
-} // namespace
-
-std::span<Explanation const> semantic_explanations() noexcept
-{
-    return semantic_table;
-}
-
-namespace {
-
 constexpr auto exposure_table = std::to_array<Explanation>({
     {Code::S8001,
      "`@expose(calls: […], views: […])` names the cases of a grain that clients can reach through\n"
@@ -675,17 +658,15 @@ constexpr auto exposure_table = std::to_array<Explanation>({
      "end\n"},
 });
 
-} // namespace
+/// There is one table for each phase that reports codes.
+constexpr std::span<Explanation const> explanation_tables[] = {syntax_table, semantic_table,
+                                                               exposure_table};
 
-std::span<Explanation const> exposure_explanations() noexcept
-{
-    return exposure_table;
-}
+} // namespace
 
 Explanation const* explanation(Code code) noexcept
 {
-    for (auto const table :
-         {syntax_explanations(), semantic_explanations(), exposure_explanations()}) {
+    for (auto const table : explanation_tables) {
         for (Explanation const& entry : table) {
             if (entry.code == code) {
                 return &entry;

@@ -1,7 +1,6 @@
 //! The long explanations of the diagnostic codes, which `janusc explain` prints.
 #pragma once
 
-#include <span>
 #include <string>
 #include <string_view>
 
@@ -23,10 +22,5 @@ struct Explanation {
 
 /// Returns the title, the explanation and the indented example as text that ends with a newline.
 [[nodiscard]] std::string explanation_page(Code code);
-
-/// Return the tables that `explanation()` searches, one for each phase that reports codes.
-[[nodiscard]] std::span<Explanation const> syntax_explanations() noexcept;
-[[nodiscard]] std::span<Explanation const> semantic_explanations() noexcept;
-[[nodiscard]] std::span<Explanation const> exposure_explanations() noexcept;
 
 } // namespace janus::diagnostics

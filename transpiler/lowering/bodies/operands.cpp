@@ -17,7 +17,7 @@ using namespace semantics;
 
 // -- Order of evaluation
 
-// This file keeps C++ from holding a reference that other code can invalidate (decision 102).
+// C++ must never hold a reference that other code can invalidate (decision 102).
 // Operands are evaluated from left to right, places are looked up last, and whatever the operation
 // itself may change is passed as a copy or as a loan.
 

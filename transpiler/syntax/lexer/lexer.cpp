@@ -15,8 +15,8 @@ namespace janus::syntax {
 
 using diagnostics::Code;
 
-/// The implementation of `lex`. Only the files in this folder use it. Each `lex_…` function
-/// consumes the construct that it is named after, and appends the token.
+/// The implementation of `lex`. Each `lex_…` function consumes the construct that it is named
+/// after, and appends the token.
 class Lexer {
 public:
     Lexer(source::SourceFile const& file, diagnostics::Diagnostics& diagnostics);
