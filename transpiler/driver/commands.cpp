@@ -1,6 +1,6 @@
 #include "driver/commands.hpp"
 
-#include "build/depfile.hpp"
+#include "build/inputs.hpp"
 #include "build/output_file.hpp"
 #include "build/side_by_side.hpp"
 #include "diagnostics/explain.hpp"

@@ -1,6 +1,5 @@
-#include "build/compiler.hpp"
-#include "build/jobs.hpp"
 #include "build/process.hpp"
+#include "build/toolchain.hpp"
 #include "driver/commands.hpp"
 #include "driver/gdb.hpp"
 #include "platform/platform.hpp"

@@ -1,7 +1,7 @@
 #include "diagnostics/render.hpp"
 #include "driver/commands.hpp"
 #include "driver/project_tests.hpp"
-#include "packages/git_fetch.hpp"
+#include "packages/git.hpp"
 #include "packages/package_graph.hpp"
 
 #include <fmt/format.h>

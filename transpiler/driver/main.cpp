@@ -1,4 +1,3 @@
-#include "build/jobs.hpp"
 #include "build/process.hpp"
 #include "build/toolchain.hpp"
 #include "driver/api_command.hpp"

@@ -1,6 +1,6 @@
 #include "driver/prepare_program.hpp"
 
-#include "build/content_hash.hpp"
+#include "build/inputs.hpp"
 #include "build/program_builder.hpp"
 #include "driver/api_command.hpp"
 #include "driver/commands.hpp"

@@ -1,5 +1,4 @@
 #include "api/description.hpp"
-#include "build/jobs.hpp"
 #include "build/process.hpp"
 #include "driver/apply_project.hpp"
 #include "driver/commands.hpp"

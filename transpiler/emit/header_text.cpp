@@ -1,3 +1,5 @@
+//! Prints the header of a module.
+
 #include "emit/emit.hpp"
 
 #include "emit/class_text.hpp"

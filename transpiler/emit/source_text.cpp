@@ -1,3 +1,5 @@
+//! Prints the source file of a module.
+
 #include <algorithm>
 #include <string>
 #include <utility>

@@ -1,7 +1,7 @@
 #include "driver/graft/zig_compiler.hpp"
 
 #include "build/build_cache.hpp"
-#include "build/content_hash.hpp"
+#include "build/inputs.hpp"
 #include "build/output_file.hpp"
 #include "build/process.hpp"
 #include "driver/disk.hpp"

@@ -1,6 +1,6 @@
 #include "driver/native/manifest_keys.hpp"
 
-#include "build/flag_words.hpp"
+#include "build/compiler_flags.hpp"
 
 #include <algorithm>
 #include <array>

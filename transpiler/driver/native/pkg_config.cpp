@@ -1,6 +1,6 @@
 #include "driver/native/pkg_config.hpp"
 
-#include "build/flag_words.hpp"
+#include "build/compiler_flags.hpp"
 #include "build/process.hpp"
 #include "driver/project.hpp"
 

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "build/inputs.hpp"
-#include "build/jobs.hpp"
+#include "build/process.hpp"
 #include "packages/package.hpp"
 
 #include <map>

@@ -1,6 +1,6 @@
 #include "driver/native/units.hpp"
 
-#include "build/flag_words.hpp"
+#include "build/compiler_flags.hpp"
 #include "driver/disk.hpp"
 #include "driver/project.hpp"
 

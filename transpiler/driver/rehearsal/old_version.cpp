@@ -1,6 +1,5 @@
 #include "driver/rehearsal/old_version.hpp"
 
-#include "build/jobs.hpp"
 #include "build/process.hpp"
 
 #include <fmt/format.h>

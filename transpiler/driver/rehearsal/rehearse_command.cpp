@@ -1,7 +1,7 @@
 #include "driver/rehearsal/rehearse_command.hpp"
 
-#include "build/jobs.hpp"
-#include "build/temporary_folder.hpp"
+#include "build/output_file.hpp"
+#include "build/process.hpp"
 #include "driver/apply_project.hpp"
 #include "driver/commands.hpp"
 #include "driver/prepare_program.hpp"

@@ -7,7 +7,7 @@
 //! time.
 #pragma once
 
-#include "build/temporary_folder.hpp"
+#include "build/output_file.hpp"
 
 #include <cstdint>
 #include <filesystem>

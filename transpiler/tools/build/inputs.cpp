@@ -1,16 +1,75 @@
 #include "build/inputs.hpp"
 
-#include "build/content_hash.hpp"
+#include <algorithm>
+#include <array>
+#include <cstring>
+#include <iomanip>
+#include <sstream>
+
+#include <sys/stat.h>
+
+#include <fmt/format.h>
+
 #include "driver/disk.hpp"
 #include "platform/platform.hpp"
 
-#include <algorithm>
-#include <fmt/format.h>
-#include <iomanip>
-#include <sstream>
-#include <sys/stat.h>
-
 namespace janus::driver {
+
+// -- Hashes
+
+// This is 128-bit FNV-1a. It takes a few lines, and collisions are negligible for a build cache.
+void ContentHash::mix(std::string_view bytes)
+{
+    constexpr Wide prime = (Wide{1} << 88) | 0x13b;
+    for (char byte : bytes) {
+        state_ ^= static_cast<unsigned char>(byte);
+        state_ *= prime;
+    }
+}
+
+ContentHash& ContentHash::add(std::uint64_t number)
+{
+    std::array<char, sizeof(number)> bytes{};
+    std::memcpy(bytes.data(), &number, sizeof(number));
+    mix({bytes.data(), bytes.size()});
+    return *this;
+}
+
+ContentHash& ContentHash::add(std::string_view piece)
+{
+    add(static_cast<std::uint64_t>(piece.size()));
+    mix(piece);
+    return *this;
+}
+
+ContentHash& ContentHash::add_status(std::filesystem::path const& file)
+{
+    add(file.string());
+    if (struct stat status{}; ::stat(file.c_str(), &status) == 0) {
+        timespec const modified = platform::modification_time(status);
+        add(static_cast<std::uint64_t>(status.st_size));
+        add(static_cast<std::uint64_t>(modified.tv_sec));
+        add(static_cast<std::uint64_t>(modified.tv_nsec));
+    }
+    return *this;
+}
+
+std::string ContentHash::text() const
+{
+    constexpr std::string_view digits = "0123456789abcdef";
+    std::string text;
+    for (int shift = 124; shift >= 0; shift -= 4) {
+        text += digits[static_cast<std::size_t>(state_ >> shift) & 15];
+    }
+    return text;
+}
+
+std::string hash_of(std::string_view content)
+{
+    return ContentHash{}.add(content).text();
+}
+
+// -- Inputs
 
 namespace {
 
@@ -78,6 +137,71 @@ Inputs Inputs::read(std::istream& text)
         inputs.hashes_.emplace(file, hash);
     }
     return inputs;
+}
+
+// -- Dependency files
+
+static void append_escaped(std::string& text, std::string_view path)
+{
+    for (std::size_t index = 0; index < path.size(); ++index) {
+        char const character = path[index];
+        if (character == ' ' || character == '#') {
+            // A backslash before an escaped character would be read as part of the escape.
+            for (std::size_t back = index; back > 0 && path[back - 1] == '\\'; --back) {
+                text += '\\';
+            }
+            text += '\\';
+        } else if (character == '$') {
+            text += '$';
+        }
+        text += character;
+    }
+}
+
+std::string depfile_text(std::string_view target, std::span<std::string const> sources)
+{
+    std::string text;
+    append_escaped(text, target);
+    text += ':';
+    for (std::string const& source : sources) {
+        text += " \\\n  ";
+        append_escaped(text, source);
+    }
+    text += '\n';
+    return text;
+}
+
+std::vector<std::string> prerequisites(std::string_view rule)
+{
+    std::vector<std::string> files;
+    std::string file;
+    std::size_t const colon = rule.find(": ");
+    auto const end_file = [&] {
+        if (!file.empty()) {
+            files.push_back(std::move(file));
+        }
+        file.clear();
+    };
+    for (std::size_t at = colon == std::string_view::npos ? rule.size() : colon + 2;
+         at < rule.size(); ++at) {
+        char const letter = rule[at];
+        char const next = at + 1 < rule.size() ? rule[at + 1] : '\0';
+        if (letter == '\\' && (next == ' ' || next == '#')) {
+            file += next;
+            ++at;
+        } else if (letter == '\\' && next == '\n') {
+            ++at;
+        } else if (letter == '$' && next == '$') {
+            file += '$';
+            ++at;
+        } else if (letter == ' ' || letter == '\n') {
+            end_file();
+        } else {
+            file += letter;
+        }
+    }
+    end_file();
+    return files;
 }
 
 } // namespace janus::driver

@@ -1,14 +1,19 @@
-//! Writes files so that readers never see partial content, and so that a build tool sees a new
-//! timestamp only if the content changed. Errors are returned as strings. Several processes may
-//! write at once.
+//! Writes the files and the temporary folders of a build.
 #pragma once
 
+#include <cstdlib>
 #include <filesystem>
 #include <optional>
 #include <string>
 #include <string_view>
 
+#include <unistd.h> // macOS declares mkdtemp here
+
 namespace janus::driver {
+
+// Writes files so that readers never see partial content, and so that a build tool sees a new
+// timestamp only if the content changed. Errors are returned as strings. Several processes may
+// write at once.
 
 /// Returns the content of a file, or nothing if the file cannot be read.
 [[nodiscard]] std::optional<std::string> read_whole(std::filesystem::path const& path);
@@ -27,5 +32,33 @@ namespace janus::driver {
 /// old or the new content, and the new one if this function has succeeded.
 [[nodiscard]] std::optional<std::string> replace_source_file(std::filesystem::path const& path,
                                                              std::string_view content);
+
+// A new, empty folder that the destructor removes together with its contents.
+
+class TemporaryFolder {
+public:
+    /// Creates the folder in `parent`. Throws std::filesystem::filesystem_error if that fails.
+    explicit TemporaryFolder(std::filesystem::path const& parent)
+    {
+        std::string pattern = std::filesystem::absolute(parent / "janusc-XXXXXX").string();
+        if (!::mkdtemp(pattern.data())) {
+            throw std::filesystem::filesystem_error("cannot make a folder", parent,
+                                                    {errno, std::generic_category()});
+        }
+        path_ = pattern;
+    }
+    TemporaryFolder(TemporaryFolder const&) = delete;
+    TemporaryFolder& operator=(TemporaryFolder const&) = delete;
+    ~TemporaryFolder()
+    {
+        std::error_code ignored;
+        std::filesystem::remove_all(path_, ignored);
+    }
+
+    [[nodiscard]] std::filesystem::path const& path() const { return path_; }
+
+private:
+    std::filesystem::path path_;
+};
 
 } // namespace janus::driver

@@ -4,7 +4,7 @@
 #pragma once
 
 #include "build/build_cache.hpp"
-#include "build/jobs.hpp"
+#include "build/process.hpp"
 #include "build/toolchain.hpp"
 
 namespace janus::driver {

@@ -1,15 +1,19 @@
-//! Starts other programs, such as the C++ compiler and the user's program.
+//! Starts other programs, such as the C++ compiler and the user's program, alone or in parallel.
 #pragma once
 
 #include <cstdio>
 #include <filesystem>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
-#include <sys/types.h>
 #include <vector>
 
+#include <sys/types.h>
+
 namespace janus::driver {
+
+// Starts other programs, such as the C++ compiler and the user's program.
 
 /// A child process whose standard output and standard error are collected. Its standard input is
 /// empty. The destructor waits for the process to exit.
@@ -57,5 +61,24 @@ private:
 /// if that fails, and then returns the reason.
 [[nodiscard]] std::string exec_program(std::filesystem::path const& program,
                                        std::vector<std::string> const& arguments);
+
+// Runs compiler processes in parallel, and shows their progress on a terminal.
+
+using Words = std::vector<std::string>;
+
+[[nodiscard]] Words joined(Words first, Words const& second);
+
+/// Thrown when Ctrl-C has ended a job. Without `--watch`, the signal ends janusc itself first.
+struct Interrupted {};
+
+struct Job {
+    std::string title; // "compiling room.jan"
+    Words command;
+    bool succeeded = false;
+};
+
+/// Runs the jobs in `folder`, at most one per CPU at a time. Returns the output of the jobs that
+/// failed, or the empty string if all succeeded. Throws Interrupted.
+[[nodiscard]] std::string run_jobs(std::span<Job> jobs, std::filesystem::path const& folder);
 
 } // namespace janus::driver

@@ -1,19 +1,153 @@
 #include "build/program_builder.hpp"
 
-#include "build/content_hash.hpp"
-#include "build/depfile.hpp"
-#include "build/output_file.hpp"
-#include "build/precompiled_header.hpp"
-#include "build/tool_output.hpp"
-
 #include <algorithm>
-#include <fmt/format.h>
-#include <fmt/ranges.h>
+#include <array>
+#include <cctype>
 #include <iomanip>
+#include <map>
 #include <span>
 #include <sstream>
 
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "build/inputs.hpp"
+#include "build/output_file.hpp"
+#include "build/precompiled_header.hpp"
+
 namespace janus::driver {
+
+// -- Clashes of symbols
+
+namespace {
+
+bool is_toolchain_symbol(std::string const& name)
+{
+    constexpr std::array known{"main",          "_init",       "_fini",     "_etext",
+                               "_edata",        "_end",        "__end__",   "__bss_start",
+                               "__bss_start__", "__bss_end__", "_bss_end__"};
+    return std::ranges::count(known, name) != 0;
+}
+
+std::vector<std::string> strong_symbols(std::string const& file)
+{
+    bool const is_shared = !file.ends_with(".a") && !file.ends_with(".o");
+    ChildProcess nm{{"nm", is_shared ? "-DgP" : "-gP", file}, "."};
+    nm.finish();
+    std::vector<std::string> symbols;
+    std::istringstream lines{nm.output()};
+    for (std::string line; std::getline(lines, line);) {
+        std::string name;
+        std::string kind;
+        std::istringstream{line} >> name >> kind;
+        if ((kind == "T" || kind == "D" || kind == "B" || kind == "R") &&
+            !is_toolchain_symbol(name)) {
+            symbols.push_back(name.substr(0, name.find('@'))); // without its version
+        }
+    }
+    return symbols;
+}
+
+} // namespace
+
+std::optional<std::string> find_symbol_clash(std::vector<LinkedFile> const& files)
+{
+    if (std::ranges::all_of(
+            files, [&](LinkedFile const& file) { return file.package == files.front().package; })) {
+        return std::nullopt;
+    }
+    std::map<std::string, LinkedFile const*> definitions;
+    for (LinkedFile const& file : files) {
+        if (&*std::ranges::find(files, file.path, &LinkedFile::path) != &file) {
+            continue; // Two packages may name the same file.
+        }
+        for (std::string const& symbol : strong_symbols(file.path)) {
+            LinkedFile const& first = *definitions.try_emplace(symbol, &file).first->second;
+            if (first.package != file.package) {
+                return fmt::format("'{}' and '{}' of two packages both define `{}`; link one copy "
+                                   "from a package that both depend on, or rename the symbol",
+                                   first.name, file.name, symbol);
+            }
+        }
+    }
+    return std::nullopt;
+}
+
+// Recognises the errors of compilers and linkers that are mistakes in the program, as opposed to
+// a full disk or a damaged cache. The tools must have run in the C locale.
+
+// -- Errors of compilers and linkers
+
+/// Returns the first header that g++ or clang has not found, or the empty string.
+[[nodiscard]] std::string missing_header(std::string const& tool_output);
+
+/// Returns whether a compiler has reported an error at a line of a file.
+[[nodiscard]] bool has_located_error(std::string const& tool_output);
+
+/// Returns each symbol that GNU ld, gold, lld, mold or Apple's linker has not found, demangled.
+[[nodiscard]] Words undefined_symbols(std::string const& tool_output);
+
+/// Returns whether a linker has found two definitions of a symbol.
+[[nodiscard]] bool has_duplicate_symbol(std::string const& tool_output);
+
+namespace {
+
+/// Returns the text between the two marks, from each line that has both.
+Words texts_between(std::string const& output, std::string_view before, std::string_view after)
+{
+    Words texts;
+    std::istringstream lines{output};
+    for (std::string line; std::getline(lines, line);) {
+        std::size_t const begin = line.find(before);
+        std::size_t const end = line.rfind(after);
+        if (begin != line.npos && end != line.npos && begin + before.size() < end) {
+            add_once(texts, line.substr(begin + before.size(), end - begin - before.size()));
+        }
+    }
+    return texts;
+}
+
+} // namespace
+
+std::string missing_header(std::string const& tool_output)
+{
+    Words const headers = joined(texts_between(tool_output, "fatal error: ", ": No such file"),
+                                 texts_between(tool_output, "fatal error: '", "' file not found"));
+    return headers.empty() ? "" : headers.front();
+}
+
+bool has_located_error(std::string const& tool_output)
+{
+    for (std::string const& place : texts_between(tool_output, ":", ": error: ")) {
+        if (std::isdigit(static_cast<unsigned char>(place.back()))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+Words undefined_symbols(std::string const& tool_output)
+{
+    Words symbols = texts_between(tool_output, "undefined symbol: ", "");
+    for (char const* mark : {"undefined reference to `", "undefined reference to '",
+                             "undefined reference to symbol '"}) {
+        for (std::string const& symbol : texts_between(tool_output, mark, "'")) {
+            symbols.push_back(symbol.substr(0, symbol.find('@'))); // without its version
+        }
+    }
+    for (std::string const& symbol : texts_between(tool_output, "\"", "\", referenced from:")) {
+        symbols.push_back(symbol.substr(symbol.starts_with('_') ? 1 : 0));
+    }
+    return symbols;
+}
+
+bool has_duplicate_symbol(std::string const& tool_output)
+{
+    return tool_output.find("duplicate symbol") != std::string::npos ||
+           tool_output.find("multiple definition of") != std::string::npos;
+}
+
+// -- Building
 
 namespace {
 

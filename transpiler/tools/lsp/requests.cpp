@@ -20,7 +20,7 @@
 #include "ide/navigation/references.hpp"
 #include "lsp/documents.hpp"
 #include "lsp/protocol.hpp"
-#include "packages/git_fetch.hpp"
+#include "packages/git.hpp"
 #include "platform/platform.hpp"
 #include "syntax/parser.hpp"
 

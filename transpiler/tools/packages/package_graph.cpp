@@ -2,8 +2,7 @@
 
 #include "driver/disk.hpp"
 #include "driver/import_path.hpp"
-#include "packages/git_fetch.hpp"
-#include "packages/git_url.hpp"
+#include "packages/git.hpp"
 
 #include <algorithm>
 #include <fmt/format.h>

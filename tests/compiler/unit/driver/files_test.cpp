@@ -1,6 +1,5 @@
 #include "build/build_cache.hpp"
-#include "build/content_hash.hpp"
-#include "build/depfile.hpp"
+#include "build/inputs.hpp"
 #include "build/output_file.hpp"
 #include "driver/import_path.hpp"
 

@@ -1,6 +1,5 @@
-#include "build/depfile.hpp"
 #include "build/inputs.hpp"
-#include "build/temporary_folder.hpp"
+#include "build/output_file.hpp"
 
 #include <catch2.hpp>
 #include <filesystem>
