@@ -1,8 +1,8 @@
 #include "driver/command_line.hpp"
 
 #include "build/warning_flags.hpp"
+#include "driver/disk.hpp"
 #include "driver/store_arguments.hpp"
-#include "driver/time_zones.hpp"
 #include "driver/tool_options.hpp"
 
 #include <CLI/CLI.hpp>

@@ -1,6 +1,8 @@
 //! The commands of janusc. Each prints its diagnostics on standard error and returns the exit code.
 #pragma once
 
+#include <string>
+
 #include "build/build_cache.hpp"
 #include "driver/command_line.hpp"
 #include "driver/compile.hpp"
@@ -48,5 +50,25 @@ int report(Result const& result, bool json);
 int fail(std::string const& problem);
 /// Returns the text that `report` prints.
 [[nodiscard]] std::string report_text(Result const& result, bool json);
+
+/// Implements `janusc api`.
+int api_command(CommandLine const& line);
+
+/// Brings the files that `clients` in janus.toml names up to date. Replaces only files that janusc
+/// has written. If that fails, prints the reason and returns false. `compiled` is the program
+/// without errors, or null if the caller has not compiled it.
+bool write_clients(CommandLine const& line, Result const* compiled);
+
+/// Implements `janusc test --upgrade-from`, which builds two versions of a program and lets `janus-
+/// state` rehearse the change between them. No project has been applied to `line`, because each
+/// version has its own.
+int rehearse_command(CommandLine const& line);
+
+/// Returns the gdb that `--gdb` and `janusc dap` start: the value of JANUS_GDB, or else "gdb".
+[[nodiscard]] std::string gdb_program();
+
+/// Runs gdb once, and returns why it cannot serve as a debug adapter and what to do about that.
+/// Returns the empty string if it can.
+[[nodiscard]] std::string debug_adapter_problem();
 
 } // namespace janus::driver

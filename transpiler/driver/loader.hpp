@@ -2,18 +2,18 @@
 //! with `--with`, and everything that they import. It reads only through the given FileSystem.
 #pragma once
 
+#include <deque>
+#include <functional>
+#include <optional>
+#include <string>
+#include <vector>
+
 #include "diagnostics/diagnostics.hpp"
 #include "driver/graft/graft.hpp"
 #include "packages/package.hpp"
 #include "semantics/analyze.hpp"
 #include "source/file_system.hpp"
 #include "source/source_file.hpp"
-
-#include <deque>
-#include <functional>
-#include <optional>
-#include <string>
-#include <vector>
 
 namespace janus::driver {
 
@@ -59,5 +59,16 @@ void load(source::FileSystem const& files, LoadOptions const& options, Loaded& l
 
 /// Returns the form of a path by which the loader recognises a file.
 [[nodiscard]] std::string absolute_path(LoadOptions const& options, std::string const& path);
+
+// -- Checks that involve all modules of a program
+
+/// Reports S4003 for each import that closes a cycle, and marks that import as unresolved.
+void report_import_cycles(Loaded& loaded, diagnostics::Diagnostics& diagnostics);
+
+/// Reports S0008 for modules whose paths differ only in characters that C++ names cannot have.
+void report_shared_namespaces(Loaded const& loaded, diagnostics::Diagnostics& diagnostics);
+
+/// Returns a key that is equal for two module paths exactly if their C++ namespaces are equal.
+std::string namespace_key(std::string_view path);
 
 } // namespace janus::driver

@@ -1,10 +1,8 @@
 #include "build/process.hpp"
 #include "build/toolchain.hpp"
-#include "driver/api_command.hpp"
 #include "driver/apply_project.hpp"
 #include "driver/command_line.hpp"
 #include "driver/commands.hpp"
-#include "driver/rehearsal/rehearse_command.hpp"
 
 #include <algorithm>
 #include <array>

@@ -2,14 +2,11 @@
 
 #include "build/inputs.hpp"
 #include "build/program_builder.hpp"
-#include "driver/api_command.hpp"
 #include "driver/commands.hpp"
 #include "driver/component_uses.hpp"
 #include "driver/disk.hpp"
 #include "driver/graft/graft_outputs.hpp"
-#include "driver/native/libraries.hpp"
-#include "driver/native/link_errors.hpp"
-#include "driver/native/units.hpp"
+#include "driver/native/native_code.hpp"
 #include "driver/project.hpp"
 
 #include <algorithm>

@@ -3,7 +3,7 @@
 //! the modules. See docs/internals/effects.md.
 #include "driver/commands.hpp"
 #include "driver/disk.hpp"
-#include "driver/import_order.hpp"
+#include "driver/loader.hpp"
 #include "packages/package_graph.hpp"
 #include "syntax/parser.hpp"
 

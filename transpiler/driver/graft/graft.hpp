@@ -2,11 +2,56 @@
 //! and a build adds one object file for it. See docs/internals/foreign-code.md.
 #pragma once
 
+#include <map>
+#include <optional>
+#include <stdexcept>
+#include <string>
+#include <vector>
+
 #include "diagnostics/diagnostics.hpp"
-#include "driver/graft/zig_interface.hpp"
+#include "semantics/program/foreign.hpp"
 #include "source/file_system.hpp"
 
 namespace janus::driver {
+
+// Zig's results are kept in the build cache, which several processes may fill at once. Only a
+// program that grafts looks for Zig.
+
+/// Zig is missing, or has refused a file.
+struct ZigError : std::runtime_error {
+    ZigError(std::string const& message, std::string help_, std::string output_ = {})
+        : std::runtime_error(message), help(std::move(help_)), output(std::move(output_))
+    {}
+
+    std::string help;
+    std::string output; ///< What Zig has printed; may be empty.
+};
+
+/// A grafted file, with the files that it imports or embeds.
+struct ZigSources {
+    std::string root; ///< An absolute path.
+    /// The content of each file by its absolute path, or nothing if the file is missing.
+    std::map<std::string, std::optional<std::string>> files;
+};
+
+/// A function that an object file exports.
+struct ZigEntry {
+    std::string name; ///< In Zig.
+    std::string symbol;
+};
+
+/// Returns the content of an object file with the entries. Throws ZigError.
+[[nodiscard]] std::string compile_zig(ZigSources const& sources,
+                                      std::vector<ZigEntry> const& entries);
+
+struct ZigInterface {
+    std::string text; ///< The Janus source of the module.
+    semantics::GraftFacts facts;
+    std::vector<ZigEntry> entries; ///< The functions that Janus can call.
+};
+
+/// Returns the errors in Zig's output as the text of a note, without those that are a description.
+[[nodiscard]] std::string zig_errors_in(std::string const& output);
 
 struct Graft {
     std::string module_path; ///< Such as "native/text.zig".

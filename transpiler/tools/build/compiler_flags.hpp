@@ -9,7 +9,7 @@
 
 namespace janus::driver {
 
-// Reads the compiler flags and search paths that come from the environment or from other tools.
+// -- Flags and search paths that come from the environment or from other tools
 
 /// Splits a text at white space, and removes quotes and backslashes as a shell does.
 [[nodiscard]] Words split_shell_words(std::string_view text);
@@ -29,7 +29,7 @@ namespace janus::driver {
 /// Appends the word unless the list already has it.
 void add_once(Words& words, std::string const& word);
 
-// Where the compiler looks for hand-written headers, and which files decide what it finds.
+// -- The search for hand-written headers
 
 /// All folders are absolute.
 struct HeaderSearch {

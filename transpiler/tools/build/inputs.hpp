@@ -14,9 +14,8 @@
 
 namespace janus::driver {
 
-// A 128-bit hash of content, used to name cache entries. Equal content has the same hash on every
-// machine. The hash is not cryptographic, so it does not resist deliberate collisions.
-
+/// A 128-bit hash of content, used to name cache entries. Equal content has the same hash on every
+/// machine. The hash is not cryptographic, so it does not resist deliberate collisions.
 class ContentHash {
 public:
     /// Adds a string together with its length, so that ("ab", "c") and ("a", "bc") differ.
@@ -38,9 +37,8 @@ private:
 
 [[nodiscard]] std::string hash_of(std::string_view content);
 
-// The input files of a build, each with the hash of its content at that time. Files that were
-// searched for and not found are recorded too, because creating one would change the result.
-
+/// The input files of a build, each with the hash of its content at that time. Files that were
+/// searched for and not found are recorded too, because creating one would change the result.
 class Inputs {
 public:
     /// Records a file, which was absent if `content` is nullopt. Adding a file again has no effect.
@@ -61,7 +59,7 @@ private:
     std::map<std::string, std::string> hashes_; // by absolute path
 };
 
-// Formats and parses the dependency files that tell make and ninja the sources of an output.
+// -- The dependency files that tell make and ninja the sources of an output
 
 /// Returns the rule `target: source source …`, with one source per line. Paths are used as given,
 /// so the caller must make the sources absolute. Space, `$` and `#` are escaped in the way that

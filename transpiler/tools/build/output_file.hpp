@@ -1,4 +1,6 @@
-//! Writes the files and the temporary folders of a build.
+//! Writes the files and the temporary folders of a build. Readers never see partial content, and a
+//! build tool sees a new timestamp only if the content changed. Errors of files are returned as
+//! strings. Several processes may write at once.
 #pragma once
 
 #include <cstdlib>
@@ -10,10 +12,6 @@
 #include <unistd.h> // macOS declares mkdtemp here
 
 namespace janus::driver {
-
-// Writes files so that readers never see partial content, and so that a build tool sees a new
-// timestamp only if the content changed. Errors are returned as strings. Several processes may
-// write at once.
 
 /// Returns the content of a file, or nothing if the file cannot be read.
 [[nodiscard]] std::optional<std::string> read_whole(std::filesystem::path const& path);
@@ -33,8 +31,7 @@ namespace janus::driver {
 [[nodiscard]] std::optional<std::string> replace_source_file(std::filesystem::path const& path,
                                                              std::string_view content);
 
-// A new, empty folder that the destructor removes together with its contents.
-
+/// A new, empty folder that the destructor removes together with its contents.
 class TemporaryFolder {
 public:
     /// Creates the folder in `parent`. Throws std::filesystem::filesystem_error if that fails.

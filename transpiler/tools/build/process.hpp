@@ -13,8 +13,6 @@
 
 namespace janus::driver {
 
-// Starts other programs, such as the C++ compiler and the user's program.
-
 /// A child process whose standard output and standard error are collected. Its standard input is
 /// empty. The destructor waits for the process to exit.
 class ChildProcess {
@@ -62,7 +60,7 @@ private:
 [[nodiscard]] std::string exec_program(std::filesystem::path const& program,
                                        std::vector<std::string> const& arguments);
 
-// Runs compiler processes in parallel, and shows their progress on a terminal.
+// -- Running processes in parallel, with their progress on a terminal
 
 using Words = std::vector<std::string>;
 

@@ -50,7 +50,11 @@ std::vector<std::string> strong_symbols(std::string const& file)
 
 } // namespace
 
-std::optional<std::string> find_symbol_clash(std::vector<LinkedFile> const& files)
+/// Describes the first symbol that two packages define. If one of the definitions is in a library,
+/// the linker takes the first without a word, so one package would call the code of the other.
+/// cmake/JanusCheckSymbols.cmake applies the same rule. Runs `nm` only if several packages have
+/// files.
+static std::optional<std::string> find_symbol_clash(std::vector<LinkedFile> const& files)
 {
     if (std::ranges::all_of(
             files, [&](LinkedFile const& file) { return file.package == files.front().package; })) {
@@ -78,18 +82,6 @@ std::optional<std::string> find_symbol_clash(std::vector<LinkedFile> const& file
 
 // -- Errors of compilers and linkers
 
-/// Returns the first header that g++ or clang has not found, or the empty string.
-[[nodiscard]] std::string missing_header(std::string const& tool_output);
-
-/// Returns whether a compiler has reported an error at a line of a file.
-[[nodiscard]] bool has_located_error(std::string const& tool_output);
-
-/// Returns each symbol that GNU ld, gold, lld, mold or Apple's linker has not found, demangled.
-[[nodiscard]] Words undefined_symbols(std::string const& tool_output);
-
-/// Returns whether a linker has found two definitions of a symbol.
-[[nodiscard]] bool has_duplicate_symbol(std::string const& tool_output);
-
 namespace {
 
 /// Returns the text between the two marks, from each line that has both.
@@ -109,14 +101,16 @@ Words texts_between(std::string const& output, std::string_view before, std::str
 
 } // namespace
 
-std::string missing_header(std::string const& tool_output)
+/// Returns the first header that g++ or clang has not found, or the empty string.
+static std::string missing_header(std::string const& tool_output)
 {
     Words const headers = joined(texts_between(tool_output, "fatal error: ", ": No such file"),
                                  texts_between(tool_output, "fatal error: '", "' file not found"));
     return headers.empty() ? "" : headers.front();
 }
 
-bool has_located_error(std::string const& tool_output)
+/// Returns whether a compiler has reported an error at a line of a file.
+static bool has_located_error(std::string const& tool_output)
 {
     for (std::string const& place : texts_between(tool_output, ":", ": error: ")) {
         if (std::isdigit(static_cast<unsigned char>(place.back()))) {
@@ -126,6 +120,7 @@ bool has_located_error(std::string const& tool_output)
     return false;
 }
 
+/// Returns each symbol that GNU ld, gold, lld, mold or Apple's linker has not found, demangled.
 Words undefined_symbols(std::string const& tool_output)
 {
     Words symbols = texts_between(tool_output, "undefined symbol: ", "");
@@ -141,7 +136,8 @@ Words undefined_symbols(std::string const& tool_output)
     return symbols;
 }
 
-bool has_duplicate_symbol(std::string const& tool_output)
+/// Returns whether a linker has found two definitions of a symbol.
+static bool has_duplicate_symbol(std::string const& tool_output)
 {
     return tool_output.find("duplicate symbol") != std::string::npos ||
            tool_output.find("multiple definition of") != std::string::npos;

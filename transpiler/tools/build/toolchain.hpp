@@ -88,8 +88,8 @@ void keep_components(Toolchain& toolchain, Components const& kept);
 /// Returns the folder that contains the janusc executable.
 [[nodiscard]] std::filesystem::path program_folder();
 
-// Identifies a C++ compiler by running it. The name of the command is not reliable, because it may
-// be a link to ccache or a wrapper script. Only the driver uses this file.
+// A compiler is identified by running it. The name of the command is not reliable, because it may
+// be a link to ccache or a wrapper script.
 
 struct CompilerVersion {
     bool is_clang = false; ///< Otherwise it is g++, or behaves like it.

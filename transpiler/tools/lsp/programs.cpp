@@ -7,8 +7,8 @@
 #include <fmt/format.h>
 
 #include "driver/compile.hpp"
+#include "driver/disk.hpp"
 #include "driver/import_path.hpp"
-#include "driver/time_zones.hpp"
 #include "ide/display.hpp"
 #include "packages/package_graph.hpp"
 #include "syntax/parser.hpp"

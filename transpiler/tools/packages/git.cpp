@@ -50,7 +50,9 @@ std::string_view git_url_problem(std::string_view url)
     return is_known && !names_helper && !is_option && !host.empty() ? "" : invalid;
 }
 
-std::string without_git_credentials(std::string const& output)
+/// Returns the lines of git's output, each after a newline and two spaces. URLs, user names and
+/// the server's own lines are left out, because git's configuration may add a token to a URL.
+static std::string without_git_credentials(std::string const& output)
 {
     std::string shown;
     std::istringstream lines{output};

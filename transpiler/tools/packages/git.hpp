@@ -1,4 +1,5 @@
-//! Fetches packages with git.
+//! Copies git commits into the package folder. Nothing in a repository is ever executed, and
+//! credentials are kept out of what git prints.
 #pragma once
 
 #include <filesystem>
@@ -8,20 +9,12 @@
 
 namespace janus::driver {
 
-// Decides which URLs janusc passes to git, and keeps credentials out of what git prints.
-
 /// Returns why the URL is refused, without quoting it, or the empty string. An accepted URL has no
 /// password, and git cannot mistake it for an option or a command.
 [[nodiscard]] std::string_view git_url_problem(std::string_view url);
 
 /// Returns whether an accepted URL is a plain path, such as `../geo.git`.
 [[nodiscard]] bool is_git_path(std::string_view url);
-
-/// Returns the lines of git's output, each after a newline and two spaces. URLs, user names and
-/// the server's own lines are left out, because git's configuration may add a token to a URL.
-[[nodiscard]] std::string without_git_credentials(std::string const& output);
-
-// Copies git commits into the package folder. Nothing in a repository is ever executed.
 
 /// The message says why a commit cannot be fetched. It contains no credentials.
 struct FetchError : std::runtime_error {
