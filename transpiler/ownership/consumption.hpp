@@ -1,15 +1,36 @@
-//! Finds the locals whose values are *consumed*: changed or extended in place, either directly or
-//! after they have been passed on. Such a value should be moved, because a change of a copy takes
-//! linear time. The results only choose between forms of C++ with the same meaning.
+//! Finds the values that are changed in place, and the copies that would make such a change slow.
 #pragma once
 
-#include "semantics/program/program.hpp"
-
+#include <map>
+#include <set>
 #include <unordered_map>
 #include <unordered_set>
 #include <vector>
 
+#include "semantics/program/program.hpp"
+
 namespace janus::ownership {
+
+/// The names that one `let` or one pattern binds to a copy of a place.
+struct SharedCopy {
+    semantics::Expr const* value = nullptr; ///< The initialiser, or the matched value.
+    std::vector<semantics::Local const*> locals;
+    semantics::Path source;
+};
+
+struct SharedCopies {
+    /// The copies in scope that share what a `Call` or an `Assign` changes, by that node's address.
+    std::map<void const*, std::vector<SharedCopy>> at_change;
+    /// The matched values that share something which the body changes after their `if` or `match`.
+    std::set<semantics::Expr const*> outlived;
+};
+
+/// Finds the variables that hold a copy of a place while that place is changed. The change copies
+/// the shared storage, unless the variable has been released before. Pure; any thread.
+SharedCopies find_shared_copies(semantics::Expr& body);
+
+/// Returns the place of which the value, or its content if it is an option, is a copy.
+std::optional<semantics::Path> copied_place(semantics::Expr const& value);
 
 /// A read of a place or an entry whose value ends up in a local, or is extended at once.
 struct Transfer {
@@ -18,7 +39,10 @@ struct Transfer {
     semantics::Pattern const* pattern = nullptr; ///< The pattern that binds `into`, if any.
 };
 
-/// Reads the bodies of functions on demand, and caches its results. Used by one thread.
+/// Finds the locals whose values are *consumed*: changed or extended in place, either directly or
+/// after they have been passed on. Such a value should be moved, because a change of a copy takes
+/// linear time. The results only choose between forms of C++ with the same meaning. Reads the
+/// bodies of functions on demand, and caches its results. Used by one thread.
 class Consumption {
 public:
     explicit Consumption(semantics::Program const& program) : program_(program) {}

@@ -3,7 +3,7 @@
 //! thread.
 #pragma once
 
-#include "ownership/shared_copies.hpp"
+#include "ownership/consumption.hpp"
 
 #include <span>
 #include <unordered_map>

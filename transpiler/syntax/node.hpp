@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "diagnostics/diagnostics.hpp"
-#include "syntax/lexer/token.hpp"
+#include "syntax/lexer/lexer.hpp"
 
 namespace janus::syntax {
 

@@ -4,7 +4,7 @@
 
 #include "source/source_file.hpp"
 #include "syntax/ast.hpp"
-#include "syntax/lexer/token.hpp"
+#include "syntax/lexer/lexer.hpp"
 #include "syntax/repair/undeclared_names.hpp"
 
 #include <vector>

@@ -8,7 +8,7 @@
 #include <fmt/format.h>
 
 #include "diagnostics/nearest_name.hpp"
-#include "syntax/lexer/token.hpp"
+#include "syntax/lexer/lexer.hpp"
 
 namespace janus::syntax {
 

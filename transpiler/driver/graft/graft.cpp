@@ -14,7 +14,7 @@
 #include "build/process.hpp"
 #include "driver/disk.hpp"
 #include "driver/graft/zig_templates.hpp"
-#include "syntax/lexer/token.hpp"
+#include "syntax/lexer/lexer.hpp"
 
 namespace janus::driver {
 

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "source/source_file.hpp"
-#include "syntax/lexer/token.hpp"
+#include "syntax/lexer/lexer.hpp"
 #include "syntax/node.hpp"
 
 namespace janus::syntax {

@@ -7,7 +7,7 @@
 #include <unordered_set>
 #include <vector>
 
-#include "syntax/lexer/token.hpp"
+#include "syntax/lexer/lexer.hpp"
 
 namespace janus::syntax {
 
