@@ -138,15 +138,6 @@ void report_no_trait(Environment& environment, ModuleScope const& scope, ast::Ty
     environment.report(std::move(report));
 }
 
-Names parameter_names(std::vector<Local*> const& parameters)
-{
-    Names names;
-    for (Local const* parameter : parameters) {
-        names.push_back(parameter->name);
-    }
-    return names;
-}
-
 // -- misspelt cases
 
 Names case_names(TypeRef type)
@@ -157,13 +148,7 @@ Names case_names(TypeRef type)
     if (type->kind == TypeKind::result) {
         return {"Ok", "Err"};
     }
-    Names names;
-    if (type->kind == TypeKind::variants) {
-        for (Case const& case_ : type->variants->cases) {
-            names.push_back(case_.name);
-        }
-    }
-    return names;
+    return type->kind == TypeKind::variants ? item_names(type->variants->cases) : Names{};
 }
 
 bool is_misspelt_case(std::string_view name, TypeRef scrutinee)

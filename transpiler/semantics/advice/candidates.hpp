@@ -4,12 +4,24 @@
 
 #include "semantics/environment/environment.hpp"
 
+#include <functional>
 #include <string_view>
 #include <vector>
 
 namespace janus::semantics {
 
 using Names = std::vector<std::string_view>;
+
+/// Returns the names of fields, cases, parameters or functions, which may be held by pointer.
+template <class Items> Names item_names(Items const& items)
+{
+    using Item = std::remove_pointer_t<typename Items::value_type>;
+    Names names;
+    for (auto const& item : items) {
+        names.push_back(std::invoke(&Item::name, item));
+    }
+    return names;
+}
 
 /// Returns the names that are visible in the scope and whose symbol passes the test.
 template <class Test> Names names_where(ModuleScope const& scope, Test const& test)
@@ -46,9 +58,6 @@ Names member_names(Environment& environment, TypeRef type);
 /// `problem` unless the name is undefined.
 void report_no_trait(Environment& environment, ModuleScope const& scope, ast::Type const& written,
                      std::string_view problem);
-
-/// Returns the names that a caller may use for named arguments.
-Names parameter_names(std::vector<Local*> const& parameters);
 
 // -- misspelt cases
 // Detects patterns that bind a new variable, and so match every value, where the programmer

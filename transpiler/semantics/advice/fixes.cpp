@@ -130,7 +130,7 @@ void offer_self_parameter(Diagnostic& problem, Environment const& environment,
     }
 }
 
-// -- operands
+// -- operands of the wrong type
 
 std::string unwrap_help(TypeRef type)
 {

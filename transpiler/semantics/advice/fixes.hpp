@@ -38,8 +38,7 @@ void offer_actor_reference(Diagnostic& problem, Actor const& actor);
 void offer_self_parameter(Diagnostic& problem, Environment const& environment,
                           Function const* function);
 
-// -- operands
-// Help texts for operands whose types do not suit their operator.
+// -- operands of the wrong type
 
 /// Returns advice on how to unwrap an option or a result, or an empty string for other types.
 std::string unwrap_help(TypeRef type);
@@ -48,7 +47,6 @@ std::string unwrap_help(TypeRef type);
 std::string operand_help(Environment const& environment, BinaryOp op, TypeRef left, TypeRef right);
 
 // -- untyped parameters
-// Explains errors that arise because a parameter was written without a type.
 
 /// Returns the error "`a` and `b` have no type" if any type in `used` is that of an untyped
 /// parameter. Binds their inference variables to `error`, so that they are not reported again.

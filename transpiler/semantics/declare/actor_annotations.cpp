@@ -1,3 +1,4 @@
+// Reads the annotations of actors and grains, and those of their fields, arms and functions.
 
 #include "semantics/declare/actor_annotations.hpp"
 
@@ -11,15 +12,9 @@
 
 namespace janus::semantics {
 
-namespace {
+// -- actors and grains
 
-constexpr std::array<std::string_view, 29> software_capabilities{
-    "fs_read",      "fs_write",         "fs_exec",        "fs_metadata",     "net_connect",
-    "net_listen",   "net_raw",          "alloc",          "alloc_scratch",   "alloc_persist",
-    "log_write",    "trace_span",       "time_monotonic", "time_wall",       "sleep",
-    "thread_spawn", "actor_spawn",      "crypto_rng",     "crypto_sign",     "crypto_verify",
-    "sys_env",      "sys_args",         "sys_hostname",   "raw_pointer",     "raw_ffi",
-    "reflect_ast",  "reflect_comptime", "test_mock",      "test_time_freeze"};
+namespace {
 
 /// Returns the word `persist` for both `.persist` and `.persist(3)`.
 std::string_view first_word(ast::Expr const* value)
@@ -55,6 +50,22 @@ std::optional<std::int64_t> positive_number(Environment& environment, ast::Expr 
                            ? fmt::format("this must be at most {}", max_value)
                            : "this must be an integer literal greater than zero");
     return std::nullopt;
+}
+
+/// Reads `@memory(Local.Exclusive)`. Reports an unknown tag, and then returns `MemoryTag::none`.
+MemoryTag read_memory_tag(Environment& environment, ast::Annotation const& annotation)
+{
+    auto const* member = annotation.arguments.size() == 1
+                             ? ast::get_if<ast::Member>(annotation.arguments[0].value)
+                             : nullptr;
+    auto const* base = member ? ast::get_if<ast::NameExpr>(member->base) : nullptr;
+    MemoryTag const tag = base ? memory_tag(base->name.text, member->name.text) : MemoryTag::none;
+    if (tag == MemoryTag::none) {
+        environment.report(
+            diagnostic(Code::S0003, annotation.span, "unknown memory tag")
+                .suggest("write `Local.Exclusive`, `Session.Replicated` or `Volatile.Ephemeral`"));
+    }
+    return tag;
 }
 
 class AnnotationReader {
@@ -219,10 +230,11 @@ private:
 
     void mailbox(ast::Annotation const& annotation)
     {
+        constexpr char const* form =
+            "write `@mailbox(capacity: 100, bytes: 65536, policy: .reject)`";
         MailboxOptions& made = actor_.options.mailbox;
         if (annotation.arguments.empty()) {
-            return wrong(annotation,
-                         "write `@mailbox(capacity: 100, bytes: 65536, policy: .reject)`");
+            return wrong(annotation, form);
         }
         for (ast::Argument const& argument : annotation.arguments) {
             if (argument.name.text == "capacity") {
@@ -237,8 +249,7 @@ private:
                     made.policy = static_cast<MailboxPolicy>(*at);
                 }
             } else {
-                return wrong(annotation,
-                             "write `@mailbox(capacity: 100, bytes: 65536, policy: .reject)`");
+                return wrong(annotation, form);
             }
         }
     }
@@ -277,8 +288,8 @@ private:
         static std::vector<std::string_view> const words{
             "no_fs_read",     "no_fs_write", "no_fs_exec",  "no_net_connect", "no_net_listen",
             "no_actor_spawn", "no_sys_env",  "no_sys_args", "no_fs",          "no_net"};
-        constexpr std::size_t single =
-            8; // Each word from this index on stands for a group of pledges.
+        // Each word from this index on stands for a group of pledges.
+        constexpr std::size_t single = 8;
         constexpr std::string_view negation = "no_";
         if (annotation.arguments.empty()) {
             return wrong(annotation, "write `@pledge(.no_net, .no_fs_write)`");
@@ -342,6 +353,26 @@ private:
 
 } // namespace
 
+void read_actor_annotations(Environment& environment, Actor& actor,
+                            ast::List<ast::Annotation> annotations)
+{
+    AnnotationReader reader{environment, actor};
+    for (ast::Annotation const& annotation : annotations) {
+        reader.read(annotation);
+    }
+    reader.check_combination();
+}
+
+// -- capabilities
+
+constexpr std::array<std::string_view, 29> software_capabilities{
+    "fs_read",      "fs_write",         "fs_exec",        "fs_metadata",     "net_connect",
+    "net_listen",   "net_raw",          "alloc",          "alloc_scratch",   "alloc_persist",
+    "log_write",    "trace_span",       "time_monotonic", "time_wall",       "sleep",
+    "thread_spawn", "actor_spawn",      "crypto_rng",     "crypto_sign",     "crypto_verify",
+    "sys_env",      "sys_args",         "sys_hostname",   "raw_pointer",     "raw_ffi",
+    "reflect_ast",  "reflect_comptime", "test_mock",      "test_time_freeze"};
+
 /// Returns whether the capability is granted by a context. Any other capability describes a node,
 /// and restricts where a grain may be placed.
 static bool is_software_capability(std::string_view name)
@@ -395,20 +426,7 @@ std::vector<std::string_view> read_capabilities(Environment& environment,
     return names;
 }
 
-MemoryTag read_memory_tag(Environment& environment, ast::Annotation const& annotation)
-{
-    auto const* member = annotation.arguments.size() == 1
-                             ? ast::get_if<ast::Member>(annotation.arguments[0].value)
-                             : nullptr;
-    auto const* base = member ? ast::get_if<ast::NameExpr>(member->base) : nullptr;
-    MemoryTag const tag = base ? memory_tag(base->name.text, member->name.text) : MemoryTag::none;
-    if (tag == MemoryTag::none) {
-        environment.report(
-            diagnostic(Code::S0003, annotation.span, "unknown memory tag")
-                .suggest("write `Local.Exclusive`, `Session.Replicated` or `Volatile.Ephemeral`"));
-    }
-    return tag;
-}
+// -- fields, arms and functions
 
 void unknown_annotation(Environment& environment, ast::Annotation const& annotation,
                         std::vector<std::string_view> const& known)
@@ -490,16 +508,6 @@ FieldAnnotations read_field_annotations(Environment& environment,
         }
     }
     return made;
-}
-
-void read_actor_annotations(Environment& environment, Actor& actor,
-                            ast::List<ast::Annotation> annotations)
-{
-    AnnotationReader reader{environment, actor};
-    for (ast::Annotation const& annotation : annotations) {
-        reader.read(annotation);
-    }
-    reader.check_combination();
 }
 
 } // namespace janus::semantics

@@ -1,5 +1,5 @@
-//! Reads the annotations of actors and grains, such as `@mailbox(…)` and `@persist(…)`, into their
-//! options. Reports unknown annotations, invalid arguments, and grain annotations on plain actors.
+//! Reads the annotations of actors, grains and their members, such as `@mailbox(…)`, `@transient`
+//! and `@requires(…)`. Reports unknown annotations and invalid arguments.
 #pragma once
 
 #include "semantics/environment/environment.hpp"
@@ -18,8 +18,7 @@ struct FieldAnnotations {
     MemoryTag tag = MemoryTag::none;
     bool persists = false; // `@persist` stores the field whatever the actor's default is
 };
-/// Reads `@memory(Local.Exclusive)`. Reports an unknown tag, and then returns `MemoryTag::none`.
-MemoryTag read_memory_tag(Environment& environment, ast::Annotation const& annotation);
+
 /// Reads the annotations of a state field whose type has the tag `written`, and reports those that
 /// contradict that tag or each other.
 FieldAnnotations read_field_annotations(Environment& environment,

@@ -12,8 +12,29 @@
 
 namespace janus::semantics {
 
+Local* add_state(Environment& environment, Actor& actor, Field const& field)
+{
+    Local* local = environment.make_local(field.name, field.span, field.type);
+    local->kind = LocalKind::state;
+    local->mutable_ = field.mutable_;
+    local->is_secret = field.is_secret;
+    local->names_grain = field.initial && names_grain(*field.initial);
+    actor.state.push_back(field);
+    actor.state_locals.push_back(local);
+    return local;
+}
+
+ast::Hook const* find_hook(ast::Actor const& syntax, ast::HookKind kind)
+{
+    for (ast::ActorMember const& member : syntax.members) {
+        if (member.hook && member.hook->kind == kind) {
+            return member.hook;
+        }
+    }
+    return nullptr;
+}
+
 // -- missing message types
-// Detects an actor whose `receive` matches cases although the actor declares no message type.
 
 /// Returns the case that an arm matches, or an empty name for a literal or a catch-all binding.
 static ast::Name named_case(ModuleScope const& scope, ast::ReceiveArm const& arm)
@@ -54,7 +75,8 @@ static std::string_view protocol_with(ModuleScope const& scope, std::string_view
     return found.empty() ? std::string_view{} : found.front();
 }
 
-/// Reports S2002 for such an actor, and suggests a message type. Returns whether it has reported.
+/// Reports S2002 and returns true if the `receive` of an actor without a message type matches
+/// cases.
 static bool report_missing_protocol(Environment& environment, ModuleScope const& scope,
                                     ast::Actor const& actor)
 {
@@ -83,61 +105,6 @@ static bool report_missing_protocol(Environment& environment, ModuleScope const&
     return true;
 }
 
-// -- state fields
-
-Local* add_state(Environment& environment, Actor& actor, Field const& field)
-{
-    Local* local = environment.make_local(field.name, field.span, field.type);
-    local->kind = LocalKind::state;
-    local->mutable_ = field.mutable_;
-    local->is_secret = field.is_secret;
-    local->names_grain = field.initial && names_grain(*field.initial);
-    actor.state.push_back(field);
-    actor.state_locals.push_back(local);
-    return local;
-}
-
-void add_state_parts(Environment& environment, Actor& actor, Pattern& pattern, Expr* value)
-{
-    auto const part = [&]<class T>(ExprKind kind, TypeRef type, T*) {
-        T* made = environment.make<T>();
-        made->kind = kind;
-        made->span = pattern.span;
-        made->type = type;
-        made->base = value;
-        return made;
-    };
-    if (pattern.kind == PatternKind::binding && !as<BindingPattern>(pattern).inner) {
-        Local const& name = *as<BindingPattern>(pattern).local;
-        Field field{name.name, name.span, name.type, value, false};
-        field.transient = true;
-        add_state(environment, actor, field);
-    } else if (pattern.kind == PatternKind::tuple) {
-        auto const elements = as<ManyPattern>(pattern).elements;
-        for (std::size_t at = 0; at < elements.size(); ++at) {
-            auto* element = part(ExprKind::tuple_element, pattern.type->arguments[at],
-                                 static_cast<TupleElement*>(nullptr));
-            element->index = static_cast<std::uint32_t>(at);
-            add_state_parts(environment, actor, *elements[at], element);
-        }
-    } else if (pattern.kind == PatternKind::structure) {
-        auto const elements = as<StructPattern>(pattern).elements;
-        for (std::size_t at = 0; at < elements.size(); ++at) {
-            if (!elements[at]) {
-                continue;
-            }
-            auto* element =
-                part(ExprKind::field, elements[at]->type, static_cast<FieldAccess*>(nullptr));
-            element->field = &pattern.type->structure->fields[at];
-            add_state_parts(environment, actor, *elements[at], element);
-        }
-    } else if (pattern.kind != PatternKind::wildcard) {
-        environment.report(
-            diagnostic(Code::S5001, pattern.span, "this pattern may not match")
-                .suggest("match it in `on_start`, and store the bound values in `var` fields"));
-    }
-}
-
 // -- workflows
 
 static std::optional<Diagnostic> find_unfit_workflow(Actor const& actor, ast::Actor const& syntax)
@@ -149,7 +116,7 @@ static std::optional<Diagnostic> find_unfit_workflow(Actor const& actor, ast::Ac
         return problem("only a grain can be a workflow",
                        fmt::format("declare `grain {}`", actor.name));
     }
-    if (!find_run_hook(syntax)) {
+    if (!find_hook(syntax, ast::HookKind::on_run)) {
         return problem(fmt::format("the workflow `{}` has no `on_run`", actor.name),
                        "add `on_run(input) do … end`");
     }
@@ -212,16 +179,6 @@ static void declare_workflow_columns(Environment& environment, Actor& grain)
                      {"error", place, environment.string()}};
 }
 
-ast::Hook const* find_run_hook(ast::Actor const& syntax)
-{
-    for (ast::ActorMember const& member : syntax.members) {
-        if (member.hook && member.hook->kind == ast::HookKind::on_run) {
-            return member.hook;
-        }
-    }
-    return nullptr;
-}
-
 /// Sets `Actor::workflow` and adds its columns, or reports why the actor cannot be a workflow. The
 /// actor's protocols and annotations must be known.
 static void resolve_workflow(Environment& environment, Actor& actor, ast::Actor const& syntax)
@@ -229,7 +186,7 @@ static void resolve_workflow(Environment& environment, Actor& actor, ast::Actor 
     auto const protocol =
         std::ranges::find(actor.protocols, environment.builtins.workflow, &Type::variants);
     if (protocol == actor.protocols.end()) {
-        ast::Hook const* const hook = find_run_hook(syntax);
+        ast::Hook const* const hook = find_hook(syntax, ast::HookKind::on_run);
         if (hook && actor.message != environment.error_type()) {
             environment.report(
                 diagnostic(Code::S7001, hook->name.span, "only a workflow can have `on_run`")
@@ -270,7 +227,11 @@ public:
     {
         actor_.generics = make_generics(environment_, syntax_.generics, context_);
         context_.generics = actor_.generics;
-        clauses();
+        for (ast::Clause const& one : syntax_.clauses) {
+            for (ast::Type const* type : one.types) {
+                clause(one.kind, type);
+            }
+        }
         parameters();
         if (actor_.protocols.size() == 1) {
             actor_.message = actor_.protocols.front();
@@ -296,15 +257,6 @@ public:
     }
 
 private:
-    void clauses()
-    {
-        for (ast::Clause const& one : syntax_.clauses) {
-            for (ast::Type const* type : one.types) {
-                clause(one.kind, type);
-            }
-        }
-    }
-
     void clause(ast::ClauseKind kind, ast::Type const* type)
     {
         auto const* named = ast::get_if<ast::NamedType>(type);
@@ -378,7 +330,7 @@ private:
             trait_methods(substitute(environment_.types, super, trait_arguments(trait)), span);
         }
         for (Function* wanted : trait->trait->methods) {
-            if (writes(wanted->name)) {
+            if (declares_function(wanted->name)) {
                 continue;
             }
             if (!environment_.function_syntax[wanted].syntax->body) {
@@ -403,7 +355,7 @@ private:
         }
     }
 
-    bool writes(std::string_view method) const
+    bool declares_function(std::string_view method) const
     {
         return std::ranges::any_of(syntax_.members, [&](ast::ActorMember const& member) {
             return member.function && member.function->name.text == method;
@@ -430,8 +382,8 @@ private:
                 .suggest("declare a separate protocol for one of the two"));
     }
 
-    /// Returns whether the parameter names the actor's protocol, as in `actor Counter(msg:
-    /// CounterMsg)`. It must be the only parameter, and the actor must have no `implements` clause.
+    /// Returns whether the parameter names the protocol, as in `actor Counter(msg: CounterMsg)`.
+    /// It must be the only parameter, and the actor must have no `implements` clause.
     bool binds_protocol(ast::Parameter const& parameter)
     {
         for (ast::Clause const& one : syntax_.clauses) {
@@ -490,10 +442,7 @@ private:
     void functions()
     {
         for (ast::ActorMember const& member : syntax_.members) {
-            if (!member.function) {
-                continue;
-            }
-            if (member.function->body) {
+            if (member.function && member.function->body) {
                 add_function(*member.function, context_);
             }
         }

@@ -2,8 +2,7 @@
 
 #include "semantics/declare/annotations.hpp"
 
-#include "semantics/declare/declarations.hpp"
-
+#include "semantics/advice/candidates.hpp"
 #include "semantics/declare/actor_annotations.hpp"
 #include "semantics/program/report.hpp"
 
@@ -37,8 +36,6 @@ std::string_view annotation_text(ast::Annotation const* annotation)
 // -- places
 
 namespace {
-
-using Names = std::vector<std::string_view>;
 
 /// Returns whether a declaration inside a function becomes a closure, which cannot have steps.
 bool is_closure(ast::Decl const& syntax)

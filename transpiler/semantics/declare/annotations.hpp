@@ -12,12 +12,12 @@
 namespace janus::semantics {
 
 // -- places
-// Checks where annotations are written, so that none is silently ignored. The annotations of
-// actors and their fields are checked in actor_annotations.hpp instead.
+// No annotation is silently ignored. The annotations of actors and their fields are checked by
+// actor_annotations.cpp instead.
 
 /// Reports each annotation in the module that has no meaning in its position.
 void check_annotation_places(Environment& environment, ast::Module const& module);
-/// Does the same for a declaration inside a function.
+/// Reports the annotations that have no meaning on a declaration inside a function.
 void check_nested_annotation_places(Environment& environment, ast::Decl const& declaration);
 
 // -- literal options
@@ -37,11 +37,11 @@ std::optional<std::int64_t> literal_milliseconds(ast::Expr const* value);
 // -- C pointers
 // Reads the annotations that describe the pointers of a C library.
 
-/// Returns those of the annotations that concern C, and reports invalid arguments of them.
+/// Reads the annotations that concern C, and reports their invalid arguments.
 /// analyse/c_functions.cpp checks later that they fit the types.
 CMarks read_c_marks(Environment& environment, ast::List<ast::Annotation> annotations);
 
-/// Does the same for an `extern func` and its parameters.
+/// Reads the marks of the result and of each parameter of an `extern func`.
 std::shared_ptr<ForeignFunction> read_foreign_function(Environment& environment,
                                                        ast::Extern const& syntax);
 

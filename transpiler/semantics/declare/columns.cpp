@@ -1,3 +1,4 @@
+// Checks the columns and the SQL view of a grain, and declares the struct for its rows.
 
 #include "semantics/declare/columns.hpp"
 
@@ -206,8 +207,8 @@ bool exposes_field(ast::Annotation const& annotation)
 void declare_row(Environment& environment, Actor& grain, ast::Actor const& syntax,
                  ModuleScope& scope)
 {
-    if (!grain.grain ||
-        (std::ranges::none_of(syntax.members, exposing_annotation) && !find_run_hook(syntax))) {
+    if (!grain.grain || (std::ranges::none_of(syntax.members, exposing_annotation) &&
+                         !find_hook(syntax, ast::HookKind::on_run))) {
         return;
     }
     Struct& row = environment.program.structs.emplace_back();
@@ -222,22 +223,17 @@ void declare_row(Environment& environment, Actor& grain, ast::Actor const& synta
         environment.report(
             diagnostic(Code::S0008, other.span, "`{}` is the name of the rows of `{}`", row.name,
                        grain.name)
-                .at(grain.span, find_run_hook(syntax)
+                .at(grain.span, find_hook(syntax, ast::HookKind::on_run)
                                     ? "a workflow has an index on its status"
                                     : "this grain has a field with `@index` or `@column`")
                 .suggest("choose another name"));
         return;
     }
-    Symbol symbol;
-    symbol.kind = SymbolKind::structure;
-    symbol.structure = &row;
-    symbol.span = row.span;
-    symbol.visible = row.visible;
-    scope.names.emplace(row.name, symbol);
-    Declaration declaration;
-    declaration.kind = Declaration::Kind::structure;
-    declaration.structure = &row;
-    grain.module->declarations.push_back(declaration);
+    scope.names.emplace(row.name, Symbol{.kind = SymbolKind::structure,
+                                         .span = row.span,
+                                         .structure = &row,
+                                         .visible = row.visible});
+    grain.module->declarations.push_back({.kind = Declaration::Kind::structure, .structure = &row});
 }
 
 void read_view_name(Environment& environment, Actor& grain, ast::Annotation const& annotation)

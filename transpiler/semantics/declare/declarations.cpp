@@ -49,7 +49,7 @@ static std::optional<Diagnostic> misspelt_declaration(ast::Stmt const& statement
     return problem.suggest(fmt::format("did you mean `{}`?", near), near);
 }
 
-// -- tuples at module level
+// -- patterns at module level
 // Desugars a module-level `let (a, b) = pair` into simple declarations.
 
 namespace {
@@ -168,23 +168,21 @@ static std::string test_name(std::string_view title)
 }
 
 // -- scripts
-
-static void add_names(ast::Pattern const* pattern, std::vector<ast::Name>& names);
-
-static void add_names(ast::List<ast::FieldPattern> fields, std::vector<ast::Name>& names)
-{
-    for (ast::FieldPattern const& field : fields) {
-        if (field.pattern) {
-            add_names(field.pattern, names);
-        } else {
-            names.push_back(field.name);
-        }
-    }
-}
+// The variables of a script are visible to the functions in its file. `finalize_script_globals`
+// later decides which of them really become globals.
 
 /// Appends the names that a pattern binds, judging by its syntax alone.
 static void add_names(ast::Pattern const* pattern, std::vector<ast::Name>& names)
 {
+    auto const add_fields = [&](ast::List<ast::FieldPattern> fields) {
+        for (ast::FieldPattern const& field : fields) {
+            if (field.pattern) {
+                add_names(field.pattern, names);
+            } else {
+                names.push_back(field.name);
+            }
+        }
+    };
     if (auto const* path = ast::get_if<ast::PathPattern>(pattern)) {
         if (ast::Name const name = ast::single_name(path)) {
             names.push_back(name);
@@ -192,12 +190,12 @@ static void add_names(ast::Pattern const* pattern, std::vector<ast::Name>& names
         for (ast::Pattern const* element : path->elements) {
             add_names(element, names);
         }
-        add_names(path->fields, names);
+        add_fields(path->fields);
     } else if (auto const* at = ast::get_if<ast::AtPattern>(pattern)) {
         names.push_back(at->name);
         add_names(at->inner, names);
     } else if (auto const* fields = ast::get_if<ast::FieldsPattern>(pattern)) {
-        add_names(fields->fields, names);
+        add_fields(fields->fields);
     } else if (auto const* rest = ast::get_if<ast::RestPattern>(pattern)) {
         names.push_back(rest->name);
     } else if (pattern->kind == ast::PatternKind::tuple ||
@@ -269,11 +267,8 @@ static void offer_script_names(Environment& environment, ModuleScope& scope,
             made.module = scope.module;
             auto const* let = ast::get_if<ast::Let>(statement);
             made.mutable_ = !let || let->mutable_;
-            Symbol symbol;
-            symbol.kind = SymbolKind::global;
-            symbol.span = name.span;
-            symbol.global = &made;
-            scope.names.emplace(name.text, symbol);
+            scope.names.emplace(
+                name.text, Symbol{.kind = SymbolKind::global, .span = name.span, .global = &made});
             environment.global_syntax.emplace(&made, GlobalSyntax{statement, &scope});
             environment.script_values[statement].globals.push_back(&made);
         }
@@ -304,7 +299,7 @@ Function* make_function(Environment& environment, ast::Function const& syntax, M
 namespace {
 
 /// Returns the C++ name. Without `= "…"`, it is the Janus name in the global namespace.
-static std::string cpp_name_of(ast::Extern const& syntax)
+std::string cpp_name_of(ast::Extern const& syntax)
 {
     return syntax.has_cpp_name ? std::string(syntax.cpp_name)
                                : "::" + std::string(syntax.name.text);
@@ -378,7 +373,7 @@ public:
         case ast::DeclKind::test:
             return test(ast::as<ast::Test>(declaration));
         case ast::DeclKind::namespace_:
-            return name_space(ast::as<ast::Namespace>(declaration));
+            return namespace_(ast::as<ast::Namespace>(declaration));
         case ast::DeclKind::error:
             return;
         }
@@ -428,7 +423,7 @@ private:
             // `func Type.method(…)` is treated like a method in an impl of the type.
             Impl& made = environment_.program.impls.emplace_back();
             declarations_.outside_methods.push_back({&made, &syntax, &scope_});
-            add(Declaration::Kind::impl)->impl = &made;
+            add({.kind = Declaration::Kind::impl, .impl = &made});
             return;
         }
         Function* made = make_function(environment_, syntax, scope_, FunctionKind::free);
@@ -441,31 +436,25 @@ private:
         }
         scope_.functions[made->name].push_back(made);
         declarations_.functions.push_back({made, &syntax, &scope_});
-        add(Declaration::Kind::function)->function = made;
+        add({.kind = Declaration::Kind::function, .function = made});
     }
 
     void structure(ast::Struct const& syntax)
     {
         ModuleScope* around = &scope_;
         for (ast::Name const outer : syntax.path.first(syntax.path.size() - 1)) {
-            around = &Declarer{environment_, declarations_, *around, tests_}.space(outer);
+            around = &Declarer{environment_, declarations_, *around, tests_}.namespace_scope(outer);
         }
-        if (around != &scope_) {
-            return Declarer{environment_, declarations_, *around, tests_}.structure_here(syntax);
-        }
-        structure_here(syntax);
+        Declarer{environment_, declarations_, *around, tests_}.structure_here(syntax);
     }
 
     void structure_here(ast::Struct const& syntax)
     {
         Struct& made = fill(environment_.program.structs.emplace_back(), syntax);
         made.builtin = scope_.module == nullptr;
-        Symbol symbol;
-        symbol.kind = SymbolKind::structure;
-        symbol.structure = &made;
-        enter(made, symbol);
+        enter(made, {.kind = SymbolKind::structure, .structure = &made});
         declarations_.structs.push_back({&made, &syntax, &scope_});
-        add(Declaration::Kind::structure)->structure = &made;
+        add({.kind = Declaration::Kind::structure, .structure = &made});
     }
 
     void variants(ast::Variants const& syntax)
@@ -476,30 +465,24 @@ private:
         if (made.builtin && made.cpp_name.empty()) {
             made.cpp_name = "janus::" + std::string(made.name);
         }
-        Symbol symbol;
-        symbol.kind = SymbolKind::variants;
-        symbol.variants = &made;
-        enter(made, symbol);
+        enter(made, {.kind = SymbolKind::variants, .variants = &made});
         declarations_.variants.push_back({&made, &syntax, &scope_});
-        add(Declaration::Kind::variants)->variants = &made;
+        add({.kind = Declaration::Kind::variants, .variants = &made});
     }
 
     void trait(ast::Trait const& syntax)
     {
         Trait& made = fill(environment_.program.traits.emplace_back(), syntax);
-        Symbol symbol;
-        symbol.kind = SymbolKind::trait;
-        symbol.trait = &made;
-        enter(made, symbol);
+        enter(made, {.kind = SymbolKind::trait, .trait = &made});
         declarations_.traits.push_back({&made, &syntax, &scope_});
-        add(Declaration::Kind::trait)->trait = &made;
+        add({.kind = Declaration::Kind::trait, .trait = &made});
     }
 
     void impl(ast::Impl const& syntax)
     {
         Impl& made = environment_.program.impls.emplace_back();
         declarations_.impls.push_back({&made, &syntax, &scope_});
-        add(Declaration::Kind::impl)->impl = &made;
+        add({.kind = Declaration::Kind::impl, .impl = &made});
     }
 
     void alias(ast::Alias const& syntax)
@@ -507,10 +490,7 @@ private:
         AliasEntity& made = fill(environment_.aliases.emplace_back(), syntax);
         made.syntax = &syntax;
         made.scope = &scope_;
-        Symbol symbol;
-        symbol.kind = SymbolKind::alias;
-        symbol.alias = &made;
-        enter(made, symbol);
+        enter(made, {.kind = SymbolKind::alias, .alias = &made});
         declarations_.aliases.push_back({&made, &syntax, &scope_});
     }
 
@@ -518,23 +498,17 @@ private:
     {
         Actor& made = fill(environment_.program.actors.emplace_back(), syntax);
         made.grain = syntax.grain;
-        Symbol symbol;
-        symbol.kind = SymbolKind::actor;
-        symbol.actor = &made;
-        enter(made, symbol);
+        enter(made, {.kind = SymbolKind::actor, .actor = &made});
         declarations_.actors.push_back({&made, &syntax, &scope_});
-        add(Declaration::Kind::actor)->actor = &made;
+        add({.kind = Declaration::Kind::actor, .actor = &made});
     }
 
     void supervisor(ast::Supervisor const& syntax)
     {
         Supervisor& made = fill(environment_.program.supervisors.emplace_back(), syntax);
-        Symbol symbol;
-        symbol.kind = SymbolKind::supervisor;
-        symbol.supervisor = &made;
-        enter(made, symbol);
+        enter(made, {.kind = SymbolKind::supervisor, .supervisor = &made});
         declarations_.supervisors.push_back({&made, &syntax, &scope_});
-        add(Declaration::Kind::supervisor)->supervisor = &made;
+        add({.kind = Declaration::Kind::supervisor, .supervisor = &made});
     }
 
     void extern_(ast::Extern const& syntax)
@@ -570,7 +544,7 @@ private:
         }
         scope_.functions[name].push_back(made);
         declarations_.functions.push_back({made, &signature, &scope_});
-        add(Declaration::Kind::function)->function = made;
+        add({.kind = Declaration::Kind::function, .function = made});
     }
 
     void extern_type(ast::Extern const& syntax)
@@ -579,10 +553,7 @@ private:
         made.cpp_name = cpp_name_of(syntax);
         made.serializable = find_annotation(syntax.annotations, "serializable") != nullptr;
         made.marks = read_c_marks(environment_, syntax.annotations);
-        Symbol symbol;
-        symbol.kind = SymbolKind::extern_type;
-        symbol.extern_type = &made;
-        enter(made, symbol);
+        enter(made, {.kind = SymbolKind::extern_type, .extern_type = &made});
     }
 
     /// Declares a C++ enum. Its cases get no numbers here, because the C++ header defines them.
@@ -593,22 +564,13 @@ private:
         made.cpp_name = cpp_name_of(syntax);
         made.payload_free = true;
         for (ast::Name const name : syntax.cases) {
-            for (Case const& earlier : made.cases) {
-                if (earlier.name == name.text) {
-                    environment_.report(
-                        diagnostic(Code::S0008, name.span, "case `{}` is declared twice", name.text)
-                            .at(earlier.span, "first declared here"));
-                }
-            }
+            report_duplicates(environment_, "case ", name, made.cases);
             Case& one = made.cases.emplace_back();
             one.name = name.text;
             one.span = name.span;
         }
-        Symbol symbol;
-        symbol.kind = SymbolKind::variants;
-        symbol.variants = &made;
-        enter(made, symbol);
-        add(Declaration::Kind::variants)->variants = &made;
+        enter(made, {.kind = SymbolKind::variants, .variants = &made});
+        add({.kind = Declaration::Kind::variants, .variants = &made});
     }
 
     /// Declares a test as a function without parameters. An error that it returns fails the test.
@@ -637,18 +599,15 @@ private:
         made.mutable_ = mutable_;
         made.visible = visible;
         scope_.uses_visibility = scope_.uses_visibility || visible;
-        Symbol symbol;
-        symbol.kind = SymbolKind::global;
-        symbol.global = &made;
-        enter(made, symbol);
+        enter(made, {.kind = SymbolKind::global, .global = &made});
         declarations_.globals.push_back({&made, &syntax, &scope_});
         environment_.global_syntax.emplace(&made, GlobalSyntax{&syntax, &scope_});
-        add(Declaration::Kind::global)->global = &made;
+        add({.kind = Declaration::Kind::global, .global = &made});
     }
 
     /// Returns the scope of the namespace `outer`, creating it on first use. A type may share the
     /// name.
-    ModuleScope& space(ast::Name outer)
+    ModuleScope& namespace_scope(ast::Name outer)
     {
         Symbol const earlier = scope_.find_own(outer.text);
         if (earlier.module && earlier.module->parent == &scope_) {
@@ -664,16 +623,13 @@ private:
         entity.name = outer.text;
         entity.span = outer.span;
         entity.visible = true;
-        Symbol symbol;
-        symbol.kind = SymbolKind::module;
-        symbol.module = &inner;
-        enter(entity, symbol);
+        enter(entity, {.kind = SymbolKind::module, .module = &inner});
         return inner;
     }
 
-    void name_space(ast::Namespace const& syntax)
+    void namespace_(ast::Namespace const& syntax)
     {
-        Declarer declarer{environment_, declarations_, space(syntax.name), tests_};
+        Declarer declarer{environment_, declarations_, namespace_scope(syntax.name), tests_};
         for (ast::Item const& item : syntax.items) {
             if (item.kind == ast::ItemKind::statement) {
                 declarer.statement(*item.statement, false, false);
@@ -681,21 +637,17 @@ private:
         }
     }
 
-    Declaration* add(Declaration::Kind kind)
+    void add(Declaration declaration)
     {
-        if (!scope_.module) {
-            return &ignored_;
+        if (scope_.module) {
+            scope_.module->declarations.push_back(declaration);
         }
-        scope_.module->declarations.push_back({});
-        scope_.module->declarations.back().kind = kind;
-        return &scope_.module->declarations.back();
     }
 
     Environment& environment_;
     Declarations& declarations_;
     ModuleScope& scope_;
     bool tests_;
-    Declaration ignored_;
 };
 
 } // namespace

@@ -5,7 +5,9 @@
 
 #include "semantics/declare/type_reader.hpp"
 #include "semantics/environment/environment.hpp"
+#include "semantics/program/report.hpp"
 
+#include <functional>
 #include <vector>
 
 namespace janus::semantics {
@@ -62,9 +64,8 @@ std::string_view annotation_text(ast::Annotation const* annotation);
 /// Resolves the type parameters, the parameters and the result of a function.
 void resolve_function(Environment& environment, Function& function, ast::Function const& syntax,
                       TypeContext context);
-/// Resolves the protocol, the parameters, the functions and the annotations of an actor.
-void resolve_actor(Environment& environment, Actor& actor, ast::Actor const& syntax,
-                   ModuleScope& scope);
+
+/// Makes a function from its declaration, without its signature.
 Function* make_function(Environment& environment, ast::Function const& syntax, ModuleScope& scope,
                         FunctionKind kind);
 /// Makes a method of a runtime class from its declaration in the prelude, without its signature.
@@ -74,6 +75,7 @@ Function* make_builtin_method(Environment& environment, ast::Function const& syn
 /// `generics` is null, the missing type is an error.
 Local* make_parameter(Environment& environment, ast::Parameter const& syntax, TypeReader& reader,
                       TypeRef self, std::vector<TypeParameter>* generics);
+/// Creates the type parameters of a declaration, with their bounds.
 std::vector<TypeParameter> make_generics(Environment& environment,
                                          ast::List<ast::GenericParameter> syntax,
                                          TypeContext const& context);
@@ -81,16 +83,24 @@ std::vector<TypeParameter> make_generics(Environment& environment,
 /// Extends `context` for code inside the trait, binding its type parameters to those of `trait`.
 TypeContext inside_trait(TypeContext context, TypeRef trait);
 
-/// Reports that an `impl` lacks a method.
-void report_missing_method(Environment& environment, Impl const& impl, Function const& wanted,
-                           Span span);
+/// Reports S0008 for each of the `earlier` fields, cases, parameters or methods that has this name.
+/// `what` precedes the name in the message, as in "field ".
+template <class Items>
+void report_duplicates(Environment& environment, std::string_view what, ast::Name name,
+                       Items const& earlier)
+{
+    using Item = std::remove_pointer_t<typename Items::value_type>;
+    for (auto const& item : earlier) {
+        if (std::invoke(&Item::name, item) == name.text) {
+            environment.report(
+                diagnostic(Code::S0008, name.span, "{}`{}` is declared twice", what, name.text)
+                    .at(std::invoke(&Item::span, item), "first declared here"));
+        }
+    }
+}
 
 /// Returns whether the block contains `return value`, not counting closures and nested functions.
 bool returns_value(ast::Block const& block);
-
-// -- scripts
-// Makes the variables of a script visible to the functions in its file. check/definitions.hpp
-// later decides which of them really become globals.
 
 /// Returns whether the file has statements other than declarations, and no `main`.
 bool is_script(ast::Module const& syntax);

@@ -2,6 +2,7 @@
 
 #include "semantics/declare/exposure.hpp"
 
+#include "semantics/declare/actor_signature.hpp"
 #include "semantics/declare/annotations.hpp"
 #include "semantics/declare/declarations.hpp"
 #include "semantics/program/report.hpp"
@@ -142,15 +143,6 @@ std::optional<Refusal> refuse_argument(Environment& environment, TypeRef whole, 
     return refuse_type(environment.types, whole, direction);
 }
 
-Substitution arguments_of_variants(TypeRef type)
-{
-    Substitution arguments;
-    for (std::size_t at = 0; at < type->arguments.size(); ++at) {
-        arguments[type->variants->generics[at].type->number] = type->arguments[at];
-    }
-    return arguments;
-}
-
 /// Only an error that can be encoded still has its fields in a stored reply or on another node.
 bool is_own_encodable_error(Variants const* type)
 {
@@ -164,7 +156,8 @@ bool is_own_encodable_error(Variants const* type)
 static void check_exposed_types(Environment& environment, ExposedCase const& exposed)
 {
     Case const& message = *exposed.message;
-    Substitution const arguments = arguments_of_variants(exposed.protocol);
+    Substitution const arguments =
+        bind_generics(exposed.protocol->variants->generics, exposed.protocol->arguments);
     for (Field const& field : message.fields) {
         // The server fills in only a field that is declared as a `Caller`.
         if (!field.type || is_caller(field.type)) {
@@ -216,7 +209,7 @@ std::vector<ShownErrorField> error_fields_for_clients(Program const& program, Ac
     std::vector<ShownErrorField> shown;
     TypeTable scratch;
     auto const add = [&](TypeRef error) {
-        Substitution const arguments = arguments_of_variants(error);
+        Substitution const arguments = bind_generics(error->variants->generics, error->arguments);
         for (Case const& one : error->variants->cases) {
             for (Field const& field : one.fields) {
                 if (!field.is_secret &&
@@ -244,7 +237,6 @@ std::vector<ShownErrorField> error_fields_for_clients(Program const& program, Ac
 }
 
 // -- exposed cases
-// Checks that clients can send and receive what `@expose` names.
 
 namespace {
 
@@ -309,10 +301,8 @@ private:
                                       name),
                           "rename one of them, because a client names only the grain and the case");
         }
-        Span const word{written.span.file,
-                        written.span.end - static_cast<std::uint32_t>(name.size()),
-                        written.span.end};
-        record_name(environment_, word, found[0].message, found[0].protocol);
+        record_name(environment_, name_at_end(written.span, name), found[0].message,
+                    found[0].protocol);
         if (is_exposable(found[0])) {
             grain_.exposed.push_back(found[0]);
             check_exposed_types(environment_, found[0]);
@@ -359,16 +349,6 @@ private:
     Actor& grain_;
 };
 
-ast::Hook const* find_authorize_hook(ast::Actor const& syntax)
-{
-    for (ast::ActorMember const& member : syntax.members) {
-        if (member.hook && member.hook->kind == ast::HookKind::on_authorize) {
-            return member.hook;
-        }
-    }
-    return nullptr;
-}
-
 std::optional<Diagnostic> find_unfit_exposure(Actor const& grain, ast::Actor const& syntax,
                                               Span annotation)
 {
@@ -379,7 +359,7 @@ std::optional<Diagnostic> find_unfit_exposure(Actor const& grain, ast::Actor con
         return problem(annotation, "a grain with type parameters cannot be exposed",
                        "declare a grain for each type that clients use");
     }
-    if (!find_authorize_hook(syntax)) {
+    if (!find_hook(syntax, ast::HookKind::on_authorize)) {
         return problem(annotation,
                        fmt::format("`{}` is exposed, but has no `on_authorize`", grain.name),
                        "add `on_authorize(caller, message) do … end`, which returns whether the "
@@ -403,7 +383,7 @@ void read_exposed_cases(Environment& environment, Actor& actor, ast::Actor const
     }
     ast::Annotation const* const first = find_annotation(syntax.annotations, "expose");
     if (!first) {
-        if (ast::Hook const* const hook = find_authorize_hook(syntax)) {
+        if (ast::Hook const* const hook = find_hook(syntax, ast::HookKind::on_authorize)) {
             environment.report(diagnostic(Code::S8001, hook->name.span,
                                           "`on_authorize` never runs, because `{}` exposes nothing",
                                           actor.name)

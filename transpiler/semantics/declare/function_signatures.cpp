@@ -1,13 +1,15 @@
 // Resolves the signatures of functions: type parameters, parameters, contexts and results.
 
-#include "semantics/advice/candidates.hpp"
-
-#include "semantics/declare/actor_annotations.hpp"
 #include "semantics/declare/declarations.hpp"
+
+#include "semantics/advice/candidates.hpp"
+#include "semantics/declare/actor_annotations.hpp"
 #include "semantics/declare/name_annotations.hpp"
 #include "semantics/program/report.hpp"
 
 namespace janus::semantics {
+
+// -- type parameters
 
 /// Returns the trait that a bound names. Reports an error and returns null if it is not a trait.
 static TypeRef bound_trait(Environment& environment, TypeContext const& context,
@@ -91,6 +93,8 @@ static TypeRef implicit_parameter(Environment& environment, std::vector<TypePara
     return type;
 }
 
+// -- parameters and results
+
 Local* make_parameter(Environment& environment, ast::Parameter const& syntax, TypeReader& reader,
                       TypeRef self, std::vector<TypeParameter>* generics)
 {
@@ -143,18 +147,6 @@ static std::string_view former_name(Environment& environment,
     return find_annotation(annotations, "was") ? read_stored_name(environment, annotations) : "";
 }
 
-static void report_second_parameter(Environment& environment, Function const& function,
-                                    ast::Name name)
-{
-    for (Local const* earlier : function.parameters) {
-        if (earlier->name == name.text && name.text != "_") {
-            environment.report(
-                diagnostic(Code::S0008, name.span, "parameter `{}` is declared twice", name.text)
-                    .at(earlier->span, "first declared here"));
-        }
-    }
-}
-
 Function* make_builtin_method(Environment& environment, ast::Function const& syntax,
                               ModuleScope& scope)
 {
@@ -179,7 +171,9 @@ void resolve_function(Environment& environment, Function& function, ast::Functio
     TypeReader reader{environment, context};
     bool self = false;
     for (ast::Parameter const& parameter : syntax.parameters) {
-        report_second_parameter(environment, function, parameter.name);
+        if (parameter.name.text != "_") {
+            report_duplicates(environment, "parameter ", parameter.name, function.parameters);
+        }
         function.parameters.push_back(
             make_parameter(environment, parameter, reader, context.self, &function.generics));
         function.parameters.back()->stored_as = former_name(environment, parameter.annotations);
@@ -215,6 +209,7 @@ static bool in_expression(ast::Expr const* expression)
     if (!expression) {
         return false;
     }
+    auto const in_body = [](auto const& arm) { return arm.body && returns_value(*arm.body); };
     switch (expression->kind) {
     case ast::ExprKind::return_:
         return static_cast<ast::Jump const*>(expression)->value != nullptr;
@@ -230,12 +225,7 @@ static bool in_expression(ast::Expr const* expression)
         return (node.then && returns_value(*node.then)) || in_expression(node.otherwise);
     }
     case ast::ExprKind::match:
-        for (ast::MatchArm const& arm : ast::as<ast::Match>(*expression).arms) {
-            if (arm.body && returns_value(*arm.body)) {
-                return true;
-            }
-        }
-        return false;
+        return std::ranges::any_of(ast::as<ast::Match>(*expression).arms, in_body);
     case ast::ExprKind::catch_: {
         auto const& node = ast::as<ast::Catch>(*expression);
         return in_expression(node.value) || (node.body && returns_value(*node.body));
@@ -245,12 +235,7 @@ static bool in_expression(ast::Expr const* expression)
         return node.body && returns_value(*node.body);
     }
     case ast::ExprKind::select:
-        for (ast::SelectCase const& one : ast::as<ast::Select>(*expression).cases) {
-            if (one.body && returns_value(*one.body)) {
-                return true;
-            }
-        }
-        return false;
+        return std::ranges::any_of(ast::as<ast::Select>(*expression).cases, in_body);
     case ast::ExprKind::binary: {
         auto const& node = ast::as<ast::Binary>(*expression);
         return in_expression(node.left) || in_expression(node.right);
@@ -292,12 +277,8 @@ static bool in_statement(ast::Stmt const& statement)
 
 bool returns_value(ast::Block const& block)
 {
-    for (ast::Stmt const* statement : block.statements) {
-        if (in_statement(*statement)) {
-            return true;
-        }
-    }
-    return false;
+    return std::ranges::any_of(block.statements,
+                               [](ast::Stmt const* one) { return in_statement(*one); });
 }
 
 } // namespace janus::semantics

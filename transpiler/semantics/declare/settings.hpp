@@ -5,8 +5,8 @@
 
 namespace janus::semantics {
 
-/// Gives each such struct the static method `current`, and reports the fields that cannot be
-/// options because of their types or names. Call it after all signatures have been resolved.
+/// Gives each `@settings` struct the static method `current`, and reports the fields whose types or
+/// names do not suit an option. Call it after all signatures have been resolved.
 void declare_settings(Environment& environment, Declarations const& declarations);
 
 /// Marks the secret fields of types, and the secret parameters of actors and supervisors. Reports

@@ -1,8 +1,9 @@
-// Resolves the signatures of types, traits and impls.
-
-#include "semantics/advice/candidates.hpp"
+// The second pass over declarations, which resolves the signatures of types, traits and impls.
 
 #include "semantics/declare/declarations.hpp"
+
+#include "semantics/advice/candidates.hpp"
+#include "semantics/declare/actor_signature.hpp"
 #include "semantics/declare/name_annotations.hpp"
 #include "semantics/declare/settings.hpp"
 #include "semantics/environment/traits.hpp"
@@ -52,73 +53,6 @@ static void number_cases(Environment& environment, Variants& variants, ast::Vari
             ++next;
         } else if (at < 62) {
             next = next > 0 ? next * 2 : 1;
-        }
-    }
-}
-
-// -- derived order
-// Checks `impl Ord for Type {}`, which orders values by their fields.
-
-static void check_ordered_fields(Environment& environment, Impl const& impl, Span span)
-{
-    Trait const* const ord = environment.builtins.ord;
-    TypeRef const type = impl.type;
-    Substitution arguments;
-    for (std::size_t at = 0; TypeParameter const& parameter : type->structure
-                                                                  ? type->structure->generics
-                                                                  : type->variants->generics) {
-        arguments[parameter.type->number] = type->arguments[at++];
-    }
-    auto const check = [&](auto const& fields) {
-        for (Field const& field : fields) {
-            TypeRef const part = substitute(environment.types, field.type, arguments);
-            if (!satisfies(environment, part, ord)) {
-                std::string const help = missing_impl(environment, part, ord);
-                environment.report(
-                    diagnostic(Code::S2003, span,
-                               "the order of `{}` cannot be derived, because `{}` has no order",
-                               to_string(type), to_string(part))
-                        .at(field.span, "the field is declared here")
-                        .suggest(help.empty() ? "write `func compare` in this `impl`" : help));
-            }
-        }
-    };
-    if (type->structure) {
-        return check(type->structure->fields);
-    }
-    for (Case const& case_ : type->variants->cases) {
-        check(case_.fields);
-    }
-}
-
-/// Sets `Impl::derives_order`, and reports a type whose order cannot be derived.
-static void derive_orders(Environment& environment, Declarations const& declarations)
-{
-    Builtins const& known = environment.builtins;
-    std::vector<std::pair<Impl*, Span>> empty;
-    for (auto const& declared : declarations.impls) {
-        Impl& impl = *declared.entity;
-        Span const span = declared.syntax->type->span;
-        if (impl.trait && impl.trait == known.ord && declared.syntax->methods.empty() &&
-            check_built_in_impl(environment, impl, declared.scope->module, span)) {
-            impl.derives_order =
-                impl.type->structure || (impl.type->variants && !impl.type->variants->payload_free);
-            empty.emplace_back(&impl, span);
-        } else if (impl.trait && impl.trait == known.ord && impl.methods.empty()) {
-            environment.broken_impls.push_back(&impl);
-        }
-    }
-    for (auto const& [impl, span] : empty) {
-        if (own_operation(environment, impl->type, known.eq)) {
-            environment.report(
-                diagnostic(Code::S2003, span,
-                           "`{}` has its own `eq`, which a derived order would contradict",
-                           to_string(impl->type))
-                    .suggest("write `func compare` in this `impl`"));
-        } else if (impl->derives_order) {
-            check_ordered_fields(environment, *impl, span);
-        } else if (!satisfies(environment, impl->type, known.ord)) {
-            report_missing_method(environment, *impl, *known.ord->methods[0], span);
         }
     }
 }
@@ -178,8 +112,8 @@ static void read_private_members(Environment& environment, Declarations const& d
 
 // -- methods of impls
 
-/// Formats the trait's method as the impl must write it: `func compare(self, other: Version) ->
-/// i64`.
+/// Formats the trait's method as the impl must write it, such as `func eq(self, other: Id) ->
+/// bool`.
 static std::string method_of_impl(Environment& environment, Impl const& impl,
                                   Function const& wanted)
 {
@@ -198,8 +132,8 @@ static std::string method_of_impl(Environment& environment, Impl const& impl,
 
 /// Reports the problem with a label at the trait's declaration. A built-in trait has no source that
 /// the user could read, so its signature is spelled out instead.
-static void report(Environment& environment, Diagnostic problem, Impl const& impl,
-                   Function const& wanted)
+static void report_against_trait(Environment& environment, Diagnostic problem, Impl const& impl,
+                                 Function const& wanted)
 {
     if (is_built_in(*impl.trait)) {
         problem.suggest(fmt::format("write `{}`", method_of_impl(environment, impl, wanted)));
@@ -209,18 +143,18 @@ static void report(Environment& environment, Diagnostic problem, Impl const& imp
     environment.report(std::move(problem));
 }
 
-void report_missing_method(Environment& environment, Impl const& impl, Function const& wanted,
-                           Span span)
+static void report_missing_method(Environment& environment, Impl const& impl,
+                                  Function const& wanted, Span span)
 {
     if (is_built_in(*impl.trait)) {
         environment.broken_impls.push_back(&impl);
     }
-    report(environment,
-           diagnostic(Code::S0010, span, "`{}` does not implement `{}` of trait `{}`",
-                      to_string(impl.type), wanted.name, impl.trait->name)
-               .fix({insert_after(span, method_of_impl(environment, impl, wanted))},
-                    fmt::format("add the method `{}`", wanted.name)),
-           impl, wanted);
+    report_against_trait(environment,
+                         diagnostic(Code::S0010, span, "`{}` does not implement `{}` of trait `{}`",
+                                    to_string(impl.type), wanted.name, impl.trait->name)
+                             .fix({insert_after(span, method_of_impl(environment, impl, wanted))},
+                                  fmt::format("add the method `{}`", wanted.name)),
+                         impl, wanted);
 }
 
 /// Reports the type parameters of an impl that do not occur in its type.
@@ -257,8 +191,8 @@ static std::optional<std::string> match_head(Function const& method, Function co
     return std::nullopt;
 }
 
-/// The signatures must agree, because callers see only the trait's declaration.
-/// Reports each difference between a method of an `impl` and its declaration in the trait.
+/// Reports each difference between a method of an `impl` and its declaration in the trait. The two
+/// must agree, because callers see only the trait's declaration.
 static void compare_with_trait(Environment& environment, Function const& method,
                                Function const& wanted, Impl const& impl)
 {
@@ -273,12 +207,13 @@ static void compare_with_trait(Environment& environment, Function const& method,
         if (alike) {
             problem.suggest("did you mean `self`?", "self");
         }
-        return report(environment, std::move(problem), impl, wanted);
+        return report_against_trait(environment, std::move(problem), impl, wanted);
     }
     Substitution self = trait_arguments(impl.as_trait);
     self[impl.trait->self->number] = impl.type;
     if (std::optional<std::string> const mismatch = match_head(method, wanted, self)) {
-        return report(environment, Diagnostic{Code::S2001, method.span, *mismatch}, impl, wanted);
+        return report_against_trait(environment, Diagnostic{Code::S2001, method.span, *mismatch},
+                                    impl, wanted);
     }
     auto differs = [&](TypeRef own, TypeRef declared) {
         return own && declared && own->kind != TypeKind::error &&
@@ -286,7 +221,7 @@ static void compare_with_trait(Environment& environment, Function const& method,
                own != substitute(environment.types, declared, self);
     };
     auto complain = [&](Span span, std::string const& text) {
-        report(environment, Diagnostic{Code::S2001, span, text}, impl, wanted);
+        report_against_trait(environment, Diagnostic{Code::S2001, span, text}, impl, wanted);
     };
     if (method.parameters.size() != wanted.parameters.size()) {
         return complain(method.span,
@@ -317,6 +252,69 @@ TypeContext inside_trait(TypeContext context, TypeRef trait)
     return context;
 }
 
+// -- derived order
+// Checks `impl Ord for Type {}`, which orders values by their fields.
+
+static void check_ordered_fields(Environment& environment, Impl const& impl, Span span)
+{
+    Trait const* const ord = environment.builtins.ord;
+    TypeRef const type = impl.type;
+    Substitution const arguments = bind_generics(
+        type->structure ? type->structure->generics : type->variants->generics, type->arguments);
+    auto const check = [&](auto const& fields) {
+        for (Field const& field : fields) {
+            TypeRef const part = substitute(environment.types, field.type, arguments);
+            if (!satisfies(environment, part, ord)) {
+                std::string const help = missing_impl(environment, part, ord);
+                environment.report(
+                    diagnostic(Code::S2003, span,
+                               "the order of `{}` cannot be derived, because `{}` has no order",
+                               to_string(type), to_string(part))
+                        .at(field.span, "the field is declared here")
+                        .suggest(help.empty() ? "write `func compare` in this `impl`" : help));
+            }
+        }
+    };
+    if (type->structure) {
+        return check(type->structure->fields);
+    }
+    for (Case const& case_ : type->variants->cases) {
+        check(case_.fields);
+    }
+}
+
+/// Sets `Impl::derives_order`, and reports a type whose order cannot be derived.
+static void derive_orders(Environment& environment, Declarations const& declarations)
+{
+    Builtins const& known = environment.builtins;
+    std::vector<std::pair<Impl*, Span>> empty;
+    for (auto const& declared : declarations.impls) {
+        Impl& impl = *declared.entity;
+        Span const span = declared.syntax->type->span;
+        if (impl.trait && impl.trait == known.ord && declared.syntax->methods.empty() &&
+            check_built_in_impl(environment, impl, declared.scope->module, span)) {
+            impl.derives_order =
+                impl.type->structure || (impl.type->variants && !impl.type->variants->payload_free);
+            empty.emplace_back(&impl, span);
+        } else if (impl.trait && impl.trait == known.ord && impl.methods.empty()) {
+            environment.broken_impls.push_back(&impl);
+        }
+    }
+    for (auto const& [impl, span] : empty) {
+        if (own_operation(environment, impl->type, known.eq)) {
+            environment.report(
+                diagnostic(Code::S2003, span,
+                           "`{}` has its own `eq`, which a derived order would contradict",
+                           to_string(impl->type))
+                    .suggest("write `func compare` in this `impl`"));
+        } else if (impl->derives_order) {
+            check_ordered_fields(environment, *impl, span);
+        } else if (!satisfies(environment, impl->type, known.ord)) {
+            report_missing_method(environment, *impl, *known.ord->methods[0], span);
+        }
+    }
+}
+
 // -- signatures
 
 namespace {
@@ -340,19 +338,10 @@ template <class Parts> std::vector<StoredName> stored_names(Parts const& parts)
     return names;
 }
 
-static std::vector<std::string_view> method_names(Trait const& trait)
-{
-    std::vector<std::string_view> names;
-    for (Function const* method : trait.methods) {
-        names.push_back(method->name);
-    }
-    return names;
-}
-
 /// Returns the trait's method that a misspelt method of an impl probably means, or an empty name.
-static std::string_view meant_method(Trait const& trait, ast::Function const& written)
+std::string_view meant_method(Trait const& trait, ast::Function const& written)
 {
-    std::vector<std::string_view> const names = method_names(trait);
+    Names const names = item_names(trait.methods);
     bool const known = std::ranges::find(names, written.name.text) != names.end();
     return known ? std::string_view{} : nearest_name(written.name.text, names);
 }
@@ -372,11 +361,8 @@ public:
                 *declared.entity, declared.entity->span);
             if (type->kind == TypeKind::unique && declared.syntax->unique &&
                 declared.scope->module) {
-                Declaration declaration;
-                declaration.kind = Declaration::Kind::unique;
-                declaration.unique = type;
                 auto& all = declared.scope->module->declarations;
-                all.insert(all.begin(), declaration);
+                all.insert(all.begin(), {.kind = Declaration::Kind::unique, .unique = type});
             }
         }
         for (auto const& declared : declarations_.structs) {
@@ -437,13 +423,7 @@ private:
         TypeContext const context{declared.scope, made.generics, self};
         TypeReader reader{environment_, context};
         for (ast::Field const& field : declared.syntax->fields) {
-            for (Field const& earlier : made.fields) {
-                if (earlier.name == field.name.text) {
-                    environment_.report(diagnostic(Code::S0008, field.name.span,
-                                                   "field `{}` is declared twice", field.name.text)
-                                            .at(earlier.span, "first declared here"));
-                }
-            }
+            report_duplicates(environment_, "field ", field.name, made.fields);
             made.fields.push_back({field.name.text, field.name.span, reader.read(field.type)});
             made.fields.back().stored_as = read_stored_name(environment_, field.annotations);
         }
@@ -462,13 +442,7 @@ private:
         TypeReader reader{environment_, context};
         bool payload = false;
         for (ast::Variant const& variant : declared.syntax->variants) {
-            for (Case const& earlier : made.cases) {
-                if (earlier.name == variant.name.text) {
-                    environment_.report(diagnostic(Code::S0008, variant.name.span,
-                                                   "case `{}` is declared twice", variant.name.text)
-                                            .at(earlier.span, "first declared here"));
-                }
-            }
+            report_duplicates(environment_, "case ", variant.name, made.cases);
             made.cases.push_back(make_case(made, variant, reader));
             payload = payload || !made.cases.back().fields.empty();
         }
@@ -503,13 +477,7 @@ private:
             std::string_view const name =
                 syntax.tuple ? environment_.keep(std::to_string(at)) : field.name.text;
             TypeRef const type = reader.read(field.type);
-            for (Field const& earlier : made.fields) {
-                if (earlier.name == name) {
-                    environment_.report(
-                        diagnostic(Code::S0008, field.span, "field `{}` is declared twice", name)
-                            .at(earlier.span, "first declared here"));
-                }
-            }
+            report_duplicates(environment_, "field ", {name, field.span}, made.fields);
             made.fields.push_back({name, field.name ? field.name.span : field.span, type});
             made.fields.back().stored_as = read_stored_name(environment_, field.annotations);
             if (owner.kind == VariantsKind::message && type->kind == TypeKind::structure &&
@@ -548,14 +516,7 @@ private:
             }
         }
         for (ast::Function const* syntax : declared.syntax->methods) {
-            for (Function const* earlier : made.methods) {
-                if (earlier->name == syntax->name.text) {
-                    environment_.report(diagnostic(Code::S0008, syntax->name.span,
-                                                   "method `{}` is declared twice",
-                                                   syntax->name.text)
-                                            .at(earlier->span, "first declared here"));
-                }
-            }
+            report_duplicates(environment_, "method ", syntax->name, made.methods);
             Function* method =
                 make_function(environment_, *syntax, *declared.scope, FunctionKind::method);
             method->owner = made.self;
@@ -600,10 +561,10 @@ private:
                 }
                 made.trait = trait->trait;
                 made.as_trait = trait;
-                bool const says_more = !declared.syntax->methods.empty() ||
-                                       implies(*made.trait, *environment_.builtins.numeric) ||
-                                       made.trait == environment_.builtins.summable;
-                if (is_built_in(*made.trait) && says_more &&
+                bool const needs_check = !declared.syntax->methods.empty() ||
+                                         implies(*made.trait, *environment_.builtins.numeric) ||
+                                         made.trait == environment_.builtins.summable;
+                if (is_built_in(*made.trait) && needs_check &&
                     !check_built_in_impl(environment_, made, declared.scope->module,
                                          declared.syntax->type->span)) {
                     return;
@@ -675,16 +636,12 @@ private:
             }
         }
         for (ast::Function const* own : declared.syntax->methods) {
-            bool known = false;
-            for (Function const* wanted : made.trait->methods) {
-                known = known || wanted->name == own->name.text;
-            }
-            if (known) {
+            if (std::ranges::count(made.trait->methods, own->name.text, &Function::name) != 0) {
                 continue;
             }
             auto problem = diagnostic(Code::S0001, own->name.span, "trait `{}` has no method `{}`",
                                       made.trait->name, own->name.text);
-            if (!suggest_nearest(problem, own->name.text, method_names(*made.trait)) &&
+            if (!suggest_nearest(problem, own->name.text, item_names(made.trait->methods)) &&
                 is_built_in(*made.trait)) {
                 problem.suggest(fmt::format(
                     "write `{}`", method_of_impl(environment_, made, *made.trait->methods[0])));

@@ -13,34 +13,23 @@
 
 namespace janus::semantics {
 
-// -- named types
+bool report_hidden(Environment& environment, ModuleScope const& here, ModuleScope const& there,
+                   Symbol const& symbol, ast::Name name)
+{
+    if (!symbol || symbol.visible || !there.uses_visibility || there.module == here.module) {
+        return false;
+    }
+    environment.report(diagnostic(Code::S4004, name.span, "`{}` is not exported by `{}`", name.text,
+                                  module_name(there))
+                           .at(symbol.span, "declared here, without `pub`"));
+    return true;
+}
 
-constexpr std::array<std::pair<std::string_view, TypeKind>, 23> scalar_names{{
-    {"i8", TypeKind::i8},          {"i16", TypeKind::i16},     {"i32", TypeKind::i32},
-    {"i64", TypeKind::i64},        {"i128", TypeKind::i128},   {"u8", TypeKind::u8},
-    {"u16", TypeKind::u16},        {"u32", TypeKind::u32},     {"u64", TypeKind::u64},
-    {"u128", TypeKind::u128},      {"isize", TypeKind::isize}, {"usize", TypeKind::usize},
-    {"int", TypeKind::i64},        {"uint", TypeKind::u64},    {"f32", TypeKind::f32},
-    {"f64", TypeKind::f64},        {"float", TypeKind::f64},   {"bool", TypeKind::boolean},
-    {"char", TypeKind::character}, {"void", TypeKind::void_},  {"never", TypeKind::never},
-    {"unit", TypeKind::void_},     {"Unit", TypeKind::void_},
-}};
-
-constexpr std::array<std::pair<std::string_view, std::string_view>, 13> aliases{{
-    {"string", "String"},
-    {"str", "String"},
-    {"Vec", "List"},
-    {"Array", "List"},
-    {"Map", "HashMap"},
-    {"HashSet", "Set"},
-    {"BTreeMap", "SortedMap"},
-    {"BinaryHeap", "PriorityQueue"},
-    {"Queue", "Deque"},
-    {"Stack", "Deque"},
-    {"List", "List"},
-    {"OwnedSlice", "List"},
-    {"Buffer", "Bytes"},
-}};
+bool report_hidden_by_sibling(Environment& environment, ModuleScope const& here, ast::Name name)
+{
+    ModuleScope const* const there = here.sibling_that_hides(name.text);
+    return there && report_hidden(environment, here, *there, there->find_own(name.text), name);
+}
 
 MemoryTag memory_tag(std::string_view first, std::string_view second)
 {
@@ -55,6 +44,8 @@ MemoryTag memory_tag(std::string_view first, std::string_view second)
     }
     return MemoryTag::none;
 }
+
+// -- dispatch
 
 TypeRef TypeReader::read(ast::Type const* type)
 {
@@ -135,28 +126,6 @@ TypeRef TypeReader::read_parameter(ast::Type const* type)
                : environment_.types.composite(TypeKind::reference, {inner}, true);
 }
 
-TypeRef TypeReader::many(TypeKind kind, ast::List<ast::Type*> parts)
-{
-    std::vector<TypeRef> types;
-    for (ast::Type const* part : parts) {
-        types.push_back(read(part));
-        if (types.back()->kind == TypeKind::error) {
-            return types.back();
-        }
-    }
-    return environment_.types.composite(kind, std::move(types));
-}
-
-TypeRef TypeReader::read_array(ast::ArrayType const& type)
-{
-    TypeRef const element = read(type.element);
-    auto const length = array_size(environment_, context_, *type.size);
-    if (!length || element->kind == TypeKind::error) {
-        return environment_.error_type();
-    }
-    return environment_.types.array(element, *length);
-}
-
 TypeRef TypeReader::read_tagged(ast::Type const* type, MemoryTag& tag)
 {
     if (auto const* named = ast::get_if<ast::NamedType>(type)) {
@@ -169,6 +138,35 @@ TypeRef TypeReader::read_tagged(ast::Type const* type, MemoryTag& tag)
     }
     return read(type);
 }
+
+// -- named types
+
+constexpr std::array<std::pair<std::string_view, TypeKind>, 23> scalar_names{{
+    {"i8", TypeKind::i8},          {"i16", TypeKind::i16},     {"i32", TypeKind::i32},
+    {"i64", TypeKind::i64},        {"i128", TypeKind::i128},   {"u8", TypeKind::u8},
+    {"u16", TypeKind::u16},        {"u32", TypeKind::u32},     {"u64", TypeKind::u64},
+    {"u128", TypeKind::u128},      {"isize", TypeKind::isize}, {"usize", TypeKind::usize},
+    {"int", TypeKind::i64},        {"uint", TypeKind::u64},    {"f32", TypeKind::f32},
+    {"f64", TypeKind::f64},        {"float", TypeKind::f64},   {"bool", TypeKind::boolean},
+    {"char", TypeKind::character}, {"void", TypeKind::void_},  {"never", TypeKind::never},
+    {"unit", TypeKind::void_},     {"Unit", TypeKind::void_},
+}};
+
+constexpr std::array<std::pair<std::string_view, std::string_view>, 13> aliases{{
+    {"string", "String"},
+    {"str", "String"},
+    {"Vec", "List"},
+    {"Array", "List"},
+    {"Map", "HashMap"},
+    {"HashSet", "Set"},
+    {"BTreeMap", "SortedMap"},
+    {"BinaryHeap", "PriorityQueue"},
+    {"Queue", "Deque"},
+    {"Stack", "Deque"},
+    {"List", "List"},
+    {"OwnedSlice", "List"},
+    {"Buffer", "Bytes"},
+}};
 
 TypeRef TypeReader::read_named(ast::NamedType const& type)
 {
@@ -204,24 +202,6 @@ TypeRef TypeReader::read_named(ast::NamedType const& type)
         return environment_.error_type();
     }
     return unknown(type.path.back().text, type.path.back().span);
-}
-
-bool report_hidden(Environment& environment, ModuleScope const& here, ModuleScope const& there,
-                   Symbol const& symbol, ast::Name name)
-{
-    if (!symbol || symbol.visible || !there.uses_visibility || there.module == here.module) {
-        return false;
-    }
-    environment.report(diagnostic(Code::S4004, name.span, "`{}` is not exported by `{}`", name.text,
-                                  module_name(there))
-                           .at(symbol.span, "declared here, without `pub`"));
-    return true;
-}
-
-bool report_hidden_by_sibling(Environment& environment, ModuleScope const& here, ast::Name name)
-{
-    ModuleScope const* const there = here.sibling_that_hides(name.text);
-    return there && report_hidden(environment, here, *there, there->find_own(name.text), name);
 }
 
 TypeRef TypeReader::find_named(std::string_view name, std::vector<TypeRef> const& arguments,
@@ -366,11 +346,7 @@ TypeRef TypeReader::apply_alias(AliasEntity& alias, std::vector<TypeRef> const& 
     if (arguments.size() != wanted) {
         return wrong_count(alias.name, wanted, arguments.size(), span);
     }
-    Substitution substitution;
-    for (std::size_t at = 0; at < wanted; ++at) {
-        substitution[alias.generics[at].type->number] = arguments[at];
-    }
-    return wanted ? substitute(environment_.types, target, substitution) : target;
+    return substitute(environment_.types, target, bind_generics(alias.generics, arguments));
 }
 
 TypeRef TypeReader::resolve_alias(AliasEntity& alias, Span span)
@@ -438,11 +414,7 @@ TypeRef TypeReader::unknown(std::string_view name, Span span, std::string help)
         environment_.report(std::move(problem));
         return environment_.error_type();
     }
-    std::vector<std::string_view> candidates;
-    context_.scope->collect_names(candidates);
-    std::erase_if(candidates, [&](std::string_view candidate) {
-        return !context_.scope->find(candidate).is_type();
-    });
+    Names candidates = names_where(*context_.scope, std::mem_fn(&Symbol::is_type));
     for (auto const& [scalar, kind] : scalar_names) {
         candidates.push_back(scalar);
     }
@@ -464,7 +436,29 @@ TypeRef TypeReader::unknown(std::string_view name, Span span, std::string help)
 }
 
 // -- composite types
-// Reads composite types: anonymous structs, trait objects, unions and results.
+// Tuples, arrays, anonymous structs, trait objects, unions and results.
+
+TypeRef TypeReader::many(TypeKind kind, ast::List<ast::Type*> parts)
+{
+    std::vector<TypeRef> types;
+    for (ast::Type const* part : parts) {
+        types.push_back(read(part));
+        if (types.back()->kind == TypeKind::error) {
+            return types.back();
+        }
+    }
+    return environment_.types.composite(kind, std::move(types));
+}
+
+TypeRef TypeReader::read_array(ast::ArrayType const& type)
+{
+    TypeRef const element = read(type.element);
+    auto const length = array_size(environment_, context_, *type.size);
+    if (!length || element->kind == TypeKind::error) {
+        return environment_.error_type();
+    }
+    return environment_.types.array(element, *length);
+}
 
 TypeRef TypeReader::read_record(ast::RecordType const& type)
 {
@@ -616,11 +610,9 @@ TypeRef TypeReader::read_result(ast::ResultType const& type)
     if (!is_error_type(right) && is_plain_enum(right)) {
         make_error_set(*right->variants);
     }
-    if (is_error_type(right)) {
-        return environment_.result(left, right);
-    }
+
     // In a generic `fn() -> T ! E`, `E` is checked when the function is instantiated.
-    if (right->kind == TypeKind::parameter) {
+    if (is_error_type(right) || right->kind == TypeKind::parameter) {
         return environment_.result(left, right);
     }
     bool const left_void = left->kind == TypeKind::void_;
@@ -812,7 +804,9 @@ public:
             return read(static_cast<ast::Wrapped const*>(value)->operand, depth + 1);
         }
         if (auto const* operation = ast::get_if<ast::Binary>(value)) {
-            return combined(*operation, depth);
+            Number const left = read(operation->left, depth + 1);
+            Number const right = read(operation->right, depth + 1);
+            return left && right ? combine(operation->op, *left, *right) : Number{};
         }
         return named(value, depth);
     }
@@ -837,13 +831,6 @@ private:
         return module.kind == SymbolKind::module
                    ? global(module.module->find_own(member->name.text).global, depth)
                    : Number{};
-    }
-
-    Number combined(ast::Binary const& operation, int depth)
-    {
-        Number const left = read(operation.left, depth + 1);
-        Number const right = read(operation.right, depth + 1);
-        return left && right ? combine(operation.op, *left, *right) : Number{};
     }
 
     Number global(Global const* global, int depth)
@@ -961,18 +948,13 @@ Struct* declare_record(Environment& environment, ModuleScope& scope, ast::Litera
         made.generics.push_back({type, parameter});
         made.fields.push_back({field.name.text, field.name.span, parameter});
     }
-    Symbol symbol;
-    symbol.kind = SymbolKind::structure;
-    symbol.structure = &made;
-    symbol.span = made.span;
-    scope.names.emplace(made.name, symbol);
+    scope.names.emplace(
+        made.name, Symbol{.kind = SymbolKind::structure, .span = made.span, .structure = &made});
     if (scope.siblings && !scope.siblings->by_name.empty()) {
         scope.siblings->by_name[made.name].push_back(&scope);
     }
-    Declaration declaration;
-    declaration.kind = Declaration::Kind::structure;
-    declaration.structure = &made;
-    module->declarations.insert(module->declarations.begin(), declaration);
+    module->declarations.insert(module->declarations.begin(),
+                                {.kind = Declaration::Kind::structure, .structure = &made});
     return &made;
 }
 

@@ -19,7 +19,7 @@ struct TypeContext {
 /// Reports S4004 and returns true if `symbol` belongs to `there` and is not visible from `here`.
 bool report_hidden(Environment& environment, ModuleScope const& here, ModuleScope const& there,
                    Symbol const& symbol, ast::Name name);
-/// Works like `report_hidden`, for an unknown name that a sibling of `here` may have declared.
+/// Reports S4004 and returns true if a sibling of `here` declares the name without exporting it.
 bool report_hidden_by_sibling(Environment& environment, ModuleScope const& here, ast::Name name);
 
 class TypeReader {
@@ -35,8 +35,7 @@ public:
     TypeRef trait(ast::Type const& type);
     /// Reads a parameter of a function type. Unlike `read`, it accepts `&mut T`.
     TypeRef read_parameter(ast::Type const* type);
-    /// Reads the type of a state field. A memory tag around the type is removed and stored in
-    /// `tag`.
+    /// Reads the type of a state field, and moves a memory tag around the type into `tag`.
     TypeRef read_tagged(ast::Type const* type, MemoryTag& tag);
     /// Returns the type that a symbol denotes with these type arguments.
     TypeRef apply(Symbol const& symbol, std::vector<TypeRef> arguments, Span span);
@@ -44,17 +43,13 @@ public:
     TypeRef resolve_alias(AliasEntity& alias, Span span);
     /// Returns the type called `name`. Returns null, silently, if there is none.
     TypeRef find_named(std::string_view name, std::vector<TypeRef> const& arguments, Span span);
-    /// Returns the symbol that `a.b.Name` refers to. If `use` is set, reports a name that is
-    /// private.
+    /// Returns the symbol that `a.b.Name` refers to. With `use`, reports a private name.
     Symbol find_path(ast::Path path, bool use = false);
-    Symbol find_in_library(ast::Path path);
-    Symbol symbol_of(ast::Expr const* expression);
+
     /// Reads an expression such as `Map[String, i64]` as a type. Returns null if it is not a type.
     TypeRef from_expression(ast::Expr const* expression);
     /// Reports an undefined type, and returns the error type. `help` is used if no name is similar.
     TypeRef unknown(std::string_view name, Span span, std::string help = {});
-    TypeRef beyond_profile(std::string_view feature, Profile profile, Span span,
-                           std::string instead);
 
 private:
     TypeRef read_named(ast::NamedType const& type);
@@ -69,6 +64,10 @@ private:
     TypeRef read_record(ast::RecordType const& type);
     TypeRef record_from_table(ast::Table const& table);
     bool check_record_field(std::vector<Field> const& fields);
+    Symbol find_in_library(ast::Path path);
+    Symbol symbol_of(ast::Expr const* expression);
+    TypeRef beyond_profile(std::string_view feature, Profile profile, Span span,
+                           std::string instead);
 
     Environment& environment_;
     TypeContext const& context_;

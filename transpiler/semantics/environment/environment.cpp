@@ -96,19 +96,6 @@ void CheckingBody::exchange_state()
 
 // -- the editor's index
 
-static void add_named_cases(Pattern const& pattern, std::vector<Case const*>& cases)
-{
-    if (pattern.kind == PatternKind::case_) {
-        cases.push_back(as<CasePattern>(pattern).case_);
-    } else if (pattern.kind == PatternKind::binding && as<BindingPattern>(pattern).inner) {
-        add_named_cases(*as<BindingPattern>(pattern).inner, cases);
-    } else if (pattern.kind == PatternKind::either) {
-        for (Pattern const* const one : as<ManyPattern>(pattern).elements) {
-            add_named_cases(*one, cases);
-        }
-    }
-}
-
 Target target_of(Symbol const& symbol)
 {
     switch (symbol.kind) {
@@ -210,6 +197,19 @@ CallSite* record_call(Environment& environment, Span span, ast::List<ast::Argume
         site.arguments.push_back(argument.name ? source::join(argument.name.span, value) : value);
     }
     return &site;
+}
+
+void add_named_cases(Pattern const& pattern, std::vector<Case const*>& cases)
+{
+    if (pattern.kind == PatternKind::case_) {
+        cases.push_back(as<CasePattern>(pattern).case_);
+    } else if (pattern.kind == PatternKind::binding && as<BindingPattern>(pattern).inner) {
+        add_named_cases(*as<BindingPattern>(pattern).inner, cases);
+    } else if (pattern.kind == PatternKind::either) {
+        for (Pattern const* const one : as<ManyPattern>(pattern).elements) {
+            add_named_cases(*one, cases);
+        }
+    }
 }
 
 void record_arm(Environment& environment, Actor const& actor, Pattern const& pattern)

@@ -27,7 +27,6 @@ namespace janus::semantics {
 
 struct CheckedBody;
 struct Environment;
-struct ModuleScope;
 
 /// A value that the program computes and does not use; see analyse/unused_values.cpp.
 struct DroppedValue {
@@ -287,9 +286,9 @@ struct Environment {
     std::unordered_map<Actor const*, std::unordered_set<Case const*>> received_inside;
     /// Impls of built-in traits that have errors. They count as present, to avoid further errors.
     std::vector<Impl const*> broken_impls;
-    /// The first one stands for all code outside bodies, such as signatures and initial values.
+    /// The first body stands for all code outside bodies, such as signatures and initial values.
     std::deque<CheckedBody> bodies{1};
-    CheckedBody* body = &bodies.front(); // the one that is being checked
+    CheckedBody* body = &bodies.front(); // the body that is being checked
     std::unordered_map<Function const*, CheckedBody*> function_bodies;
     std::unordered_set<std::string_view> state_names;       // of all actors
     std::unordered_map<TypeRef, Span> type_parameter_names; // filled only for an index
@@ -300,6 +299,8 @@ struct Environment {
     std::map<std::uint32_t, std::set<std::uint32_t>> first_undefined_names;
     std::uint64_t next_identity = 1;
 };
+
+// -- traits and methods
 
 /// Returns whether the type satisfies the trait, with any type arguments. Built-in traits follow
 /// fixed rules, and the traits of the program need an impl.
@@ -327,6 +328,10 @@ TypeRef element_type(Environment& environment, TypeRef type);
 /// counts as a collection of at most one element.
 TypeRef iterable_element(Environment& environment, TypeRef type);
 
+/// Maps each of the type parameters to the argument at its position.
+Substitution bind_generics(std::vector<TypeParameter> const& generics,
+                           std::span<TypeRef const> arguments);
+
 /// Returns whether the type may be the `E` of a `T ! E`.
 bool is_error_type(TypeRef type);
 
@@ -353,7 +358,7 @@ inline FileIndex* recording(Environment& environment)
 
 /// Records that the name at `span` refers to `target`. See `Reference` for `owner`.
 void record_name(Environment& environment, Span span, Target target, TypeRef owner = nullptr);
-/// Records a reference to whatever `symbol` is. For overloads, it is the first one.
+/// Records that the name at `span` refers to `target_of(symbol)`.
 void record_symbol(Environment& environment, Span span, Symbol const& symbol);
 /// Records the declaration of a type parameter.
 void record_type_parameter(Environment& environment, Span span, TypeRef type);
@@ -367,6 +372,8 @@ void record_receiver(Environment& environment, Span name, MemberSite::Kind kind,
 /// Returns the record of the call at `span`, which is added if there is none. Returns null if
 /// nothing is recorded. The pointer is valid until the next call.
 CallSite* record_call(Environment& environment, Span span, ast::List<ast::Argument> arguments);
+/// Appends the cases that the pattern or its alternatives name, without those of nested patterns.
+void add_named_cases(Pattern const& pattern, std::vector<Case const*>& cases);
 /// Records the cases that an arm of a `receive` names.
 void record_arm(Environment& environment, Actor const& actor, Pattern const& pattern);
 

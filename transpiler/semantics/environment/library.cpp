@@ -1,3 +1,4 @@
+// Maps import paths to the modules of the standard library, and builds their scopes.
 
 #include "semantics/environment/library.hpp"
 

@@ -1,3 +1,4 @@
+// Determines the profile of a module, and reports the features that the profile lacks.
 
 #include "semantics/environment/profile.hpp"
 

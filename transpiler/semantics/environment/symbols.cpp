@@ -1,3 +1,4 @@
+// Looks up names in the scopes of modules and of blocks.
 
 #include "semantics/environment/symbols.hpp"
 

@@ -41,7 +41,7 @@ struct AliasEntity : Entity {
 
 struct Symbol {
     SymbolKind kind = SymbolKind::none;
-    Span span;
+    Span span = {};
     Local* local = nullptr;
     std::vector<Function*> const* functions = nullptr; // an overload set
     Global* global = nullptr;
@@ -92,8 +92,8 @@ struct ModuleScope {
     std::unordered_set<std::string_view> const* lost = nullptr;
     /// Names that are lost only in the body that is being checked.
     std::unordered_set<std::string_view> const* lost_in_body = nullptr;
-    std::unordered_set<std::string_view>
-        poisoned_names; // names whose declaration or import has failed
+    /// Names whose declaration or import has failed.
+    std::unordered_set<std::string_view> poisoned_names;
     /// Names that a script binds twice, with the last binding.
     std::unordered_map<std::string_view, Span> rebound;
     bool lacks_import = false; // an import was not found, and might have declared any name

@@ -15,6 +15,18 @@ bool is_error_type(TypeRef type)
            (type->kind == TypeKind::variants && type->variants->kind == VariantsKind::error);
 }
 
+Substitution bind_generics(std::vector<TypeParameter> const& generics,
+                           std::span<TypeRef const> arguments)
+{
+    Substitution bound;
+    for (std::size_t at = 0; at < std::min(generics.size(), arguments.size()); ++at) {
+        bound[generics[at].type->number] = arguments[at];
+    }
+    return bound;
+}
+
+// -- satisfying a trait
+
 bool implies(Trait const& trait, Trait const& wanted)
 {
     return &trait == &wanted || std::ranges::any_of(trait.supertraits, [&](TypeRef super) {
@@ -46,7 +58,7 @@ TypeRef seen_as(TypeTable& types, TypeRef trait, Trait const& wanted)
 }
 
 /// Returns whether an impl for `pattern`, such as `Box[T]`, may apply to `type`.
-bool matches(TypeRef pattern, TypeRef type)
+bool may_apply(TypeRef pattern, TypeRef type)
 {
     if (pattern == type || pattern->kind == TypeKind::parameter ||
         type->kind == TypeKind::variable) {
@@ -57,34 +69,18 @@ bool matches(TypeRef pattern, TypeRef type)
         pattern->arguments.size() != type->arguments.size()) {
         return false;
     }
-    for (std::size_t at = 0; at < type->arguments.size(); ++at) {
-        if (!matches(pattern->arguments[at], type->arguments[at])) {
-            return false;
-        }
-    }
-    return true;
+    return std::ranges::equal(pattern->arguments, type->arguments, may_apply);
 }
 
-bool has_name(Function const& method, std::string_view name)
+/// Returns whether `type` has an impl of the built-in `trait`, even one that has errors.
+bool implements_itself(Environment const& environment, TypeRef type, Trait const* trait)
 {
-    return name.empty() || method.name == name;
-}
-
-/// Collects the methods of a trait and its supertraits. Built-in traits are skipped, because
-/// numbers satisfy them through functions and have no such methods.
-void methods_of_trait(Trait const& trait, std::string_view name, std::vector<Function*>& found)
-{
-    if (is_built_in(trait)) {
-        return;
-    }
-    for (Function* method : trait.methods) {
-        if (has_name(*method, name) && std::ranges::find(found, method) == found.end()) {
-            found.push_back(method);
-        }
-    }
-    for (TypeRef const super : trait.supertraits) {
-        methods_of_trait(*super->trait, name, found);
-    }
+    auto const& broken = environment.broken_impls;
+    return own_operation(environment, type, trait) ||
+           std::ranges::any_of(broken, [&](Impl const* impl) {
+               return impl->trait == trait && impl->type->structure == type->structure &&
+                      impl->type->variants == type->variants;
+           });
 }
 
 /// The state of a search through the parts of a value.
@@ -272,7 +268,8 @@ bool satisfies(Environment& environment, TypeRef type, Trait const* trait)
         return has_bound(type, trait);
     }
     return std::ranges::any_of(environment.program.impls, [&](Impl const& impl) {
-        return impl.trait && impl.type && implies(*impl.trait, *trait) && matches(impl.type, type);
+        return impl.trait && impl.type && implies(*impl.trait, *trait) &&
+               may_apply(impl.type, type);
     });
 }
 
@@ -305,7 +302,7 @@ std::vector<TypeRef> implementations(Environment& environment, TypeRef type, Tra
         std::for_each(type->bounds.begin(), type->bounds.end(), add);
     }
     for (Impl const& impl : environment.program.impls) {
-        if (!impl.as_trait || !implies(*impl.trait, trait) || !matches(impl.type, type)) {
+        if (!impl.as_trait || !implies(*impl.trait, trait) || !may_apply(impl.type, type)) {
             continue;
         }
         Substitution arguments;
@@ -318,7 +315,7 @@ std::vector<TypeRef> implementations(Environment& environment, TypeRef type, Tra
 std::optional<ImplInstance> find_impl(Environment& environment, TypeRef type, TypeRef trait)
 {
     for (Impl const& impl : environment.program.impls) {
-        if (impl.trait != trait->trait || !matches(impl.type, type)) {
+        if (impl.trait != trait->trait || !may_apply(impl.type, type)) {
             continue;
         }
         Substitution arguments;
@@ -355,6 +352,31 @@ bool types_overlap(TypeRef first, TypeRef second)
                       second->arguments.end(), types_overlap);
 }
 
+// -- methods
+
+static bool has_name(Function const& method, std::string_view name)
+{
+    return name.empty() || method.name == name;
+}
+
+/// Collects the methods of a trait and its supertraits. Built-in traits are skipped, because
+/// numbers satisfy them through functions and have no such methods.
+static void methods_of_trait(Trait const& trait, std::string_view name,
+                             std::vector<Function*>& found)
+{
+    if (is_built_in(trait)) {
+        return;
+    }
+    for (Function* method : trait.methods) {
+        if (has_name(*method, name) && std::ranges::find(found, method) == found.end()) {
+            found.push_back(method);
+        }
+    }
+    for (TypeRef const super : trait.supertraits) {
+        methods_of_trait(*super->trait, name, found);
+    }
+}
+
 /// Drops the methods of other instances, such as those of `Box[String]` for a `Box[i64]`, unless no
 /// method would remain.
 static void keep_applicable(TypeRef type, std::vector<Function*>& methods)
@@ -362,7 +384,7 @@ static void keep_applicable(TypeRef type, std::vector<Function*>& methods)
     auto const fits = [type](Function const* method) {
         bool const written = method->kind == FunctionKind::method && method->owner &&
                              method->owner->kind == type->kind;
-        return !written || matches(method->owner, type);
+        return !written || may_apply(method->owner, type);
     };
     if (std::ranges::any_of(methods, fits)) {
         std::erase_if(methods, [&](Function const* method) { return !fits(method); });
@@ -424,13 +446,7 @@ std::vector<Function*> methods_of(Environment& environment, TypeRef type, std::s
     default:
         break;
     }
-    if (all) {
-        for (Function* method : *all) {
-            if (has_name(*method, name)) {
-                found.push_back(method);
-            }
-        }
-    }
+
     auto add = [&](std::vector<Function*> const& others) {
         for (Function* method : others) {
             if (has_name(*method, name)) {
@@ -438,13 +454,16 @@ std::vector<Function*> methods_of(Environment& environment, TypeRef type, std::s
             }
         }
     };
+    if (all) {
+        add(*all);
+    }
     if (auto others = environment.other_methods.find(type);
         others != environment.other_methods.end()) {
         add(others->second);
     }
     // Add the methods of generic impls, such as `impl[T] … for ?T`.
     for (auto const& [pattern, others] : environment.other_methods) {
-        if (pattern != type && pattern->kind != TypeKind::parameter && matches(pattern, type)) {
+        if (pattern != type && pattern->kind != TypeKind::parameter && may_apply(pattern, type)) {
             add(others);
         }
     }
@@ -579,16 +598,6 @@ static bool check_type_arguments(Environment& environment, Impl const& impl, Spa
     return true;
 }
 
-bool implements_itself(Environment const& environment, TypeRef type, Trait const* trait)
-{
-    auto const& broken = environment.broken_impls;
-    return own_operation(environment, type, trait) ||
-           std::ranges::any_of(broken, [&](Impl const* impl) {
-               return impl->trait == trait && impl->type->structure == type->structure &&
-                      impl->type->variants == type->variants;
-           });
-}
-
 std::string missing_impl(Environment const& environment, TypeRef type, Trait const* trait)
 {
     std::string const name = to_string(type);
@@ -680,13 +689,13 @@ bool mentions(TypeRef type, TypeRef wanted)
                     }));
 }
 
-void collect(Trait const& trait, std::vector<Function*>& all)
+void add_dynamic_methods(Trait const& trait, std::vector<Function*>& all)
 {
     if (is_built_in(trait)) { // A type can satisfy a built-in trait without having its methods.
         return;
     }
     for (TypeRef const super : trait.supertraits) {
-        collect(*super->trait, all);
+        add_dynamic_methods(*super->trait, all);
     }
     for (Function* method : trait.methods) {
         bool const known = std::ranges::find(all, method) != all.end();
@@ -711,7 +720,7 @@ bool is_dynamic(Function const& method)
 std::vector<Function*> dynamic_methods(Trait const& trait)
 {
     std::vector<Function*> all;
-    collect(trait, all);
+    add_dynamic_methods(trait, all);
     return all;
 }
 

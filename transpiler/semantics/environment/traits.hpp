@@ -1,4 +1,5 @@
-//! Decides which traits a type satisfies, and which methods it has.
+//! The rules for the built-in traits and for trait objects. `satisfies` and `methods_of`, which
+//! most of the checker needs, are declared in environment.hpp.
 #pragma once
 
 #include "semantics/environment/environment.hpp"
@@ -10,16 +11,13 @@ namespace janus::semantics {
 // -- built-in traits
 // Implementations of `Eq`, `Ord`, `Hash`, `Display` and `Show` for the program's own types. C++
 // and the runtime use these operations wherever a value goes, so they must be implemented next to
-// the type. Not thread-safe.
+// the type.
 
 /// Returns whether the prelude declares the trait.
 bool is_built_in(Trait const& trait);
 
 /// Returns the method with which `type` implements the built-in `trait`, or null if it has none.
 Function const* own_operation(Environment const& environment, TypeRef type, Trait const* trait);
-
-/// Returns whether `type` has an impl of the built-in `trait`, even one that has errors.
-bool implements_itself(Environment const& environment, TypeRef type, Trait const* trait);
 
 /// Returns advice on how the type could satisfy the built-in trait, or an empty string.
 std::string missing_impl(Environment const& environment, TypeRef type, Trait const* trait);
@@ -33,7 +31,7 @@ bool check_built_in_impl(Environment& environment, Impl const& impl, Module cons
 Impl const* derived_order(Environment const& environment, TypeRef type);
 
 // -- trait objects
-// Decides which methods of a trait can be called on a `&dyn` object. These functions are pure.
+// Decides which methods of a trait can be called on a `&dyn` object.
 
 /// Returns whether the method takes `self`, has no type parameters and does not mention `Self`.
 bool is_dynamic(Function const& method);

@@ -1,4 +1,4 @@
-// Searches the parts of a type for zero values, errors and equality.
+// Searches the parts of a type for missing zero values, for errors and for ambiguous keys.
 
 #include "semantics/environment/type_properties.hpp"
 
@@ -14,11 +14,6 @@ namespace janus::semantics {
 /// The structs that enclose the current type. They stop the recursion in a struct that contains
 /// itself, which `find_recursive_types` reports.
 using Around = std::vector<Struct const*>;
-
-static bool is_inside(Struct const* structure, Around const& around)
-{
-    return std::ranges::find(around, structure) != around.end();
-}
 
 static PartVerdict zero_value_rule(ValuePart part)
 {
@@ -46,9 +41,8 @@ static PartVerdict zero_value_rule(ValuePart part)
 static void add_defaults(TypeRef type, Around& around, std::vector<Expr*>& found)
 {
     bool const structure = type->kind == TypeKind::structure;
-    bool const empty = type->kind == TypeKind::option || type->kind == TypeKind::function ||
-                       (structure && type->structure->builtin);
-    if (empty || (structure && is_inside(type->structure, around))) {
+    if (starts_empty(type) || type->kind == TypeKind::function ||
+        (structure && std::ranges::count(around, type->structure) != 0)) {
         return;
     }
     if (structure) {

@@ -12,8 +12,8 @@
 namespace janus::semantics {
 
 // -- zero values
-// Zero values, which a `var` without an initialiser starts with: 0, "", an empty list, null, or a
-// struct whose fields have zero values or defaults.
+// A `var` without an initialiser starts with the zero value of its type: 0, "", an empty list,
+// null, or a struct whose fields have zero values or defaults.
 
 /// Returns null if the type has a zero value, and otherwise the reason, which names the part that
 /// has neither a zero value nor a default. A type parameter is assumed to have one.
@@ -29,8 +29,7 @@ inline bool starts_empty(TypeRef type)
 }
 
 // -- lost errors
-// Decides whether dropping a value may lose an error (decision 106). Call these functions when the
-// types are final. They change nothing.
+// Dropping a value may lose an error (decision 106). Call these functions when the types are final.
 
 /// Returns whether there is a value, and no variable that is used holds it.
 bool is_dropped(DroppedValue const& dropped);

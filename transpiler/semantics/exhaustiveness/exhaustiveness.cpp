@@ -2,13 +2,179 @@
 
 #include "semantics/exhaustiveness/exhaustiveness.hpp"
 
-#include "semantics/exhaustiveness/pattern_literals.hpp"
-
+#include <bit>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
+#include <optional>
+#include <set>
 #include <utility>
 
 namespace janus::semantics {
+
+TypeRef matched_type(TypeRef type)
+{
+    while (type && (type->kind == TypeKind::reference || type->kind == TypeKind::unique)) {
+        type = type->arguments[0];
+    }
+    return type;
+}
+
+namespace {
+
+// -- literals
+// Integers and characters are compared as intervals, and strings, bytes and floats as keys.
+
+/// An integer of any type, biased so that signed values also sort correctly as unsigned numbers.
+__extension__ typedef unsigned __int128 SortableInteger;
+
+struct Interval {
+    SortableInteger low;
+    SortableInteger high;
+    bool empty;
+};
+
+SortableInteger bit(int position)
+{
+    return SortableInteger{1} << position;
+}
+
+SortableInteger sortable(TypeRef type, SortableInteger bits)
+{
+    return is_signed_integer(type) ? bits ^ bit(127) : bits;
+}
+
+/// A literal without conversions, and whether it is negated.
+struct Literal {
+    Expr const* value;
+    bool negative = false;
+};
+
+Literal literal_of(Expr const* value)
+{
+    Literal literal{value};
+    while (true) {
+        if (literal.value->kind == ExprKind::convert) {
+            literal.value = as<Convert>(*literal.value).operand;
+        } else if (literal.value->kind == ExprKind::unary &&
+                   as<Unary>(*literal.value).op == UnaryOp::negate) {
+            literal.value = as<Unary>(*literal.value).operand;
+            literal.negative = !literal.negative;
+        } else {
+            return literal;
+        }
+    }
+}
+
+bool is_ordinal(TypeRef type)
+{
+    return is_integer(type) || type->kind == TypeKind::character;
+}
+
+SortableInteger min_ordinal(TypeRef type)
+{
+    if (!is_signed_integer(type)) {
+        return 0;
+    }
+    return bit(127) - bit(integer_bits(type) - 1);
+}
+
+SortableInteger max_ordinal(TypeRef type)
+{
+    if (type->kind == TypeKind::character) {
+        return 0x10FFFF;
+    }
+    if (is_signed_integer(type)) {
+        return bit(127) + (bit(integer_bits(type) - 1) - 1);
+    }
+    return integer_bits(type) == 128 ? ~SortableInteger{0} : bit(integer_bits(type)) - 1;
+}
+
+/// Returns the value of an integer, character or boolean literal, and nothing for other values.
+std::optional<SortableInteger> ordinal(TypeRef type, Expr const* value)
+{
+    Literal literal = literal_of(value);
+    if (literal.value->kind != ExprKind::integer && literal.value->kind != ExprKind::boolean) {
+        return std::nullopt;
+    }
+    auto const& integer = as<Integer>(*literal.value);
+    SortableInteger bits = (SortableInteger{integer.high} << 64) | integer.low;
+    return sortable(type, literal.negative ? -bits : bits);
+}
+
+/// Returns a key that is equal for equal string, bytes or float literals, and nothing otherwise.
+std::optional<std::string> text_key(Expr const* value)
+{
+    Literal literal = literal_of(value);
+    switch (literal.value->kind) {
+    case ExprKind::string:
+    case ExprKind::bytes:
+        return std::string{as<Text>(*literal.value).value};
+    case ExprKind::floating: {
+        double number = as<Floating>(*literal.value).value;
+        if (number == 0) { // minus zero is the same value
+            number = 0;
+        }
+        return std::to_string(std::bit_cast<std::uint64_t>(literal.negative ? -number : number));
+    }
+    default:
+        return std::nullopt;
+    }
+}
+
+/// Returns the integers that a literal or range pattern covers, or nothing if they are unknown.
+std::optional<Interval> interval_of(TypeRef type, Pattern const& pattern)
+{
+    if (pattern.kind != PatternKind::literal && pattern.kind != PatternKind::not_literal &&
+        pattern.kind != PatternKind::range) {
+        return std::nullopt;
+    }
+    auto const& literal = as<LiteralPattern>(pattern);
+    auto low = ordinal(type, literal.value);
+    if (!low) {
+        return std::nullopt;
+    }
+    if (pattern.kind != PatternKind::range) {
+        return Interval{*low, *low, false};
+    }
+    auto high = literal.high ? ordinal(type, literal.high) : std::nullopt;
+    if (!high) {
+        return std::nullopt;
+    }
+    if (literal.exclusive ? *high <= *low : *high < *low) {
+        return Interval{*low, *low, true};
+    }
+    return Interval{*low, literal.exclusive ? *high - 1 : *high, false};
+}
+
+bool is_null(Expr const* value)
+{
+    return literal_of(value).value->kind == ExprKind::none;
+}
+
+/// Returns whether the pattern is a bit pattern, or a literal or range that the check cannot model.
+bool is_opaque_leaf(Pattern const& pattern)
+{
+    if (pattern.kind == PatternKind::case_) { // A handler's error is a part of `AskError.Failed`.
+        return as<CasePattern>(pattern).error && pattern.type->kind == TypeKind::variants;
+    }
+    if (pattern.kind == PatternKind::bits) {
+        return true;
+    }
+    if (pattern.kind != PatternKind::literal && pattern.kind != PatternKind::not_literal &&
+        pattern.kind != PatternKind::range) {
+        return false;
+    }
+    auto const& literal = as<LiteralPattern>(pattern);
+    TypeRef type = matched_type(pattern.type);
+    if (is_ordinal(type)) {
+        return !interval_of(type, pattern);
+    }
+    if (pattern.kind == PatternKind::range) {
+        return true;
+    }
+    return !is_null(literal.value) && !text_key(literal.value) &&
+           !(type->kind == TypeKind::boolean && ordinal(type, literal.value));
+}
 
 // -- constructors
 // Splits a type into the constructors that the patterns of one column distinguish: the cases of an
@@ -42,7 +208,7 @@ struct Constructor {
 using Kind = Constructor::Kind;
 using Column = std::vector<Pattern const*>;
 
-static std::vector<Constructor> split_ordinals(TypeRef type, Column const& column)
+std::vector<Constructor> split_ordinals(TypeRef type, Column const& column)
 {
     SortableInteger last = max_ordinal(type);
     std::set<SortableInteger> starts{min_ordinal(type)};
@@ -66,7 +232,7 @@ static std::vector<Constructor> split_ordinals(TypeRef type, Column const& colum
     return constructors;
 }
 
-static std::vector<Constructor> split_texts(Column const& column)
+std::vector<Constructor> split_texts(Column const& column)
 {
     std::vector<Constructor> constructors;
     std::set<std::string> seen;
@@ -85,7 +251,7 @@ static std::vector<Constructor> split_texts(Column const& column)
 
 /// Splits lists by length. One open constructor represents all lengths that no pattern
 /// distinguishes.
-static std::vector<Constructor> split_lengths(TypeRef type, Column const& column)
+std::vector<Constructor> split_lengths(TypeRef type, Column const& column)
 {
     if (type->kind == TypeKind::array) {
         return {{.kind = Kind::length, .arity = static_cast<std::size_t>(type->number)}};
@@ -96,7 +262,7 @@ static std::vector<Constructor> split_lengths(TypeRef type, Column const& column
             continue;
         }
         auto const& list = as<ListPattern>(*pattern);
-        std::size_t named = list.front.size() + list.back.size();
+        std::size_t const named = list.front.size() + list.back.size();
         enough = std::max(enough, list.has_rest ? named : named + 1);
     }
     std::vector<Constructor> constructors;
@@ -106,7 +272,7 @@ static std::vector<Constructor> split_lengths(TypeRef type, Column const& column
     return constructors;
 }
 
-static void add_cases(TypeRef type, std::vector<Constructor>& constructors)
+void add_cases(TypeRef type, std::vector<Constructor>& constructors)
 {
     for (Case const& case_ : type->variants->cases) {
         constructors.push_back({.kind = Kind::case_,
@@ -120,7 +286,7 @@ static void add_cases(TypeRef type, std::vector<Constructor>& constructors)
 }
 
 /// Splits the open type `Error` into the cases that the column mentions, and all other errors.
-static std::vector<Constructor> split_open_errors(Column const& column)
+std::vector<Constructor> split_open_errors(Column const& column)
 {
     std::vector<Constructor> constructors;
     std::set<Case const*> seen;
@@ -142,7 +308,7 @@ static std::vector<Constructor> split_open_errors(Column const& column)
 
 /// Splits a struct according to its patterns: by length for a list, by literal for a string, and
 /// otherwise not at all.
-static std::vector<Constructor> split_by_patterns(TypeRef type, Column const& column)
+std::vector<Constructor> split_by_patterns(TypeRef type, Column const& column)
 {
     for (Pattern const* pattern : column) {
         if (pattern->kind == PatternKind::list) {
@@ -155,7 +321,7 @@ static std::vector<Constructor> split_by_patterns(TypeRef type, Column const& co
     return split_texts(column);
 }
 
-static NodeList<Pattern* const> elements_of(Pattern const& pattern)
+NodeList<Pattern* const> elements_of(Pattern const& pattern)
 {
     switch (pattern.kind) {
     case PatternKind::case_:
@@ -173,7 +339,7 @@ static NodeList<Pattern* const> elements_of(Pattern const& pattern)
     }
 }
 
-static bool literal_covers(Pattern const& pattern, Constructor const& constructor)
+bool literal_covers(Pattern const& pattern, Constructor const& constructor)
 {
     Expr const* value = as<LiteralPattern>(pattern).value;
     TypeRef type = matched_type(pattern.type);
@@ -194,7 +360,7 @@ static bool literal_covers(Pattern const& pattern, Constructor const& constructo
     }
 }
 
-static bool list_covers(ListPattern const& list, Constructor const& constructor)
+bool list_covers(ListPattern const& list, Constructor const& constructor)
 {
     if (constructor.kind != Kind::length) {
         return false;
@@ -205,7 +371,7 @@ static bool list_covers(ListPattern const& list, Constructor const& constructor)
 }
 
 /// Returns the pattern inside any bindings. Returns null for a wildcard and for an opaque leaf.
-static Pattern const* strip_bindings(Pattern const* pattern)
+Pattern const* strip_bindings(Pattern const* pattern)
 {
     while (pattern && pattern->kind == PatternKind::binding) {
         pattern = as<BindingPattern>(*pattern).inner;
@@ -218,7 +384,7 @@ static Pattern const* strip_bindings(Pattern const* pattern)
 
 /// Returns whether the pattern depends on a value that is unknown at compile time or not modelled.
 /// Such a pattern may match any value, but is not certain to match one.
-static bool is_opaque(Pattern const& pattern)
+bool is_opaque(Pattern const& pattern)
 {
     if (is_opaque_leaf(pattern)) {
         return true;
@@ -237,7 +403,7 @@ static bool is_opaque(Pattern const& pattern)
 
 /// Returns all constructors of a type, split finely enough for the patterns of the column. The
 /// patterns must be results of `strip_bindings`.
-static std::vector<Constructor> split(TypeRef type, std::vector<Pattern const*> const& column)
+std::vector<Constructor> split(TypeRef type, Column const& column)
 {
     type = matched_type(type);
     std::vector<Constructor> constructors;
@@ -266,7 +432,7 @@ static std::vector<Constructor> split(TypeRef type, std::vector<Pattern const*> 
 }
 
 /// Returns whether the pattern matches values of the constructor.
-static bool covers(Pattern const& pattern, Constructor const& constructor)
+bool covers(Pattern const& pattern, Constructor const& constructor)
 {
     switch (pattern.kind) {
     case PatternKind::literal:
@@ -296,7 +462,7 @@ static bool covers(Pattern const& pattern, Constructor const& constructor)
 }
 
 /// Returns the subpatterns for the parts of the constructor. A null element matches everything.
-static std::vector<Pattern const*> parts(Pattern const& pattern, Constructor const& constructor)
+std::vector<Pattern const*> parts(Pattern const& pattern, Constructor const& constructor)
 {
     std::vector<Pattern const*> found(constructor.arity, nullptr);
     if (pattern.kind == PatternKind::list) {
@@ -312,8 +478,6 @@ static std::vector<Pattern const*> parts(Pattern const& pattern, Constructor con
 
 // -- patterns as text
 
-namespace {
-
 bool all_wildcards(std::vector<std::string> const& parts)
 {
     return std::ranges::all_of(parts, [](auto const& part) { return part == "_"; });
@@ -321,11 +485,7 @@ bool all_wildcards(std::vector<std::string> const& parts)
 
 std::string joined(std::vector<std::string> const& parts)
 {
-    std::string text;
-    for (std::string const& part : parts) {
-        text += (text.empty() ? "" : ", ") + part;
-    }
-    return text;
+    return fmt::format("{}", fmt::join(parts, ", "));
 }
 
 /// Formats fields as `{ x: 0, .. }`, leaving out those that are wildcards.
@@ -388,11 +548,9 @@ std::string interval_text(TypeRef type, Constructor const& interval)
                : fmt::format("{}..{}", low, number_text(type, interval.high));
 }
 
-} // namespace
-
 /// Formats the constructor as a pattern, given the texts of its parts.
-static std::string pattern_text(TypeRef type, Constructor const& constructor,
-                                std::vector<std::string> const& parts)
+std::string pattern_text(TypeRef type, Constructor const& constructor,
+                         std::vector<std::string> const& parts)
 {
     type = matched_type(type);
     switch (constructor.kind) {
@@ -426,14 +584,12 @@ static std::string pattern_text(TypeRef type, Constructor const& constructor,
     }
     case Kind::text:
     case Kind::other:
-        return "_";
+        break;
     }
     return "_";
 }
 
 // -- usefulness
-
-namespace {
 
 constexpr std::size_t max_shown_witnesses = 5;
 /// Deciding is exponential in the worst case. Past this many steps a match counts as incomplete
@@ -531,7 +687,7 @@ private:
         if (type) {
             constructors = split(type, column);
         } else {
-            constructors = {{.kind = Constructor::Kind::other}};
+            constructors = {{.kind = Kind::other}};
         }
 
         std::vector<Witness> found;
@@ -626,6 +782,8 @@ bool clearly_complete(TypeRef scrutinee, std::vector<Row> const& rows)
 }
 
 } // namespace
+
+// -- coverage
 
 bool has_pattern_error(Pattern const& pattern)
 {

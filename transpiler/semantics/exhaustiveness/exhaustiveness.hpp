@@ -11,7 +11,7 @@
 //! `false` only `(_, false)` is left, so `_` is useful there with the witness `true`, and the
 //! pattern to report is `(false, true)`.
 //!
-//! Pure; patterns must carry their final types. Any thread.
+//! All patterns must have their final types.
 #pragma once
 
 #include "semantics/program/program.hpp"
@@ -36,6 +36,9 @@ struct Coverage {
     bool exhaustive() const { return missing.empty(); }
 };
 
+/// Returns the type inside any references and `unique` types, which patterns look through.
+TypeRef matched_type(TypeRef type);
+
 /// Returns whether the pattern has an error, so that it is unknown which values it would match.
 bool has_pattern_error(Pattern const& pattern);
 
@@ -44,8 +47,7 @@ bool has_pattern_error(Pattern const& pattern);
 Coverage check_coverage(TypeRef scrutinee, std::vector<ArmPattern> const& arms);
 
 // -- missing patterns
-// Writes the patterns of the arms that a `match` or a `receive` lacks, so that an editor can
-// insert them. Pure; patterns must carry their final types.
+// The patterns of the arms that a `match` or a `receive` lacks, for an editor to insert.
 
 /// Returns the unqualified pattern that matches a whole case and binds its fields.
 std::string whole_case_pattern(Case const& case_);

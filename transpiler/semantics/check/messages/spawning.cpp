@@ -136,8 +136,7 @@ std::vector<Expr*> Spawning::constructor_arguments(std::vector<Local*> const& pa
         return substitute(environment_.types, parameters[at]->type, substitution);
     };
     std::vector<Expr*> values(parameters.size(), nullptr);
-    if (auto problem =
-            find_naming_error(std::string(what), parameter_names(parameters), arguments)) {
+    if (auto problem = find_naming_error(std::string(what), item_names(parameters), arguments)) {
         report(std::move(*problem));
         parts_.calls.check_each(arguments);
         for (Expr*& value : values) {

@@ -3,7 +3,7 @@
 #include "semantics/check/patterns/patterns.hpp"
 
 #include "semantics/check/body/parts.hpp"
-#include "semantics/exhaustiveness/pattern_literals.hpp"
+#include "semantics/exhaustiveness/exhaustiveness.hpp"
 
 namespace janus::semantics {
 
