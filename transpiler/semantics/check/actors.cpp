@@ -3,7 +3,6 @@
 #include "semantics/check/definitions.hpp"
 
 #include "semantics/check/body/body_checker.hpp"
-#include "semantics/check/body/part.hpp"
 #include "semantics/declare/actor_annotations.hpp"
 #include "semantics/declare/actor_signature.hpp"
 #include "semantics/declare/declarations.hpp"
@@ -16,24 +15,7 @@
 
 namespace janus::semantics {
 
-/// The base class of the checkers for the parts of an actor.
-class ActorPart {
-public:
-    ActorPart(Environment& environment, Actor& actor, ModuleScope& scope)
-        : environment_(environment), actor_(actor), scope_(scope)
-    {}
-
-protected:
-    Environment& environment_;
-    Actor& actor_;
-    ModuleScope& scope_;
-};
-
-// -- state
-// Checks the `var`s and `let`s of an actor: their types, their initial values, and how a grain
-// stores them.
-
-/// Returns whether the type contains an error type. That error has already been reported.
+/// Returns whether a part of the type is unknown because of an error that was already reported.
 static bool is_unknown(TypeRef type)
 {
     return type->kind == TypeKind::error || std::ranges::any_of(type->arguments, is_unknown);
@@ -84,8 +66,7 @@ static std::optional<std::string> why_error_set_is_not_storable(Environment& env
 /// Adds a field for each name that `pattern` binds in `value`. Reports a refutable pattern.
 static void add_state_parts(Environment& environment, Actor& actor, Pattern& pattern, Expr* value)
 {
-    auto const part = [&]<class T>(ExprKind kind, TypeRef type, T*) {
-        T* made = environment.make<T>();
+    auto const part = [&](auto* made, ExprKind kind, TypeRef type) {
         made->kind = kind;
         made->span = pattern.span;
         made->type = type;
@@ -100,8 +81,8 @@ static void add_state_parts(Environment& environment, Actor& actor, Pattern& pat
     } else if (pattern.kind == PatternKind::tuple) {
         auto const elements = as<ManyPattern>(pattern).elements;
         for (std::size_t at = 0; at < elements.size(); ++at) {
-            auto* element = part(ExprKind::tuple_element, pattern.type->arguments[at],
-                                 static_cast<TupleElement*>(nullptr));
+            auto* element = part(environment.make<TupleElement>(), ExprKind::tuple_element,
+                                 pattern.type->arguments[at]);
             element->index = static_cast<std::uint32_t>(at);
             add_state_parts(environment, actor, *elements[at], element);
         }
@@ -112,7 +93,7 @@ static void add_state_parts(Environment& environment, Actor& actor, Pattern& pat
                 continue;
             }
             auto* element =
-                part(ExprKind::field, elements[at]->type, static_cast<FieldAccess*>(nullptr));
+                part(environment.make<FieldAccess>(), ExprKind::field, elements[at]->type);
             element->field = &pattern.type->structure->fields[at];
             add_state_parts(environment, actor, *elements[at], element);
         }
@@ -123,10 +104,17 @@ static void add_state_parts(Environment& environment, Actor& actor, Pattern& pat
     }
 }
 
-class ActorState : ActorPart {
-public:
-    using ActorPart::ActorPart;
+namespace {
 
+class ActorChecker {
+public:
+    ActorChecker(Environment& environment, Actor& actor, ModuleScope& scope)
+        : environment_(environment), actor_(actor), scope_(scope)
+    {}
+
+    // -- state
+
+    /// Checks a `var` or `let`: its type, its initial value, and how a grain stores it.
     void state(ast::StateField const& syntax)
     {
         auto const* var = ast::get_if<ast::Var>(syntax.statement);
@@ -150,7 +138,7 @@ public:
         Field field{name.text, name.span, type};
         if (value) {
             BodyChecker body{environment_, scope_, actor_};
-            field.initial = type ? body.check_as(value, type) : body.check(value);
+            field.initial = body.check(value, type);
             body.finish();
             type = type ? type : field.initial->type;
             type = is_unknown(type) ? environment_.error_type() : type;
@@ -173,13 +161,7 @@ public:
                         .suggest("write `@transient` before the field to leave it out"));
             }
         }
-        for (Local const* earlier : actor_.state_locals) {
-            if (earlier->name == name.text) {
-                environment_.report(
-                    diagnostic(Code::S0008, name.span, "`{}` is declared twice", name.text)
-                        .at(earlier->span, "first declared here"));
-            }
-        }
+        report_duplicates(environment_, "", name, actor_.state_locals);
         add_state(environment_, actor_, field)->constant = let && let->constant;
     }
 
@@ -200,7 +182,6 @@ public:
         check_stored_names(environment_, session);
     }
 
-private:
     /// Checks `let (a, b) = pair`, which becomes a hidden field for the whole value and one field
     /// for each name.
     void state_parts(ast::Let const& syntax)
@@ -209,8 +190,9 @@ private:
         TypeContext const context{&scope_, actor_.generics, nullptr};
         TypeRef const written =
             syntax.type ? TypeReader{environment_, context}.read(syntax.type) : nullptr;
-        Expr* value = written ? body.check_as(syntax.value, written) : body.check(syntax.value);
-        Pattern* pattern = body.declaration(syntax.pattern, written ? written : value->type);
+        Expr* value = body.check(syntax.value, written);
+        Pattern* pattern =
+            body.parts.patterns.declaration(syntax.pattern, written ? written : value->type);
         body.finish();
         Field whole{environment_.keep("parts_" + std::to_string(actor_.state.size())),
                     syntax.pattern->span, written ? written : value->type, value, false};
@@ -249,17 +231,13 @@ private:
         field.stored_as = read_stored_name(environment_, syntax.annotations);
         field.is_secret = find_annotation(syntax.annotations, "secret") != nullptr;
     }
-};
 
-// -- hooks
-// Checks the hooks of an actor, such as `on_start`, and the schema migrations of a grain.
-
-class Hooks : ActorPart {
-public:
-    using ActorPart::ActorPart;
+    // -- hooks and schema migrations
 
     void hook(ast::Hook const& syntax)
     {
+        CheckingBody const checking =
+            begin(Handler::Kind::hook, actor_.hooks.size(), syntax.body->span);
         bool const grain_only =
             syntax.kind == ast::HookKind::on_activate ||
             syntax.kind == ast::HookKind::on_deactivate ||
@@ -301,12 +279,13 @@ public:
                 syntax.parameters[at].name.text, syntax.parameters[at].name.span,
                 at < offered.size() ? offered[at] : environment_.error_type());
             local->kind = LocalKind::parameter;
-            body.state().scopes.declare(local);
+            body.state.scopes.declare(local);
             made.parameters.push_back(local);
         }
-        made.body = kind == ast::HookKind::on_run         ? body.workflow_block(*syntax.body)
-                    : kind == ast::HookKind::on_authorize ? body.decision_block(*syntax.body)
-                                                          : body.effect_block(*syntax.body);
+        FunctionBodies& bodies = body.parts.function_bodies;
+        made.body = kind == ast::HookKind::on_run         ? bodies.workflow_block(*syntax.body)
+                    : kind == ast::HookKind::on_authorize ? bodies.decision_block(*syntax.body)
+                                                          : bodies.effect_block(*syntax.body);
         body.finish();
         actor_.hooks.push_back(std::move(made));
     }
@@ -348,16 +327,20 @@ public:
 
     void migration(ast::Migrate const& syntax)
     {
+        if (!check_migration(syntax)) {
+            return;
+        }
+        CheckingBody const checking =
+            begin(Handler::Kind::migration, actor_.migrations.size(), syntax.body->span);
         BodyChecker body{environment_, scope_, actor_};
-        body.state().in_migration = true;
+        body.state.in_migration = true;
         Migration made{static_cast<std::int64_t>(syntax.from), static_cast<std::int64_t>(syntax.to),
                        syntax.span};
-        made.body = body.effect_block(*syntax.body);
+        made.body = body.parts.function_bodies.effect_block(*syntax.body);
         body.finish();
         actor_.migrations.push_back(made);
     }
 
-private:
     std::vector<TypeRef> hook_parameters(ast::HookKind kind)
     {
         TypeTable& types = environment_.types;
@@ -419,15 +402,27 @@ private:
         return protocols.size() == 1 ? protocols[0]
                                      : environment_.types.composite(TypeKind::one_of, protocols);
     }
-};
 
-// -- handlers
-// Checks the `receive` of an actor: its arms, their coverage of the protocol, and the `after`
-// clause that runs when no message arrives in time.
+    // -- `receive`
 
-class Handlers : ActorPart {
-public:
-    using ActorPart::ActorPart;
+    void receive(ast::Receive const& syntax)
+    {
+        if (!actor_.message) {
+            return;
+        }
+        if (syntax.body) {
+            CheckingBody const checking = begin(Handler::Kind::message_body, 0, syntax.span);
+            return message_body(syntax);
+        }
+        for (ast::ReceiveArm const& one : syntax.arms) {
+            CheckingBody const checking = begin(Handler::Kind::arm, actor_.arms.size(), one.span);
+            arm(one);
+        }
+        if (syntax.after) {
+            CheckingBody const checking = begin(Handler::Kind::after, 0, syntax.after->span);
+            after(*syntax.after);
+        }
+    }
 
     void arm(ast::ReceiveArm const& syntax)
     {
@@ -439,30 +434,30 @@ public:
                                  : syntax.pattern->span;
         Frame frame;
         frame.result = environment_.scalar(TypeKind::void_);
-        body.state().push_frame(frame);
+        body.state.frames.push_back(&frame);
         bool const named = actor_.message_local && std::exchange(actor_.message_local->used, false);
         if (actor_.message_local) {
-            body.state().scopes.declare(actor_.message_local);
+            body.state.scopes.declare(actor_.message_local);
         }
-        body.state().scopes.push();
-        made.pattern = body.pattern(syntax.pattern, actor_.message);
+        body.state.scopes.push();
+        made.pattern = body.parts.patterns.pattern(syntax.pattern, actor_.message);
         record_arm(environment_, actor_, *made.pattern);
         if (!actor_.protocols.empty()) {
             cases_of(made);
         }
         Local* const acknowledgement =
-            body.receives().implicit_reply(*made.pattern, actor_.message, syntax.span);
+            body.parts.receives.implicit_reply(*made.pattern, actor_.message, syntax.span);
         if (acknowledgement) {
             acknowledgement->kind = LocalKind::parameter;
-            body.state().acknowledgement = acknowledgement;
+            body.state.acknowledgement = acknowledgement;
         }
         if (syntax.guard) {
-            made.guard = body.guard(syntax.guard);
+            made.guard = body.parts.statements.guard(syntax.guard);
         }
-        made.body = body.effect_block(*syntax.body);
-        body.receives().report_reply_misuses();
-        body.state().scopes.pop();
-        body.state().pop_frame();
+        made.body = body.parts.function_bodies.effect_block(*syntax.body);
+        body.parts.receives.report_reply_misuses();
+        body.state.scopes.pop();
+        body.state.frames.pop_back();
         body.finish();
         bool const leaves = made.body->type->kind == TypeKind::never;
         if (!leaves && !environment_.diagnostics.has_errors() &&
@@ -479,8 +474,8 @@ public:
         actor_.arms.push_back(std::move(made));
     }
 
-    /// Checks a `receive` that has one body for all messages instead of arms: `receive name do …
-    /// end` or `receive do match __msg { … } end`.
+    /// Checks a `receive` that has one body for all messages instead of arms, such as
+    /// `receive name do … end` or `receive do match __msg { … } end`.
     void message_body(ast::Receive const& syntax)
     {
         if (syntax.name || !actor_.message_local) {
@@ -489,9 +484,9 @@ public:
             actor_.message_local->kind = LocalKind::parameter;
         }
         BodyChecker body{environment_, scope_, actor_};
-        body.state().scopes.declare(actor_.message_local);
-        body.state().message_local = actor_.message_local;
-        actor_.message_body = body.message_block(*syntax.body);
+        body.state.scopes.declare(actor_.message_local);
+        body.state.message_local = actor_.message_local;
+        actor_.message_body = body.parts.function_bodies.message_block(*syntax.body);
         actor_.stop_code = environment_.scalar(TypeKind::i64);
         body.finish();
         actor_.after_timeout = actor_.after_body = nullptr;
@@ -505,10 +500,10 @@ public:
         BodyChecker body{environment_, scope_, actor_};
         Frame frame;
         frame.result = environment_.scalar(TypeKind::void_);
-        body.state().push_frame(frame);
-        actor_.after_timeout = body.check_time(syntax.timeout);
-        actor_.after_body = body.effect_block(*syntax.body);
-        body.state().pop_frame();
+        body.state.frames.push_back(&frame);
+        actor_.after_timeout = body.parts.expressions.check_time(syntax.timeout);
+        actor_.after_body = body.parts.function_bodies.effect_block(*syntax.body);
+        body.state.frames.pop_back();
         body.finish();
     }
 
@@ -528,7 +523,6 @@ public:
         }
     }
 
-private:
     void arm_annotations(Arm& made, ast::ReceiveArm const& syntax)
     {
         for (ast::Annotation const& annotation : syntax.annotations) {
@@ -671,61 +665,19 @@ private:
                       "with `AskError.Unhandled`")
                 .at(protocol.span, "declared here"));
     }
-};
-
-// -- the whole actor
-
-namespace {
-
-/// Checks each handler of an actor as a body of its own.
-class HandlerAdder : ActorPart {
-public:
-    using ActorPart::ActorPart;
-
-    void hook(ast::Hook const& syntax)
-    {
-        CheckingBody const checking =
-            begin(Handler::Kind::hook, actor_.hooks.size(), syntax.body->span);
-        Hooks{environment_, actor_, scope_}.hook(syntax);
-    }
-
-    void migration(ast::Migrate const& syntax)
-    {
-        Hooks hooks{environment_, actor_, scope_};
-        if (hooks.check_migration(syntax)) {
-            CheckingBody const checking =
-                begin(Handler::Kind::migration, actor_.migrations.size(), syntax.body->span);
-            hooks.migration(syntax);
-        }
-    }
-
-    void receive(ast::Receive const& syntax)
-    {
-        if (!actor_.message) {
-            return;
-        }
-        Handlers handlers{environment_, actor_, scope_};
-        if (syntax.body) {
-            CheckingBody const checking = begin(Handler::Kind::message_body, 0, syntax.span);
-            return handlers.message_body(syntax);
-        }
-        for (ast::ReceiveArm const& arm : syntax.arms) {
-            CheckingBody const checking = begin(Handler::Kind::arm, actor_.arms.size(), arm.span);
-            handlers.arm(arm);
-        }
-        if (syntax.after) {
-            CheckingBody const checking = begin(Handler::Kind::after, 0, syntax.after->span);
-            handlers.after(*syntax.after);
-        }
-    }
 
 private:
+    /// Begins a body of its own for a handler, so that its errors hide no others.
     CheckingBody begin(Handler::Kind kind, std::size_t position, Span code)
     {
         CheckedBody& body = add_body(environment_, scope_, code);
         body.handler = Handler{&actor_, kind, position};
         return {environment_, body};
     }
+
+    Environment& environment_;
+    Actor& actor_;
+    ModuleScope& scope_;
 };
 
 } // namespace
@@ -733,13 +685,13 @@ private:
 void check_actor(Environment& environment, Actor& actor, ast::Actor const& syntax,
                  ModuleScope& scope)
 {
-    ActorState state{environment, actor, scope};
+    ActorChecker checker{environment, actor, scope};
     for (ast::ActorMember const& member : syntax.members) {
         if (member.state) {
-            state.state(*member.state);
+            checker.state(*member.state);
         }
     }
-    state.check_names();
+    checker.check_names();
     read_exposed_cases(environment, actor, syntax);
     for (Function* function : actor.functions) {
         if (actor.generics.empty() && function->generics.empty()) {
@@ -749,14 +701,13 @@ void check_actor(Environment& environment, Actor& actor, ast::Actor const& synta
     for (Function* function : actor.functions) {
         check_function(environment, *function);
     }
-    HandlerAdder adder{environment, actor, scope};
     ast::Receive const* handler = nullptr;
     for (ast::ActorMember const& member : syntax.members) {
         if (member.hook && member.hook->kind != ast::HookKind::on_returned) {
-            adder.hook(*member.hook);
+            checker.hook(*member.hook);
         }
         if (member.migrate) {
-            adder.migration(*member.migrate);
+            checker.migration(*member.migrate);
         }
         if (!member.receive) {
             continue;
@@ -767,13 +718,13 @@ void check_actor(Environment& environment, Actor& actor, ast::Actor const& synta
                     .at(handler->span, "the first `receive` is here")
                     .suggest("move these arms into the first `receive`"));
         } else {
-            adder.receive(*(handler = member.receive));
+            checker.receive(*(handler = member.receive));
         }
     }
     // This hook comes last, because the type of its message depends on all posts of the grain.
     for (ast::ActorMember const& member : syntax.members) {
         if (member.hook && member.hook->kind == ast::HookKind::on_returned) {
-            adder.hook(*member.hook);
+            checker.hook(*member.hook);
         }
     }
 }
@@ -784,7 +735,7 @@ void check_coverage_of_arms(Environment& environment, Actor& actor, ast::Actor c
     auto const first = std::ranges::find_if(
         syntax.members, [](ast::ActorMember const& member) { return member.receive != nullptr; });
     if (first != syntax.members.end() && !first->receive->incomplete) {
-        Handlers{environment, actor, scope}.coverage();
+        ActorChecker{environment, actor, scope}.coverage();
     }
 }
 

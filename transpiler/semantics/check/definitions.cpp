@@ -37,7 +37,7 @@ void check_function(Environment& environment, Function& function)
     if (function.supervisor) {
         checker.enter(*function.supervisor);
     }
-    checker.function_body(function, *syntax.syntax->body);
+    checker.parts.function_bodies.function_body(function, *syntax.syntax->body);
     checker.finish();
     syntax.checked = true;
     syntax.checking = false;
@@ -47,7 +47,7 @@ void check_test(Environment& environment, CheckedBody& body, ast::Block const& c
 {
     CheckingBody const checking{environment, body};
     BodyChecker checker{environment, {body.scope, {}, nullptr}};
-    checker.function_body(*body.function, code);
+    checker.parts.function_bodies.function_body(*body.function, code);
     checker.finish();
 }
 
@@ -76,7 +76,7 @@ static void check_defaults(Environment& environment, TypeContext const& context,
         }
         BodyChecker checker{environment, context};
         found->second.open = true;
-        field.initial = checker.check_as(found->second.value, field.type);
+        field.initial = checker.check(found->second.value, field.type);
         found->second.open = false;
         checker.finish();
     }
@@ -143,7 +143,7 @@ Expr* default_argument(Environment& environment, Function& function, std::size_t
     }
     syntax.begun_defaults.push_back(at);
     BodyChecker checker{environment, TypeContext{syntax.scope, function.generics, function.owner}};
-    made = checker.check_as(written, function.parameters[at]->type);
+    made = checker.check(written, function.parameters[at]->type);
     checker.finish();
     syntax.begun_defaults.pop_back();
     return made;
@@ -161,7 +161,8 @@ void check_default_arguments(Environment& environment, Function& function)
 
 // -- globals
 
-void check_value(Environment& environment, GlobalSyntax const& syntax, Global& global)
+/// Reads the type and checks the initialiser of a `let` or `var`, and stores both in `global`.
+static void check_value(Environment& environment, GlobalSyntax const& syntax, Global& global)
 {
     auto const* let = ast::get_if<ast::Let>(syntax.statement);
     auto const* var = ast::get_if<ast::Var>(syntax.statement);
@@ -173,13 +174,48 @@ void check_value(Environment& environment, GlobalSyntax const& syntax, Global& g
     }
     if (value) {
         BodyChecker checker{environment, context};
-        global.initial = global.type ? checker.check_as(value, global.type) : checker.check(value);
+        global.initial = checker.check(value, global.type);
         checker.finish();
         global.type = global.type ? global.type : global.initial->type;
     } else if (!written) {
         environment.report(Code::S2002, global.span,
                            fmt::format("`{}` needs a type or a value", global.name));
         global.type = environment.error_type();
+    }
+}
+
+/// Checks, once, the statement that binds this name in a script, and makes its names module-level.
+static void check_script_global(Environment& environment, Global& global)
+{
+    GlobalSyntax const& syntax = environment.global_syntax.at(&global);
+    ScriptValue& shared = environment.script_values.at(syntax.statement);
+    if (shared.is_needed) {
+        return;
+    }
+    shared.is_needed = true;
+    // The names get their types only after the value has been checked, so that an initialiser that
+    // uses one of them is reported as a cycle.
+    Global whole;
+    whole.name = global.name;
+    whole.span = global.span;
+    check_value(environment, syntax, whole);
+    shared.value = whole.initial;
+    auto const* let = ast::get_if<ast::Let>(syntax.statement);
+    if (!let || ast::single_name(let->pattern)) {
+        global.type = whole.type;
+        return;
+    }
+    BodyChecker checker{environment, {syntax.scope, {}, nullptr}};
+    shared.pattern = checker.parts.patterns.declaration(let->pattern, whole.type);
+    checker.finish();
+    std::vector<Local*> const bound = locals_bound_by(*shared.pattern);
+    for (Global* name : shared.globals) {
+        name->type = environment.error_type();
+        for (Local const* local : bound) {
+            if (local->name == name->name) {
+                name->type = local->type;
+            }
+        }
     }
 }
 
@@ -245,40 +281,6 @@ Let* global_initializer(Environment& environment, Global* global, Expr* value, S
 
 } // namespace
 
-void check_script_global(Environment& environment, Global& global)
-{
-    GlobalSyntax const& syntax = environment.global_syntax.at(&global);
-    ScriptValue& shared = environment.script_values.at(syntax.statement);
-    if (shared.is_needed) {
-        return;
-    }
-    shared.is_needed = true;
-    // The names get their types only after the value has been checked, so that an initialiser that
-    // uses one of them is reported as a cycle.
-    Global whole;
-    whole.name = global.name;
-    whole.span = global.span;
-    check_value(environment, syntax, whole);
-    shared.value = whole.initial;
-    auto const* let = ast::get_if<ast::Let>(syntax.statement);
-    if (!let || ast::single_name(let->pattern)) {
-        global.type = whole.type;
-        return;
-    }
-    BodyChecker checker{environment, {syntax.scope, {}, nullptr}};
-    shared.pattern = checker.declaration(let->pattern, whole.type);
-    checker.finish();
-    std::vector<Local*> const bound = locals_bound_by(*shared.pattern);
-    for (Global* name : shared.globals) {
-        name->type = environment.error_type();
-        for (Local const* local : bound) {
-            if (local->name == name->name) {
-                name->type = local->type;
-            }
-        }
-    }
-}
-
 void finalize_script_globals(Environment& environment, ModuleScope& scope,
                              std::vector<ast::Stmt const*> const& script)
 {
@@ -299,9 +301,8 @@ void finalize_script_globals(Environment& environment, ModuleScope& scope,
             }
             global->deferred = shared.pattern || !plain.found;
             global->initial = global->deferred ? nullptr : shared.value;
-            scope.module->declarations.push_back({});
-            scope.module->declarations.back().kind = Declaration::Kind::global;
-            scope.module->declarations.back().global = global;
+            scope.module->declarations.push_back(
+                {.kind = Declaration::Kind::global, .global = global});
         }
         if (!shared.is_needed) {
             environment.script_values.erase(found);
@@ -358,8 +359,7 @@ Stmt* make_script_values(Environment& environment, ScriptValue& shared)
 // A method changes its receiver if it assigns to a field of `self`, or calls a method on `self`
 // that does. Mutually recursive methods are resolved together, after all bodies have been checked.
 
-/// Older compilers allowed assignments to a `let`, so `--lenient` treats it as a `var` from then
-/// on.
+/// Older compilers allowed assignments to a `let`, so `--lenient` turns it into a `var`.
 bool report_immutable(Environment& environment, Local& local, Diagnostic problem)
 {
     if (!local.copied_from.empty()) {

@@ -1,5 +1,5 @@
 //! Checks the code that belongs to a declaration: the bodies of functions, default values, the
-//! initialisers of module-level values, and the contents of actors and supervisors.
+//! initialisers of module-level values, actors, supervisors, and the settings of tests.
 #pragma once
 
 #include "semantics/declare/declarations.hpp"
@@ -32,9 +32,6 @@ void check_default_arguments(Environment& environment, Function& function);
 
 // -- globals
 
-/// Reads the type and checks the initialiser of a `let` or `var`, and stores both in `global`.
-void check_value(Environment& environment, GlobalSyntax const& syntax, Global& global);
-
 /// Checks the initialiser and infers the type, once. A recursive call, for a value that depends on
 /// itself, leaves the type unknown.
 void check_global(Environment& environment, Global& global);
@@ -43,9 +40,6 @@ void check_global(Environment& environment, Global& global);
 // A top-level `let` or `var` of a script is local to the script's statements, unless a function,
 // actor or test in the file refers to it. It then becomes a module-level value, but is still
 // initialised when the script reaches its statement.
-
-/// Checks, once, the statement that binds this name in a script, and makes its names module-level.
-void check_script_global(Environment& environment, Global& global);
 
 /// Removes from the module the script's names that no declaration referred to, and declares the
 /// others as globals. Call it after everything except the script itself has been checked.
@@ -63,8 +57,7 @@ Stmt* make_script_values(Environment& environment, ScriptValue& value);
 void record_mutation(Environment& environment, Local& local, Function* caller,
                      std::string_view method, Span receiver);
 
-/// Reports a change of a `let` or a parameter. Returns true if `--lenient` makes it a `var`
-/// instead.
+/// Reports a change of a `let` or a parameter. Returns true if `--lenient` allows the change.
 bool report_immutable(Environment& environment, Local& local, Diagnostic problem);
 
 /// Revisits `receiver_uses` until a fixed point is reached, and records the calls whose method

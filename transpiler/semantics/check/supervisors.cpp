@@ -3,7 +3,6 @@
 #include "semantics/check/definitions.hpp"
 
 #include "semantics/check/body/body_checker.hpp"
-
 #include "semantics/declare/actor_annotations.hpp"
 #include "semantics/declare/annotations.hpp"
 #include "semantics/declare/declarations.hpp"
@@ -119,12 +118,9 @@ private:
             made.actor = symbol.actor;
         } else if (symbol.kind == SymbolKind::supervisor) {
             made.supervisor = symbol.supervisor;
-        } else if (bool const process = !symbol && name.text == "os_process"; !process) {
-            std::vector<std::string_view> names;
-            scope_.collect_names(names);
-            std::erase_if(names, [&](std::string_view candidate) {
-                SymbolKind const kind = scope_.find(candidate).kind;
-                return kind != SymbolKind::actor && kind != SymbolKind::supervisor;
+        } else if (symbol || name.text != "os_process") {
+            Names const names = names_where(scope_, [](Symbol const& each) {
+                return each.kind == SymbolKind::actor || each.kind == SymbolKind::supervisor;
             });
             Diagnostic problem{
                 symbol ? Code::S2001 : Code::S0001, name.span,
@@ -170,8 +166,7 @@ private:
     {
         std::size_t const wanted = child.actor ? child.actor->generics.size() : 0;
         if (syntax.generics.size() != wanted) {
-            std::string const name =
-                syntax.path.empty() ? std::string() : std::string(syntax.path.back().text);
+            std::string_view const name = syntax.path.back().text;
             environment_.report(
                 diagnostic(Code::S2001, syntax.span, "`{}` takes {}, {} given", name,
                            count_with_noun(wanted, "type argument"), syntax.generics.size())
@@ -259,9 +254,7 @@ private:
             return;
         }
         auto const* call = ast::get_if<ast::Call>(option.value);
-        auto const* name = call ? ast::get_if<ast::NameExpr>(call->callee) : nullptr;
-        bool const dotted = call && option_word(call->callee) == "exponential";
-        if (!call || !(dotted || (name && name->name.text == "exponential"))) {
+        if (!call || option_word(call->callee) != "exponential") {
             environment_.report(
                 diagnostic(Code::S2001, option.value->span,
                            "`backoff` must be `none` or `exponential(base_ms, cap_ms)`"));
@@ -271,7 +264,7 @@ private:
             if (argument.name.text == "jitter") {
                 BodyChecker body = checker();
                 supervisor_.backoff_jitter =
-                    body.check_as(argument.value, environment_.scalar(TypeKind::f64));
+                    body.check(argument.value, environment_.scalar(TypeKind::f64));
                 body.finish();
             } else if (argument.name.text == "reset_after") {
                 supervisor_.backoff_reset_ms = time(argument.value);
@@ -306,7 +299,7 @@ private:
         if (child.is_remote) {
             ast::Option const* const node = node_option(syntax);
             BodyChecker body = checker();
-            child.node = body.node_choice(node != nullptr ? node->value : nullptr);
+            child.node = body.parts.spawning.node_choice(node != nullptr ? node->value : nullptr);
             body.finish();
         }
         if (child.pool) {
@@ -315,9 +308,9 @@ private:
         std::vector<Local*> const& parameters =
             child.actor ? child.actor->parameters : child.supervisor->parameters;
         BodyChecker body = checker();
-        child.arguments =
-            body.constructor_arguments(parameters, syntax.arguments, describe_child(child),
-                                       syntax.span, substitution_of(child));
+        child.arguments = body.parts.spawning.constructor_arguments(
+            parameters, syntax.arguments, describe_child(child), syntax.span,
+            substitution_of(child));
         body.finish();
     }
 
@@ -345,7 +338,7 @@ private:
             return;
         }
         for (std::size_t at = 0; at < syntax.arguments.size(); ++at) {
-            child.arguments.push_back(body.check_as(syntax.arguments[at].value, wanted[at]));
+            child.arguments.push_back(body.check(syntax.arguments[at].value, wanted[at]));
         }
         body.finish();
     }
@@ -353,7 +346,7 @@ private:
     Expr* number(ast::Expr const* value)
     {
         BodyChecker body = checker();
-        Expr* made = body.check_as(value, environment_.scalar(TypeKind::i64));
+        Expr* made = body.check(value, environment_.scalar(TypeKind::i64));
         body.finish();
         return made;
     }
@@ -361,7 +354,7 @@ private:
     Expr* time(ast::Expr const* value)
     {
         BodyChecker body = checker();
-        Expr* made = body.check_time(value);
+        Expr* made = body.parts.expressions.check_time(value);
         body.finish();
         return made;
     }

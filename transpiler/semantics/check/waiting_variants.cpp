@@ -1,3 +1,4 @@
+// Makes the variants of higher-order functions whose arguments suspend.
 
 #include "semantics/check/waiting_variants.hpp"
 
@@ -45,10 +46,7 @@ Function* WaitingVariants::make(Function& original, WaitingParameters const& wai
     if (made.actor) {
         made.actor->functions.push_back(&made);
     } else {
-        Declaration declaration;
-        declaration.kind = Declaration::Kind::function;
-        declaration.function = &made;
-        user->declarations.push_back(declaration);
+        user->declarations.push_back({.kind = Declaration::Kind::function, .function = &made});
     }
     return &made;
 }

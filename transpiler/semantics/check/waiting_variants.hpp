@@ -1,7 +1,7 @@
 //! Specialises higher-order functions for arguments that suspend. The declared function serves
 //! arguments that do not suspend. A variant for each other combination is created on demand, by
 //! checking the same source again with `async fn` in place of `fn`. There is one instance per
-//! program, and it is not thread-safe.
+//! program.
 #pragma once
 
 #include "semantics/environment/environment.hpp"

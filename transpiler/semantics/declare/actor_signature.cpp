@@ -75,8 +75,7 @@ static std::string_view protocol_with(ModuleScope const& scope, std::string_view
     return found.empty() ? std::string_view{} : found.front();
 }
 
-/// Reports S2002 and returns true if the `receive` of an actor without a message type matches
-/// cases.
+/// Reports S2002 and returns true if an actor without a message type matches cases.
 static bool report_missing_protocol(Environment& environment, ModuleScope const& scope,
                                     ast::Actor const& actor)
 {

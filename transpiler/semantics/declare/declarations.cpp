@@ -605,8 +605,8 @@ private:
         add({.kind = Declaration::Kind::global, .global = &made});
     }
 
-    /// Returns the scope of the namespace `outer`, creating it on first use. A type may share the
-    /// name.
+    /// Returns the scope of the namespace `outer`, creating it on first use.
+    /// A type may have the same name.
     ModuleScope& namespace_scope(ast::Name outer)
     {
         Symbol const earlier = scope_.find_own(outer.text);

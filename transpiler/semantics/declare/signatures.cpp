@@ -112,8 +112,7 @@ static void read_private_members(Environment& environment, Declarations const& d
 
 // -- methods of impls
 
-/// Formats the trait's method as the impl must write it, such as `func eq(self, other: Id) ->
-/// bool`.
+/// Formats the trait's method as the impl must write it, such as `func hash(self) -> i64`.
 static std::string method_of_impl(Environment& environment, Impl const& impl,
                                   Function const& wanted)
 {

@@ -680,16 +680,14 @@ Impl const* derived_order(Environment const& environment, TypeRef type)
 
 // -- trait objects
 
-namespace {
-
-bool mentions(TypeRef type, TypeRef wanted)
+static bool mentions(TypeRef type, TypeRef wanted)
 {
     return type && (type == wanted || std::ranges::any_of(type->arguments, [&](TypeRef part) {
                         return mentions(part, wanted);
                     }));
 }
 
-void add_dynamic_methods(Trait const& trait, std::vector<Function*>& all)
+static void add_dynamic_methods(Trait const& trait, std::vector<Function*>& all)
 {
     if (is_built_in(trait)) { // A type can satisfy a built-in trait without having its methods.
         return;
@@ -704,8 +702,6 @@ void add_dynamic_methods(Trait const& trait, std::vector<Function*>& all)
         }
     }
 }
-
-} // namespace
 
 bool is_dynamic(Function const& method)
 {

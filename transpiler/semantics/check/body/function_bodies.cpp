@@ -68,7 +68,7 @@ void FunctionBodies::function_body(Function& function, ast::Block const& syntax)
     frame.function = &function;
     frame.result = function.result;
     frame.infer_result = function.result == nullptr;
-    body_.push_frame(frame);
+    body_.frames.push_back(&frame);
     body_.scopes.push();
     for (Local* parameter : function.parameters) {
         body_.scopes.declare(parameter);
@@ -81,7 +81,7 @@ void FunctionBodies::function_body(Function& function, ast::Block const& syntax)
     TypeRef const result = function.result;
     Want const want = result ? parts_.statements.want_of_body(result) : Want::nothing;
     Expr* body = parts_.statements.block(syntax, want, result);
-    bool const diverges = resolve(body->type)->kind == TypeKind::never;
+    bool const diverges = is_never(body);
     if (frame.infer_result) {
         infer_result_of(function, frame, *body, syntax);
     } else if (want == Want::outcome && !diverges) {
@@ -91,7 +91,7 @@ void FunctionBodies::function_body(Function& function, ast::Block const& syntax)
         done->value = convert(Conversion::ok, unit(end_keyword_span(syntax.span)), result);
         auto& made = as<Block>(*body);
         parts_.contracts.end_contracts(made);
-        parts_.contracts.append(made, wrap(done));
+        append(made, wrap(done));
         made.type = scalar(TypeKind::never);
     } else if (want == Want::value && !diverges) {
         auto& made = as<Block>(*body);
@@ -108,20 +108,20 @@ void FunctionBodies::function_body(Function& function, ast::Block const& syntax)
     } else if (!diverges) {
         parts_.contracts.end_contracts(as<Block>(*body));
     }
-    parts_.contracts.prepend(as<Block>(*body), before);
+    prepend(as<Block>(*body), before);
     function.body = body;
     parts_.contexts.forget(known);
     body_.scopes.pop();
-    body_.pop_frame();
+    body_.frames.pop_back();
 }
 
 Expr* FunctionBodies::effect_block(ast::Block const& syntax)
 {
     Frame frame;
     frame.result = scalar(TypeKind::void_);
-    body_.push_frame(frame);
+    body_.frames.push_back(&frame);
     Expr* body = parts_.statements.block(syntax, Want::nothing, nullptr);
-    body_.pop_frame();
+    body_.frames.pop_back();
     return body;
 }
 
@@ -130,10 +130,10 @@ Expr* FunctionBodies::message_block(ast::Block const& syntax)
     Frame frame;
     frame.result = scalar(TypeKind::i64);
     frame.is_message_body = true;
-    body_.push_frame(frame);
+    body_.frames.push_back(&frame);
     Expr* body = parts_.statements.block(syntax, Want::nothing, nullptr);
-    body_.pop_frame();
-    if (resolve(body->type)->kind == TypeKind::never) {
+    body_.frames.pop_back();
+    if (is_never(body)) {
         return body;
     }
     auto* done =
@@ -141,13 +141,10 @@ Expr* FunctionBodies::message_block(ast::Block const& syntax)
     done->value =
         node<Integer>(ExprKind::integer, end_keyword_span(syntax.span), scalar(TypeKind::i64));
     auto& made = as<Block>(*body);
-    std::vector<Stmt*> statements{made.statements.begin(), made.statements.end()};
     if (made.value) {
-        statements.push_back(wrap(made.value));
+        append(made, wrap(std::exchange(made.value, nullptr)));
     }
-    made.value = nullptr;
-    statements.push_back(wrap(done));
-    made.statements = list(statements);
+    append(made, wrap(done));
     made.type = scalar(TypeKind::never);
     return body;
 }
@@ -159,7 +156,7 @@ Expr* FunctionBodies::workflow_block(ast::Block const& syntax)
     Frame frame;
     frame.result = environment_.result(output, environment_.open_error());
     frame.is_workflow = true;
-    body_.push_frame(frame);
+    body_.frames.push_back(&frame);
     Want const want = parts_.statements.want_of_body(frame.result);
     auto& made = as<Block>(*parts_.statements.block(syntax, want, frame.result));
     if (workflow && want == Want::value && resolve(made.type)->kind != TypeKind::never) {
@@ -173,7 +170,7 @@ Expr* FunctionBodies::workflow_block(ast::Block const& syntax)
                     .suggest(fmt::format("return a value of type {} on every path", show(output))));
         }
     }
-    body_.pop_frame();
+    body_.frames.pop_back();
     return &made;
 }
 
@@ -181,7 +178,7 @@ Expr* FunctionBodies::decision_block(ast::Block const& syntax)
 {
     Frame frame;
     frame.result = scalar(TypeKind::boolean);
-    body_.push_frame(frame);
+    body_.frames.push_back(&frame);
     auto& made = as<Block>(*parts_.statements.block(syntax, Want::value, frame.result));
     if (made.value && resolve(made.value->type)->kind != TypeKind::void_) {
         made.value = coerce(made.value, frame.result);
@@ -191,7 +188,7 @@ Expr* FunctionBodies::decision_block(ast::Block const& syntax)
                           "`on_authorize` may end without returning a value")
                    .suggest("return `true` or `false` on every path"));
     }
-    body_.pop_frame();
+    body_.frames.pop_back();
     return &made;
 }
 
@@ -200,10 +197,10 @@ void FunctionBodies::script_body(Function& main, std::vector<ast::Stmt const*> c
     Frame frame;
     frame.result = scalar(TypeKind::void_);
     frame.script = true;
-    body_.push_frame(frame);
+    body_.frames.push_back(&frame);
     Span const all = source::join(main.span, statements.back()->span);
     main.body = parts_.statements.block_of(statements, all, Want::nothing, nullptr);
-    body_.pop_frame();
+    body_.frames.pop_back();
     main.result = frame.result;
 }
 
@@ -269,10 +266,7 @@ static void check_type_bounds(Environment& environment, Expr const& made)
         return;
     }
     Struct const& structure = *made.type->structure;
-    Substitution arguments;
-    for (std::size_t at = 0; at < structure.generics.size(); ++at) {
-        arguments[structure.generics[at].type->number] = made.type->arguments[at];
-    }
+    Substitution const arguments = bind_generics(structure.generics, made.type->arguments);
     for (std::size_t at = 0; at < structure.generics.size(); ++at) {
         for (TypeRef const bound : structure.generics[at].type->bounds) {
             check_bound(environment, made.type->arguments[at],

@@ -56,18 +56,42 @@ protected:
         body_.patterns.push_back(made);
         return made;
     }
+    /// Makes a node of the syntax tree, for code that is checked as if the program had it.
+    template <class T, class Kind> T* syntax_node(Kind kind, Span span)
+    {
+        T* made = environment_.make<T>();
+        made->kind = kind;
+        made->span = span;
+        return made;
+    }
+    ast::NameExpr* name_syntax(ast::Name name);
+    ast::Member* member_syntax(ast::Expr* base, ast::Name name, Span span);
     template <class T> NodeList<T> list(std::vector<T> const& elements)
     {
         return environment_.program.arena->list(elements);
     }
+    /// Makes a list of type arguments, which become final with the types of the nodes.
+    NodeList<TypeRef> type_list(std::vector<TypeRef> const& types);
     Expr* unit(Span span);
+    Expr* string_node(std::string_view text, Span span);
+    /// Makes a block of statements. With a `value`, the block ends with that expression.
+    Block* block_node(Span span, TypeRef type, std::vector<Stmt*> const& statements,
+                      Expr* value = nullptr);
+    /// Makes `Some(inner)`, `Ok(inner)` or `Err(inner)`.
+    Pattern* pattern_around(PatternKind kind, Span span, TypeRef type, Pattern* inner);
+    /// Adds the function of a closure, still without parameters and body.
+    Function& add_closure(Span span);
     Expr* convert(Conversion conversion, Expr* operand, TypeRef type);
     Expr* local_ref(Local* local, Span span);
     Expr* call_builtin(Function& function, std::vector<Expr*> arguments, TypeRef result, Span span);
     Function& builtin_method(Struct& owner, std::string_view name);
+    Function& prelude_function(std::string_view name);
     IntrinsicCall* intrinsic(Intrinsic which, std::vector<Expr*> arguments, TypeRef type,
                              Span span);
+    /// Makes the statement that evaluates the expression.
     Stmt* wrap(Expr* expression);
+    void append(Block& block, Stmt* statement);
+    void prepend(Block& block, std::vector<Stmt*> before);
 
     Local* declare(std::string_view name, Span span, TypeRef type, bool mutable_);
     /// Makes a local that has no name in the source.
@@ -85,6 +109,14 @@ protected:
     {
         body_.default_to_integer.push_back(any(span));
         return body_.default_to_integer.back();
+    }
+    /// Returns the type of the given kind in `expected`, looking through options and error unions,
+    /// or null if there is none.
+    TypeRef expected_inside(TypeRef expected, TypeKind kind) const;
+    /// Returns whether the expression diverges, as `return` and `panic(…)` do.
+    bool is_never(Expr const* expression) const
+    {
+        return resolve(expression->type)->kind == TypeKind::never;
     }
     TypeReader types() { return TypeReader{environment_, body_.context}; }
 

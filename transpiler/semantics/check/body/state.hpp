@@ -34,7 +34,7 @@ struct Frame {
     bool task = false;              // an error that leaves this frame makes the task fail
     Local const* nursery = nullptr; // for a task, the nursery that it runs in, if any
     bool is_workflow = false;       // Unlike other hooks, `on_run` returns its errors.
-    std::size_t outer_loops = 0;    // So many `loops` are outside the innermost deferred block.
+    std::size_t outer_loops = 0;    // the number of `loops` outside the innermost deferred block
     bool is_message_body = false; // In a `receive` without arms, a bare `return` means `return 0`.
     /// An `ensures` condition, with the names that were in scope where it was written.
     struct Postcondition {
@@ -42,14 +42,6 @@ struct Frame {
         LocalScopes scopes;
     };
     std::vector<Postcondition> postconditions;
-};
-
-/// Tracks the names in an or-pattern `p | q`, whose alternatives must all bind the same names.
-struct Alternatives {
-    std::vector<Local*> names; // bound by the first alternative
-    std::vector<Local*> seen;  // bound so far by the current alternative
-    Alternatives* around = nullptr;
-    bool first = true;
 };
 
 /// The arguments of a call, still unchecked, and the receiver of a method, already checked.
@@ -153,8 +145,13 @@ struct BodyState {
     bool in_migration = false;       // `old` means the stored state
     std::set<ast::Expr const*> json_objects; // see `Literals::mark_json_objects`
 
-    void push_frame(Frame& frame) { frames.push_back(&frame); }
-    void pop_frame() { frames.pop_back(); }
+    /// Returns the frame of the innermost function or closure, or null in an initialiser.
+    Frame* innermost_frame() const { return frames.empty() ? nullptr : frames.back(); }
+    /// Returns the declared function that the body belongs to, or null for any other body.
+    Function* outermost_function() const
+    {
+        return frames.empty() ? nullptr : frames.front()->function;
+    }
     Frame& frame_here() { return frames.empty() ? outside : *frames.back(); }
     std::vector<Frame*> frames; // the innermost last
     Frame outside;              // holds the loops of an initialiser, which is outside any function

@@ -323,17 +323,11 @@ Expr* Calls::pipe(ast::Pipe const& expression, TypeRef expected)
     ast::Argument piped;
     piped.value = expression.left;
     std::vector<ast::Argument> arguments;
-    ast::Call made;
-    made.kind = ast::ExprKind::call;
-    made.span = expression.span;
+    auto& made = *syntax_node<ast::Call>(ast::ExprKind::call, expression.span);
     auto const* call = ast::get_if<ast::Call>(expression.right);
     if (!call && expression.right->kind == ast::ExprKind::enum_literal) {
-        auto* member = environment_.make<ast::Member>();
-        member->kind = ast::ExprKind::member;
-        member->span = expression.right->span;
-        member->base = expression.left;
-        member->name = ast::as<ast::Literal>(*expression.right).path[0];
-        return check(member, expected);
+        ast::Name const field = ast::as<ast::Literal>(*expression.right).path[0];
+        return check(member_syntax(expression.left, field, expression.right->span), expected);
     }
     if (!call) {
         made.callee = expression.right;
@@ -356,21 +350,13 @@ Expr* Calls::pipe(ast::Pipe const& expression, TypeRef expected)
         }
         if (call->callee->kind == ast::ExprKind::enum_literal && holes == 0) {
             auto const& method = ast::as<ast::Literal>(*call->callee);
-            auto* member = environment_.make<ast::Member>();
-            member->kind = ast::ExprKind::member;
-            member->span = call->callee->span;
-            member->base = expression.left;
-            member->name = method.path[0];
-            made.callee = member;
+            made.callee = member_syntax(expression.left, method.path[0], call->callee->span);
         } else if (holes == 0) {
             arguments.insert(arguments.begin(), piped);
         }
     }
     made.arguments = list(arguments);
-    // The call is copied into the arena, because nodes may point to its arguments.
-    auto* kept = environment_.make<ast::Call>();
-    *kept = made;
-    return check(kept, expected);
+    return check(&made, expected);
 }
 
 } // namespace janus::semantics

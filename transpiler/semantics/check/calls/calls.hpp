@@ -70,7 +70,7 @@ private:
     bool is_shadowed(Function const& method, Expr* receiver, CallArguments const& arguments);
     Expr* not_dynamic(Function const& method, TypeRef type, ast::Name name);
     Expr* value_method(Expr* receiver, ast::Name name, CallArguments const& arguments);
-    Expr* call_optional_member(ast::Member const& callee, CallArguments const& arguments);
+
     Expr* stored_keys(Actor const& grain, ast::Call const& expression, ast::Name name);
     Expr* start_declared(ActorClass const& named, ast::Call const& expression, ast::Name name);
     Expr* no_function_of_type(TypeRef type, ast::Name name);
@@ -125,7 +125,8 @@ private:
     Expr* replaced_function(ast::Expr const* written, TypeRef type);
     /// Checks the second argument of `http.api`, which lists the names of grains.
     NodeList<Actor*> exposed_grains(ast::Expr const* written);
-    Expr* argument(Function const&, Local const& parameter, ast::Expr const* written, TypeRef);
+    Expr* argument(Function const& function, Local const& parameter, ast::Expr const* written,
+                   TypeRef type);
     Expr* function_argument(Function const& callee, ast::Expr const* written, TypeRef type);
     void check_receiver_mutation(Function& function, CallArguments const& arguments);
     Expr* report_bad_arguments(Function const& function, CallArguments const& arguments);
@@ -211,9 +212,7 @@ public:
     TypeRef type_of_null(ast::Expr const* value);
     std::vector<Expr*> values(ast::List<ast::Argument> arguments);
     Expr* intrinsic_call(ast::Call const& expression, std::string_view name, TypeRef expected);
-    /// Returns the type of the given kind in `expected`, looking through options and error unions,
-    /// or null if there is none.
-    TypeRef expected_inside(TypeRef expected, TypeKind kind) const;
+
     /// Returns the value if it can be converted to a string, and otherwise reports an error.
     Expr* displayed(Expr* value);
     Expr* log_call(std::string_view level, ast::Call const& expression);
@@ -240,7 +239,6 @@ public:
     Expr* closure_around(Span span, std::function<Expr*()> const& check_value);
 
 private:
-    Function& add_closure(Span span);
     TypeRef closure_result(Frame const& frame, Expr*& body, bool known);
     std::vector<Stmt*> closure_parameters(Function& function, ast::Closure const& expression,
                                           TypeRef wanted);
@@ -264,24 +262,20 @@ public:
     Expr* function_of_type(TypeRef type, ast::Member const& expression, TypeRef expected);
     /// Expands an operator such as `+` to `|left, right| left + right`.
     Expr* operator_value(ast::OperatorReference const& expression, TypeRef expected);
+    /// Checks the closure `|a, b| callee(a, b)`, which has one parameter for each of the `names`.
+    Expr* forwarding_closure(ast::Expr* callee, Names const& names, TypeRef expected);
 
 private:
+    Expr* closure_of(Names const& names, ast::Expr* value, TypeRef expected);
     Expr* function_reference(Function& function, std::vector<TypeRef> const& type_arguments,
                              Span span);
     TypeRef not_a_type(ast::IndexArgument const& argument);
 };
-
-// -- named arguments
-// Validates the named arguments of a call. The functions are pure and thread-safe.
 
 /// Returns a diagnostic for the first unknown name, repeated name, or positional argument after a
 /// named one. `parameters` lists, in order, the parameters that a caller may pass. `callee` is the
 /// function's name as the diagnostic should show it.
 std::optional<Diagnostic> find_naming_error(std::string const& callee, Names const& parameters,
                                             ast::List<ast::Argument> arguments);
-
-/// Returns whether the argument is a closure in the last position, where it may follow named
-/// arguments without having a name.
-bool is_trailing_closure(ast::Argument const& argument, ast::List<ast::Argument> all);
 
 } // namespace janus::semantics

@@ -107,8 +107,8 @@ Expr* FunctionCalls::function_argument(Function const& callee, ast::Expr const* 
 }
 
 /// Suppresses follow-up errors about the type parameters that an invalid argument left unresolved.
-static void give_up_open(Inference& inference, Substitution const& substitution,
-                         std::vector<Expr*> const& arguments, TypeRef error)
+static void poison_open_parameters(Inference& inference, Substitution const& substitution,
+                                   std::vector<Expr*> const& arguments, TypeRef error)
 {
     if (std::ranges::none_of(arguments, [&](Expr const* argument) {
             return argument && inference.resolve(argument->type) == error;
@@ -180,7 +180,7 @@ Expr* FunctionCalls::call_function(Function& function, CallArguments const& argu
             values[at] = argument(function, parameter, placed[at]->value, actual(parameter.type));
         }
     }
-    give_up_open(inference_, substitution, values, environment_.error_type());
+    poison_open_parameters(inference_, substitution, values, environment_.error_type());
     parts_.steps.settle_call(function, values, result);
     if (Expr* context = parts_.contexts.argument(function, arguments.span)) {
         values.back() = context;
@@ -190,10 +190,10 @@ Expr* FunctionCalls::call_function(Function& function, CallArguments const& argu
     auto* made = node<Call>(ExprKind::call, arguments.span, result);
     made->function = &function;
     made->arguments = list(values);
-    made->type_arguments = list(variables);
+    made->type_arguments = type_list(variables);
     made->static_owner = skip ? nullptr : static_owner;
     made->trait = is_trait_method(function) ? actual(function.owner->bounds[0]) : nullptr;
-    body_.type_lists.push_back(made->type_arguments);
+
     if (function.role == LibraryRole::serves_api) {
         made->grains = exposed_grains(placed[1]->value);
     } else if (skip && !(owner && owner->kind == TypeKind::slice)) {
@@ -202,17 +202,12 @@ Expr* FunctionCalls::call_function(Function& function, CallArguments const& argu
     return made;
 }
 
-static bool changes_receiver(Environment& environment, Function& function)
-{
-    if (function.owner) {
-        check_callee(environment, function);
-    }
-    return function.mutates_self;
-}
-
 void FunctionCalls::check_receiver_mutation(Function& function, CallArguments const& arguments)
 {
-    if (!changes_receiver(environment_, function)) {
+    if (function.owner) {
+        check_callee(environment_, function);
+    }
+    if (!function.mutates_self) {
         return parts_.places.record_receiver_use(function, arguments.receiver);
     }
     parts_.places.require_place(arguments.receiver, {function.name, function.span}, arguments.span);
@@ -364,6 +359,14 @@ void record_callee(Environment& environment, Function const& function,
     }
 }
 
+/// Returns whether the argument is a closure in the last position, where it may follow named
+/// arguments without having a name.
+static bool is_trailing_closure(ast::Argument const& argument, ast::List<ast::Argument> all)
+{
+    return &argument == &all.back() && argument.value &&
+           argument.value->kind == ast::ExprKind::closure;
+}
+
 bool FunctionCalls::place_arguments(Function const& function, CallArguments const& arguments,
                                     std::vector<ast::Argument const*>& placed)
 {
@@ -404,6 +407,43 @@ bool FunctionCalls::place_arguments(Function const& function, CallArguments cons
     return true;
 }
 
+std::optional<Diagnostic> find_naming_error(std::string const& callee, Names const& parameters,
+                                            ast::List<ast::Argument> arguments)
+{
+    Names given;
+    bool named = false;
+    for (ast::Argument const& argument : arguments) {
+        std::string_view const name = argument.name.text;
+        if (!argument.name && named) {
+            return diagnostic(Code::S2001, argument.value ? argument.value->span : Span{},
+                              "a positional argument cannot follow a named argument")
+                .suggest("name this argument too, or move it before the named arguments");
+        }
+        if (!argument.name) {
+            if (given.size() < parameters.size()) {
+                given.push_back(parameters[given.size()]);
+            }
+            continue;
+        }
+        named = true;
+        if (std::ranges::find(parameters, name) == parameters.end()) {
+            auto problem = diagnostic(Code::S0001, argument.name.span, "{} has no parameter `{}`",
+                                      callee, name);
+            if (name == "node") {
+                problem.note("to choose an actor's node, write the option outside all parentheses: "
+                             "`let a = spawn Worker(1), node: .any`");
+            }
+            suggest_nearest(problem, name, parameters);
+            return problem;
+        }
+        if (std::ranges::find(given, name) != given.end()) {
+            return diagnostic(Code::S2001, argument.name.span, "`{}` is given twice", name);
+        }
+        given.push_back(name);
+    }
+    return std::nullopt;
+}
+
 /// Reports why the arguments do not match the parameters.
 Expr* FunctionCalls::report_bad_arguments(Function const& function, CallArguments const& arguments)
 {
@@ -437,10 +477,11 @@ Expr* FunctionCalls::report_bad_arguments(Function const& function, CallArgument
     return made;
 }
 
+// -- deferred calls
+
 namespace {
 
-/// Returns whether the expression always has the same value, so that evaluating it can be
-/// postponed.
+/// Returns whether the expression always has the same value, so that it can be evaluated later.
 bool has_stable_value(Expr const& expression)
 {
     switch (expression.kind) {
@@ -581,62 +622,16 @@ std::vector<Let*> FunctionCalls::evaluate_arguments(Expr& call)
     std::vector<Let*> evaluated;
     for (Expr** const slot : early.slots) {
         Expr*& argument = *slot;
-        if (resolve(argument->type)->kind == TypeKind::never || has_stable_value(*argument)) {
+        if (is_never(argument) || has_stable_value(*argument)) {
             continue;
         }
         auto* let = statement_node<Let>(StmtKind::let, argument->span);
-        let->local = environment_.make_local("", argument->span, argument->type);
-        body_.locals.push_back(let->local);
+        let->local = hidden_local(argument->span, argument->type);
         let->value = argument;
         argument = local_ref(let->local, argument->span);
         evaluated.push_back(let);
     }
     return evaluated;
-}
-
-// -- named arguments
-
-std::optional<Diagnostic> find_naming_error(std::string const& callee, Names const& parameters,
-                                            ast::List<ast::Argument> arguments)
-{
-    Names given;
-    bool named = false;
-    for (ast::Argument const& argument : arguments) {
-        std::string_view const name = argument.name.text;
-        if (!argument.name && named) {
-            return diagnostic(Code::S2001, argument.value ? argument.value->span : Span{},
-                              "a positional argument cannot follow a named argument")
-                .suggest("name this argument too, or move it before the named arguments");
-        }
-        if (!argument.name) {
-            if (given.size() < parameters.size()) {
-                given.push_back(parameters[given.size()]);
-            }
-            continue;
-        }
-        named = true;
-        if (std::ranges::find(parameters, name) == parameters.end()) {
-            auto problem = diagnostic(Code::S0001, argument.name.span, "{} has no parameter `{}`",
-                                      callee, name);
-            if (name == "node") {
-                problem.note("to choose an actor's node, write the option outside all parentheses: "
-                             "`let a = spawn Worker(1), node: .any`");
-            }
-            suggest_nearest(problem, name, parameters);
-            return problem;
-        }
-        if (std::ranges::find(given, name) != given.end()) {
-            return diagnostic(Code::S2001, argument.name.span, "`{}` is given twice", name);
-        }
-        given.push_back(name);
-    }
-    return std::nullopt;
-}
-
-bool is_trailing_closure(ast::Argument const& argument, ast::List<ast::Argument> all)
-{
-    return &argument == &all.back() && argument.value &&
-           argument.value->kind == ast::ExprKind::closure;
 }
 
 // -- foreign functions
@@ -689,8 +684,7 @@ Expr* FunctionCalls::replaced_function(ast::Expr const* written, TypeRef type)
     return value;
 }
 
-// -- exposed grains
-// Checks the list of grains that `http.api` serves.
+// -- the grains that `http.api` serves
 
 NodeList<Actor*> FunctionCalls::exposed_grains(ast::Expr const* written)
 {

@@ -12,7 +12,7 @@ namespace janus::semantics {
 /// Returns the result type of the closure, and converts the body and every `return` to it.
 TypeRef Closures::closure_result(Frame const& frame, Expr*& body, bool known)
 {
-    bool const ends = resolve(body->type)->kind != TypeKind::never;
+    bool const ends = !is_never(body);
     std::vector<Expr*> results;
     for (Expr* jump : frame.returns) {
         if (Expr* value = as<Jump>(*jump).value) {
@@ -42,8 +42,7 @@ TypeRef Closures::closure_result(Frame const& frame, Expr*& body, bool known)
     return result;
 }
 
-/// Declares the parameters. Returns the statements that destructure the parameters that are
-/// patterns.
+/// Declares the parameters. Returns the statements that destructure those that are patterns.
 std::vector<Stmt*> Closures::closure_parameters(Function& function, ast::Closure const& expression,
                                                 TypeRef wanted)
 {
@@ -83,16 +82,6 @@ std::vector<Stmt*> Closures::closure_parameters(Function& function, ast::Closure
     return unpacked;
 }
 
-Function& Closures::add_closure(Span span)
-{
-    Function& function = environment_.program.functions.emplace_back();
-    function.kind = FunctionKind::closure;
-    function.span = function.declaration = span;
-    function.module = body_.context.scope->module;
-    body_.closures.push_back(&function);
-    return function;
-}
-
 Expr* Closures::closure_around(Span span, std::function<Expr*()> const& check_value)
 {
     Function& function = add_closure(span);
@@ -100,12 +89,10 @@ Expr* Closures::closure_around(Span span, std::function<Expr*()> const& check_va
     frame.function = &function;
     frame.closure = true;
     frame.outer_locals = body_.scopes.all().size();
-    body_.push_frame(frame);
+    body_.frames.push_back(&frame);
     Expr* const value = check_value();
-    body_.pop_frame();
-    auto* const body = node<Block>(ExprKind::block, span, value->type);
-    body->value = value;
-    function.body = body;
+    body_.frames.pop_back();
+    function.body = block_node(span, value->type, {}, value);
     function.result = value->type;
     auto* made = node<Closure>(ExprKind::closure, span,
                                environment_.types.composite(TypeKind::function, {value->type}));
@@ -115,10 +102,10 @@ Expr* Closures::closure_around(Span span, std::function<Expr*()> const& check_va
 
 Expr* Closures::closure(ast::Closure const& expression, TypeRef expected)
 {
-    TypeRef const wanted = parts_.intrinsics.expected_inside(expected, TypeKind::function);
-    bool const shaped = wanted != nullptr;
+    TypeRef const wanted = expected_inside(expected, TypeKind::function);
+
     std::size_t const count = expression.parameters.size();
-    if (shaped && wanted->arguments.size() - 1 != count) {
+    if (wanted && wanted->arguments.size() - 1 != count) {
         return fail(Code::S2001, expression.span, "expected {}, found a function with {}",
                     show(wanted), count_with_noun(count, "parameter"));
     }
@@ -126,8 +113,7 @@ Expr* Closures::closure(ast::Closure const& expression, TypeRef expected)
     std::vector<bool> const tested = body_.null_tests.enter_closure(expression.span);
     std::size_t const outer_locals = body_.scopes.all().size();
     body_.scopes.push();
-    std::vector<Stmt*> const unpacked =
-        closure_parameters(function, expression, shaped ? wanted : nullptr);
+    std::vector<Stmt*> const unpacked = closure_parameters(function, expression, wanted);
     std::vector<TypeRef> parts;
     for (Local const* parameter : function.parameters) {
         parts.push_back(parts_.function_values.parameter_type(*parameter, parameter->type));
@@ -141,28 +127,25 @@ Expr* Closures::closure(ast::Closure const& expression, TypeRef expected)
     frame.infer_result = true;
     if (expression.result) {
         frame.result = types().read(expression.result);
-    } else if (shaped) {
+    } else if (wanted) {
         frame.result = wanted->arguments.back();
     }
-    body_.push_frame(frame);
+    body_.frames.push_back(&frame);
     Want const want = frame.result ? parts_.statements.want_of_body(frame.result) : Want::value;
     Expr* body = parts_.statements.block(*expression.body, want, frame.result);
-    TypeRef const result = closure_result(frame, body, expression.result || shaped);
-    body_.pop_frame();
+    TypeRef const result = closure_result(frame, body, expression.result || wanted);
+    body_.frames.pop_back();
     body_.scopes.pop();
     body_.null_tests.leave_closure(tested);
     if (!unpacked.empty()) {
-        auto* outer = node<Block>(ExprKind::block, expression.span, body->type);
-        outer->statements = list(unpacked);
-        outer->value = body;
-        body = outer;
+        body = block_node(expression.span, body->type, unpacked, body);
     }
     function.body = body;
     function.result = result;
     parts.push_back(result);
     auto* made = node<Closure>(
         ExprKind::closure, expression.span,
-        environment_.types.composite(TypeKind::function, std::move(parts), shaped && wanted->flag));
+        environment_.types.composite(TypeKind::function, std::move(parts), wanted && wanted->flag));
     made->function = &function;
     return made;
 }
@@ -220,8 +203,7 @@ Expr* FunctionValues::function_reference(Function& function,
         environment_.types.composite(TypeKind::function, std::move(parts), function.async));
     record_name(environment_, name_at_end(span, function.name), &function);
     made->function = &function;
-    made->type_arguments = list(variables);
-    body_.type_lists.push_back(made->type_arguments);
+    made->type_arguments = type_list(variables);
     parts_.function_calls.check_bounds(function, substitution, span);
     return made;
 }
@@ -286,85 +268,56 @@ Expr* FunctionValues::function_of_type(TypeRef type, ast::Member const& expressi
     if (found.empty() || found.front()->property) {
         return nullptr;
     }
-    Span const span = expression.span;
-    auto* call = environment_.make<ast::Call>();
-    auto* member = environment_.make<ast::Member>();
-    *member = expression;
-    std::vector<ast::ClosureParameter> parameters;
-    std::vector<ast::Argument> arguments;
+    Names names;
     for (std::size_t at = 0; at < found.front()->parameters.size(); ++at) {
-        ast::Name const name{environment_.keep("value_" + std::to_string(at)), span};
-        auto* pattern = environment_.make<ast::PathPattern>();
-        pattern->kind = ast::PatternKind::path;
-        pattern->span = span;
-        pattern->path = list(std::vector<ast::Name>{name});
-        parameters.push_back({pattern, nullptr});
-        auto* value = environment_.make<ast::NameExpr>();
-        value->kind = ast::ExprKind::name;
-        value->span = span;
-        value->name = name;
-        ast::Argument argument;
-        argument.value = value;
-        arguments.push_back(argument);
+        names.push_back(environment_.keep("value_" + std::to_string(at)));
     }
-    call->kind = ast::ExprKind::call;
-    call->span = span;
-    call->callee = member;
-    call->arguments = list(arguments);
-    auto* statement = environment_.make<ast::ExprStmt>();
-    statement->kind = ast::StmtKind::expression;
-    statement->span = span;
-    statement->value = call;
-    auto* body = environment_.make<ast::Block>();
-    body->span = span;
-    body->statements = list(std::vector<ast::Stmt*>{statement});
-    auto* made = environment_.make<ast::Closure>();
-    made->kind = ast::ExprKind::closure;
-    made->span = span;
-    made->parameters = list(parameters);
-    made->body = body;
-    made->expression = true;
-    return parts_.closures.closure(*made, expected);
+    return forwarding_closure(environment_.program.arena->make<ast::Member>(expression), names,
+                              expected);
 }
 
 Expr* FunctionValues::operator_value(ast::OperatorReference const& expression, TypeRef expected)
 {
     Span const span = expression.span;
-    auto const name_of = [&](std::string_view text) {
-        auto* name = environment_.make<ast::NameExpr>();
-        name->kind = ast::ExprKind::name;
-        name->span = span;
-        name->name = {text, span};
-        return name;
-    };
-    auto const parameter = [&](std::string_view text) {
-        auto* pattern = environment_.make<ast::PathPattern>();
-        pattern->kind = ast::PatternKind::path;
-        pattern->span = span;
-        pattern->path = list(std::vector<ast::Name>{{text, span}});
-        return ast::ClosureParameter{pattern, nullptr};
-    };
-    auto* operation = environment_.make<ast::Binary>();
-    operation->kind = ast::ExprKind::binary;
-    operation->span = operation->op_span = span;
+    auto* operation = syntax_node<ast::Binary>(ast::ExprKind::binary, span);
+    operation->op_span = span;
     operation->op = expression.op;
-    operation->left = name_of("left");
-    operation->right = name_of("right");
-    auto* value = environment_.make<ast::ExprStmt>();
-    value->kind = ast::StmtKind::expression;
-    value->span = span;
-    value->value = operation;
-    auto* body = environment_.make<ast::Block>();
-    body->span = span;
-    body->statements = list(std::vector<ast::Stmt*>{value});
-    ast::Closure function;
-    function.kind = ast::ExprKind::closure;
-    function.span = span;
-    function.parameters =
-        list(std::vector<ast::ClosureParameter>{parameter("left"), parameter("right")});
-    function.body = body;
-    function.expression = true;
-    return parts_.closures.closure(function, expected);
+    operation->left = name_syntax({"left", span});
+    operation->right = name_syntax({"right", span});
+    return closure_of({"left", "right"}, operation, expected);
+}
+
+Expr* FunctionValues::forwarding_closure(ast::Expr* callee, Names const& names, TypeRef expected)
+{
+    std::vector<ast::Argument> arguments;
+    for (std::string_view const name : names) {
+        arguments.emplace_back().value = name_syntax({name, callee->span});
+    }
+    auto* call = syntax_node<ast::Call>(ast::ExprKind::call, callee->span);
+    call->callee = callee;
+    call->arguments = list(arguments);
+    return closure_of(names, call, expected);
+}
+
+/// Checks the closure `|names| value`. All its parts get the span of `value`.
+Expr* FunctionValues::closure_of(Names const& names, ast::Expr* value, TypeRef expected)
+{
+    Span const span = value->span;
+    std::vector<ast::ClosureParameter> parameters;
+    for (std::string_view const name : names) {
+        auto* pattern = syntax_node<ast::PathPattern>(ast::PatternKind::path, span);
+        pattern->path = list(std::vector{ast::Name{name, span}});
+        parameters.push_back({pattern, nullptr});
+    }
+    auto* statement = syntax_node<ast::ExprStmt>(ast::StmtKind::expression, span);
+    statement->value = value;
+    auto* made = syntax_node<ast::Closure>(ast::ExprKind::closure, span);
+    made->parameters = list(parameters);
+    made->body = environment_.make<ast::Block>();
+    made->body->span = span;
+    made->body->statements = list(std::vector<ast::Stmt*>{statement});
+    made->expression = true;
+    return parts_.closures.closure(*made, expected);
 }
 
 } // namespace janus::semantics

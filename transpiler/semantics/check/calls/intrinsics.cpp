@@ -78,17 +78,6 @@ Expr* Intrinsics::intrinsic_call(ast::Call const& expression, std::string_view n
     return storage_call(expression, name);
 }
 
-TypeRef Intrinsics::expected_inside(TypeRef expected, TypeKind kind) const
-{
-    TypeRef type = expected ? resolve(expected) : nullptr;
-    while (type && type->kind != kind) {
-        type = type->kind == TypeKind::option || type->kind == TypeKind::result
-                   ? resolve(type->arguments[0])
-                   : nullptr;
-    }
-    return type;
-}
-
 /// Checks `Some(v)`, `Ok(v)` or `Err(e)`.
 Expr* Intrinsics::wrapper_call(ast::Call const& expression, std::string_view name, TypeRef expected)
 {
@@ -157,7 +146,7 @@ Expr* Intrinsics::grain_call(ast::Call const& expression, std::string_view name)
                                                expression.span, false);
     }
     std::vector<Local*> const& identity = named.symbol.actor->parameters;
-    TypeRef const text = environment_.types.structure(environment_.builtins.string);
+    TypeRef const text = environment_.string();
     if (identity.size() != 1 || identity[0]->type != text) {
         return fail(Code::S2001, expression.span,
                     "`lookup` needs a grain whose key is a single `String`");
@@ -167,8 +156,7 @@ Expr* Intrinsics::grain_call(ast::Call const& expression, std::string_view name)
                                                  expression.span, false);
     if (!is_error(made)) {
         Expr*& key = as<IntrinsicCall>(*made).arguments[0];
-        key = call_builtin(*environment_.prelude.functions.at("lookup.key").front(), {space, key},
-                           text, expression.span);
+        key = call_builtin(prelude_function("lookup.key"), {space, key}, text, expression.span);
     }
     return made;
 }
@@ -234,7 +222,7 @@ Expr* Intrinsics::storage_call(ast::Call const& expression, std::string_view nam
     return nullptr;
 }
 
-// -- printing
+// -- printing, logging and assertions
 
 Expr* Intrinsics::displayed(Expr* value)
 {
@@ -292,13 +280,8 @@ Expr* Intrinsics::log_message(ast::Expr const* expression)
             path = path.substr(path.find('.') + 1);
             ast::Name const field{path.substr(0, path.find('.')), expression->span};
             TypeRef const type = resolve(part.value->type);
-            bool known = false;
-            if (type->kind == TypeKind::structure) {
-                for (Field const& candidate : type->structure->fields) {
-                    known = known || candidate.name == field.text;
-                }
-            }
-            if (!known) {
+            if (!type->structure ||
+                std::ranges::count(type->structure->fields, field.text, &Field::name) == 0) {
                 return check(expression);
             }
             part.value = parts_.members.member_of_value(part.value, field, expression->span);
@@ -328,9 +311,7 @@ Expr* Intrinsics::log_call(std::string_view level, ast::Call const& expression)
             arguments.push_back(displayed(log_message(argument.value)));
             continue;
         }
-        auto* key = node<Text>(ExprKind::string, expression.span, environment_.string());
-        key->value = argument.name.text;
-        arguments.push_back(key);
+        arguments.push_back(string_node(argument.name.text, expression.span));
         arguments.push_back(displayed(check(argument.value)));
     }
     if (arguments.empty()) {

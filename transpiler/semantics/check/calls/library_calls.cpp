@@ -53,9 +53,8 @@ Expr* LibraryCalls::library_value(std::string_view library, ast::Name name, Span
 
 Expr* LibraryCalls::not_in_cluster(ast::Name name)
 {
-    std::string const text{name.text};
-    auto problem = diagnostic(Code::S0002, name.span, "`cluster` has no function `{}`", text);
-    suggest_nearest(problem, text,
+    auto problem = diagnostic(Code::S0002, name.span, "`cluster` has no function `{}`", name.text);
+    suggest_nearest(problem, name.text,
                     {"idle", "run", "ready", "tree", "sweep", "nodes", "migrate", "group"});
     return fail(std::move(problem));
 }
@@ -182,61 +181,15 @@ Expr* LibraryCalls::intrinsic_method(Expr* receiver, ast::Name name, CallArgumen
 
 Expr* LibraryCalls::intrinsic_value(ast::Name name, TypeRef expected)
 {
-    constexpr std::array<std::pair<std::string_view, std::size_t>, 11> known{{
-        {"Some", 1},
-        {"Ok", 1},
-        {"Err", 1},
-        {"print", 1},
-        {"println", 1},
-        {"eprint", 1},
-        {"eprintln", 1},
-        {"print_int", 1},
-        {"abs", 1},
-        {"min", 2},
-        {"max", 2},
-    }};
-    constexpr std::array<std::string_view, 2> names{"first", "second"};
-    auto const found =
-        std::ranges::find_if(known, [&](auto const& entry) { return entry.first == name.text; });
-    TypeRef const wanted = expected ? resolve(expected) : nullptr;
-    if (found == known.end() || !wanted || wanted->kind != TypeKind::function) {
+    constexpr std::string_view unary[] = {"Some",   "Ok",       "Err",       "print", "println",
+                                          "eprint", "eprintln", "print_int", "abs"};
+    bool const is_binary = name.text == "min" || name.text == "max";
+    bool const is_intrinsic = is_binary || std::ranges::count(unary, name.text) != 0;
+    if (!is_intrinsic || !expected || resolve(expected)->kind != TypeKind::function) {
         return nullptr;
     }
-    auto const word = [&](std::string_view text) {
-        auto* made = environment_.make<ast::NameExpr>();
-        made->kind = ast::ExprKind::name;
-        made->span = name.span;
-        made->name = {text, name.span};
-        return made;
-    };
-    auto* call = environment_.make<ast::Call>();
-    call->kind = ast::ExprKind::call;
-    call->span = name.span;
-    call->callee = word(name.text);
-    std::vector<ast::Argument> arguments;
-    std::vector<ast::ClosureParameter> parameters;
-    for (std::size_t at = 0; at < found->second; ++at) {
-        arguments.emplace_back().value = word(names[at]);
-        auto* pattern = environment_.make<ast::PathPattern>();
-        pattern->kind = ast::PatternKind::path;
-        pattern->span = name.span;
-        pattern->path = list(std::vector<ast::Name>{{names[at], name.span}});
-        parameters.push_back({pattern, nullptr});
-    }
-    call->arguments = list(arguments);
-    auto* statement = environment_.make<ast::ExprStmt>();
-    statement->kind = ast::StmtKind::expression;
-    statement->span = name.span;
-    statement->value = call;
-    auto* made = environment_.make<ast::Closure>();
-    made->kind = ast::ExprKind::closure;
-    made->span = name.span;
-    made->parameters = list(parameters);
-    made->body = environment_.make<ast::Block>();
-    made->body->span = name.span;
-    made->body->statements = list(std::vector<ast::Stmt*>{statement});
-    made->expression = true;
-    return parts_.closures.closure(*made, expected);
+    return parts_.function_values.forwarding_closure(
+        name_syntax(name), is_binary ? Names{"first", "second"} : Names{"first"}, expected);
 }
 
 Expr* LibraryCalls::duration(Expr* count, ast::Name unit, Span span)
@@ -363,14 +316,10 @@ Expr* FunctionCalls::collection_argument(ast::Expr const* written, TypeRef type)
         return error_node(span);
     }
     auto& call = as<Call>(*call_builtin(
-        *environment_.prelude.functions.at("iterable.iter").front(), {next},
+        prelude_function("iterable.iter"), {next},
         environment_.types.structure(environment_.builtins.iter, {result->arguments[0]}), span));
-    call.type_arguments = list(std::vector{result->arguments[0]});
-    body_.type_lists.push_back(call.type_arguments);
-    auto* const whole = node<Block>(ExprKind::block, span, call.type);
-    whole->statements = list(std::vector<Stmt*>{held});
-    whole->value = &call;
-    return coerce(whole, type);
+    call.type_arguments = type_list({result->arguments[0]});
+    return coerce(block_node(span, call.type, {held}, &call), type);
 }
 
 Expr* FunctionCalls::string_argument(ast::Expr const* written)

@@ -7,6 +7,8 @@
 
 namespace janus::semantics {
 
+// -- methods of values
+
 void Methods::check_for_errors_only(CallArguments const& arguments)
 {
     for (ast::Argument const& argument : arguments.written) {
@@ -262,9 +264,8 @@ Expr* Methods::value_method(Expr* receiver, ast::Name name, CallArguments const&
         return intrinsic(Intrinsic::to_text, {parts_.intrinsics.displayed(receiver)},
                          environment_.string(), arguments.span);
     }
-    bool const flags =
-        type->kind == TypeKind::variants && type->variants->kind == VariantsKind::flags;
-    if (flags && (name.text == "has" || name.text == "contains") && arguments.written.size() == 1) {
+    if (is_flags(type) && (name.text == "has" || name.text == "contains") &&
+        arguments.written.size() == 1) {
         return intrinsic(Intrinsic::flags_has,
                          {receiver, check_as(arguments.written[0].value, receiver->type)},
                          scalar(TypeKind::boolean), arguments.span);
@@ -283,13 +284,7 @@ Expr* Methods::value_method(Expr* receiver, ast::Name name, CallArguments const&
     return nullptr;
 }
 
-/// Checks `x?.f(…)`, which calls `f` on the content of `x` unless `x` is null.
-Expr* Methods::call_optional_member(ast::Member const& callee, CallArguments const& arguments)
-{
-    return parts_.errors.inside_option(*callee.base, arguments.span, [&](Expr* receiver) {
-        return call_method(receiver, callee.name, arguments.on(receiver), nullptr);
-    });
-}
+// -- members of modules, actors and types
 
 /// Checks `Account.all(prefix: "a")`, which lists the keys of the stored grains.
 Expr* Methods::stored_keys(Actor const& grain, ast::Call const& expression, ast::Name name)
@@ -304,10 +299,8 @@ Expr* Methods::stored_keys(Actor const& grain, ast::Call const& expression, ast:
     }
     bool const single = parts.size() == 1;
     TypeRef const key = single ? parts[0] : environment_.types.composite(TypeKind::tuple, parts);
-    Function& all =
-        *environment_.prelude.functions.at(single ? "stored.all" : "tuples.all").front();
-    auto* type = node<Text>(ExprKind::string, name.span, environment_.string());
-    type->value = grain.options.stored_name;
+    Function& all = prelude_function(single ? "stored.all" : "tuples.all");
+    Expr* const type = string_node(grain.options.stored_name, name.span);
     return parts_.function_calls.call_function(all, {type, expression.arguments, expression.span},
                                                nullptr, {key});
 }
@@ -391,7 +384,9 @@ Expr* Methods::call_member(ast::Call const& expression, ast::Member const& calle
     ast::Name const name = callee.name;
     CallArguments const arguments{nullptr, expression.arguments, expression.span, type_arguments};
     if (callee.optional) {
-        return call_optional_member(callee, arguments);
+        return parts_.errors.inside_option(*callee.base, arguments.span, [&](Expr* receiver) {
+            return call_method(receiver, name, arguments.on(receiver), nullptr);
+        });
     }
     parts_.members.record_base(callee);
     if (Expr* made = parts_.library_calls.namespace_call(expression, callee.base, name, expected,

@@ -16,7 +16,7 @@ void Branches::unify_branches(std::vector<Expr**> const& branches, Want want, Ty
     bool all_never = true;
     for (Expr** branch : branches) {
         all.push_back(*branch);
-        all_never = all_never && resolve((*branch)->type)->kind == TypeKind::never;
+        all_never = all_never && is_never(*branch);
     }
     if (want != Want::value || all_never) {
         type = scalar(all_never && !branches.empty() ? TypeKind::never : TypeKind::void_);
@@ -123,12 +123,12 @@ Expr* Branches::match(ast::Match const& expression, Want want, TypeRef expected)
         made->value = parts_.narrowing.as_declared(made->value);
     }
     std::vector<MatchArm> arms;
-    bool const apart = std::ranges::any_of(expression.arms, takes_cancelled);
+    bool const has_cancelled_arm = std::ranges::any_of(expression.arms, takes_cancelled);
     for (ast::MatchArm const& syntax : expression.arms) {
         MatchArm arm;
         arm.span = syntax.span;
         body_.scopes.push();
-        bool const around = std::exchange(body_.has_cancelled_arm, apart);
+        bool const around = std::exchange(body_.has_cancelled_arm, has_cancelled_arm);
         arm.pattern = parts_.patterns.pattern(syntax.pattern, made->value->type);
         parts_.borrowed.bind(arm.pattern, *made->value);
         body_.has_cancelled_arm = around;
@@ -154,7 +154,7 @@ Expr* Branches::match(ast::Match const& expression, Want want, TypeRef expected)
 }
 
 /// Returns whether a `match` on this type must be exhaustive even when it is used as a statement.
-bool has_closed_set(TypeRef type)
+static bool has_closed_set(TypeRef type)
 {
     switch (type->kind) {
     case TypeKind::boolean:
@@ -240,8 +240,7 @@ struct WithChains::WithState {
 
     Want want; // what happens to the last expression of the body
     Local* failed = nullptr;
-    // Has the type `?E`; null if the `else` branch does not bind the error
-    Local* failure = nullptr;
+    Local* failure = nullptr; // a `?E`, or null if the `else` branch does not bind the error
     struct Written {
         Assign* assign = nullptr;
         Local* error = nullptr; // null if the step failed because its pattern did not match
@@ -269,16 +268,14 @@ Expr* WithChains::with_failure(WithState& state, Local* error, Span span)
         statements.push_back(kept);
         state.failures.push_back({kept, error});
     }
-    auto* made = node<Block>(ExprKind::block, span, scalar(TypeKind::void_));
-    made->statements = list(statements);
-    return made;
+    return block_node(span, scalar(TypeKind::void_), statements);
 }
 
 Expr* WithChains::with_step(ast::WithChain const& syntax, std::size_t at, WithState& state)
 {
     if (at == syntax.steps.size()) {
         Expr* body = parts_.statements.block(*syntax.body, state.want, nullptr);
-        state.body_leaves = resolve(body->type)->kind == TypeKind::never;
+        state.body_leaves = is_never(body);
         return body;
     }
     ast::WithStep const& step = syntax.steps[at];
@@ -305,17 +302,14 @@ Expr* WithChains::with_step(ast::WithChain const& syntax, std::size_t at, WithSt
     };
     Pattern* success = wanted;
     if (result || option) {
-        auto* whole = pattern_node<ManyPattern>(result ? PatternKind::ok : PatternKind::some, span,
-                                                made->value->type);
-        whole->elements = list(std::vector<Pattern*>{wanted});
-        success = whole;
+        success = pattern_around(result ? PatternKind::ok : PatternKind::some, span,
+                                 made->value->type, wanted);
     }
     add(success, with_step(syntax, at + 1, state));
     if (result) {
         auto* caught = pattern_node<ManyPattern>(PatternKind::error, span, made->value->type);
         auto* named = pattern_node<BindingPattern>(PatternKind::binding, span, type->arguments[1]);
-        named->local = environment_.make_local("", span, type->arguments[1]);
-        body_.locals.push_back(named->local);
+        named->local = hidden_local(span, type->arguments[1]);
         caught->elements = list(std::vector<Pattern*>{named});
         add(caught, with_failure(state, named->local, span));
     }
@@ -353,9 +347,8 @@ Stmt* WithChains::with_chain(ast::WithChain const& syntax, Want want)
     body_.scopes.push();
     WithState state{want};
     auto make = [&](TypeRef type) {
-        Local* local = environment_.make_local("", span, type);
+        Local* local = hidden_local(span, type);
         local->mutable_ = local->assigned = true;
-        body_.locals.push_back(local);
         return local;
     };
     std::vector<Stmt*> statements;
@@ -397,16 +390,14 @@ Stmt* WithChains::with_chain(ast::WithChain const& syntax, Want want)
         handled->then = parts_.statements.block(*syntax.otherwise, want, nullptr);
         body_.scopes.pop();
         statements.push_back(wrap(handled));
-        leaves = state.body_leaves && resolve(handled->then->type)->kind == TypeKind::never;
+        leaves = state.body_leaves && is_never(handled->then);
     }
     if (leaves) { // the C++ compiler cannot see that both branches diverge
-        Function* nowhere = environment_.prelude.functions.at("unreachable").front();
-        statements.push_back(wrap(call_builtin(*nowhere, {}, scalar(TypeKind::never), span)));
+
+        statements.push_back(
+            wrap(call_builtin(prelude_function("unreachable"), {}, scalar(TypeKind::never), span)));
     }
-    auto* made =
-        node<Block>(ExprKind::block, span, scalar(leaves ? TypeKind::never : TypeKind::void_));
-    made->statements = list(statements);
-    return wrap(made);
+    return wrap(block_node(span, scalar(leaves ? TypeKind::never : TypeKind::void_), statements));
 }
 
 } // namespace janus::semantics

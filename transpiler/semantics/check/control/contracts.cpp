@@ -1,4 +1,4 @@
-// Turns `requires`, `ensures` and `invariant` into assertions.
+// Turns `requires`, `ensures` and `invariant` into assertions, and copies `mut` parameters.
 
 #include "semantics/check/control/control.hpp"
 
@@ -14,8 +14,8 @@ Expr* Contracts::contract(ast::Expr const& condition, std::string_view word)
     if (function && !function->name.empty()) {
         text += fmt::format(" of `{}`", function->name);
     }
-    auto* message = node<Text>(ExprKind::string, condition.span, environment_.string());
-    message->value = environment_.keep(fmt::format("{} does not hold", text));
+    Expr* const message =
+        string_node(environment_.keep(fmt::format("{} does not hold", text)), condition.span);
     return intrinsic(Intrinsic::assert_, {parts_.operators.boolean(&condition), message},
                      scalar(TypeKind::void_), condition.span);
 }
@@ -45,22 +45,6 @@ void Contracts::begin_contracts(Function const& function, std::vector<Stmt*>& be
             before.push_back(wrap(contract(*one.condition, "requires")));
         }
     }
-}
-
-void Contracts::append(Block& block, Stmt* statement)
-{
-    std::vector<Stmt*> statements{block.statements.begin(), block.statements.end()};
-    statements.push_back(statement);
-    block.statements = list(statements);
-}
-
-void Contracts::prepend(Block& block, std::vector<Stmt*> before)
-{
-    if (before.empty()) {
-        return;
-    }
-    before.insert(before.end(), block.statements.begin(), block.statements.end());
-    block.statements = list(before);
 }
 
 void Contracts::end_contracts(Block& body)
@@ -141,15 +125,11 @@ Expr* Contracts::with_postconditions(Expr* value)
         }
         ok->elements = list(std::vector<Pattern*>{inner});
         tested->pattern = ok;
-        auto* checks = node<Block>(ExprKind::block, span, scalar(TypeKind::void_));
-        checks->statements = list(postcondition_checks(result));
-        tested->then = checks;
+        tested->then = block_node(span, scalar(TypeKind::void_), postcondition_checks(result));
+
         statements.push_back(wrap(tested));
     }
-    auto* made = node<Block>(ExprKind::block, span, value->type);
-    made->statements = list(statements);
-    made->value = local_ref(held->local, span);
-    return made;
+    return block_node(span, value->type, statements, local_ref(held->local, span));
 }
 
 Expr* Contracts::return_with_postconditions(Expr* jump)
@@ -159,9 +139,7 @@ Expr* Contracts::return_with_postconditions(Expr* jump)
     }
     std::vector<Stmt*> statements = postcondition_checks(nullptr);
     statements.push_back(wrap(jump));
-    auto* made = node<Block>(ExprKind::block, jump->span, scalar(TypeKind::never));
-    made->statements = list(statements);
-    return made;
+    return block_node(jump->span, scalar(TypeKind::never), statements);
 }
 
 } // namespace janus::semantics

@@ -34,7 +34,7 @@ private:
     Expr* guarded(Expr* body, ast::Guard const& guard, Span span);
     Stmt* statement(ast::Stmt const& syntax, Want want);
     Stmt* assign(ast::Assign const& syntax);
-    static bool is_discard(ast::Expr const* target);
+
     Expr* assignment_target(ast::Expr const* syntax, Role role);
     bool is_writable(Expr* target);
     bool compound(ast::Assign const& syntax, Assign& made);
@@ -138,7 +138,6 @@ public:
     /// Checks `x?.f`, `x?.f(…)` or `x?.[i]`. `rest` checks the part after `?.`, given the unwrapped
     /// value.
     Expr* inside_option(ast::Expr const& base, Span span, std::function<Expr*(Expr*)> const& rest);
-    Expr* option_member(ast::Member const& expression);
 
 private:
     TypeRef optional(TypeRef type);
@@ -154,8 +153,7 @@ public:
     /// Appends to `before` the statements that run before the body: the copies of `mut` parameters,
     /// and the checks of the signature's `requires` clauses.
     void begin_contracts(Function const& function, std::vector<Stmt*>& before);
-    void append(Block& block, Stmt* statement);
-    void prepend(Block& block, std::vector<Stmt*> before);
+
     /// Appends the postcondition checks to a body that can reach its end.
     void end_contracts(Block& body);
     Stmt* contract_statement(ast::Call const& call, std::string_view word, Span span);

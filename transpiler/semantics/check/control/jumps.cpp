@@ -24,7 +24,7 @@ TypeRef Jumps::function_error_type(bool failing)
 
 bool Jumps::errors_escape() const
 {
-    Frame const* frame = body_.frames.empty() ? nullptr : body_.frames.back();
+    Frame const* frame = body_.innermost_frame();
     return frame && (frame->task ||
                      (!frame->closure && !frame->function && !frame->is_workflow && body_.actor));
 }
@@ -123,7 +123,7 @@ Expr* Jumps::return_(ast::Jump const& expression)
                 ? parts_.contracts.with_postconditions(check(expression.value, frame.result))
                 : nullptr;
         frame.returns.push_back(made);
-        if (!frame.result && made->value && resolve(made->value->type)->kind != TypeKind::never) {
+        if (!frame.result && made->value && !is_never(made->value)) {
             frame.result = made->value->type;
         }
         return expression.value ? made : parts_.contracts.return_with_postconditions(made);
@@ -140,8 +140,7 @@ Expr* Jumps::return_(ast::Jump const& expression)
     }
     if (nothing) {
         Expr* value = check(expression.value);
-        if (resolve(value->type)->kind != TypeKind::void_ && !is_error(value) &&
-            resolve(value->type)->kind != TypeKind::never) {
+        if (resolve(value->type)->kind != TypeKind::void_ && !is_error(value) && !is_never(value)) {
             return fail(Diagnostic{
                 Code::S0009, expression.value->span,
                 frame.function || frame.closure
@@ -172,20 +171,19 @@ Expr* Jumps::return_outcome(ast::Jump const& expression, Jump& success)
 {
     Expr* const branches = parts_.statements.as_statement(expression.value, Want::outcome,
                                                           DroppedValue::Place::statement);
-    if (resolve(branches->type)->kind == TypeKind::never) {
+    if (is_never(branches)) {
         return branches;
     }
     success.value = empty_return_value(expression.span, body_.frames.back()->result);
-    auto* made = node<Block>(ExprKind::block, expression.span, scalar(TypeKind::never));
-    made->statements = list(
-        std::vector{wrap(branches), wrap(parts_.contracts.return_with_postconditions(&success))});
-    return made;
+    return block_node(
+        expression.span, scalar(TypeKind::never),
+        {wrap(branches), wrap(parts_.contracts.return_with_postconditions(&success))});
 }
 
 Expr* Jumps::fail_(ast::Jump const& expression)
 {
     auto* made = node<Jump>(ExprKind::return_, expression.span, scalar(TypeKind::never));
-    Frame const* frame = body_.frames.empty() ? nullptr : body_.frames.back();
+    Frame const* frame = body_.innermost_frame();
     bool const in_arm = errors_escape();
     TypeRef const function_error = function_error_type(true);
     // `fail Name` adds an ad-hoc error to an open set.
@@ -236,7 +234,7 @@ Expr* Jumps::fail_(ast::Jump const& expression)
     return made;
 }
 
-// -- errors
+// -- `?`, `catch`, `.?` and `?.`
 
 static Diagnostic cannot_leave_closure(Span span, bool is_option)
 {
@@ -270,7 +268,7 @@ Expr* Errors::propagated(Expr* operand, Span span)
     auto* made = node<Propagate>(ExprKind::propagate, span, type->arguments[0]);
     made->operand = operand;
     made->option = type->kind == TypeKind::option;
-    Frame const* frame = body_.frames.empty() ? nullptr : body_.frames.back();
+    Frame const* frame = body_.innermost_frame();
     // In an arm or hook an error that escapes crashes the actor.
     if (!made->option && parts_.jumps.errors_escape()) {
         if (frame->nursery) {
@@ -361,7 +359,7 @@ Expr* Errors::catch_(ast::Catch const& expression, Want want, TypeRef expected)
                             : parts_.statements.as_statement(expression.value, effect,
                                                              DroppedValue::Place::fallback);
     } else {
-        bool const wants_option = parts_.intrinsics.expected_inside(expected, TypeKind::option);
+        bool const wants_option = expected_inside(expected, TypeKind::option);
         TypeRef const hint = wants_option ? optional(value) : value;
         made->handler = expression.body
                             ? parts_.statements.block(*expression.body, Want::value, hint)
@@ -417,8 +415,7 @@ Expr* Errors::chain(Expr* option, Span base, Span span, std::function<Expr*(Expr
         TypeRef const content = resolve(option->type)->arguments[0];
         made = node<OptionChain>(ExprKind::option_chain, span, nullptr);
         made->operand = option;
-        made->local = environment_.make_local("", span, content);
-        body_.locals.push_back(made->local);
+        made->local = hidden_local(span, content);
         if (path_of(*option)) {
             made->local->stands_for = call_builtin(
                 builtin_method(*environment_.builtins.option, "unwrap"), {option}, content, base);
@@ -428,13 +425,6 @@ Expr* Errors::chain(Expr* option, Span base, Span span, std::function<Expr*(Expr
     TypeRef const inner = resolve(made->body->type);
     made->type = inner->kind == TypeKind::option ? inner : environment_.option(inner);
     return inner->kind == TypeKind::error ? made->body : made;
-}
-
-Expr* Errors::option_member(ast::Member const& expression)
-{
-    return inside_option(*expression.base, expression.span, [&](Expr* value) {
-        return parts_.members.member_of_value(value, expression.name, expression.span);
-    });
 }
 
 } // namespace janus::semantics

@@ -48,7 +48,7 @@ TypeRef Statements::iterated(Expr* iterable)
     if (TypeRef const element = element_type(environment_, type)) {
         return element;
     }
-    if (type->kind == TypeKind::structure && type->structure == environment_.builtins.channel) {
+    if (type->structure == environment_.builtins.channel) {
         return type->arguments[0];
     }
     if (type->kind == TypeKind::error) {
@@ -233,9 +233,9 @@ While* Statements::next_loop(ast::For const& syntax, Expr* source, std::vector<S
     }
     Expr* const call = call_next(source);
     TypeRef const result = resolve(call->type);
-    auto* some = pattern_node<ManyPattern>(PatternKind::some, span, call->type);
-    some->elements =
-        list(std::vector{loop_pattern(syntax, is_error(call) ? call->type : result->arguments[0])});
+    Pattern* const some =
+        pattern_around(PatternKind::some, span, call->type,
+                       loop_pattern(syntax, is_error(call) ? call->type : result->arguments[0]));
     auto* made = statement_node<While>(StmtKind::while_, syntax.span);
     made->condition = call;
     made->pattern = some;
@@ -262,9 +262,7 @@ Stmt* Statements::for_(ast::For const& syntax)
         return loop;
     }
     statements.push_back(loop);
-    auto* whole = node<Block>(ExprKind::block, syntax.span, scalar(TypeKind::void_));
-    whole->statements = list(statements);
-    return wrap(whole);
+    return wrap(block_node(syntax.span, scalar(TypeKind::void_), statements));
 }
 
 } // namespace janus::semantics

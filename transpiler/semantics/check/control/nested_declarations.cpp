@@ -53,7 +53,7 @@ ModuleScope* NestedDeclarations::enter_declarations(std::vector<ast::Stmt const*
         return around;
     }
     ModuleScope& inner = inner_scope(environment_, *around);
-    Function const* const owner = body_.frames.empty() ? nullptr : body_.frames.front()->function;
+    Function const* const owner = body_.outermost_function();
     inner.prefix =
         environment_.keep(fmt::format("{}{}.", around->prefix, owner ? owner->name : ""));
     Declarations declarations;
@@ -87,7 +87,7 @@ Stmt* NestedDeclarations::nested_declaration(ast::DeclStmt const& syntax)
     return nullptr;
 }
 
-/// A function inside a function is a closure with a name.
+/// Checks a function inside a function as a closure with a name.
 Stmt* NestedDeclarations::nested_function(ast::Function const& function, Span span)
 {
     if (function.async) {
@@ -98,9 +98,7 @@ Stmt* NestedDeclarations::nested_function(ast::Function const& function, Span sp
     closure_syntax.span = span;
     std::vector<ast::ClosureParameter> parameters;
     for (ast::Parameter const& parameter : function.parameters) {
-        auto* path = environment_.make<ast::PathPattern>();
-        path->kind = ast::PatternKind::path;
-        path->span = parameter.span;
+        auto* path = syntax_node<ast::PathPattern>(ast::PatternKind::path, parameter.span);
         path->path = list(std::vector<ast::Name>{parameter.name});
         parameters.push_back({path, parameter.type});
     }

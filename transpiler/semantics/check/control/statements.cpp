@@ -115,12 +115,12 @@ Expr* Statements::block_of(std::vector<ast::Stmt const*> const& statements, Span
         std::size_t const first_made = made.size();
         std::size_t const first_local = body_.locals.size();
         auto const apply_former_names = [&](std::span<Stmt* const> code) {
-            FormerNames{body_, parts_}.apply(syntax,
-                                             {code, std::span(body_.locals).subspan(first_local)});
+            parts_.steps.apply_former_names(syntax,
+                                            {code, std::span(body_.locals).subspan(first_local)});
         };
         if (ends_block) {
             value = parts_.expressions.value_or_effect(expression->value, Want::value, expected);
-            if (resolve(value->type)->kind == TypeKind::never) {
+            if (is_never(value)) {
                 diverges = true;
             }
             if (!syntax.annotations.empty()) {
@@ -132,15 +132,15 @@ Expr* Statements::block_of(std::vector<ast::Stmt const*> const& statements, Span
         diverges = diverges || (last && syntax.kind == ast::StmtKind::error);
         if (auto const* let = ast::get_if<ast::Let>(&syntax); let && let->otherwise) {
             let_else(*let, made);
-        } else if (Stmt* lowered =
+        } else if (Stmt* checked =
                        statement(syntax, last && want == Want::outcome ? want : Want::nothing)) {
-            made.push_back(lowered);
-            if (lowered->kind == StmtKind::expression &&
-                resolve(static_cast<ExprStmt*>(lowered)->value->type)->kind == TypeKind::never) {
+            made.push_back(checked);
+            if (checked->kind == StmtKind::expression &&
+                resolve(static_cast<ExprStmt*>(checked)->value->type)->kind == TypeKind::never) {
                 diverges = true;
             }
-            if (lowered->kind == StmtKind::while_) {
-                auto const& loop = *static_cast<While*>(lowered);
+            if (checked->kind == StmtKind::while_) {
+                auto const& loop = *static_cast<While*>(checked);
                 diverges = diverges || (!loop.condition && !loop.has_break);
             }
         }
@@ -167,10 +167,11 @@ Expr* Statements::block_of(std::vector<ast::Stmt const*> const& statements, Span
 Expr* Statements::close_block(std::vector<Stmt*> statements, Expr* value, TypeRef type, Span span)
 {
     auto const take_from = [&](std::size_t first, Span where) {
-        auto* made = node<Block>(ExprKind::block, where, type);
-        made->statements = list(std::vector<Stmt*>(
-            statements.begin() + static_cast<std::ptrdiff_t>(first), statements.end()));
-        made->value = value;
+        auto* made =
+            block_node(where, type,
+                       std::vector<Stmt*>(statements.begin() + static_cast<std::ptrdiff_t>(first),
+                                          statements.end()),
+                       value);
         statements.resize(first);
         return made;
     };
@@ -295,7 +296,7 @@ bool Statements::compound(ast::Assign const& syntax, Assign& made)
     return true;
 }
 
-bool Statements::is_discard(ast::Expr const* target)
+static bool is_discard(ast::Expr const* target)
 {
     auto const* name = ast::get_if<ast::NameExpr>(target);
     return name && name->name.text == "_";
@@ -319,8 +320,8 @@ bool Statements::is_writable(Expr* target)
     }
     if (target->kind == ExprKind::index) {
         TypeRef const base = resolve(as<Index>(*target).base->type);
-        if (base->kind == TypeKind::structure && (base->structure == environment_.builtins.string ||
-                                                  base->structure == environment_.builtins.bytes)) {
+        if (base->structure == environment_.builtins.string ||
+            base->structure == environment_.builtins.bytes) {
             report(Code::P0014, target->span, "{} cannot be changed in place", show(base));
             return false;
         }
@@ -355,8 +356,7 @@ Stmt* Statements::assign(ast::Assign const& syntax)
     if (!syntax.guard.condition) {
         return made;
     }
-    auto* body = node<Block>(ExprKind::block, syntax.span, scalar(TypeKind::void_));
-    body->statements = list(std::vector<Stmt*>{made});
+    auto* body = block_node(syntax.span, scalar(TypeKind::void_), {made});
     return wrap(guarded(body, syntax.guard, syntax.span));
 }
 
@@ -374,7 +374,7 @@ Stmt* Statements::expression_statement(ast::ExprStmt const& syntax, Want want)
     }
     Expr* value = as_statement(syntax.value, want, DroppedValue::Place::statement);
     bool const jump_guarded = syntax.guard.condition && value->kind == ExprKind::return_;
-    bool const leaves = resolve(value->type)->kind == TypeKind::never;
+    bool const leaves = is_never(value);
     Stmt* made = wrap(guarded(value, syntax.guard, syntax.span));
     if (jump_guarded) {
         parts_.contexts.learn(syntax.guard.condition, syntax.guard.unless);
@@ -561,7 +561,7 @@ void Statements::let_else(ast::Let const& syntax, std::vector<Stmt*>& statements
     value = value ? value : parts_.channels.check_matched(syntax.value, syntax.pattern);
     made->condition = value;
     made->otherwise = block(*syntax.otherwise, Want::nothing, nullptr);
-    if (resolve(made->otherwise->type)->kind != TypeKind::never) {
+    if (!is_never(made->otherwise)) {
         report(diagnostic(Code::S0010, syntax.otherwise->span,
                           "the `else` of a `let` must not continue with the next statement")
                    .suggest("end it with `return`, `fail`, `break`, `continue` or `panic(…)`; for "
@@ -636,8 +636,7 @@ Stmt* Statements::assign_tuple(ast::Assign const& syntax)
         parts_.narrowing.forget_null_test(*as<Assign>(*assignment).target);
         statements.push_back(assignment);
     }
-    auto* body = node<Block>(ExprKind::block, syntax.span, scalar(TypeKind::void_));
-    body->statements = list(statements);
+    auto* body = block_node(syntax.span, scalar(TypeKind::void_), statements);
     return wrap(guarded(body, syntax.guard, syntax.span));
 }
 
@@ -690,7 +689,7 @@ void Statements::take_values(Target const& target, ast::Expr const* syntax,
         }
     }
     Expr* value = check(syntax, target.type);
-    if (target.place || resolve(value->type)->kind == TypeKind::never) {
+    if (target.place || is_never(value)) {
         value = parts_.operators.with_type(coerce(value, target.type), target.type);
     }
     assign_parts(target, evaluated_once(value, statements), assignments);
@@ -849,26 +848,22 @@ Stmt* Statements::using_(ast::Using const& syntax, Want want)
         }
         auto* closing = statement_node<Defer>(StmtKind::defer, syntax.span);
         Expr* resource = local_ref(opened->local, syntax.name.span);
-        // `close` may be async, and is then awaited implicitly
+        // `close` may be async, and is then awaited implicitly.
         body_.awaited.push_back(syntax.name.span);
         Expr* closed = parts_.function_calls.call_function(
             *methods.front(), {resource, {}, syntax.name.span}, nullptr, {});
         body_.awaited.pop_back();
         environment_.body->found.dropped.push_back({closed, DroppedValue::Place::closing});
-        auto* body = node<Block>(ExprKind::block, syntax.span, scalar(TypeKind::void_));
-        body->statements = list(std::vector<Stmt*>{wrap(closed)});
-        closing->body = body;
+        closing->body = block_node(syntax.span, scalar(TypeKind::void_), {wrap(closed)});
         statements.push_back(closing);
         break;
     }
     Expr* body = block(*syntax.body, want, nullptr);
-    bool const leaves = resolve(body->type)->kind == TypeKind::never;
+    bool const leaves = is_never(body);
     statements.push_back(wrap(body));
     body_.scopes.pop();
-    auto* made = node<Block>(ExprKind::block, syntax.span,
-                             scalar(leaves ? TypeKind::never : TypeKind::void_));
-    made->statements = list(statements);
-    return wrap(made);
+    return wrap(
+        block_node(syntax.span, scalar(leaves ? TypeKind::never : TypeKind::void_), statements));
 }
 
 } // namespace janus::semantics

@@ -47,14 +47,14 @@ TypeRef Cases::variants_of_expected(TypeRef expected) const
     return nullptr;
 }
 
-Expr* Cases::bare_case(TypeRef type, Case const& case_, Span span, bool reply_is_optional)
+Expr* Cases::bare_case(TypeRef type, Case const& case_, Span span)
 {
     if (type->variants->payload_free) {
         auto* made = node<EnumCase>(ExprKind::enum_case, span, type);
         made->case_ = &case_;
         return made;
     }
-    return case_with_fields(type, case_, {}, span, reply_is_optional);
+    return case_with_fields(type, case_, {}, span, false);
 }
 
 /// Returns whether the fields are named by their positions, as in `Pair(i64, i64)`.
@@ -65,10 +65,7 @@ static bool is_positional(Case const& case_)
 
 static Diagnostic unknown_case_field(Case const& case_, ast::Name name, Span value)
 {
-    Names names;
-    for (Field const& known : case_.fields) {
-        names.push_back(known.name);
-    }
+    Names const names = item_names(case_.fields);
     std::string const lacks = name ? fmt::format("no field `{}`", name.text)
                               : names.empty()
                                   ? "no fields"
@@ -83,15 +80,11 @@ static Diagnostic unknown_case_field(Case const& case_, ast::Name name, Span val
 
 Expr* Cases::case_or_function(TypeRef type, Case const& case_, Span span, TypeRef expected)
 {
-    TypeRef const wanted = parts_.intrinsics.expected_inside(expected, TypeKind::function);
+    TypeRef const wanted = expected_inside(expected, TypeKind::function);
     if (case_.fields.empty() || !(wanted || (!expected && is_positional(case_)))) {
-        return bare_case(type, case_, span, false);
+        return bare_case(type, case_, span);
     }
-    Function& function = environment_.program.functions.emplace_back();
-    function.kind = FunctionKind::closure;
-    function.span = function.declaration = span;
-    function.module = body_.context.scope->module;
-    body_.closures.push_back(&function);
+    Function& function = add_closure(span);
     std::vector<TypeRef> parts;
     std::vector<Expr*> values;
     for (Field const& field : case_.fields) {
@@ -116,7 +109,7 @@ Expr* Cases::case_or_function(TypeRef type, Case const& case_, Span span, TypeRe
 
 TypeRef Cases::variants_of_result(TypeRef expected)
 {
-    TypeRef const wanted = parts_.intrinsics.expected_inside(expected, TypeKind::function);
+    TypeRef const wanted = expected_inside(expected, TypeKind::function);
     return wanted ? variants_of_expected(wanted->arguments.back()) : nullptr;
 }
 
@@ -135,7 +128,7 @@ Expr* Cases::all_cases(TypeRef type, ast::Name name, Span span)
                             .at(case_.span, "declared here")
                             .suggest("write the list yourself, with a value for each payload"));
         }
-        values.push_back(bare_case(type, case_, span, false));
+        values.push_back(bare_case(type, case_, span));
     }
     auto* made = node<Many>(ExprKind::list, span, environment_.list(type));
     made->elements = list(values);
@@ -154,7 +147,7 @@ Expr* Cases::case_with_fields(TypeRef type, Case const& case_, ast::List<ast::Fi
                               Span span, bool reply_is_optional)
 {
     if (type->variants->payload_free && fields.empty()) {
-        return bare_case(type, case_, span, false);
+        return bare_case(type, case_, span);
     }
     std::vector<Expr*> values(case_.fields.size(), nullptr);
     std::size_t next = 0;
@@ -288,10 +281,7 @@ Expr* Cases::unknown_case(TypeRef type, ast::Name name)
     if (type->kind != TypeKind::variants) {
         return fail(Code::S0001, name.span, "{} has no member `{}`", show(type), name.text);
     }
-    Names names;
-    for (Case const& case_ : type->variants->cases) {
-        names.push_back(case_.name);
-    }
+    Names const names = item_names(type->variants->cases);
     auto problem = diagnostic(Code::S0001, name.span, "{} has no case `{}`", show(type), name.text);
     if (deserves_suggestion(environment_, problem)) {
         suggest_nearest(problem, name.text, names);

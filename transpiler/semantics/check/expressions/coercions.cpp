@@ -10,74 +10,6 @@
 
 namespace janus::semantics {
 
-// -- SQL
-// The implicit conversions to `sql.Text` and `sql.Value`. The former is the only way to make the
-// text of a statement, and accepts only literals, so that no input can become SQL.
-
-/// Returns whether the string is a literal, or joins literals and module-level names for them.
-/// `entered` holds the enclosing names, because a cycle of initialisers is reported only later.
-static bool is_literal_text(Expr const& text, std::vector<Global const*> entered = {})
-{
-    if (text.kind == ExprKind::global) {
-        Global const* const global = as<GlobalRef>(text).global;
-        entered.push_back(global);
-        return !global->mutable_ && global->initial && std::ranges::count(entered, global) == 1 &&
-               is_literal_text(*global->initial, entered);
-    }
-    if (text.kind == ExprKind::binary) {
-        auto const& joined = as<Binary>(text);
-        return is_literal_text(*joined.left, entered) && is_literal_text(*joined.right, entered);
-    }
-    if (text.kind == ExprKind::block) {
-        return as<Block>(text).value && is_literal_text(*as<Block>(text).value, entered);
-    }
-    return text.kind == ExprKind::string;
-}
-
-class SqlConversions : public BodyPart {
-public:
-    explicit SqlConversions(BodyPart const& other) : BodyPart(other) {}
-
-    /// Converts the expression if `to` is one of the two types, or reports that a string is not a
-    /// literal. Returns null if neither conversion applies.
-    Expr* try_convert(Expr* expression, TypeRef to)
-    {
-        TypeRef const from = resolve(expression->type);
-        if (is_library_type(to, {"SqlText"}) && from == environment_.string()) {
-            if (is_literal_text(*expression)) {
-                return call_prelude("sql.text", expression, to);
-            }
-            bool const is_interpolated = expression->kind == ExprKind::interpolation;
-            return fail(
-                Diagnostic{Code::S2035, expression->span,
-                           is_interpolated ? "an interpolated string cannot be the text of SQL"
-                                           : "a computed string cannot be the text of SQL"}
-                    .note("input that becomes part of the text could change the statement")
-                    .suggest(
-                        expression->kind == ExprKind::local
-                            ? "if the variable holds a literal, give it the type `sql.Text`"
-                            : "write `$1` in a literal, and pass the value in the list after it"));
-        }
-        if (!is_library_type(to, {"SqlValue"}) || inference_.is_variable(from, VariableKind::any)) {
-            return nullptr;
-        }
-        if (expression->kind == ExprKind::none) { // Nothing else would give `null` a type.
-            inference_.unify(from, environment_.option(to));
-        }
-        auto& call = as<Call>(*call_prelude("sql.value", expression, to));
-        call.type_arguments = list(std::vector{from});
-        body_.type_lists.push_back(call.type_arguments);
-        return &call;
-    }
-
-private:
-    Expr* call_prelude(std::string_view function, Expr* argument, TypeRef result)
-    {
-        return call_builtin(*environment_.prelude.functions.find(function)->second.front(),
-                            {argument}, result, argument->span);
-    }
-};
-
 // -- possible conversions
 
 bool Coercions::widens(TypeRef from, TypeRef to) const
@@ -118,9 +50,7 @@ bool Coercions::error_fits(TypeRef from, TypeRef to)
 
 bool Coercions::slices(TypeRef from, TypeRef to) const
 {
-    auto list = [&](TypeRef type) {
-        return type->kind == TypeKind::structure && type->structure == environment_.builtins.list;
-    };
+    auto list = [&](TypeRef type) { return type->structure == environment_.builtins.list; };
     return to->kind == TypeKind::slice ? list(from) || from->kind == TypeKind::array
                                        : from->kind == TypeKind::slice && list(to);
 }
@@ -172,7 +102,7 @@ bool Coercions::is_coercible(TypeRef from, TypeRef to)
     if (becomes_number(from, to)) {
         return true;
     }
-    // Narrows an ActorRef to one protocol
+    // An `ActorRef` for several protocols converts to a reference for one of them.
     if (from->kind == TypeKind::one_of && to->kind == TypeKind::variants) {
         return std::ranges::any_of(from->arguments,
                                    [&](TypeRef protocol) { return is_coercible(protocol, to); });
@@ -297,7 +227,7 @@ static Conversion wrapping(TypeRef wanted)
 /// unknown. A result is not wrapped there, because `filter_map` would take an error for a match.
 bool Coercions::is_open_closure_result(TypeRef option)
 {
-    Frame const* frame = body_.frames.empty() ? nullptr : body_.frames.back();
+    Frame const* frame = body_.innermost_frame();
     return frame && frame->closure && frame->result && resolve(frame->result) == option &&
            inference_.is_variable(resolve(option->arguments[0]), VariableKind::any);
 }
@@ -316,7 +246,7 @@ Expr* Coercions::try_coerce(Expr* expression, TypeRef expected)
         from->kind == TypeKind::never) {
         return expression;
     }
-    if (Expr* const made = SqlConversions(*this).try_convert(expression, to)) {
+    if (Expr* const made = coerce_to_sql(expression, to)) {
         return made;
     }
     bool const floating = is_float(to) || inference_.is_variable(to, VariableKind::floating);
@@ -461,8 +391,7 @@ Expr* Coercions::mismatch(Expr* expression, TypeRef expected)
     } else if (!unwrap_help(from).empty() && is_coercible(from->arguments[0], to)) {
         problem.suggest(unwrap_help(from));
         parts_.jumps.offer_propagation(problem, *expression);
-    } else if (to->kind == TypeKind::structure && to->structure == environment_.builtins.string &&
-               from->kind != TypeKind::void_) {
+    } else if (to->structure == environment_.builtins.string && from->kind != TypeKind::void_) {
         problem.suggest("to convert a value to a string, write `$\"{value}\"`");
         if (is_numeric(inference_.shown(from))) {
             offer_interpolation(problem, span);
@@ -473,6 +402,61 @@ Expr* Coercions::mismatch(Expr* expression, TypeRef expected)
     }
     parts_.narrowing.explain_null(problem, expression);
     return fail(std::move(problem));
+}
+
+// -- SQL
+// The implicit conversions to `sql.Text` and `sql.Value`. The former is the only way to make the
+// text of a statement, and accepts only literals, so that no input can become SQL.
+
+/// Returns whether the string is a literal, or joins literals and module-level names for them.
+/// `entered` holds the enclosing names, because a cycle of initialisers is reported only later.
+static bool is_literal_text(Expr const& text, std::vector<Global const*> entered = {})
+{
+    if (text.kind == ExprKind::global) {
+        Global const* const global = as<GlobalRef>(text).global;
+        entered.push_back(global);
+        return !global->mutable_ && global->initial && std::ranges::count(entered, global) == 1 &&
+               is_literal_text(*global->initial, entered);
+    }
+    if (text.kind == ExprKind::binary) {
+        auto const& joined = as<Binary>(text);
+        return is_literal_text(*joined.left, entered) && is_literal_text(*joined.right, entered);
+    }
+    if (text.kind == ExprKind::block) {
+        return as<Block>(text).value && is_literal_text(*as<Block>(text).value, entered);
+    }
+    return text.kind == ExprKind::string;
+}
+
+/// Converts the expression if `to` is `sql.Text` or `sql.Value`, or reports that a string is not a
+/// literal. Returns null if neither conversion applies.
+Expr* Coercions::coerce_to_sql(Expr* expression, TypeRef to)
+{
+    TypeRef const from = resolve(expression->type);
+    if (is_library_type(to, {"SqlText"}) && from == environment_.string()) {
+        if (is_literal_text(*expression)) {
+            return call_builtin(prelude_function("sql.text"), {expression}, to, expression->span);
+        }
+        bool const is_interpolated = expression->kind == ExprKind::interpolation;
+        return fail(
+            Diagnostic{Code::S2035, expression->span,
+                       is_interpolated ? "an interpolated string cannot be the text of SQL"
+                                       : "a computed string cannot be the text of SQL"}
+                .note("input that becomes part of the text could change the statement")
+                .suggest(expression->kind == ExprKind::local
+                             ? "if the variable holds a literal, give it the type `sql.Text`"
+                             : "write `$1` in a literal, and pass the value in the list after it"));
+    }
+    if (!is_library_type(to, {"SqlValue"}) || inference_.is_variable(from, VariableKind::any)) {
+        return nullptr;
+    }
+    if (expression->kind == ExprKind::none) { // Nothing else would give `null` a type.
+        inference_.unify(from, environment_.option(to));
+    }
+    auto& call =
+        as<Call>(*call_builtin(prelude_function("sql.value"), {expression}, to, expression->span));
+    call.type_arguments = type_list({from});
+    return &call;
 }
 
 // -- function adapters
@@ -507,12 +491,8 @@ Expr* Coercions::with_result(Expr* function, TypeRef result)
 {
     Span const span = function->span;
     TypeRef const type = resolve(function->type);
-    Function& adapter = environment_.program.functions.emplace_back();
-    adapter.kind = FunctionKind::closure;
-    adapter.span = adapter.declaration = span;
-    adapter.module = body_.context.scope->module;
+    Function& adapter = add_closure(span);
     adapter.result = result;
-    body_.closures.push_back(&adapter);
     std::vector<Expr*> arguments;
     for (TypeRef part : type->arguments.first(type->arguments.size() - 1)) {
         part = resolve(part);
@@ -545,10 +525,7 @@ Expr* Coercions::with_result(Expr* function, TypeRef result)
     if (before.empty()) {
         return closure;
     }
-    auto* block = node<Block>(ExprKind::block, span, closure->type);
-    block->statements = list(before);
-    block->value = closure;
-    return block;
+    return block_node(span, closure->type, before, closure);
 }
 
 // -- trait objects

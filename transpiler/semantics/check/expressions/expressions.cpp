@@ -30,8 +30,7 @@ Expr* Expressions::by_kind(ast::Expr const* expression, Want want, TypeRef expec
         return parts_.literals.string(ast::as<ast::StringLiteral>(*expression));
     case Kind::char_literal: {
         if (TypeRef const wanted = expected ? resolve(expected) : nullptr;
-            wanted && wanted->kind == TypeKind::structure &&
-            wanted->structure == environment_.builtins.string) {
+            wanted && wanted->structure == environment_.builtins.string) {
             return fail(diagnostic(Code::S2001, span, "expected `String`, found a character")
                             .suggest("write it in double quotes")
                             .fix(diagnostics::replace_ends(span, '"', '"')));
@@ -76,7 +75,7 @@ Expr* Expressions::by_kind(ast::Expr const* expression, Want want, TypeRef expec
     case Kind::binary:
         return parts_.operators.binary(ast::as<ast::Binary>(*expression), expected);
     case Kind::range:
-        return parts_.operators.range(ast::as<ast::Range>(*expression), expected);
+        return parts_.operators.range(ast::as<ast::Range>(*expression));
     case Kind::pipe:
         return parts_.calls.pipe(ast::as<ast::Pipe>(*expression), expected);
     case Kind::try_:
@@ -167,15 +166,18 @@ Expr* Expressions::check_time(ast::Expr const* expression, bool as_number)
 // Decides whether a checked expression is constant, which means that it always has the same value
 // and has no side effects. `comptime` accepts only such expressions.
 
-/// Returns the first subexpression that is not constant, or null if the whole expression is
-/// constant.
-static Expr const* not_constant(Environment const& environment, Expr& expression);
-
 namespace {
 
 class ConstantCheck final : public Visitor {
 public:
     explicit ConstantCheck(Environment const& environment) : environment_(environment) {}
+
+    /// Returns the first subexpression that is not constant, or null if there is none.
+    Expr const* first_changing(Expr* expression)
+    {
+        visit(expression);
+        return changing;
+    }
 
     using Visitor::visit;
     void visit(Expr*& slot) override
@@ -212,12 +214,11 @@ private:
         case ExprKind::global: {
             Global& global = *as<GlobalRef>(node).global;
             return global.mutable_ || !global.initial ||
-                   not_constant(environment_, *global.initial) != nullptr;
+                   ConstantCheck{environment_}.first_changing(global.initial);
         }
         case ExprKind::call: {
             Function const& function = *as<Call>(node).function;
             return function.kind != FunctionKind::builtin || !function.owner ||
-                   function.owner->kind != TypeKind::structure ||
                    function.owner->structure != environment_.builtins.string;
         }
         case ExprKind::intrinsic:
@@ -275,14 +276,6 @@ private:
 
 } // namespace
 
-static Expr const* not_constant(Environment const& environment, Expr& expression)
-{
-    ConstantCheck check{environment};
-    Expr* root = &expression;
-    check.visit(root);
-    return check.changing;
-}
-
 /// Returns a copy of the block in which a final `yield e` is replaced by `e`.
 static ast::Block with_yielded_value(Environment& environment, ast::Block const& block)
 {
@@ -317,7 +310,7 @@ Expr* Expressions::comptime(ast::Wrapped const& expression, Want want, TypeRef e
     if (is_error(made)) {
         return made;
     }
-    if (Expr const* changing = not_constant(environment_, *made)) {
+    if (Expr const* changing = ConstantCheck{environment_}.first_changing(made)) {
         environment_.unsupported(changing->span, "a non-constant expression in `comptime`",
                                  "remove `comptime` to compute the value at run time");
     }

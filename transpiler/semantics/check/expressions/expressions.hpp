@@ -83,9 +83,8 @@ public:
     Case const* named_case(TypeRef type, ast::Name name);
     /// Returns the variants type in `expected`, looking through options and results, or null.
     TypeRef variants_of_expected(TypeRef expected) const;
-    /// Checks a case that is written without a payload. With `reply_is_optional` its `Reply` field
-    /// may be missing, because `ask` fills it in.
-    Expr* bare_case(TypeRef type, Case const& case_, Span span, bool reply_is_optional);
+    /// Checks a case that is written without a payload.
+    Expr* bare_case(TypeRef type, Case const& case_, Span span);
     /// Checks a case that is named as a value. One with a payload is the function that makes it,
     /// if a function may be meant.
     Expr* case_or_function(TypeRef type, Case const& case_, Span span, TypeRef expected);
@@ -149,12 +148,13 @@ public:
     Expr* dynamic_reference(ast::Unary const& expression, TypeRef type);
 
 private:
+    Expr* coerce_to_sql(Expr* expression, TypeRef to);
     bool is_open_closure_result(TypeRef option);
     Expr* coerce_handle(Expr* expression, TypeRef from, TypeRef to);
     Expr* with_result(Expr* function, TypeRef result);
 };
 
-/// Returns the value. If it converts a place to a trait object, it is marked as borrowing that
+/// Returns the value. If it converts a place to a trait object, the object is made to borrow the
 /// place instead of copying it, as the argument of a `&dyn` parameter does.
 Expr* as_argument(Expr* value);
 
@@ -166,13 +166,13 @@ public:
     Expr* unary(ast::Unary const& expression, TypeRef expected);
     Expr* boolean(ast::Expr const* expression);
     Expr* cast(ast::Cast const& expression);
-    Expr* range(ast::Range const& expression, TypeRef expected);
+    Expr* range(ast::Range const& expression);
     Expr* binary(ast::Binary const& expression, TypeRef expected);
     /// Gives a diverging value the type `type`, because the generated C++ needs a type even for the
     /// first argument of `min(todo(), 1)`. Returns other values unchanged.
     Expr* with_type(Expr* value, TypeRef type);
     Expr* bad_operands(BinaryOp op, Expr* left, Expr* right, Span span);
-    Expr* comparison(BinaryOp op, Expr* left, Expr* right, Span span, Span op_span);
+
     /// Converts both operands to one type by adapting literals and widening the narrower operand.
     /// Returns false if there is no such type.
     bool make_equal(Expr*& left, Expr*& right);
@@ -190,9 +190,9 @@ public:
 private:
     Expr* coalesce(ast::Binary const& expression, TypeRef expected);
     Expr* logical(ast::Binary const& expression);
-    Expr* concatenation(BinaryOp op, Expr* left, Expr* right, Span span);
+    Expr* comparison(BinaryOp op, Expr* left, Expr* right, Span span);
     Expr* binary_node(BinaryOp op, Expr* left, Expr* right, Span span);
-    Expr* arithmetic(BinaryOp op, Expr* left, Expr* right, Span span, Span op_span);
+    Expr* arithmetic(BinaryOp op, Expr* left, Expr* right, Span span);
     Expr* shift(BinaryOp op, Expr* left, Expr* right, Span span);
     bool accumulates(Expr const& expression) const;
     Expr* time_arithmetic(BinaryOp op, Expr* left, Expr* right, Span span);

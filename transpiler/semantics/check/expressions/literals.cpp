@@ -150,8 +150,7 @@ TypeRef Literals::list_element(TypeRef expected)
         return list_element(expected->arguments[0]);
     }
     if (expected->kind == TypeKind::array || expected->kind == TypeKind::slice ||
-        (expected->kind == TypeKind::structure &&
-         expected->structure == environment_.builtins.list)) {
+        expected->structure == environment_.builtins.list) {
         return expected->arguments[0];
     }
     return nullptr;

@@ -10,7 +10,7 @@
 
 namespace janus::semantics {
 
-// -- unary operators
+// -- unary operators, casts and ranges
 
 static void negate_literal(Integer& literal)
 {
@@ -131,7 +131,8 @@ Expr* Operators::cast(ast::Cast const& expression)
         may_be_integer(target)) {
         inference_.unify(from, target);
     } else if (from->kind == TypeKind::variable) {
-        from = parts_.final_types.finish_type(from), inference_.unify(operand->type, from);
+        from = parts_.final_types.finish_type(from);
+        inference_.unify(operand->type, from);
     }
     if (resolve(operand->type) == target) {
         return operand;
@@ -149,7 +150,7 @@ Expr* Operators::cast(ast::Cast const& expression)
                 show(target));
 }
 
-Expr* Operators::range(ast::Range const& expression, TypeRef)
+Expr* Operators::range(ast::Range const& expression)
 {
     if (!expression.low || !expression.high) {
         return fail(Code::S0005, expression.span, "this range needs both bounds");
@@ -256,12 +257,12 @@ Expr* Operators::binary(ast::Binary const& expression, TypeRef expected)
                    .suggest("add parentheses: `(-x) ** y` or `-(x ** y)`"));
     }
     if (compare) {
-        return comparison(op, left, right, expression.span, expression.op_span);
+        return comparison(op, left, right, expression.span);
     }
     if (op == BinaryOp::shift_left || op == BinaryOp::shift_right) {
         return shift(op, left, right, expression.span);
     }
-    return arithmetic(op, left, right, expression.span, expression.op_span);
+    return arithmetic(op, left, right, expression.span);
 }
 
 Expr* Operators::coalesce(ast::Binary const& expression, TypeRef expected)
@@ -306,26 +307,12 @@ Expr* Operators::logical(ast::Binary const& expression)
     return made;
 }
 
-Expr* Operators::concatenation(BinaryOp op, Expr* left, Expr* right, Span span)
-{
-    if (!inference_.unify(left->type, right->type)) {
-        return bad_operands(op, left, right, span);
-    }
-    auto* made = node<Binary>(ExprKind::binary, span, left->type);
-    made->op = BinaryOp::concatenate;
-    made->left = left;
-    made->right = right;
-    return made;
-}
-
 Expr* Operators::with_type(Expr* value, TypeRef type)
 {
-    if (resolve(value->type)->kind != TypeKind::never) {
+    if (!is_never(value)) {
         return value;
     }
-    auto* made = node<Block>(ExprKind::block, value->span, type);
-    made->statements = list(std::vector<Stmt*>{wrap(value)});
-    return made;
+    return block_node(value->span, type, {wrap(value)});
 }
 
 Expr* Operators::bad_operands(BinaryOp op, Expr* left, Expr* right, Span span)
@@ -381,20 +368,19 @@ Expr* Operators::binary_node(BinaryOp op, Expr* left, Expr* right, Span span)
 
 // -- arithmetic
 
-Expr* Operators::arithmetic(BinaryOp op, Expr* left, Expr* right, Span span, Span)
+Expr* Operators::arithmetic(BinaryOp op, Expr* left, Expr* right, Span span)
 {
     TypeRef const type = resolve(left->type);
-    bool const text =
-        type->kind == TypeKind::structure && (type->structure == environment_.builtins.string ||
-                                              type->structure == environment_.builtins.list ||
-                                              type->structure == environment_.builtins.bytes);
+    bool const text = is_library_type(type, {"String", "List", "Bytes"});
     bool const adds_character = type == environment_.string() && op == BinaryOp::add &&
                                 resolve(right->type)->kind == TypeKind::character;
     if (adds_character) {
         right = intrinsic(Intrinsic::to_text, {right}, environment_.string(), right->span);
     }
     if (text && (op == BinaryOp::add || op == BinaryOp::concatenate)) {
-        return concatenation(op, left, right, span);
+        return inference_.unify(left->type, right->type)
+                   ? binary_node(BinaryOp::concatenate, left, right, span)
+                   : bad_operands(op, left, right, span);
     }
     if (Expr* made = time_arithmetic(op, left, right, span)) {
         return made;
@@ -439,7 +425,9 @@ Expr* Operators::shift(BinaryOp op, Expr* left, Expr* right, Span span)
     return binary_node(op, left, right, span);
 }
 
-Expr* Operators::comparison(BinaryOp op, Expr* left, Expr* right, Span span, Span)
+// -- comparisons and the common type of two operands
+
+Expr* Operators::comparison(BinaryOp op, Expr* left, Expr* right, Span span)
 {
     Expr* const written[] = {left, right};
     bool const order = op != BinaryOp::equal && op != BinaryOp::not_equal;
@@ -449,13 +437,11 @@ Expr* Operators::comparison(BinaryOp op, Expr* left, Expr* right, Span span, Spa
     // C++ compilers warn of `a < true` and `!a < b`, so bools are ordered by `compare`.
     if (order && resolve(left->type)->kind == TypeKind::boolean) {
         TypeRef const number = scalar(TypeKind::i64);
-        left = call_builtin(*environment_.prelude.functions.at("compare").front(), {left, right},
-                            number, span);
+        left = call_builtin(prelude_function("compare"), {left, right}, number, span);
         as<Call>(*left).type_arguments = list(std::vector{right->type});
         right = node<Integer>(ExprKind::integer, span, number);
     }
-    // A comparison with `null` does not look at the content, so the content need not implement
-    // `Eq`.
+    // A comparison with `null` ignores the content, which therefore need not implement `Eq`.
     bool const against_null = left->kind == ExprKind::none || right->kind == ExprKind::none;
     if (!order && !against_null) {
         body_.compared.push_back(left);
@@ -498,17 +484,15 @@ bool Operators::make_equal(Expr*& left, Expr*& right)
 {
     TypeRef const left_type = resolve(left->type);
     TypeRef const right_type = resolve(right->type);
-    if (left_type->kind == TypeKind::option && right_type->kind != TypeKind::option) {
-        if (Expr* made = parts_.coercions.try_coerce(right, left->type)) {
-            return right = made, true;
-        }
-        return false;
-    }
-    if (right_type->kind == TypeKind::option && left_type->kind != TypeKind::option) {
-        if (Expr* made = parts_.coercions.try_coerce(left, right->type)) {
-            return left = made, true;
-        }
-        return false;
+    auto const replace = [](Expr*& operand, Expr* converted) {
+        operand = converted ? converted : operand;
+        return converted != nullptr;
+    };
+    auto const adapt = [&](Expr*& operand, Expr const* other) {
+        return replace(operand, parts_.coercions.try_coerce(operand, other->type));
+    };
+    if ((left_type->kind == TypeKind::option) != (right_type->kind == TypeKind::option)) {
+        return left_type->kind == TypeKind::option ? adapt(right, left) : adapt(left, right);
     }
     // A `GrainRef` can be compared with a grain, as in `to == Account("ann")`. One of the two may
     // have more protocols than the other.
@@ -534,24 +518,14 @@ bool Operators::make_equal(Expr*& left, Expr*& right)
             return inference_.unify(left_type, right_type);
         }
     }
-    if (Expr* made = widen_to_open(right, left)) {
-        return right = made, true;
-    }
-    if (Expr* made = widen_to_open(left, right)) {
-        return left = made, true;
+    if (replace(right, widen_to_open(right, left)) || replace(left, widen_to_open(left, right))) {
+        return true;
     }
     if (parts_.coercions.is_coercible(right_type, left_type) &&
-        (right_type->kind != TypeKind::result)) {
-        if (Expr* made = parts_.coercions.try_coerce(right, left->type)) {
-            return right = made, true;
-        }
+        right_type->kind != TypeKind::result && adapt(right, left)) {
+        return true;
     }
-    if (parts_.coercions.is_coercible(left_type, right_type)) {
-        if (Expr* made = parts_.coercions.try_coerce(left, right->type)) {
-            return left = made, true;
-        }
-    }
-    return false;
+    return parts_.coercions.is_coercible(left_type, right_type) && adapt(left, right);
 }
 
 Expr* Operators::widen_to_open(Expr* narrow, Expr const* open)
@@ -580,8 +554,8 @@ bool Operators::accumulates(Expr const& expression) const
 
 Expr* Operators::diverging_operation(Expr* left, Expr* right, Span span)
 {
-    bool const at_once = resolve(left->type)->kind == TypeKind::never;
-    if (!at_once && resolve(right->type)->kind != TypeKind::never) {
+    bool const at_once = is_never(left);
+    if (!at_once && !is_never(right)) {
         return nullptr;
     }
     auto* made = node<Block>(ExprKind::block, span, scalar(TypeKind::never));

@@ -11,7 +11,7 @@ namespace janus::semantics {
 
 Expr* Structs::anonymous_literal(ast::Literal const& literal, TypeRef expected)
 {
-    TypeRef const wanted = parts_.intrinsics.expected_inside(expected, TypeKind::structure);
+    TypeRef const wanted = expected_inside(expected, TypeKind::structure);
     if (wanted && has_literals(wanted)) {
         return construct(wanted, literal.fields, literal.span);
     }
@@ -122,11 +122,9 @@ Expr* Structs::struct_literal(ast::Literal const& literal, TypeRef expected)
     return literal_of_path(literal, std::move(arguments), expected);
 }
 
-namespace {
-
 /// Returns a help text such as "declare it: `struct Point { x: i64 }`", or an empty string if a
 /// field has no name or no known type.
-std::string declaration_of(ast::Literal const& literal, std::vector<TypeRef> const& types)
+static std::string declaration_of(ast::Literal const& literal, std::vector<TypeRef> const& types)
 {
     std::string fields;
     for (std::size_t at = 0; at < types.size(); ++at) {
@@ -143,8 +141,6 @@ std::string declaration_of(ast::Literal const& literal, std::vector<TypeRef> con
                ? ""
                : fmt::format("declare it: `struct {} {{ {} }}`", literal.path[0].text, fields);
 }
-
-} // namespace
 
 /// Checks a literal whose struct `declare_record` has just declared implicitly, and warns of it.
 Expr* Structs::record_literal(ast::Literal const& literal)
@@ -183,17 +179,14 @@ void Structs::unknown_struct_field(Struct const& structure, ast::Name name, Span
         (name && body_.context.scope->is_poisoned(name.text))) {
         return;
     }
-    std::vector<std::string_view> names;
-    for (Field const& known : structure.fields) {
-        names.push_back(known.name);
-    }
+    Names const names = item_names(structure.fields);
     Diagnostic problem{Code::S0001, name ? name.span : value,
                        name
                            ? fmt::format("struct `{}` has no field `{}`", structure.name, name.text)
                            : fmt::format("struct `{}` has only {}", structure.name,
                                          count_with_noun(structure.fields.size(), "field"))};
-    if (std::string const near{nearest_name(name.text, names)}; name && !near.empty()) {
-        problem.suggest(fmt::format("did you mean `{}`?", near), near);
+    if (name) {
+        suggest_nearest(problem, name.text, names);
     }
     report(std::move(problem));
 }
@@ -248,8 +241,7 @@ std::vector<Stmt*> Structs::evaluate_once(std::vector<Expr*>& values, Expr*& bas
     for (Expr** value : held) {
         auto* let = statement_node<Let>(StmtKind::let, (*value)->span);
         let->value = *value;
-        let->local = environment_.make_local("", (*value)->span, (*value)->type);
-        body_.locals.push_back(let->local);
+        let->local = hidden_local((*value)->span, (*value)->type);
         *value = local_ref(let->local, (*value)->span);
         statements.push_back(let);
     }
@@ -337,10 +329,7 @@ Expr* Structs::constructed(TypeRef type, std::vector<Expr*>& values, Expr* base,
     if (before.empty()) {
         return made;
     }
-    auto* block = node<Block>(ExprKind::block, span, type);
-    block->statements = list(before);
-    block->value = made;
-    return block;
+    return block_node(span, type, before, made);
 }
 
 // -- default values

@@ -147,9 +147,7 @@ private:
                            "write `({0})` for the value, or `\"{0}\"` for the string", name))
                        .fix({{word->span, fmt::format("({})", name)}}, "use the value as the key"));
         }
-        auto* text = node<Text>(ExprKind::string, word->span, environment_.string());
-        text->value = name;
-        return text;
+        return string_node(name, word->span);
     }
 
     /// Checks a value of a JSON object as `json.value(written)`.
@@ -163,10 +161,9 @@ private:
         if (is_error(value)) {
             return value;
         }
-        Function& to_json = *environment_.prelude.functions.at("json.value").front();
+        Function& to_json = prelude_function("json.value");
         auto& made = as<Call>(*call_builtin(to_json, {value}, to_json.result, written->span));
-        made.type_arguments = list(std::vector{value->type});
-        body_.type_lists.push_back(made.type_arguments);
+        made.type_arguments = type_list({value->type});
         return &made;
     }
 
@@ -177,7 +174,7 @@ private:
                          ? check_as(written, environment_.types.structure(kind_, {key_, value_}))
                          : check(written);
         TypeRef const type = resolve(part->type);
-        if (type->kind != TypeKind::structure || type->structure != kind_) {
+        if (type->structure != kind_) {
             return is_error(part) ? part
                                   : fail(Code::S2001, written->span,
                                          "`..` needs a map here, found {}", show(type));
@@ -199,9 +196,8 @@ private:
             return made;
         };
         auto* whole = statement_node<Let>(StmtKind::let, span);
-        whole->local = environment_.make_local("", span, table->type);
+        whole->local = hidden_local(span, table->type);
         whole->local->mutable_ = true;
-        body_.locals.push_back(whole->local);
         // Beginning with the first map lets `m = {..m, k: v}` move it.
         whole->value =
             spreads_.front().at == 0 ? spreads_.front().map : part(0, spreads_.front().at);
@@ -219,10 +215,7 @@ private:
                 add(part(spreads_[i].at, end));
             }
         }
-        auto* made = node<Block>(ExprKind::block, span, table->type);
-        made->statements = list(statements);
-        made->value = local_ref(whole->local, span);
-        return made;
+        return block_node(span, table->type, statements, local_ref(whole->local, span));
     }
 
     Expr* anonymous_struct(std::vector<Expr*> const& values)
@@ -263,7 +256,7 @@ private:
 
 Expr* Literals::table(ast::Table const& literal, TypeRef expected)
 {
-    TypeRef const wanted = parts_.intrinsics.expected_inside(expected, TypeKind::structure);
+    TypeRef const wanted = expected_inside(expected, TypeKind::structure);
     if (wanted && has_literals(wanted)) {
         if (std::optional<std::vector<ast::FieldInit>> fields = as_fields(literal)) {
             return parts_.structs.construct(wanted, *fields, literal.span);

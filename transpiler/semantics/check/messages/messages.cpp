@@ -16,7 +16,7 @@ namespace janus::semantics {
 /// `check_step_helpers` refuses its posts later if it has none.
 static bool may_be_step_helper(BodyState const& body)
 {
-    Function const* const function = body.frames.empty() ? nullptr : body.frames.front()->function;
+    Function const* const function = body.outermost_function();
     return function && function->module && function != function->module->main &&
            (function->kind == FunctionKind::free || function->kind == FunctionKind::method);
 }
@@ -27,7 +27,7 @@ Expr* Messages::send(Expr* target, ast::Expr const* message, Span span, Intrinsi
     if (type->kind == TypeKind::error) {
         return error_node(span);
     }
-    if (type->kind != TypeKind::structure || type->structure != environment_.builtins.actor_ref) {
+    if (type->structure != environment_.builtins.actor_ref) {
         return fail(Code::S0005, target->span, "a message can only be sent to an actor, found {}",
                     show(type));
     }

@@ -41,7 +41,7 @@ private:
 };
 
 /// Returns the error for the option `node:` on something that is not a plain actor.
-diagnostics::Diagnostic misplaced_node_option(Symbol const& target, Span span);
+Diagnostic misplaced_node_option(Symbol const& target, Span span);
 
 /// Checks the methods of a supervisor reference, such as `child`, `start_child` and `stop`.
 class SupervisorCalls : public BodyPart {
@@ -123,7 +123,7 @@ public:
     Stmt* receive(ast::Receive const& syntax, Want want);
     /// Returns the implicit `reply` of any arm, or null if its pattern binds a `Reply`.
     Local* implicit_reply(Pattern& pattern, TypeRef message, Span arm);
-    /// Call it after the body of each arm.
+    /// Reports uses of a `reply` that may only send an error. Call it after the body of each arm.
     void report_reply_misuses();
 
 private:
@@ -167,6 +167,12 @@ private:
     Expr* reminder(ast::Name name, CallArguments const& arguments);
 };
 
+/// What checking one written statement has produced.
+struct CheckedStatement {
+    std::span<Stmt* const> code;    ///< Is empty if the statement has an error.
+    std::span<Local* const> locals; ///< Includes the locals of its nested blocks.
+};
+
 /// Checks the parts of workflows that the prelude cannot declare. semantics/workflow checks where
 /// steps may appear.
 class Steps : public BodyPart {
@@ -179,24 +185,11 @@ public:
     /// Marks the closure of `step.run`, and gives the result `void` to a step whose closure never
     /// returns a value.
     void settle_call(Function const& callee, std::span<Expr* const> arguments, TypeRef result);
-    /// Applies the `@was`, `@secret` or `@retired` of `syntax` to `made`, and returns `made`.
+    /// Applies the `@secret` or `@retired` of `syntax` to `made`, and returns `made`.
     Stmt* annotated(Stmt* made, ast::Stmt const& syntax);
-};
-
-/// What checking one written statement has produced.
-struct CheckedStatement {
-    std::span<Stmt* const> code;    ///< Is empty if the statement has an error.
-    std::span<Local* const> locals; ///< Includes the locals of its nested blocks.
-};
-
-/// Reads `@was` before a statement. It gives the names under which a workflow stores the variables
-/// that the statement declares, and the name of the step in the statement's head.
-class FormerNames : public BodyPart {
-public:
-    using BodyPart::BodyPart;
-
-    /// Sets `stored_as` of the variables and of the step that the annotations of `syntax` name.
-    void apply(ast::Stmt const& syntax, CheckedStatement checked);
+    /// Reads `@was` before a statement. It gives the names under which a workflow stores the
+    /// variables that the statement declares, and the name of the step in the statement's head.
+    void apply_former_names(ast::Stmt const& syntax, CheckedStatement checked);
 
 private:
     void name_variables(std::vector<Local*> const& variables,

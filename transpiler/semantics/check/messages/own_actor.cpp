@@ -80,12 +80,12 @@ Expr* OwnActor::stop_self(CallArguments const& arguments)
 // Checks a cron expression that is written as a literal. The runtime has the same rules, and
 // tests/tools/driver/schedules.sh checks that the two agree.
 
+namespace {
+
 struct CronProblem {
     std::string reason;
     std::string hint;
 };
-
-namespace {
 
 struct CronField {
     std::string_view name;
@@ -124,8 +124,7 @@ std::optional<int> cron_value(std::string_view text, CronField const& field)
     return cron_number(text, field.min, field.max);
 }
 
-/// Adds the values of `5`, `1-5`, `1-5/2`, `*` or `*/2`. Returns false if the text is none of
-/// those.
+/// Adds the values of `5`, `1-5`, `1-5/2`, `*` or `*/2`. Returns false for any other text.
 bool add_cron_range(std::string_view text, CronField const& field, std::set<int>& values)
 {
     std::size_t const slash = text.find('/');
@@ -204,8 +203,7 @@ static std::optional<CronProblem> find_cron_problem(std::string_view text)
     return std::nullopt;
 }
 
-// -- reminders and old state
-// Checks the reminders of a grain, and the access to its old state in a schema migration.
+// -- reminders
 
 Expr* OwnActor::reminder_time(ast::Argument const& argument)
 {
@@ -303,6 +301,8 @@ Expr* OwnActor::reminder(ast::Name name, CallArguments const& arguments)
     return intrinsic(Intrinsic::remind, {what, first, every}, scalar(TypeKind::void_),
                      arguments.span);
 }
+
+// -- the old state in a schema migration
 
 bool OwnActor::is_old_state(ast::Expr const* expression)
 {

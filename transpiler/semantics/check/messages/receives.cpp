@@ -31,9 +31,7 @@ Stmt* Receives::receive(ast::Receive const& syntax, Want want)
     Expr* handled = timeout ? receive_with_timeout(syntax, let->local, message, want)
                             : received_message(syntax, let->local, message, want);
     body_.scopes.pop();
-    auto* made = node<Block>(ExprKind::block, syntax.span, handled->type);
-    made->statements = list(std::vector<Stmt*>{let, wrap(handled)});
-    return wrap(made);
+    return wrap(block_node(syntax.span, handled->type, {let, wrap(handled)}));
 }
 
 static bool never_ends(MatchArm const& arm)
@@ -149,21 +147,6 @@ static bool may_need_value(Pattern const& pattern, TypeRef message)
     return message->variants && std::ranges::any_of(message->variants->cases, needs_value);
 }
 
-static void collect_cases(Pattern const& pattern, std::unordered_set<Case const*>& cases)
-{
-    if (pattern.kind == PatternKind::case_) {
-        cases.insert(as<CasePattern>(pattern).case_);
-    }
-    if (pattern.kind == PatternKind::binding && as<BindingPattern>(pattern).inner) {
-        collect_cases(*as<BindingPattern>(pattern).inner, cases);
-    }
-    if (pattern.kind == PatternKind::either) {
-        for (Pattern const* one : as<ManyPattern>(pattern).elements) {
-            collect_cases(*one, cases);
-        }
-    }
-}
-
 Local* Receives::implicit_reply(Pattern& pattern, TypeRef message, Span arm)
 {
     if (std::ranges::any_of(locals_bound_by(pattern), [](Local const* bound) {
@@ -195,7 +178,9 @@ MatchArm Receives::received_arm(ast::ReceiveArm const& syntax, Local* message, W
     made.span = syntax.span;
     body_.scopes.push();
     made.pattern = parts_.patterns.pattern(syntax.pattern, type);
-    collect_cases(*made.pattern, environment_.received_inside[body_.actor]);
+    std::vector<Case const*> cases;
+    add_named_cases(*made.pattern, cases);
+    environment_.received_inside[body_.actor].insert(cases.begin(), cases.end());
     record_arm(environment_, *body_.actor, *made.pattern);
     Local* const outer = body_.acknowledgement;
     Local* const own =
@@ -213,7 +198,7 @@ MatchArm Receives::received_arm(ast::ReceiveArm const& syntax, Local* message, W
         let->local = own;
         let->value = intrinsic(Intrinsic::acknowledgement, {local_ref(message, syntax.span)},
                                own->type, syntax.span);
-        parts_.contracts.prepend(as<Block>(*made.body), {let});
+        prepend(as<Block>(*made.body), {let});
     }
     for (ast::Annotation const& annotation : syntax.annotations) {
         report(Code::P0010, annotation.span, "`@{}` is not allowed on an arm of a nested `receive`",

@@ -3,7 +3,6 @@
 #include "semantics/check/messages/messages.hpp"
 
 #include "semantics/check/body/body_checker.hpp"
-#include "semantics/check/body/parts.hpp"
 #include "semantics/check/definitions.hpp"
 #include "semantics/declare/actor_annotations.hpp"
 #include "semantics/declare/annotations.hpp"
@@ -122,7 +121,7 @@ Expr* Spawning::default_of_actor_parameter(Local const& parameter, TypeRef type)
         return nullptr;
     }
     BodyChecker checker{environment_, {found->second.scope, {}, nullptr}};
-    Expr* value = checker.check_as(found->second.value, type);
+    Expr* value = checker.check(found->second.value, type);
     checker.finish();
     return value;
 }
@@ -247,8 +246,7 @@ Expr* Spawning::actor_intrinsic(Intrinsic kind, ActorClass const& which,
                                 : scalar(TypeKind::void_);
     auto* made = intrinsic(kind, std::move(values), environment_.actor_ref(message), span);
     made->actor = &actor;
-    made->type_arguments = list(chosen);
-    body_.type_lists.push_back(made->type_arguments);
+    made->type_arguments = type_list(chosen);
     return made;
 }
 
@@ -295,6 +293,21 @@ Expr* Spawning::start_supervisor(Supervisor& supervisor, ast::List<ast::Argument
 }
 
 // -- supervisor calls
+
+/// Returns the type of a reference to the child.
+static TypeRef reference_to(Environment& environment, ChildSpec const& child)
+{
+    if (child.supervisor) {
+        return environment.types.supervisor_ref(child.supervisor);
+    }
+    if (!child.actor) {
+        return environment.actor_ref(environment.types.variants(environment.builtins.os_process));
+    }
+    TypeRef const message = child.actor->message;
+    return environment.actor_ref(
+        message ? substitute(environment.types, message, substitution_of(child))
+                : environment.scalar(TypeKind::void_));
+}
 
 Expr* SupervisorCalls::supervisor_method(Expr* receiver, ast::Name name,
                                          CallArguments const& arguments, TypeRef expected)
@@ -349,22 +362,10 @@ Expr* SupervisorCalls::supervisor_child(Expr* receiver, CallArguments const& arg
     std::vector<std::string_view> names;
     for (ChildSpec const& child : supervisor.children) {
         names.push_back(child.id);
-        if (child.id != as<Text>(*id).value) {
-            continue;
+        if (child.id == as<Text>(*id).value) {
+            return intrinsic(Intrinsic::supervisor_child, {receiver, id},
+                             reference_to(environment_, child), arguments.span);
         }
-        TypeRef type = nullptr;
-        if (child.actor) {
-            type = environment_.actor_ref(
-                child.actor->message
-                    ? substitute(environment_.types, child.actor->message, substitution_of(child))
-                    : scalar(TypeKind::void_));
-        } else if (child.supervisor) {
-            type = environment_.types.supervisor_ref(child.supervisor);
-        } else {
-            type = environment_.actor_ref(
-                environment_.types.variants(environment_.builtins.os_process));
-        }
-        return intrinsic(Intrinsic::supervisor_child, {receiver, id}, type, arguments.span);
     }
     auto problem = diagnostic(Code::S0001, id->span, "supervisor `{}` has no child `{}`",
                               supervisor.name, as<Text>(*id).value);
@@ -392,18 +393,10 @@ Expr* SupervisorCalls::start_child(Expr* receiver, CallArguments const& argument
             arguments.written.subspan(1), describe_child(child), arguments.span,
             substitution_of(child));
         values.insert(values.begin(), {receiver, id});
-        TypeRef reference = nullptr;
-        if (child.supervisor) {
-            reference = environment_.types.supervisor_ref(child.supervisor);
-        } else if (child.actor->message) {
-            reference = environment_.actor_ref(
-                substitute(environment_.types, child.actor->message, substitution_of(child)));
-        } else {
-            reference = environment_.actor_ref(scalar(TypeKind::void_));
-        }
+
         auto* made =
             intrinsic(child.is_remote ? Intrinsic::start_remote_child : Intrinsic::start_child,
-                      std::move(values), reference, arguments.span);
+                      std::move(values), reference_to(environment_, child), arguments.span);
         made->actor = child.actor;
         made->supervisor = child.supervisor;
         made->type_arguments = list(child.type_arguments);

@@ -13,7 +13,7 @@ namespace janus::semantics {
 
 Expr* Steps::ask(ast::Call const& expression)
 {
-    Function& function = *environment_.prelude.functions.at("step.ask").front();
+    Function& function = prelude_function("step.ask");
     CallArguments const arguments{nullptr, expression.arguments, expression.span};
     record_callee(environment_, function, arguments);
     note_use(environment_, function);
@@ -80,7 +80,7 @@ Stmt* Steps::annotated(Stmt* made, ast::Stmt const& syntax)
     for (ast::Annotation const& annotation : syntax.annotations) {
         std::string_view const name = annotation.name.text;
         if (name == "was") {
-            continue; // See `FormerNames`.
+            continue; // See `apply_former_names`.
         }
         if (is_deferred && name == "retired") {
             as<Defer>(*made).is_retired = environment_.body->found.has_steps = true;
@@ -254,7 +254,7 @@ Diagnostic second_name(Span annotation)
 
 } // namespace
 
-void FormerNames::apply(ast::Stmt const& syntax, CheckedStatement checked)
+void Steps::apply_former_names(ast::Stmt const& syntax, CheckedStatement checked)
 {
     HeadSteps head(syntax);
     if (has_head(syntax)) {
@@ -266,7 +266,7 @@ void FormerNames::apply(ast::Stmt const& syntax, CheckedStatement checked)
         return;
     }
     std::optional<Span> const declared = declaring_part(syntax);
-    // `Steps::annotated` reads the other annotations of these statements.
+    // `annotated` reads the other annotations of these statements.
     bool const has_other_annotations = syntax.kind == ast::StmtKind::let ||
                                        syntax.kind == ast::StmtKind::var ||
                                        syntax.kind == ast::StmtKind::defer;
@@ -298,8 +298,8 @@ void FormerNames::apply(ast::Stmt const& syntax, CheckedStatement checked)
     }
 }
 
-void FormerNames::name_variables(std::vector<Local*> const& variables,
-                                 std::vector<ast::Argument const*> const& names, Span annotation)
+void Steps::name_variables(std::vector<Local*> const& variables,
+                           std::vector<ast::Argument const*> const& names, Span annotation)
 {
     if (variables.size() != names.size()) {
         return report(
@@ -323,8 +323,7 @@ void FormerNames::name_variables(std::vector<Local*> const& variables,
     }
 }
 
-void FormerNames::name_step(std::vector<Call*> const& steps, ast::Argument const& name,
-                            Span annotation)
+void Steps::name_step(std::vector<Call*> const& steps, ast::Argument const& name, Span annotation)
 {
     std::string_view const text = text_of(name);
     std::string_view const path = text.substr(text.starts_with('/') ? 1 : 0);

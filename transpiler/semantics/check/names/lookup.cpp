@@ -137,11 +137,10 @@ TypeRef Lookup::path_type(ast::Expr const* expression)
             return nullptr;
         }
         std::size_t wanted = symbol.type_parameters();
-        if (!symbol && (name->name.text == "Map" || name->name.text == "Vec" ||
-                        name->name.text == "List" || name->name.text == "Array" ||
-                        name->name.text == "OwnedSlice" || name->name.text == "HashSet" ||
-                        name->name.text == "Queue" || name->name.text == "Stack" ||
-                        name->name.text == "BTreeMap" || name->name.text == "BinaryHeap")) {
+        constexpr std::string_view aliases[] = {"Map",        "Vec",       "List",  "Array",
+                                                "OwnedSlice", "HashSet",   "Queue", "Stack",
+                                                "BTreeMap",   "BinaryHeap"};
+        if (!symbol && std::ranges::count(aliases, name->name.text) != 0) {
             wanted = name->name.text.ends_with("Map") ? 2 : 1;
         }
         // In `Set.new()`, the type arguments are inferred from the context.
@@ -167,10 +166,9 @@ TypeRef Lookup::path_type(ast::Expr const* expression)
     return nullptr;
 }
 
-// -- words of other languages
-// Advice for keywords and names from other languages that have no direct equivalent in Janus.
+// -- undefined names
 
-/// Returns the help text for a word such as `new` or `lambda`, or an empty string if there is none.
+/// Returns the help text for a word of another language, such as `new`, or an empty string.
 static std::string_view advice_for(std::string_view word)
 {
     constexpr auto known = std::to_array<std::pair<std::string_view, std::string_view>>({
@@ -197,9 +195,6 @@ static std::string_view advice_for(std::string_view word)
         std::ranges::find_if(known, [word](auto const& pair) { return pair.first == word; });
     return found == known.end() ? std::string_view{} : found->second;
 }
-
-// -- unknown names
-// Reports undefined names, with suggestions.
 
 /// Returns whether the type `self` has a field or a method with this name.
 static bool is_member(Environment& environment, TypeRef self, std::string_view name)
@@ -287,8 +282,7 @@ Expr* Lookup::undefined(ast::Name name, Role role, ast::Call const* syntax)
     auto problem = diagnostic(call ? Code::S0002 : Code::S0001, name.span, "undefined {} `{}`",
                               call ? "function" : "identifier", name.text);
     if (name.text == "self" && body_.context.self && !body_.actor) {
-        offer_self_parameter(problem, environment_,
-                             body_.frames.empty() ? nullptr : body_.frames.front()->function);
+        offer_self_parameter(problem, environment_, body_.outermost_function());
         return fail(problem.suggest("write `self` as the first parameter"));
     }
     if (is_member(environment_, body_.context.self, name.text)) {

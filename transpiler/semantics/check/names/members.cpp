@@ -35,10 +35,28 @@ void Members::record_base(ast::Member const& expression)
     }
 }
 
+/// Gives the literal the largest or the smallest value of its type.
+static void set_to_limit(Integer& literal, bool largest)
+{
+    bool const is_signed = is_signed_integer(literal.type);
+    int const bits = integer_bits(literal.type) - (is_signed ? 1 : 0);
+    std::uint64_t const all = ~std::uint64_t{0};
+    if (largest) {
+        literal.low = bits >= 64 ? all : (std::uint64_t{1} << bits) - 1;
+        literal.high = bits > 64 ? all >> (128 - bits) : 0;
+        literal.huge = bits == 128;
+    } else if (is_signed) {
+        literal.low = bits >= 64 ? 0 : all << bits;
+        literal.high = bits > 64 ? all << (bits - 64) : all;
+    }
+}
+
 Expr* Members::member(ast::Member const& expression, TypeRef expected)
 {
     if (expression.optional) {
-        return parts_.errors.option_member(expression);
+        return parts_.errors.inside_option(*expression.base, expression.span, [&](Expr* value) {
+            return member_of_value(value, expression.name, expression.span);
+        });
     }
     record_base(expression);
     if (parts_.library_calls.names_open_error(expression.base)) {
@@ -72,20 +90,7 @@ Expr* Members::member(ast::Member const& expression, TypeRef expected)
         }
         if (is_integer(type) && (expression.name.text == "MAX" || expression.name.text == "MIN")) {
             auto* made = node<Integer>(ExprKind::integer, expression.span, type);
-            int const bits = integer_bits(type) - (is_signed_integer(type) ? 1 : 0);
-            bool const largest = expression.name.text == "MAX";
-            std::uint64_t const all = ~std::uint64_t{0};
-            if (largest) {
-                made->low = bits >= 64 ? all : (std::uint64_t{1} << bits) - 1;
-                made->high = bits > 64 ? all >> (128 - bits) : 0;
-                made->huge = bits == 128;
-            } else if (is_signed_integer(type)) {
-                made->low = bits >= 64 ? 0 : ~((std::uint64_t{1} << bits) - 1);
-                made->high = bits > 64 ? all << (bits - 64) : all;
-                if (bits == 63) {
-                    made->low = std::uint64_t{1} << 63;
-                }
-            }
+            set_to_limit(*made, expression.name.text == "MAX");
             return made;
         }
         if (Function* constant = is_float(type)
@@ -171,20 +176,14 @@ void Members::require_visible(TypeRef owner, Field const& field, Span use)
 
 TypeRef Members::field_type(TypeRef owner, Field const& field)
 {
-    std::vector<TypeParameter> const* generics = nullptr;
-    if (owner->kind == TypeKind::structure) {
-        generics = &owner->structure->generics;
-    } else if (owner->kind == TypeKind::variants) {
-        generics = &owner->variants->generics;
-    }
-    if (!generics || generics->empty()) {
+    if (!owner->structure && !owner->variants) {
         return field.type;
     }
-    Substitution substitution;
-    for (std::size_t at = 0; at < generics->size(); ++at) {
-        substitution[(*generics)[at].type->number] = owner->arguments[at];
-    }
-    return substitute(environment_.types, field.type, substitution);
+    auto const& generics =
+        owner->structure ? owner->structure->generics : owner->variants->generics;
+    return generics.empty() ? field.type
+                            : substitute(environment_.types, field.type,
+                                         bind_generics(generics, owner->arguments));
 }
 
 Expr* Members::tuple_index(ast::TupleIndex const& expression)
@@ -268,8 +267,7 @@ void Members::suggest_member(Diagnostic& problem, Expr const& base, ast::Name na
                              Span call)
 {
     TypeRef const type = resolve(base.type);
-    bool const actor =
-        type->kind == TypeKind::structure && type->structure == environment_.builtins.actor_ref;
+    bool const actor = type->structure == environment_.builtins.actor_ref;
     TypeRef const protocol = actor ? type->arguments[0] : nullptr;
     bool const near = !is_method && deserves_suggestion(environment_, problem) &&
                       suggest_nearest(problem, name.text, member_names(environment_, type));
@@ -346,9 +344,8 @@ Expr* Members::index_of(Expr* base, ast::Index const& expression, TypeRef expect
     } else if (TypeRef const element = parts_.literals.list_element(type);
                element && type->kind != TypeKind::option) {
         found = element;
-    } else if (type->kind == TypeKind::structure &&
-               (type->structure == environment_.builtins.string ||
-                type->structure == environment_.builtins.bytes)) {
+    } else if (type->structure == environment_.builtins.string ||
+               type->structure == environment_.builtins.bytes) {
         found = scalar(TypeKind::u8);
     }
     if (!found) {
@@ -389,9 +386,8 @@ Expr* Members::slice(Slice parts, TypeRef expected)
     TypeRef const type = resolve(parts.base->type);
     Builtins const& known = environment_.builtins;
     bool const elements = type->kind == TypeKind::slice || type->kind == TypeKind::array ||
-                          (type->kind == TypeKind::structure && type->structure == known.list);
-    bool const text = type->kind == TypeKind::structure &&
-                      (type->structure == known.string || type->structure == known.bytes);
+                          type->structure == known.list;
+    bool const text = type->structure == known.string || type->structure == known.bytes;
     if (!elements && !text) {
         return fail(Code::S0005, parts.span, "{} cannot be sliced", show(type));
     }
@@ -424,11 +420,8 @@ Expr* Members::array_length(Expr* array, Span span)
     if (parts_.places.root_local(array, through_list) || array->kind == ExprKind::global) {
         return length;
     }
-    auto* made = node<Block>(ExprKind::block, span, length->type);
-    made->statements =
-        list(std::vector<Stmt*>{wrap(convert(Conversion::forget, array, scalar(TypeKind::void_)))});
-    made->value = length;
-    return made;
+    return block_node(span, length->type,
+                      {wrap(convert(Conversion::forget, array, scalar(TypeKind::void_)))}, length);
 }
 
 Expr* Members::elements_of(Expr* array, Function const& method, Span span)
@@ -463,8 +456,7 @@ bool Members::view_if_mutated(Expr& receiver, std::string_view method)
 void Members::as_view(Expr* value)
 {
     TypeRef const type = resolve(value->type);
-    if (value->kind != ExprKind::slice || type->kind != TypeKind::structure ||
-        type->structure != environment_.builtins.list) {
+    if (value->kind != ExprKind::slice || type->structure != environment_.builtins.list) {
         return;
     }
     Expr* const base = as<Slice>(*value).base;

@@ -8,16 +8,14 @@
 namespace janus::semantics {
 
 // -- writes to a name
-// Searches the syntax of a block for writes to a name, before names are resolved. Pure.
-
-using source::Span;
+// Searches the syntax of a block for writes to a name, before names are resolved.
 
 namespace {
 
 /// Searches a block recursively, including its closures.
-class UseSearch {
+class WriteSearch {
 public:
-    explicit UseSearch(std::string_view name) : name_(name) {}
+    explicit WriteSearch(std::string_view name) : name_(name) {}
 
     void block(ast::Block const* block)
     {
@@ -257,9 +255,9 @@ private:
 
 /// Returns where the block assigns to the name, borrows it with `&mut` or calls `take()` on it.
 /// Returns an empty span if it does none of these.
-static source::Span assigned_in(ast::Block const& block, std::string_view name)
+static Span assigned_in(ast::Block const& block, std::string_view name)
 {
-    UseSearch search{name};
+    WriteSearch search{name};
     search.block(&block);
     return search.found;
 }
@@ -324,17 +322,15 @@ NullTests::Test const* NullTests::invalidated_test(Local const* local) const
 
 // -- narrowing
 
-namespace {
-
 /// A syntax error counts as null, because it was most likely a misspelling such as `x != nil`.
-bool is_null(ast::Expr const& expression)
+static bool is_null(ast::Expr const& expression)
 {
     return expression.kind == ast::ExprKind::null_literal ||
            expression.kind == ast::ExprKind::error;
 }
 
 /// Returns the name that `x == null` or `null != x` tests, or null.
-ast::NameExpr const* tested_name(ast::Binary const& test)
+static ast::NameExpr const* tested_name(ast::Binary const& test)
 {
     ast::Expr const* left = ast::without_parentheses(test.left);
     ast::Expr const* right = ast::without_parentheses(test.right);
@@ -343,8 +339,6 @@ ast::NameExpr const* tested_name(ast::Binary const& test)
     }
     return is_null(*right) ? ast::get_if<ast::NameExpr>(left) : nullptr;
 }
-
-} // namespace
 
 void Narrowing::apply_null_tests(ast::Expr const* condition, bool holds)
 {
@@ -378,8 +372,7 @@ Expr* Narrowing::as_declared(Expr* value) const
         return value;
     }
     auto const& call = as<Call>(*value);
-    // The `unwrap` that named_local() inserts has the same span as its operand, unlike a written
-    // one.
+    // Unlike a written `unwrap`, the one that `named_local` inserts has the span of its operand.
     bool const tested = call.function->kind == FunctionKind::builtin &&
                         call.function->name == "unwrap" && call.arguments.size() == 1 &&
                         call.arguments[0]->kind == ExprKind::local &&

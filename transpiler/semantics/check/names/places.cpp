@@ -62,13 +62,13 @@ void Places::require_place(Expr* receiver, ast::Name method, Span span)
         report(diagnostic(Code::S0004, receiver->span, "`{}` changes a module-level `let`",
                           method.text)
                    .suggest("declare it with `var`"));
-    } else if (base->kind != ExprKind::global && base->kind != ExprKind::call) {
-        report(diagnostic(Code::S0004, span, "`{}` would change a temporary value", method.text)
-                   .suggest("put the value into a `var` first"));
     } else if (base->kind == ExprKind::call) {
         report(
             diagnostic(Code::S0004, span, "`{}` would change a copy that is dropped", method.text)
                 .suggest("put the value into a `var` first"));
+    } else if (base->kind != ExprKind::global) {
+        report(diagnostic(Code::S0004, span, "`{}` would change a temporary value", method.text)
+                   .suggest("put the value into a `var` first"));
     }
 }
 
@@ -189,9 +189,8 @@ Expr* Places::borrow(Expr* place, TypeRef type, Span span)
     }
     if (place->kind == ExprKind::index && !place->is_borrowed_name) {
         TypeRef const base = resolve(as<Index>(*place).base->type);
-        bool const elements =
-            base->kind == TypeKind::array || base->kind == TypeKind::slice || is_map(base) ||
-            (base->kind == TypeKind::structure && base->structure == environment_.builtins.list);
+        bool const elements = base->kind == TypeKind::array || base->kind == TypeKind::slice ||
+                              is_map(base) || base->structure == environment_.builtins.list;
         if (!elements) {
             return fail(
                 diagnostic(Code::P0014, span, "an element of {} cannot be borrowed", show(base))

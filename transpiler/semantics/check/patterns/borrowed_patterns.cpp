@@ -238,10 +238,7 @@ Expr* BorrowedPatterns::after(std::vector<Stmt*> const& before, Expr* value)
     if (before.empty()) {
         return value;
     }
-    auto* made = node<Block>(ExprKind::block, value->span, value->type);
-    made->statements = list(before);
-    made->value = value;
-    return made;
+    return block_node(value->span, value->type, before, value);
 }
 
 } // namespace janus::semantics

@@ -34,8 +34,7 @@ bool is_option_pattern(ast::Pattern const* pattern)
            (path->path[0].text == "Some" || path->path[0].text == "None");
 }
 
-/// Returns whether the path names the type that is being matched, and reports an error if it does
-/// not.
+/// Returns whether the path names the type that is being matched, and reports an error otherwise.
 bool CasePatterns::check_names_type(ast::Path path, TypeRef type, std::string_view what)
 {
     TypeRef const scrutinee = resolve(type);
@@ -165,10 +164,8 @@ Pattern* CasePatterns::path_pattern(ast::PathPattern const& syntax, TypeRef type
     bool const misspelt = bare && !is_case && is_misspelt_case(last.text, scrutinee);
     // A case may match the content of an option, as `Red` matches a `?Color`.
     if (scrutinee->kind == TypeKind::option && !misspelt && (payload || !bare || is_case)) {
-        auto* made = pattern_node<ManyPattern>(PatternKind::some, syntax.span, type);
-        made->elements = list(
-            std::vector<Pattern*>{path_pattern(syntax, scrutinee->arguments[0], mutable_bindings)});
-        return made;
+        return pattern_around(PatternKind::some, syntax.span, type,
+                              path_pattern(syntax, scrutinee->arguments[0], mutable_bindings));
     }
     if (bare && !payload && !misspelt && !is_case) {
         return parts_.patterns.variable(syntax, type, mutable_bindings);
@@ -367,10 +364,7 @@ NodeList<Pattern*> CasePatterns::field_patterns(ast::List<ast::FieldPattern> wri
                                                 std::vector<Pattern*> elements,
                                                 bool mutable_bindings)
 {
-    std::vector<std::string_view> names;
-    for (Field const* known : owner.fields) {
-        names.push_back(known->name);
-    }
+    Names const names = item_names(owner.fields);
     for (ast::FieldPattern const& field : written) {
         if (!field.name) {
             continue;

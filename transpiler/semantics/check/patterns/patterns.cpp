@@ -148,8 +148,9 @@ Pattern* Patterns::part_of_pattern(ast::Pattern const* syntax, TypeRef type, boo
         return made;
     }
     case Kind::tuple:
+        return tuple_pattern(ast::as<ast::ManyPattern>(*syntax), type, mutable_bindings);
     case Kind::either:
-        return many_pattern(ast::as<ast::ManyPattern>(*syntax), type, mutable_bindings);
+        return either_pattern(ast::as<ast::ManyPattern>(*syntax), type, mutable_bindings);
     case Kind::list:
         return list_pattern(ast::as<ast::ManyPattern>(*syntax), type, mutable_bindings);
     case Kind::fields:
@@ -179,10 +180,8 @@ Pattern* Patterns::literal_pattern(ast::LiteralPattern const& syntax, TypeRef ty
         return pattern_node<Pattern>(PatternKind::none, syntax.span, type);
     }
     if (scrutinee->kind == TypeKind::option) {
-        auto* made = pattern_node<ManyPattern>(PatternKind::some, syntax.span, type);
-        made->elements =
-            list(std::vector<Pattern*>{literal_pattern(syntax, scrutinee->arguments[0])});
-        return made;
+        return pattern_around(PatternKind::some, syntax.span, type,
+                              literal_pattern(syntax, scrutinee->arguments[0]));
     }
     bool const negated = syntax.kind == ast::PatternKind::not_literal;
     auto* made = pattern_node<LiteralPattern>(
@@ -199,12 +198,8 @@ Pattern* Patterns::literal_pattern(ast::LiteralPattern const& syntax, TypeRef ty
 bool Patterns::irrefutable(Pattern const& pattern) const
 {
     auto all = [&](NodeList<Pattern*> elements) {
-        for (Pattern const* element : elements) {
-            if (element && !irrefutable(*element)) {
-                return false;
-            }
-        }
-        return true;
+        return std::ranges::all_of(
+            elements, [&](Pattern const* element) { return !element || irrefutable(*element); });
     };
     switch (pattern.kind) {
     case PatternKind::wildcard:
@@ -269,21 +264,13 @@ bool Patterns::is_constant(std::string_view name) const
 /// Returns the path as an expression if it names a constant, and null otherwise.
 ast::Expr* Patterns::constant_expression(ast::Path path)
 {
-    auto* first = environment_.make<ast::NameExpr>();
-    first->kind = ast::ExprKind::name;
-    first->span = path[0].span;
-    first->name = path[0];
+    ast::Expr* const first = name_syntax(path[0]);
     if (path.size() == 1) {
         return is_constant(path[0].text) ? first : nullptr;
     }
     ast::Expr* whole = first;
     for (ast::Name const& name : path.subspan(1)) {
-        auto* member = environment_.make<ast::Member>();
-        member->kind = ast::ExprKind::member;
-        member->span = source::join(whole->span, name.span);
-        member->base = whole;
-        member->name = name;
-        whole = member;
+        whole = member_syntax(whole, name, source::join(whole->span, name.span));
     }
     if (Global const* const global = parts_.lookup.path_symbol(whole).global) {
         return global->mutable_ ? nullptr : whole;
@@ -318,10 +305,8 @@ Pattern* Patterns::compared_with(Expr* constant, TypeRef type)
         return wildcard(span, environment_.error_type());
     }
     if (scrutinee->kind == TypeKind::option && own->kind != TypeKind::option) {
-        auto* made = pattern_node<ManyPattern>(PatternKind::some, span, type);
-        made->elements =
-            list(std::vector<Pattern*>{compared_with(constant, scrutinee->arguments[0])});
-        return made;
+        return pattern_around(PatternKind::some, span, type,
+                              compared_with(constant, scrutinee->arguments[0]));
     }
     auto* made = pattern_node<LiteralPattern>(PatternKind::literal, span, type);
     // As with `==`, a narrow number can be compared with a wider constant.
@@ -351,15 +336,14 @@ Pattern* Patterns::variable(ast::PathPattern const& syntax, TypeRef type, bool m
 }
 
 // -- sequences
-// Checks tuple patterns, list patterns, and bit patterns such as `<<version: 4, length: 12,
-// ...rest>>`, which split bytes into integers.
+// Checks tuple patterns, list patterns and bit patterns. A bit pattern such as
+// `<<version: 4, length: 12, ...rest>>` splits bytes into integers.
 
-Pattern* Patterns::many_pattern(ast::ManyPattern const& syntax, TypeRef type, bool mutable_bindings)
+Pattern* Patterns::tuple_pattern(ast::ManyPattern const& syntax, TypeRef type,
+                                 bool mutable_bindings)
 {
     TypeRef const scrutinee = resolve(type);
-    if (syntax.kind == ast::PatternKind::either) {
-        return either_pattern(syntax, type, mutable_bindings);
-    }
+
     if (inference_.is_variable(scrutinee, VariableKind::any)) {
         std::vector<TypeRef> parts;
         for (ast::Pattern const* element : syntax.elements) {
@@ -367,7 +351,7 @@ Pattern* Patterns::many_pattern(ast::ManyPattern const& syntax, TypeRef type, bo
         }
         inference_.unify(scrutinee,
                          environment_.types.composite(TypeKind::tuple, std::move(parts)));
-        return many_pattern(syntax, type, mutable_bindings);
+        return tuple_pattern(syntax, type, mutable_bindings);
     }
     if (scrutinee->kind == TypeKind::void_ && syntax.elements.empty()) {
         return wildcard(syntax.span, type); // `Ok(())`

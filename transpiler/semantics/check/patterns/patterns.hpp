@@ -32,12 +32,20 @@ public:
     bool irrefutable(Pattern const& pattern) const;
 
 private:
+    /// Tracks the names in an or-pattern `p | q`, whose alternatives must all bind the same names.
+    struct Alternatives {
+        std::vector<Local*> names; // bound by the first alternative
+        std::vector<Local*> seen;  // bound so far by the current alternative
+        Alternatives* around = nullptr;
+        bool first = true;
+    };
+
     Local* bind_name(std::string_view name, Span span, TypeRef type, bool mutable_,
                      Alternatives* among);
     Pattern* either_pattern(ast::ManyPattern const& syntax, TypeRef type, bool mutable_bindings);
     Pattern* part_of_pattern(ast::Pattern const* syntax, TypeRef type, bool mutable_bindings);
     Pattern* literal_pattern(ast::LiteralPattern const& syntax, TypeRef type);
-    Pattern* many_pattern(ast::ManyPattern const& syntax, TypeRef type, bool mutable_bindings);
+    Pattern* tuple_pattern(ast::ManyPattern const& syntax, TypeRef type, bool mutable_bindings);
     Pattern* list_pattern(ast::ManyPattern const& syntax, TypeRef type, bool mutable_bindings);
     Expr* bits_constant(ast::Name name);
     Pattern* bits_pattern(ast::BitsPattern const& syntax, TypeRef type, bool mutable_bindings);
@@ -95,7 +103,9 @@ public:
     /// Checks `&mut place`, or a tuple with such elements, and appends the statements that evaluate
     /// its indexes to `before`. Returns null, and checks nothing, for any other expression.
     Expr* subject(ast::Expr const* written, std::vector<Stmt*>& before);
-    /// Does the same for the checked operand of `&mut`. Reports one that cannot be changed.
+    /// Appends the statements that evaluate the indexes of the checked operand of `&mut`. Reports
+    /// an
+    /// operand that cannot be changed.
     Expr* borrow(Expr* place, std::vector<Stmt*>& before);
     /// Makes the names in the pattern stand for the borrowed parts of the subject, and removes them
     /// from the pattern. Names for other parts remain copies.

@@ -107,7 +107,9 @@ static void for_each_proof(ast::Expr const* condition, bool holds,
     }
 }
 
-Truth evaluate(ast::Expr const* condition, std::string_view name, CapabilityFacts const& facts)
+/// Evaluates a condition on the context called `name` in three-valued logic.
+static Truth evaluate(ast::Expr const* condition, std::string_view name,
+                      CapabilityFacts const& facts)
 {
     condition = ast::without_parentheses(condition);
     if (ast::Unary const* inverted = negation(condition)) {
@@ -157,7 +159,7 @@ static ast::Expr const* call_inside(ast::Expr const* expression)
 
 void Contexts::forget(Mark mark)
 {
-    enclosing_.resize(mark.around);
+    enclosing_.resize(mark.enclosing);
     proofs_.resize(mark.proofs);
 }
 
@@ -194,8 +196,7 @@ Expr* Contexts::context_value(ast::Expr const* written)
     return check_as(written, environment_.types.structure(environment_.builtins.context));
 }
 
-/// Binds the context to a hidden local, and makes it the default for the following calls.
-Let* Contexts::around(ast::Expr const* written)
+Let* Contexts::push(ast::Expr const* written)
 {
     auto* held = statement_node<Let>(StmtKind::let, written->span);
     held->value = context_value(written);
@@ -210,18 +211,11 @@ Stmt* Contexts::block(ast::WithBlock const& syntax, Want want)
     need_service(Span{syntax.span.file, syntax.span.begin, syntax.span.begin + 4}, "contexts");
     Mark const before = mark();
     body_.scopes.push();
-    Let* held = around(syntax.context);
+    Let* held = push(syntax.context);
     Expr* inside = parts_.statements.block(*syntax.body, want, nullptr);
     body_.scopes.pop();
     forget(before);
-    auto* made = node<Block>(ExprKind::block, syntax.span, inside->type);
-    made->statements = list(std::vector<Stmt*>{held, wrap(inside)});
-    return wrap(made);
-}
-
-Let* Contexts::of_nursery(ast::Expr const& written)
-{
-    return around(&written);
+    return wrap(block_node(syntax.span, inside->type, {held, wrap(inside)}));
 }
 
 Expr* Contexts::tail(ast::WithContext const& syntax, Want want, TypeRef expected)
@@ -391,11 +385,10 @@ Stmt* Contexts::denial(Function const& function, Expr* condition, Span span)
     auto* missing = node<Unary>(ExprKind::unary, span, scalar(TypeKind::boolean));
     missing->op = UnaryOp::not_;
     missing->operand = condition;
-    auto* leave = node<Block>(ExprKind::block, span, scalar(TypeKind::never));
-    leave->statements = list(std::vector<Stmt*>{wrap(jump)});
+
     auto* made = node<If>(ExprKind::if_, span, scalar(TypeKind::void_));
     made->condition = missing;
-    made->then = leave;
+    made->then = block_node(span, scalar(TypeKind::never), {wrap(jump)});
     return wrap(made);
 }
 
@@ -476,9 +469,7 @@ Expr* Contexts::capability_list(std::vector<std::string_view> const& capabilitie
 {
     std::vector<Expr*> names;
     for (std::string_view const capability : capabilities) {
-        auto* name = node<Text>(ExprKind::string, span, environment_.string());
-        name->value = capability;
-        names.push_back(name);
+        names.push_back(string_node(capability, span));
     }
     auto* made = node<Many>(ExprKind::list, span, environment_.list(environment_.string()));
     made->elements = list(names);
@@ -535,8 +526,7 @@ void Contexts::learn(ast::Expr const* condition, bool holds)
 void Contexts::note(Local const& local, Expr const& value)
 {
     TypeRef const type = value.type ? resolve(value.type) : nullptr;
-    if (!local.mutable_ && type && type->kind == TypeKind::structure &&
-        type->structure == environment_.builtins.context) {
+    if (!local.mutable_ && type && type->structure == environment_.builtins.context) {
         facts_[&local] = facts_of(value);
     }
 }

@@ -16,7 +16,7 @@ Expr* Tasks::await(ast::Wrapped const& expression, Want want)
     Expr* value = parts_.expressions.value_or_effect(operand, want, nullptr);
     body_.awaited.pop_back();
     TypeRef const type = resolve(value->type);
-    if (type->kind != TypeKind::structure || type->structure != environment_.builtins.task) {
+    if (type->structure != environment_.builtins.task) {
         return value;
     }
     return intrinsic(Intrinsic::await_task, {value}, type->arguments[0], expression.span);
@@ -113,13 +113,9 @@ Expr* Tasks::spawn_call(ast::Call const& call, Expr* nursery, Span span)
         return made;
     }
     std::vector<Let*> evaluated = parts_.function_calls.evaluate_arguments(*made);
-    Function& function = environment_.program.functions.emplace_back();
-    function.kind = FunctionKind::closure;
-    function.span = function.declaration = span;
-    function.module = body_.context.scope->module;
+    Function& function = add_closure(span);
     function.body = made;
     function.result = made->type;
-    body_.closures.push_back(&function);
     auto* closure =
         node<Closure>(ExprKind::closure, span,
                       environment_.types.composite(TypeKind::function, {made->type}, false));
@@ -207,7 +203,7 @@ Expr* Tasks::nursery(ast::Nursery const& expression, Want want)
     body_.scopes.push();
     Contexts::Mark const known = parts_.contexts.mark();
     if (expression.context) {
-        made->context = parts_.contexts.of_nursery(*expression.context);
+        made->context = parts_.contexts.push(expression.context);
     }
     made->nursery = declare(expression.name ? expression.name.text : "nursery",
                             expression.name ? expression.name.span : expression.span,
@@ -217,7 +213,7 @@ Expr* Tasks::nursery(ast::Nursery const& expression, Want want)
     body_.nurseries.pop_back();
     parts_.contexts.forget(known);
     body_.scopes.pop();
-    bool const ends = resolve(made->body->type)->kind == TypeKind::never;
+    bool const ends = is_never(made->body);
     made->type = scalar(ends ? TypeKind::never : TypeKind::void_);
     if (expression.handler) {
         made->type = scalar(TypeKind::void_);
@@ -280,10 +276,10 @@ static ast::Expr const* without_await(ast::Expr const* expression)
     return expression;
 }
 
-Expr* Channels::check_fallible(ast::Expr const* expression, TypeRef expected)
+Expr* Channels::check_fallible(ast::Expr const* expression)
 {
     ast::Expr const* const outer = std::exchange(fallible_, without_await(expression));
-    Expr* made = check(expression, expected);
+    Expr* made = check(expression);
     fallible_ = outer;
     return made;
 }
@@ -302,7 +298,6 @@ Call* Channels::channel_call(Expr* expression) const
     auto& call = as<Call>(*expression);
     Function const& function = *call.function;
     bool const channel = function.kind == FunctionKind::builtin && function.owner &&
-                         function.owner->kind == TypeKind::structure &&
                          function.owner->structure == environment_.builtins.channel;
     return channel && (function.name == "recv" || function.name == "send") ? &call : nullptr;
 }
@@ -327,8 +322,7 @@ Expr* Channels::channel_failure(Span span)
     TypeRef const function_error = parts_.jumps.function_error_type();
     bool const escapes = parts_.jumps.errors_escape();
     if (!escapes && (!function_error || !parts_.coercions.error_fits(error, function_error))) {
-        return call_builtin(*environment_.prelude.functions.at("channel.closed").front(), {},
-                            scalar(TypeKind::never), span);
+        return call_builtin(prelude_function("channel.closed"), {}, scalar(TypeKind::never), span);
     }
     auto* made = node<Jump>(ExprKind::return_, span, scalar(TypeKind::never));
     made->value =
@@ -433,7 +427,7 @@ void Channels::finish_select(Select& made, Want want, TypeRef expected, bool fal
     if (effect && want == Want::value) {
         want = Want::nothing;
         for (Expr** branch : branches) {
-            if (resolve((*branch)->type)->kind != TypeKind::never) {
+            if (!is_never(*branch)) {
                 Expr* const value = as<Block>(**branch).value;
                 environment_.body->found.dropped.push_back({value ? value : *branch});
                 *branch = convert(Conversion::forget, *branch, scalar(TypeKind::void_));
@@ -452,7 +446,7 @@ void Channels::finish_select(Select& made, Want want, TypeRef expected, bool fal
     bool const never = resolve(made.type)->kind == TypeKind::never;
     made.type = environment_.result(never ? scalar(TypeKind::void_) : made.type, error);
     for (Expr** branch : branches) {
-        if (resolve((*branch)->type)->kind != TypeKind::never) {
+        if (!is_never(*branch)) {
             *branch = convert(Conversion::ok, *branch, made.type);
         }
     }

@@ -49,8 +49,11 @@ public:
     using BodyPart::BodyPart;
 
     /// Checks an operand whose error is handled by the expression around it.
-    Expr* check_fallible(ast::Expr const* expression, TypeRef expected = nullptr);
+    Expr* check_fallible(ast::Expr const* expression);
+    /// Checks the value that `pattern` is matched against, as a result or an option if it wants
+    /// one.
     Expr* check_matched(ast::Expr const* expression, ast::Pattern const* pattern);
+    /// Adds the implicit error handling to a `recv()` or `send(v)`. Returns other calls unchanged.
     Expr* unwrap_channel_call(Expr* made, ast::Expr const* syntax, TypeRef expected);
     /// Checks `channel(n)`. The element type is inferred from the first use.
     Expr* channel_of(ast::Call const& expression, TypeRef expected);
@@ -84,9 +87,6 @@ struct CapabilityFacts {
     CapabilityFacts limited_to(std::set<std::string_view> const& capabilities) const;
 };
 
-/// Evaluates a condition on the context called `name` in three-valued logic.
-Truth evaluate(ast::Expr const* condition, std::string_view name, CapabilityFacts const& facts);
-
 /// Finds the context that each call in a body passes, and checks that it has the capabilities that
 /// the callee requires. S0101 means that a capability is certainly missing. S3001 means that it may
 /// be missing and that the callee cannot report this at run time.
@@ -95,7 +95,7 @@ public:
     using BodyPart::BodyPart;
 
     struct Mark {
-        std::size_t around;
+        std::size_t enclosing;
         std::size_t proofs;
     };
     Mark mark() const { return {enclosing_.size(), proofs_.size()}; }
@@ -108,8 +108,10 @@ public:
     Stmt* block(ast::WithBlock const& syntax, Want want);
     /// Checks `f(x) with ctx`.
     Expr* tail(ast::WithContext const& syntax, Want want, TypeRef expected);
-    /// Checks the context of `nursery with ctx`, and returns the `let` that holds it.
-    Let* of_nursery(ast::Expr const& written);
+    /// Checks the context of a `with` block or a nursery, and makes it the default for the
+    /// following
+    /// calls. Returns the `let` that holds it.
+    Let* push(ast::Expr const* written);
     /// Checks `spawn f(x) with ctx`.
     Expr* spawn(ast::WithContext const& syntax, Expr* nursery, Span span);
     /// Returns the argument for the callee's context parameter, or null if it has none. An extern
@@ -117,17 +119,15 @@ public:
     Expr* argument(Function const& callee, Span call);
     /// Checks the methods `has`, `only` and `cancel` of a context. Returns null for other methods.
     Expr* method(Expr* receiver, ast::Name name, CallArguments const& arguments);
-    /// Records the capabilities that a condition such as `ctx.has(.a)` proves for the code after
-    /// it.
+    /// Records the capabilities that a condition such as `ctx.has(.a)` proves.
     void learn(ast::Expr const* condition, bool holds);
-    /// Records the capabilities of a context that is bound to a local, as in `let c =
-    /// ctx.only(.a)`.
+    /// Records the capabilities of the local in a binding such as `let c = ctx.only(.a)`.
     void note(Local const& local, Expr const& value);
 
 private:
     void check_foreign(Function const& callee, Span call);
     Expr* context_value(ast::Expr const* written);
-    Let* around(ast::Expr const* written);
+
     Expr* check_with_context(ast::WithContext const& syntax, std::function<Expr*()> const& operand);
     Expr* root(Span span);
     Expr* surrounding(Function const& callee, Span call);
