@@ -372,7 +372,7 @@ Expr* Narrowing::as_declared(Expr* value) const
         return value;
     }
     auto const& call = as<Call>(*value);
-    // Unlike a written `unwrap`, the one that `named_local` inserts has the span of its operand.
+    // Only the `unwrap` that `named_local` inserts has the same span as its operand.
     bool const tested = call.function->kind == FunctionKind::builtin &&
                         call.function->name == "unwrap" && call.arguments.size() == 1 &&
                         call.arguments[0]->kind == ExprKind::local &&

@@ -103,9 +103,8 @@ public:
     /// Checks `&mut place`, or a tuple with such elements, and appends the statements that evaluate
     /// its indexes to `before`. Returns null, and checks nothing, for any other expression.
     Expr* subject(ast::Expr const* written, std::vector<Stmt*>& before);
-    /// Appends the statements that evaluate the indexes of the checked operand of `&mut`. Reports
-    /// an
-    /// operand that cannot be changed.
+    /// Borrows the checked operand of `&mut`, or reports that it cannot be changed. Appends the
+    /// statements that evaluate its indexes to `before`.
     Expr* borrow(Expr* place, std::vector<Stmt*>& before);
     /// Makes the names in the pattern stand for the borrowed parts of the subject, and removes them
     /// from the pattern. Names for other parts remain copies.

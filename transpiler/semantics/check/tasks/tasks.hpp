@@ -50,8 +50,7 @@ public:
 
     /// Checks an operand whose error is handled by the expression around it.
     Expr* check_fallible(ast::Expr const* expression);
-    /// Checks the value that `pattern` is matched against, as a result or an option if it wants
-    /// one.
+    /// Checks the value that `pattern` is matched against, keeping a result or an option whole.
     Expr* check_matched(ast::Expr const* expression, ast::Pattern const* pattern);
     /// Adds the implicit error handling to a `recv()` or `send(v)`. Returns other calls unchanged.
     Expr* unwrap_channel_call(Expr* made, ast::Expr const* syntax, TypeRef expected);
@@ -108,9 +107,8 @@ public:
     Stmt* block(ast::WithBlock const& syntax, Want want);
     /// Checks `f(x) with ctx`.
     Expr* tail(ast::WithContext const& syntax, Want want, TypeRef expected);
-    /// Checks the context of a `with` block or a nursery, and makes it the default for the
-    /// following
-    /// calls. Returns the `let` that holds it.
+    /// Checks the context of a `with` block or a nursery, and makes it the default for the calls
+    /// that follow. Returns the `let` that holds it.
     Let* push(ast::Expr const* written);
     /// Checks `spawn f(x) with ctx`.
     Expr* spawn(ast::WithContext const& syntax, Expr* nursery, Span span);
