@@ -10,7 +10,7 @@
 #include <janus/grain.hpp>
 
 #include "api/decoding.hpp"
-#include "message/owned_envelope.hpp"
+#include "message/dead_letter.hpp"
 #include "wire/message_codec.hpp"
 #include "wire/references.hpp"
 

@@ -7,7 +7,7 @@
 
 #include "api/decoding.hpp"
 #include "browser.hpp"
-#include "message/owned_envelope.hpp"
+#include "message/dead_letter.hpp"
 #include "sample_values.hpp"
 #include "wire/message_codec.hpp"
 #include "wire/references.hpp"

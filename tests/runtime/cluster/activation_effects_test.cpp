@@ -5,7 +5,7 @@
 #include <janus/grain.hpp>
 
 #include "../sim/sample_cluster.hpp"
-#include "message/program_types.hpp"
+#include "message/runtime.hpp"
 
 namespace activation_effects_test {
 

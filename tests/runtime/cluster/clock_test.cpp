@@ -6,7 +6,6 @@
 
 #include "../sim/sample_cluster.hpp"
 #include "commit/grain_bugs.hpp"
-#include "message/program_types.hpp"
 #include "message/runtime.hpp"
 #include "seams/node_clock.hpp"
 

@@ -6,7 +6,7 @@
 #include <janus/grain.hpp>
 
 #include "../sim/sample_cluster.hpp"
-#include "message/program_types.hpp"
+#include "message/runtime.hpp"
 
 namespace crossing_asks_test {
 

@@ -10,7 +10,7 @@
 
 #include "evacuations.hpp"
 #include "group_members.hpp"
-#include "message/program_types.hpp"
+#include "message/runtime.hpp"
 #include "roles/cluster_member.hpp"
 #include "sim/faults/fault_plan.hpp"
 #include "sim/faults/sim_faults.hpp"

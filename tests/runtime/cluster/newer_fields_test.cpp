@@ -6,7 +6,7 @@
 
 #include "delivery/stored_posts.hpp"
 #include "group_workload.hpp"
-#include "message/program_types.hpp"
+#include "message/runtime.hpp"
 #include "newer_fields.hpp"
 #include "parts/reminders/reminders.hpp"
 #include "quarantine/attempt_ledger.hpp"

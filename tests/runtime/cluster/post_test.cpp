@@ -14,7 +14,7 @@
 #include "commit/grain_metrics.hpp"
 #include "delivery/stored_posts.hpp"
 #include "delivery_ask.hpp"
-#include "message/program_types.hpp"
+#include "message/runtime.hpp"
 #include "post_workload.hpp"
 #include "wallet.hpp"
 

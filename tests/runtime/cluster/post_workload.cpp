@@ -10,7 +10,7 @@
 #include "codec/change_log.hpp"
 #include "commit/grain_bugs.hpp"
 #include "delivery_ask.hpp"
-#include "message/program_types.hpp"
+#include "message/runtime.hpp"
 #include "posts/post_messages.hpp"
 #include "roles/cluster_member.hpp"
 #include "sim/faults/fault_plan.hpp"

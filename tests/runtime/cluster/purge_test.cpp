@@ -8,7 +8,7 @@
 #include "commit/grain_bugs.hpp"
 #include "delivery/stored_posts.hpp"
 #include "delivery_ask.hpp"
-#include "message/program_types.hpp"
+#include "message/runtime.hpp"
 #include "store/purging.hpp"
 #include "store/runtime_rows.hpp"
 

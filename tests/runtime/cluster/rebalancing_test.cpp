@@ -3,7 +3,7 @@
 
 #include <catch2.hpp>
 
-#include "message/program_types.hpp"
+#include "message/runtime.hpp"
 #include "peer/cluster_bugs.hpp"
 #include "rooms.hpp"
 #include "sample_grains.hpp"

@@ -5,7 +5,7 @@
 
 #include <catch2.hpp>
 
-#include "message/program_types.hpp"
+#include "message/runtime.hpp"
 #include "peer/cluster_bugs.hpp"
 #include "remote_workers.hpp"
 

@@ -9,7 +9,7 @@
 
 #include "../sim/sample_cluster.hpp"
 #include "evacuations.hpp"
-#include "message/program_types.hpp"
+#include "message/runtime.hpp"
 #include "roles/cluster_member.hpp"
 #include "sim/seeded_random.hpp"
 

@@ -7,7 +7,7 @@
 #include <janus/grain.hpp>
 
 #include "evacuations.hpp"
-#include "message/program_types.hpp"
+#include "message/runtime.hpp"
 #include "roles/cluster_member.hpp"
 #include "session/sessions.hpp"
 #include "sim/faults/fault_plan.hpp"

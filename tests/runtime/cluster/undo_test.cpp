@@ -5,7 +5,7 @@
 #include <janus/keyed_ask.hpp>
 
 #include "../sim/sample_cluster.hpp"
-#include "message/program_types.hpp"
+#include "message/runtime.hpp"
 
 namespace undo_test {
 

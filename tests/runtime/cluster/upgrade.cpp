@@ -8,7 +8,7 @@
 
 #include "../core/wire/two_versions.hpp"
 #include "../sim/sample_cluster.hpp"
-#include "message/program_types.hpp"
+#include "message/runtime.hpp"
 #include "sim/seeded_random.hpp"
 
 namespace two_versions {

@@ -9,7 +9,7 @@
 
 #include "../sim/sample_cluster.hpp"
 #include "heap.hpp"
-#include "message/program_types.hpp"
+#include "message/runtime.hpp"
 #include "sim/world.hpp"
 
 namespace week_test {

@@ -27,7 +27,7 @@
 #include "actor/linked_actors.hpp"
 #include "actor/scope.hpp"
 #include "actor/stop_grace.hpp"
-#include "message/shared_request.hpp"
+#include "message/call_chain.hpp"
 #include "message/signal.hpp"
 #include "scheduler/strand.hpp"
 

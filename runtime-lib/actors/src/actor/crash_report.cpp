@@ -12,8 +12,8 @@
 #include "actor/cold_state.hpp"
 #include "actor/lazy_backtraces.hpp"
 #include "actor/turn_timer.hpp"
-#include "message/observation/actor_name.hpp"
-#include "message/observation/actor_trace.hpp"
+#include "message/observation/log.hpp"
+#include "message/observation/observer.hpp"
 #include "message/runtime.hpp"
 #include "observe/recent_events.hpp"
 

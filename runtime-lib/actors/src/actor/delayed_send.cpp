@@ -11,10 +11,9 @@
 #include <fmt/format.h>
 
 #include "actor/cold_state.hpp"
-#include "message/after_commit.hpp"
 #include "message/dead_letter.hpp"
 #include "message/effect_buffer.hpp"
-#include "message/observation/history_event.hpp"
+#include "message/observation/simulation_observer.hpp"
 #include "message/runtime.hpp"
 #include "message/signal.hpp"
 #include "values/assertion.hpp"

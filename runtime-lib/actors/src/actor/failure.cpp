@@ -8,7 +8,7 @@
 
 #include "actor/activation.hpp"
 #include "actor/pledge.hpp"
-#include "message/lost_messages.hpp"
+#include "message/dead_letter.hpp"
 #include "message/node_directory.hpp"
 #include "values/error_text.hpp"
 

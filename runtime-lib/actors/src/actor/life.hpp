@@ -1,7 +1,7 @@
 #pragma once
 // Provides the ActorLife through which the lower layers reach the steps in lifecycle.hpp.
 
-#include "message/actor_life.hpp"
+#include "message/runtime.hpp"
 
 namespace janus::detail {
 

@@ -23,11 +23,9 @@
 #include "message/mailbox/overflow.hpp"
 #include "message/mailbox/receiving.hpp"
 #include "message/node_directory.hpp"
-#include "message/observation/actor_trace.hpp"
-#include "message/observation/history_event.hpp"
 #include "message/observation/observer.hpp"
 #include "message/observation/request_trace.hpp"
-#include "message/remote_actors.hpp"
+#include "message/observation/simulation_observer.hpp"
 #include "message/runtime.hpp"
 #include "message/signal.hpp"
 

@@ -18,12 +18,11 @@
 #include "message/dead_letter.hpp"
 #include "message/delivery.hpp"
 #include "message/grain_directory.hpp"
-#include "message/mailbox/end_marker.hpp"
-#include "message/mailbox/in_place.hpp"
 #include "message/mailbox/overflow.hpp"
 #include "message/mailbox/receiving.hpp"
 #include "message/node_directory.hpp"
 #include "message/runtime.hpp"
+#include "message/signal.hpp"
 
 namespace janus::detail {
 

@@ -14,7 +14,7 @@
 #include "actor/cold_state.hpp"
 #include "actor/lazy_backtraces.hpp"
 #include "message/mailbox/inbox_level.hpp"
-#include "message/observation/actor_name.hpp"
+#include "message/observation/log.hpp"
 #include "message/runtime.hpp"
 #include "scheduler/this_thread.hpp"
 #include "values/error_text.hpp"

@@ -22,12 +22,10 @@
 #include "actor/turn_sampler.hpp"
 #include "message/effect_buffer.hpp"
 #include "message/mailbox/backpressure.hpp"
-#include "message/mailbox/in_place.hpp"
 #include "message/mailbox/receiving.hpp"
 #include "message/observation/observer.hpp"
 #include "message/runtime.hpp"
 #include "message/signal.hpp"
-#include "message/task_effects.hpp"
 #include "scheduler/this_thread.hpp"
 
 namespace janus::detail {

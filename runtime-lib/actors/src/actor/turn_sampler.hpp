@@ -7,7 +7,7 @@
 
 #include "actor/turn.hpp"
 #include "actor/turn_timer.hpp"
-#include "message/observation/turn_sample.hpp"
+#include "message/observation/observer.hpp"
 
 namespace janus::detail {
 

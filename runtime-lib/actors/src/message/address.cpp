@@ -1,8 +1,10 @@
+#include <fmt/format.h>
+
 #include <janus/detail/message/address.hpp>
+#include <janus/values/pid.hpp>
 
 #include "message/grain_directory.hpp"
 #include "message/node_directory.hpp"
-#include "message/remote_actors.hpp"
 #include "message/runtime.hpp"
 
 namespace janus::detail {
@@ -41,3 +43,12 @@ Pid pid_of(Address address) noexcept
 }
 
 } // namespace janus::detail
+
+namespace janus {
+
+String Pid::to_text() const
+{
+    return String(node == 0 ? fmt::format("<{}>", number) : fmt::format("<{}/{}>", node, number));
+}
+
+} // namespace janus

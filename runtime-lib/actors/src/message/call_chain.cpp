@@ -11,14 +11,13 @@
 #include <janus/detail/message/envelope.hpp>
 
 #include "message/effect_buffer.hpp"
-#include "message/mailbox/delay_predictor.hpp"
-#include "message/mailbox/waiting_requests.hpp"
-#include "message/observation/actor_name.hpp"
+#include "message/mailbox/admission.hpp"
+#include "message/mailbox/receiving.hpp"
+#include "message/node_directory.hpp"
+#include "message/observation/log.hpp"
 #include "message/observation/request_trace.hpp"
-#include "message/remote_actors.hpp"
 #include "message/runtime.hpp"
 #include "message/signal.hpp"
-#include "message/task_effects.hpp"
 #include "scheduler/this_thread.hpp"
 
 namespace janus::detail {

@@ -1,9 +1,10 @@
 #pragma once
-// Deadlock detection along the call chain. A request to an actor that is waiting for that request's
-// outcome could never complete, so it fails at once with a description of the cycle. Call these
-// functions in the turn of the asking actor.
+// The call chain links a request to the requests whose handlers wait for it. A request to an actor
+// that is waiting for that request's outcome could never complete, so it fails at once with a
+// description of the cycle. Call these functions in the turn of the asking actor.
 
 #include <cstdint>
+#include <memory>
 #include <utility>
 
 #include <janus/detail/message/address.hpp>
@@ -12,6 +13,23 @@
 #include <janus/string.hpp>
 
 namespace janus::detail {
+
+// SharedRequest keeps a reply slot alive for an observer that neither replies nor waits.
+
+struct DropOwner {
+    void operator()(ReplySlot* slot) const noexcept { drop_owner(*slot); }
+};
+using SharedRequest = std::unique_ptr<ReplySlot, DropOwner>;
+
+inline SharedRequest share(ReplySlot& slot) noexcept
+{
+    slot.owners.fetch_add(1, std::memory_order_relaxed);
+    return SharedRequest(&slot);
+}
+
+// Deadlock detection along the call chain. A request to an actor that is waiting for that request's
+// outcome could never complete, so it fails at once with a description of the cycle. Call these
+// functions in the turn of the asking actor.
 
 // Shares a request with a cell that runs because of it without handling it, such as a grain that it
 // activates or a child that it starts. That cell's requests then belong to the call chain.

@@ -1,13 +1,23 @@
 #pragma once
-// Dead letters are messages that cannot be delivered. Their replies fail with the reason, and a
-// rate-limited warning is logged.
+// Dead letters are messages that cannot be delivered. Their replies fail with the reason, a
+// rate-limited warning is logged, and the monitors on the receiver may learn of the loss.
+
+#include <map>
+#include <memory>
+#include <tuple>
 
 #include <janus/detail/message/address.hpp>
+#include <janus/detail/message/timer.hpp>
 #include <janus/values/ask_error.hpp>
+
+#include "seams/lock.hpp"
 
 namespace janus::detail {
 
 class Runtime;
+
+// Dead letters are messages that cannot be delivered. Their replies fail with the reason, and a
+// rate-limited warning is logged.
 
 // Returns a name such as `ChatMsg.Send`.
 std::string message_text(std::string_view type_name, std::string_view case_name);
@@ -32,5 +42,50 @@ void drop_undelivered(Address to, Envelope* envelope, Delivery why) noexcept;
 void drop_overflow(Address to, Envelope* envelope) noexcept;
 // Destroys the message without a warning. Its replies fail with `reason`.
 void drop_silently(Envelope* envelope, AskError const& reason) noexcept;
+
+// OwnedEnvelope owns a message that is in no mailbox, because it is migrating with its grain. It is
+// destroyed only if a node of that migration is lost, so its replies then fail with `NodeLost`.
+
+struct LoseEnvelope {
+    void operator()(Envelope* envelope) const noexcept
+    {
+        drop_silently(envelope, AskError{AskError::NodeLost{}});
+    }
+};
+using OwnedEnvelope = std::unique_ptr<Envelope, LoseEnvelope>;
+
+/// The reason that a monitor reports for a dropped message.
+inline ExitReason message_lost()
+{
+    return ExitReason{ExitReason::error{String("message_lost")}};
+}
+
+/// Returns whether the links to a grain carry this reason, as its monitors do.
+inline bool breaks_links(ExitReason const& reason)
+{
+    return reason.is_abnormal() && reason != message_lost();
+}
+
+// LostMessages turns dropped sends into the signal `lost`, which fires the monitors on the
+// receiver although the receiver has not ended. Any thread may use it.
+class LostMessages {
+public:
+    /// Reports that a send to `receiver` may have been dropped. Unless the receiver is a grain,
+    /// call it in a turn.
+    static void report(Address receiver) noexcept;
+
+private:
+    using Key = std::tuple<Cell const*, std::uint32_t, std::uint32_t>;
+    struct Pending : Timer {
+        Key key;
+        Address receiver;
+        std::uint64_t next_monitor = 0; // follows all monitors from before the latest loss
+    };
+
+    static void fire(WheelEntry& timer) noexcept;
+
+    Lock lock_;
+    std::map<Key, Pending> pending_;
+};
 
 } // namespace janus::detail

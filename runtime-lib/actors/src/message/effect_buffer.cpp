@@ -1,18 +1,68 @@
 #include "message/effect_buffer.hpp"
 
 #include <algorithm>
-#include <utility>
 
+#include <janus/detail/message/cell.hpp>
 #include <janus/detail/scheduler/current.hpp>
 
 #include "message/dead_letter.hpp"
 #include "message/delivery.hpp"
 #include "message/mailbox/inbox_level.hpp"
-#include "message/observation/turn_sample.hpp"
-#include "message/recent_receivers.hpp"
-#include "message/task_effects.hpp"
+#include "message/node_directory.hpp"
+#include "message/observation/observer.hpp"
+#include "message/runtime.hpp"
 
 namespace janus::detail {
+
+void RecentReceivers::add(Address receiver)
+{
+    constexpr std::size_t max_held = 4'096; // a busy grain may never be without a pending commit
+    if (held_.size() == max_held) {
+        note_released();
+    }
+    if ((is_elsewhere(receiver) || receiver.is_grain()) &&
+        (held_.empty() || held_.back() != receiver)) {
+        held_.push_back(receiver);
+    }
+}
+
+void RecentReceivers::note_released()
+{
+    for (Address const receiver : std::exchange(held_, {})) {
+        auto const key = is_elsewhere(receiver) ? Key{runtime_.nodes->home_of(receiver), 0}
+                                                : Key{0, receiver.generation};
+        last_[key] = {receiver, runtime_.coarse_milliseconds()};
+    }
+    if (last_.size() > 2 * kept_ + 8) {
+        forget_arrived();
+    }
+}
+
+bool RecentReceivers::are_reached()
+{
+    note_released();
+    forget_arrived();
+    return last_.empty();
+}
+
+std::vector<Address> RecentReceivers::take()
+{
+    note_released();
+    forget_arrived();
+    std::vector<Address> receivers;
+    for (auto const& [key, sent] : std::exchange(last_, {})) {
+        receivers.push_back(sent.receiver);
+    }
+    return receivers;
+}
+
+void RecentReceivers::forget_arrived()
+{
+    std::erase_if(last_, [this](auto const& one) {
+        return runtime_.coarse_milliseconds() - one.second.at > max_transit_ms;
+    });
+    kept_ = last_.size();
+}
 
 void EffectBuffer::add(Effect effect)
 {
@@ -165,6 +215,175 @@ void EffectBuffer::drop(AskError const& reason) noexcept
         }
     }
     current().effects = outer;
+}
+
+namespace {
+
+// This bounds the queue while the store is slow.
+constexpr std::size_t max_queued_task_effects = 1'024;
+
+} // namespace
+
+TaskEffectQueue::TaskEffectQueue(Cell& grain, EffectBuffer& own) : grain_(grain)
+{
+    own.clock = &clock_;
+}
+
+bool TaskEffectQueue::empty()
+{
+    LockGuard const guard(lock_);
+    return size() == 0;
+}
+
+bool TaskEffectQueue::move_to(EffectBuffer& own)
+{
+    EffectBuffer taken;
+    {
+        LockGuard const guard(lock_);
+        taken.append(of_turn_);
+        taken.append(of_older_tasks_);
+        wake_paused();
+    }
+    if (taken.empty()) {
+        return false;
+    }
+    own.merge(taken);
+    return true;
+}
+
+void TaskEffectQueue::begin_atomic_turn()
+{
+    LockGuard const guard(lock_);
+    atomic_turn_ = std::make_shared<AtomicTurn>();
+    of_older_tasks_.append(of_turn_);
+}
+
+void TaskEffectQueue::split(EffectBuffer& of_turn, EffectBuffer& of_older_tasks)
+{
+    LockGuard const guard(lock_);
+    of_turn.merge(of_turn_);
+    of_older_tasks.merge(of_older_tasks_);
+    wake_paused();
+}
+
+void TaskEffectQueue::undo_atomic_turn(AskError const& reason)
+{
+    EffectBuffer dropped;
+    {
+        LockGuard const guard(lock_);
+        std::exchange(atomic_turn_, std::make_shared<AtomicTurn>())->is_undone = true;
+        dropped.append(of_turn_);
+        wake_paused();
+    }
+    dropped.drop(reason);
+}
+
+void TaskEffectQueue::close(AskError const& reason)
+{
+    EffectBuffer dropped;
+    {
+        LockGuard const guard(lock_);
+        closed_with_ = closed_with_.value_or(reason);
+        dropped.append(of_turn_);
+        dropped.append(of_older_tasks_);
+        wake_paused();
+    }
+    dropped.drop(reason);
+}
+
+void TaskEffectQueue::follow_commits(AfterCommits after_commits)
+{
+    LockGuard const guard(lock_);
+    after_commits_.swap(after_commits);
+}
+
+void TaskEffectQueue::wake_paused()
+{
+    for (Cell* const task : std::exchange(paused_, {})) {
+        wake(*task);
+    }
+}
+
+TaskEffects::TaskEffects(std::shared_ptr<TaskEffectQueue> queue)
+    : queue_(std::move(queue)), atomic_turn_(queue_->atomic_turn_)
+{
+    buffer_.clock = &queue_->clock_;
+    buffer_.task = this;
+}
+
+TaskEffects::TaskEffects(TaskEffects const* spawner)
+    : queue_(spawner->queue_), atomic_turn_(spawner->atomic_turn_)
+{
+    buffer_.clock = &queue_->clock_;
+    buffer_.task = this;
+}
+
+// A task's cell is disposed of in its last turn.
+TaskEffects::~TaskEffects()
+{
+    if (current().effects == &buffer_) {
+        current().effects = nullptr;
+    }
+}
+
+void TaskEffects::pass_on()
+{
+    TaskEffectQueue& queue = *queue_;
+    bool must_wake = false;
+    std::optional<AskError> refusal;
+    {
+        LockGuard const guard(queue.lock_);
+        refusal = atomic_turn_->is_undone ? AskError{AskError::Cancelled{}} : queue.closed_with_;
+        if (!refusal) {
+            bool const is_of_turn = atomic_turn_ == queue.atomic_turn_;
+            (is_of_turn ? queue.of_turn_ : queue.of_older_tasks_).append(buffer_);
+            must_wake = queue.size() == 1;
+        }
+    }
+    if (must_wake) {
+        wake(queue.grain_);
+    } else if (refusal) {
+        buffer_.drop(*refusal);
+    }
+}
+
+Level TaskEffects::held_for(Address receiver)
+{
+    LockGuard const guard(queue_->lock_);
+    return queue_->of_turn_.held_for(receiver) + queue_->of_older_tasks_.held_for(receiver);
+}
+
+void TaskEffects::mark_earlier_commits(Cell& task)
+{
+    TaskEffectQueue::AfterCommits after_commits;
+    {
+        LockGuard const guard(queue_->lock_);
+        after_commits = queue_->after_commits_;
+    }
+    if (!after_commits) {
+        return;
+    }
+    mark_ = std::make_shared<std::atomic<EarlierCommits>>(EarlierCommits::pending);
+    auto const ending_as = [&](EarlierCommits outcome) {
+        return [mark = mark_, &task, outcome] {
+            *mark = outcome;
+            wake(task); // This is safe even if the task has ended, because cells are never freed.
+        };
+    };
+    EffectBuffer effects;
+    effects.hold_reply(
+        *new AfterCommit(ending_as(EarlierCommits::stored), ending_as(EarlierCommits::failed)));
+    after_commits(effects);
+}
+
+bool TaskEffects::must_pause(Cell& task)
+{
+    LockGuard const guard(queue_->lock_);
+    if (queue_->size() < max_queued_task_effects) {
+        return false;
+    }
+    queue_->paused_.push_back(&task);
+    return true;
 }
 
 } // namespace janus::detail

@@ -14,7 +14,7 @@
 #include <janus/list.hpp>
 #include <janus/option.hpp>
 
-#include "message/owned_envelope.hpp"
+#include "message/dead_letter.hpp"
 
 namespace janus::detail {
 

@@ -7,16 +7,13 @@
 #include <janus/detail/message/envelope.hpp>
 #include <janus/detail/scheduler/current.hpp>
 
-#include "message/actor_life.hpp"
 #include "message/call_chain.hpp"
 #include "message/effect_buffer.hpp"
 #include "message/node_directory.hpp"
-#include "message/observation/actor_name.hpp"
+#include "message/observation/log.hpp"
 #include "message/observation/request_trace.hpp"
 #include "message/observation/simulation_observer.hpp"
-#include "message/remote_actors.hpp"
 #include "message/runtime.hpp"
-#include "message/task_effects.hpp"
 #include "scheduler/this_thread.hpp"
 
 namespace janus::detail {

@@ -1,22 +1,72 @@
 #include "message/runtime.hpp"
 
 #include <algorithm>
+#include <new>
 #include <span>
-#include <utility>
 
 #include <janus/detail/message/actor_kind.hpp>
+#include <janus/detail/message/module_variables.hpp>
 #include <janus/detail/seams/file_system.hpp>
 
-#include "message/actor_life.hpp"
-#include "message/cell_depot.hpp"
+#include "memory/memory_region.hpp"
 #include "message/external_requests.hpp"
-#include "message/observation/debugger.hpp"
 #include "message/observation/observer.hpp"
 #include "observe/process_output.hpp"
 #include "scheduler/this_thread.hpp"
+#include "seams/lock.hpp"
 #include "spans/span_recorder.hpp"
 
 namespace janus::detail {
+
+// The process-wide pool of cells. Cells are never returned to the system, so a reference is safe to
+// follow even after its actor system has ended.
+
+Cell& take_cell();
+void return_cell(Cell& cell) noexcept;
+
+namespace {
+
+constexpr std::size_t slab_length = 32;
+
+struct FreeCells {
+    Lock lock;
+    MemoryRegion memory;
+    Runnable* free = nullptr;
+};
+
+// The pool is never destroyed, because references may outlive all other statics.
+FreeCells& free_cells()
+{
+    static FreeCells* const instance = new FreeCells;
+    return *instance;
+}
+
+} // namespace
+
+Cell& take_cell()
+{
+    FreeCells& supply = free_cells();
+    LockGuard guard(supply.lock);
+    if (supply.free == nullptr) {
+        auto* const slab = static_cast<Cell*>(supply.memory.cut(slab_length * sizeof(Cell)));
+        for (std::size_t i = slab_length; i-- > 0;) {
+            Cell* const cell = ::new (slab + i) Cell;
+            cell->link = supply.free;
+            supply.free = cell;
+        }
+    }
+    auto* const cell = static_cast<Cell*>(supply.free);
+    supply.free = cell->link;
+    return *cell;
+}
+
+void return_cell(Cell& cell) noexcept
+{
+    FreeCells& supply = free_cells();
+    LockGuard guard(supply.lock);
+    cell.link = supply.free;
+    supply.free = &cell;
+}
 
 namespace {
 
@@ -409,4 +459,89 @@ bool Runtime::no_cell_is_busy() noexcept
     });
 }
 
+Slots::~Slots()
+{
+    while (!owned_.empty()) {
+        owned_.pop_back();
+    }
+}
+
+void Slots::store(std::atomic<std::size_t>& index, void* object) noexcept
+{
+    if (index == 0) {
+        static Lock lock;
+        static std::size_t type_count = 0;
+        LockGuard const guard(lock); // several nodes may start at once
+        if (index == 0) {
+            JANUS_ASSERT(type_count < max_types);
+            index = ++type_count;
+        }
+    }
+    objects_[index].store(object, std::memory_order_release);
+}
+
+namespace {
+
+struct ProgramVariables {
+    Lock lock;
+    std::vector<ModuleVariable> all;
+    NodeVariables::Copies initial; // the values when the first node started
+    bool are_taken = false;
+};
+
+// The object is never destroyed, because a node may itself be a static variable.
+ProgramVariables& program_variables()
+{
+    static auto* const variables = new ProgramVariables;
+    return *variables;
+}
+
+} // namespace
+
+NodeVariables::NodeVariables()
+{
+    ProgramVariables& program = program_variables();
+    LockGuard const guard(program.lock);
+    has_originals_ = !std::exchange(program.are_taken, true);
+    for (auto const& [place, copy, destroy] : program.all) {
+        if (!program.initial.contains(place)) {
+            program.initial.try_emplace(place, copy(place), destroy);
+        }
+        if (!has_originals_) {
+            copies_.try_emplace(place, copy(program.initial.at(place).get()), destroy);
+        }
+    }
+}
+
+NodeVariables::~NodeVariables()
+{
+    if (has_originals_) {
+        LockGuard const guard(program_variables().lock);
+        program_variables().are_taken = false;
+    }
+}
+
+void* NodeVariables::place_of(void* variable) const noexcept
+{
+    auto const found = copies_.find(variable);
+    return found == copies_.end() ? variable : found->second.get();
+}
+
+void* place_on_this_node(void* variable) noexcept
+{
+    Cell const* const cell = this_thread().cell;
+    return cell == nullptr ? variable : cell->runtime->variables.place_of(variable);
+}
+
 } // namespace janus::detail
+
+janus::ModuleVariables::ModuleVariables(std::initializer_list<detail::ModuleVariable> variables)
+{
+    detail::ProgramVariables& program = detail::program_variables();
+    detail::LockGuard const guard(program.lock);
+    for (detail::ModuleVariable const& variable : variables) {
+        if (variable.copy != nullptr) {
+            program.all.push_back(variable);
+        }
+    }
+}

@@ -3,13 +3,18 @@
 // layers attach objects to it, so that they can be reached from any cell. Any thread may use a
 // member unless it says otherwise.
 
+#include <array>
 #include <atomic>
+#include <cstddef>
 #include <cstdint>
 #include <deque>
 #include <functional>
+#include <map>
 #include <memory>
 #include <string>
+#include <string_view>
 #include <unordered_map>
+#include <utility>
 #include <vector>
 
 #include <janus/detail/message/address.hpp>
@@ -19,21 +24,146 @@
 #include <janus/seams.hpp>
 #include <janus/setting_values.hpp>
 #include <janus/string.hpp>
+#include <janus/values/exit_reason.hpp>
 
-#include "message/lost_messages.hpp"
-#include "message/mailbox/mailbox_admission.hpp"
-#include "message/mailbox/overload_report.hpp"
-#include "message/node_variables.hpp"
+#include "message/call_chain.hpp"
+#include "message/dead_letter.hpp"
+#include "message/mailbox/admission.hpp"
+#include "message/mailbox/backpressure.hpp"
 #include "message/observation/handler_ages.hpp"
-#include "message/observation/metric_handles.hpp"
-#include "message/slots.hpp"
 #include "observe/log_line.hpp"
 #include "observe/metrics.hpp"
 #include "scheduler/scheduler.hpp"
 #include "scheduler/strand.hpp"
 #include "seams/planted_bugs.hpp"
+#include "values/assertion.hpp"
 
 namespace janus::detail {
+
+// Slots lets higher layers attach objects to a runtime, which does not know their types.
+/// Holds at most one object of each type. Any thread may find an object, but only the thread that
+/// starts or destroys the node may add or remove one.
+class Slots {
+public:
+    Slots() = default;
+    Slots(Slots const&) = delete;
+    Slots& operator=(Slots const&) = delete;
+    ~Slots();
+
+    /// Returns the object of type `T`, or null if there is none.
+    template <class T> T* find() const noexcept
+    {
+        std::size_t const index = index_of<T>.load(std::memory_order_relaxed);
+        return static_cast<T*>(objects_[index].load(std::memory_order_acquire));
+    }
+    /// Attaches an object that the caller owns. Null empties the slot.
+    template <class T> void set(T* object) noexcept { store(index_of<T>, object); }
+    /// Attaches a new object. Such objects are released with the slots, the newest first.
+    template <class T, class... Arguments> void emplace(Arguments&&... arguments)
+    {
+        JANUS_ASSERT(find<T>() == nullptr);
+        auto const object = std::make_shared<T>(std::forward<Arguments>(arguments)...);
+        owned_.push_back(object);
+        set(object.get());
+    }
+
+private:
+    static constexpr std::size_t max_types = 64; // all components together have about 40
+
+    // A type has the index 0, whose slot stays empty, until any node attaches an object of the
+    // type.
+    template <class T> static inline std::atomic<std::size_t> index_of{0};
+
+    void store(std::atomic<std::size_t>& index, void* object) noexcept;
+
+    std::array<std::atomic<void*>, max_types + 1> objects_{};
+    std::vector<std::shared_ptr<void>> owned_;
+};
+
+struct StuckTurn;
+
+// ActorLife is the interface through which message delivery calls the actor layer above it. None of
+// these calls is on the fast path.
+class ActorLife {
+public:
+    // Runs turns on the worker's thread until that thread must end.
+    virtual void run_turns(Runtime& runtime, Worker& worker) = 0;
+    // Called in the cell's turn when the stop marker is reached. The actor handles its queued
+    // messages and then ends.
+    virtual void stop_was_requested(Cell& cell, ExitReason const& reason) noexcept = 0;
+    // Returns whether the running actor is ending because it was told to stop, and not by a crash.
+    virtual bool is_told_to_stop(Cell const& cell) noexcept = 0;
+    // Called when the running actor has overfilled the mailbox of `target`.
+    virtual void pause_before_next_message(Cell& sender, Address target) noexcept = 0;
+    // Returns `ColdState::blocked_request`. Call it in the cell's turn.
+    virtual SharedRequest& blocked_request(Cell& cell) noexcept = 0;
+    // Logs a turn that does not end. Call it on another thread than that of the turn.
+    virtual void report_stuck_turn(StuckTurn const& turn) = 0;
+    // Destroys a remaining actor without running its hooks. Call it after the threads have stopped.
+    virtual void abandon(Cell& cell) noexcept = 0;
+
+protected:
+    ~ActorLife() = default;
+};
+
+// NodeVariables holds the module-level variables of one node; see `janus::node_local`. Any thread
+// may look up their addresses, but the code that uses them runs on one strand.
+class NodeVariables {
+public:
+    // Keyed by the address of the original
+    using Copies = std::map<void*, std::unique_ptr<void, void (*)(void*)>>;
+
+    NodeVariables();
+    ~NodeVariables();
+    NodeVariables(NodeVariables const&) = delete;
+    NodeVariables& operator=(NodeVariables const&) = delete;
+
+    void* place_of(void* variable) const noexcept;
+    // Destroys the copies. Call it while the node can still fail the replies that they hold.
+    void clear() noexcept { copies_.clear(); }
+
+private:
+    bool has_originals_ = false;
+    Copies copies_;
+};
+
+} // namespace janus::detail
+
+namespace janus {
+class WireMessage;
+}
+
+namespace janus::detail {
+
+struct ActorType;
+struct GrainType;
+
+// ProgramTypes lists the types of one version of a program. A real node has every type that is
+// linked into its process. A simulated node may be given such a list instead, so that two versions
+// of a program, whose types have the same names, can run side by side in one process.
+struct ProgramTypes {
+    std::vector<GrainType const*> grains;
+    std::vector<WireMessage const*> messages;
+    std::vector<ActorType const*> actors = {}; // those that other nodes may start
+};
+
+class Runtime;
+
+// Keeps the list of runtimes from which the scripts in runtime-lib/gdb find all actors, in a live
+// process or a core file. Any thread may call these functions.
+
+// Lists the runtime until `hide_from_debugger` is called.
+void show_to_debugger(Runtime const& runtime);
+void hide_from_debugger(Runtime const& runtime) noexcept;
+
+// Connects the metrics to the node of the running actor. The source file implements
+// janus/metrics.hpp.
+
+/// Logs a warning about a metric, on the node of the running actor if there is one.
+void warn_about_metric(std::string_view line);
+
+/// Makes histograms remember the sampled spans in which they are updated.
+void record_exemplars() noexcept;
 
 class ActorLife;
 class GrainDirectory;
@@ -45,6 +175,9 @@ class SpanRecorder;
 class TurnSamples;
 struct SpanSettings;
 
+// Runtime holds what all cells of one node share. `ActorSystem` is its public interface. Higher
+// layers attach objects to it, so that they can be reached from any cell. Any thread may use a
+// member unless it says otherwise.
 class Runtime final : public Scheduler {
 public:
     struct Settings : Scheduler::Settings {

@@ -18,10 +18,10 @@
 #include "actor/cold_state.hpp"
 #include "actor/condition_wait.hpp"
 #include "actor/stop_grace.hpp"
-#include "message/countdown.hpp"
 #include "message/mailbox/inbox_level.hpp"
-#include "message/observation/actor_name.hpp"
+#include "message/observation/log.hpp"
 #include "message/runtime.hpp"
+#include "message/timer.hpp"
 #include "node/node.hpp"
 #include "supervision/root_supervisors.hpp"
 

@@ -9,7 +9,7 @@
 #include <janus/detail/message/actor_traits.hpp>
 
 #include "message/mailbox/inbox_level.hpp"
-#include "message/observation/actor_name.hpp"
+#include "message/observation/log.hpp"
 #include "message/observation/observer.hpp"
 #include "message/runtime.hpp"
 #include "supervision/root_supervisors.hpp"

@@ -9,7 +9,7 @@
 #include "actor/cold_state.hpp"
 #include "actor/signals.hpp"
 #include "actor/stop_grace.hpp"
-#include "message/observation/actor_name.hpp"
+#include "message/observation/log.hpp"
 #include "message/observation/simulation_observer.hpp"
 #include "message/runtime.hpp"
 #include "supervision/restart_delay.hpp"

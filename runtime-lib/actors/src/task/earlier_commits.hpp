@@ -6,7 +6,7 @@
 #include <janus/detail/message/suspend.hpp>
 #include <janus/task.hpp>
 
-#include "message/task_effects.hpp"
+#include "message/effect_buffer.hpp"
 
 namespace janus::detail {
 

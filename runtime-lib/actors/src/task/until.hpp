@@ -9,8 +9,8 @@
 #include <janus/detail/message/suspend.hpp>
 #include <janus/detail/scheduler/current.hpp>
 
-#include "message/countdown.hpp"
 #include "message/runtime.hpp"
+#include "message/timer.hpp"
 #include "task/polled_task.hpp"
 
 namespace janus::detail {

@@ -11,7 +11,7 @@
 #include <janus/detail/scheduler/current.hpp>
 
 #include "message/call_chain.hpp"
-#include "message/mailbox/waiting_requests.hpp"
+#include "message/mailbox/receiving.hpp"
 #include "peer/client_peers.hpp"
 #include "peer/peer.hpp"
 #include "peer/peers.hpp"

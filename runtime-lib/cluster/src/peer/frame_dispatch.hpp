@@ -13,7 +13,7 @@
 
 #include <janus/result.hpp>
 
-#include "message/countdown.hpp"
+#include "message/timer.hpp"
 #include "peer/frames.hpp"
 #include "values/assertion.hpp"
 

@@ -9,8 +9,8 @@
 
 #include <janus/detail/message/envelope.hpp>
 
-#include "message/mailbox/delay_predictor.hpp"
-#include "message/owned_envelope.hpp"
+#include "message/dead_letter.hpp"
+#include "message/mailbox/admission.hpp"
 #include "peer/flow_control.hpp"
 #include "peer/link/link.hpp"
 #include "peer/link/send_queue.hpp"

@@ -8,10 +8,10 @@
 #include <janus/detail/message/actor_kind.hpp>
 
 #include "actor/turn.hpp"
-#include "message/coalesced_pause.hpp"
 #include "message/dead_letter.hpp"
 #include "message/mailbox/inbox_level.hpp"
 #include "message/mailbox/receiving.hpp"
+#include "message/timer.hpp"
 #include "peer/client_peers.hpp"
 #include "peer/peers.hpp"
 

@@ -11,9 +11,8 @@
 #include <janus/detail/message/address.hpp>
 #include <janus/detail/seams/net.hpp>
 
+#include "message/dead_letter.hpp"
 #include "message/node_directory.hpp"
-#include "message/owned_envelope.hpp"
-#include "message/remote_actors.hpp"
 #include "message/runtime.hpp"
 #include "peer/actors/remote_monitors.hpp"
 #include "peer/client_peers.hpp"

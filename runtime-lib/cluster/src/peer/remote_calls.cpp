@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "message/mailbox/admitted_mark.hpp"
+#include "message/mailbox/admission.hpp"
 #include "peer/cluster_bugs.hpp"
 #include "peer/peers.hpp"
 #include "values/assertion.hpp"

@@ -8,7 +8,7 @@
 
 #include <janus/values/time_values.hpp>
 
-#include "message/shared_request.hpp"
+#include "message/call_chain.hpp"
 #include "peer/frame_dispatch.hpp"
 #include "peer/link/send_queue.hpp"
 #include "peer/peer_context.hpp"

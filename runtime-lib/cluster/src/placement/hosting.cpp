@@ -7,7 +7,7 @@
 #include "activation/incarnation.hpp"
 #include "actor/cold_state.hpp"
 #include "message/mailbox/inbox_level.hpp"
-#include "message/observation/turn_sample.hpp"
+#include "message/observation/observer.hpp"
 #include "placement/activation_trials.hpp"
 
 namespace janus::detail {

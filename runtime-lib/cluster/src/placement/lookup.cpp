@@ -10,7 +10,7 @@
 #include "commit/grain_metrics.hpp"
 #include "message/delivery.hpp"
 #include "message/mailbox/backpressure.hpp"
-#include "message/observation/turn_sample.hpp"
+#include "message/observation/observer.hpp"
 #include "peer/cluster_bugs.hpp"
 #include "placement/migration.hpp"
 

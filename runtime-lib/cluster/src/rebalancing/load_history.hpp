@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "message/observation/turn_sample.hpp"
+#include "message/observation/observer.hpp"
 #include "rebalancing/policy.hpp"
 
 namespace janus::detail {

@@ -14,9 +14,9 @@
 #include "actor/cold_state.hpp"
 #include "actor/condition_wait.hpp"
 #include "actor/failure.hpp"
-#include "message/countdown.hpp"
 #include "message/delivery.hpp"
 #include "message/mailbox/backpressure.hpp"
+#include "message/timer.hpp"
 #include "peer/cluster_bugs.hpp"
 #include "remote/remote_start.hpp"
 

@@ -9,7 +9,7 @@
 
 #include "actor/condition_wait.hpp"
 #include "actor/pledge.hpp"
-#include "message/countdown.hpp"
+#include "message/timer.hpp"
 
 namespace janus::detail {
 

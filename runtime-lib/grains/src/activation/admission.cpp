@@ -9,7 +9,7 @@
 #include "activation/grain_host.hpp"
 #include "activation/part_kind.hpp"
 #include "message/dead_letter.hpp"
-#include "message/mailbox/admitted_mark.hpp"
+#include "message/mailbox/admission.hpp"
 #include "message/mailbox/inbox_level.hpp"
 #include "message/mailbox/receiving.hpp"
 #include "message/observation/request_trace.hpp"

@@ -8,7 +8,7 @@
 #include <janus/detail/message/reply_slot.hpp>
 
 #include "commit/grain_context.hpp"
-#include "message/mailbox/delay_predictor.hpp"
+#include "message/mailbox/admission.hpp"
 #include "store/store_health.hpp"
 
 namespace janus::detail {

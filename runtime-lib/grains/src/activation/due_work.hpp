@@ -21,8 +21,8 @@
 #include <janus/values/time_values.hpp>
 
 #include "commit/grain_context.hpp"
-#include "message/countdown.hpp"
 #include "message/runtime.hpp"
+#include "message/timer.hpp"
 #include "node/startup.hpp"
 #include "seams/lock.hpp"
 

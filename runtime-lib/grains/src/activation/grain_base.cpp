@@ -12,7 +12,7 @@
 #include "activation/incarnation.hpp"
 #include "actor/cold_state.hpp"
 #include "commit/grain_metrics.hpp"
-#include "message/observation/history_event.hpp"
+#include "message/observation/simulation_observer.hpp"
 #include "message/runtime.hpp"
 
 namespace janus::detail {

@@ -19,7 +19,6 @@
 #include "commit/grain_bugs.hpp"
 #include "commit/grain_metrics.hpp"
 #include "message/node_directory.hpp"
-#include "message/program_types.hpp"
 #include "message/runtime.hpp"
 #include "message/signal.hpp"
 #include "store/hashes.hpp"

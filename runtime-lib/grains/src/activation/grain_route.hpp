@@ -8,8 +8,8 @@
 #include "activation/due_work.hpp"
 #include "activation/grain_activation.hpp"
 #include "activation/state_restoring.hpp"
+#include "message/effect_buffer.hpp"
 #include "message/grain_directory.hpp"
-#include "message/recent_receivers.hpp"
 
 namespace janus::detail {
 

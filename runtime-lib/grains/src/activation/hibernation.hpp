@@ -15,7 +15,7 @@
 #include "activation/grain_route.hpp"
 #include "commit/grain_context.hpp"
 #include "commit/grain_state.hpp"
-#include "message/countdown.hpp"
+#include "message/timer.hpp"
 #include "seams/backoff.hpp"
 
 namespace janus::detail {

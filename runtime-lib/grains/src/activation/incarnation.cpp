@@ -17,7 +17,7 @@
 #include "commit/grain_metrics.hpp"
 #include "commit/grain_session.hpp"
 #include "commit/grain_state.hpp"
-#include "message/mailbox/admitted_mark.hpp"
+#include "message/mailbox/admission.hpp"
 #include "message/node_directory.hpp"
 #include "message/observation/request_trace.hpp"
 #include "message/runtime.hpp"

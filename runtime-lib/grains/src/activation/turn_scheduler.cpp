@@ -13,7 +13,7 @@
 #include "actor/cold_state.hpp"
 #include "actor/turn.hpp"
 #include "message/mailbox/backpressure.hpp"
-#include "message/observation/turn_sample.hpp"
+#include "message/observation/observer.hpp"
 #include "message/runtime.hpp"
 
 namespace janus::detail {

@@ -11,7 +11,7 @@
 #include <janus/store.hpp>
 
 #include "commit/grain_context.hpp"
-#include "message/countdown.hpp"
+#include "message/timer.hpp"
 #include "seams/backoff.hpp"
 #include "store/store_health.hpp"
 

@@ -10,7 +10,7 @@
 #include <janus/values.hpp>
 
 #include "delivery/stored_posts.hpp"
-#include "message/owned_envelope.hpp"
+#include "message/dead_letter.hpp"
 
 namespace janus::detail {
 

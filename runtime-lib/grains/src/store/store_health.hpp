@@ -16,7 +16,7 @@
 #include <janus/store.hpp>
 #include <janus/values/time_values.hpp>
 
-#include "message/mailbox/delay_predictor.hpp"
+#include "message/mailbox/admission.hpp"
 #include "seams/lock.hpp"
 
 namespace janus::detail {

@@ -11,7 +11,7 @@
 
 #include "commit/turn_rules.hpp"
 #include "delivery/stored_posts.hpp"
-#include "message/owned_envelope.hpp"
+#include "message/dead_letter.hpp"
 #include "quarantine/quarantine.hpp"
 
 namespace janus::detail {

@@ -6,7 +6,7 @@
 
 #include <fmt/format.h>
 
-#include "message/program_types.hpp"
+#include "message/runtime.hpp"
 #include "wire/value_codec.hpp"
 #include "wire/wire_layout.hpp"
 

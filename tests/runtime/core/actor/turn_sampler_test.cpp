@@ -6,7 +6,7 @@
 
 #include <janus/system.hpp>
 
-#include "message/observation/turn_sample.hpp"
+#include "message/observation/observer.hpp"
 #include "message/runtime.hpp"
 
 namespace {

@@ -3,7 +3,7 @@
 #include <janus/codec.hpp>
 
 #include "codec/unknown_field_keeper.hpp"
-#include "message/program_types.hpp"
+#include "message/runtime.hpp"
 #include "two_nodes.hpp"
 #include "two_versions.hpp"
 #include "wire/type_registry.hpp"

@@ -7,7 +7,7 @@
 #include "../../core/actor/virtual_world.hpp"
 #include "activation/grain_activation.hpp"
 #include "commit/commit_queue.hpp"
-#include "message/after_commit.hpp"
+#include "message/effect_buffer.hpp"
 #include "sample_grains.hpp"
 #include "store/store_decorators.hpp"
 

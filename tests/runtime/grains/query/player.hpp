@@ -10,7 +10,7 @@
 
 #include <janus/query.hpp>
 
-#include "message/program_types.hpp"
+#include "message/runtime.hpp"
 
 namespace players {
 

@@ -13,7 +13,7 @@
 
 #include <janus/store.hpp>
 
-#include "message/program_types.hpp"
+#include "message/runtime.hpp"
 #include "plan.hpp"
 
 namespace caller_workload {

@@ -8,7 +8,7 @@
 #include <janus/grain_view.hpp>
 
 #include "ledger.hpp"
-#include "message/program_types.hpp"
+#include "message/runtime.hpp"
 #include "messages.hpp"
 
 namespace grain_workload {

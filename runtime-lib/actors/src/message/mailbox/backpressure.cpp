@@ -4,15 +4,16 @@
 #include <memory>
 
 #include <janus/detail/message/actor_kind.hpp>
+#include <janus/detail/message/sending.hpp>
+#include <janus/detail/scheduler/current.hpp>
 
-#include "message/actor_life.hpp"
 #include "message/call_chain.hpp"
+#include "message/effect_buffer.hpp"
 #include "message/grain_directory.hpp"
-#include "message/mailbox/exposed_requests.hpp"
+#include "message/mailbox/admission.hpp"
 #include "message/mailbox/inbox_level.hpp"
-#include "message/mailbox/waiting_requests.hpp"
+#include "message/mailbox/receiving.hpp"
 #include "message/node_directory.hpp"
-#include "message/remote_actors.hpp"
 #include "message/runtime.hpp"
 #include "message/signal.hpp"
 #include "scheduler/this_thread.hpp"
@@ -263,3 +264,30 @@ void release_senders(Cell& target) noexcept
 }
 
 } // namespace janus::detail
+
+namespace janus {
+
+void Sending::await_suspend(std::coroutine_handle<> caller, std::source_location where)
+{
+    detail::Cell& sender = detail::current_cell();
+    Pause pause{detail::YieldWaiter(&Sending::is_ready), full_, &sender};
+    std::construct_at(&pause.last_yield, detail::Yield{where});
+    // A grain only yields, because a wait would commit the first part of its turn.
+    if (!detail::is_buffer_of_grain(detail::current().effects)) {
+        pause.yields = false;
+        pause.cancellable = true;
+        pause.is_at_send = sender.owner.load(std::memory_order_relaxed) != detail::Owner::function;
+    }
+    detail::suspend(sender, caller, late_, pause);
+}
+
+bool Sending::is_ready(detail::Waiter const& waiter) noexcept
+{
+    auto const& pause = static_cast<Pause const&>(waiter);
+    if (pause.yields) {
+        return pause.sender->iterations_left.load(std::memory_order_relaxed) > 0;
+    }
+    return pause.to.cell == nullptr || detail::capacity_or_wait(*pause.sender, pause.to);
+}
+
+} // namespace janus

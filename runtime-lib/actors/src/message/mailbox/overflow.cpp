@@ -7,9 +7,8 @@
 #include <janus/detail/message/actor_kind.hpp>
 
 #include "message/dead_letter.hpp"
-#include "message/mailbox/exposed_requests.hpp"
+#include "message/mailbox/admission.hpp"
 #include "message/mailbox/inbox_level.hpp"
-#include "message/mailbox/marker.hpp"
 #include "message/mailbox/receiving.hpp"
 #include "message/runtime.hpp"
 #include "message/signal.hpp"

@@ -8,12 +8,10 @@
 #include <janus/detail/message/reply_slot.hpp>
 #include <janus/mailbox.hpp>
 
-#include "message/actor_life.hpp"
 #include "message/dead_letter.hpp"
 #include "message/delivery.hpp"
 #include "message/grain_directory.hpp"
 #include "message/mailbox/backpressure.hpp"
-#include "message/mailbox/in_place.hpp"
 #include "message/mailbox/inbox_level.hpp"
 #include "message/mailbox/overflow.hpp"
 #include "message/observation/observer.hpp"

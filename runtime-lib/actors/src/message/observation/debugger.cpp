@@ -2,7 +2,7 @@
 // read. It also embeds the scripts, so that gdb finds them wherever the program is. Neither is
 // loaded at run time, and `strip` removes both.
 
-#include "message/observation/debugger.hpp"
+#include "message/runtime.hpp"
 
 #include <vector>
 
@@ -10,7 +10,6 @@
 #include <janus/detail/message/reply_slot.hpp>
 #include <janus/values/panic.hpp>
 
-#include "message/runtime.hpp"
 #include "platform/gdb_scripts.hpp"
 #include "seams/lock.hpp"
 

@@ -1,4 +1,4 @@
-#include "message/observation/metric_handles.hpp"
+#include "message/runtime.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -10,7 +10,6 @@
 #include <janus/metrics.hpp>
 
 #include "message/observation/request_trace.hpp"
-#include "message/runtime.hpp"
 #include "scheduler/this_thread.hpp"
 #include "values/utf8.hpp"
 

@@ -3,15 +3,30 @@
 #include <string>
 #include <utility>
 
+#include <fmt/format.h>
+
+#include <janus/detail/message/actor_traits.hpp>
+#include <janus/detail/message/body.hpp>
 #include <janus/detail/message/envelope.hpp>
 
 #include "message/dead_letter.hpp"
-#include "message/observation/actor_trace.hpp"
 #include "message/observation/simulation_observer.hpp"
-#include "message/runtime.hpp"
 #include "scheduler/this_thread.hpp"
 
 namespace janus::detail {
+
+void write_trace(Tracer& tracer, Cell& cell, TraceEvent::Kind kind, ExitReason const* reason,
+                 std::string_view text) noexcept
+{
+    TraceEvent event;
+    event.kind = kind;
+    event.elapsed = milliseconds(cell.runtime->elapsed_milliseconds());
+    event.actor = pid_of(address_of(cell));
+    event.name = cell.body == nullptr ? std::string_view() : cell.body->name();
+    event.reason = reason;
+    event.text = text;
+    tracer.event(event);
+}
 
 void Observer::takes(Cell& cell, Envelope& envelope) noexcept
 {
@@ -89,6 +104,82 @@ Observing::Observing(Observer* observer) noexcept
 Observing::~Observing()
 {
     this_thread().observer = outer_;
+}
+
+} // namespace janus::detail
+
+namespace janus {
+
+std::string to_line(TraceEvent const& event)
+{
+    static constexpr std::array<std::string_view, 15> kinds{"begins",
+                                                            "has started its children",
+                                                            "starts",
+                                                            "has started",
+                                                            "stops",
+                                                            "kills",
+                                                            "saw the exit of",
+                                                            "will restart",
+                                                            "was told to stop",
+                                                            "was told to end",
+                                                            "gives up",
+                                                            "has ended",
+                                                            "takes",
+                                                            "crashed",
+                                                            "ended"};
+    std::string line =
+        fmt::format("{:9.3f} s  {} <{}> {}", static_cast<double>(event.elapsed.millis()) / 1'000.0,
+                    detail::shown_name(event.name), event.actor.number,
+                    kinds[static_cast<std::size_t>(event.kind)]);
+    if (!event.id.empty()) {
+        line += fmt::format(" {} <{}>", event.id, event.child.number);
+    }
+    if (event.kind == TraceEvent::Kind::restart_planned) {
+        line += fmt::format(" after {} ms, {} in a row", event.restart_delay.millis(), event.row);
+    }
+    if (event.reason != nullptr) {
+        line += ": " + event.reason->to_text().to_std();
+    }
+    if (!event.text.empty()) {
+        line += fmt::format(" {}", event.text);
+    }
+    return line;
+}
+
+} // namespace janus
+
+namespace janus::detail {
+
+thread_local constinit TurnSample* sampled_turn = nullptr;
+
+void TurnSample::add_receiver(Address receiver)
+{
+    // This bounds the memory of a sample. Grains with more receivers cannot migrate with them.
+    constexpr std::size_t max_receivers = 4'096;
+    if (receivers.size() == max_receivers) {
+        return;
+    }
+    if (is_elsewhere(receiver)) {
+        receivers.push_back({.node = receiver.cell->runtime->nodes->home_of(receiver)});
+    } else {
+        receivers.push_back({.grain = receiver.is_grain() ? receiver.generation : 0});
+    }
+}
+
+void TurnSamples::add(TurnSample sample)
+{
+    // Real workers need several seconds for this many, but a simulation samples every turn.
+    constexpr std::size_t max_waiting = 65'536;
+    LockGuard const guard(lock_);
+    if (samples_.size() < max_waiting) {
+        samples_.push_back(std::move(sample));
+    }
+}
+
+std::vector<TurnSample> TurnSamples::take()
+{
+    LockGuard const guard(lock_);
+    return std::exchange(samples_, {});
 }
 
 } // namespace janus::detail

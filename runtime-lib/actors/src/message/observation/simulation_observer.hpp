@@ -1,17 +1,22 @@
 #pragma once
-// A SimulationObserver is notified of what the runtime does, so that the simulator can check
-// invariants for any program. A real run has none. Local messages reach it through the Observer,
-// which avoids a second check per message. It is called in the turn of the actor concerned.
+// What the simulator can see of the runtime. A real run has none of these observers.
 
 #include <cstdint>
 #include <memory>
+#include <string>
 #include <string_view>
 #include <vector>
 
+#include <fmt/format.h>
+
 #include <janus/detail/message/address.hpp>
+#include <janus/detail/scheduler/current.hpp>
+#include <janus/values/exit_reason.hpp>
+#include <janus/values/text.hpp>
 #include <janus/values/time_values.hpp>
 
 #include "message/node_directory.hpp"
+#include "message/runtime.hpp"
 
 namespace janus {
 struct TraceEvent;
@@ -43,6 +48,9 @@ struct ServedRequest {
     std::shared_ptr<Stream> connection;
 };
 
+// A SimulationObserver is notified of what the runtime does, so that the simulator can check
+// invariants for any program. A real run has none. Local messages reach it through the Observer,
+// which avoids a second check per message. It is called in the turn of the actor concerned.
 class SimulationObserver {
 public:
     // Adds an event other than a message to the history of a failure. `event` continues a sentence
@@ -105,6 +113,51 @@ public:
 
 protected:
     ~SimulationObserver() = default;
+};
+
+// Lets a feature explain in the simulator's history why an actor's code runs, or why it does not.
+
+/// Calls `describe` only in a simulation; see `SimulationObserver::reports`.
+template <class F> void add_to_history(Cell& cell, F describe, Envelope const* message = nullptr)
+{
+    if (SimulationObserver* const observer = cell.runtime->sim_observer()) [[unlikely]] {
+        observer->reports(cell, describe(), message);
+    }
+}
+
+/// Records that the actor is about to handle the end of an actor that it watches.
+inline void add_down_to_history(Cell& cell, Pid ended, ExitReason const& reason)
+{
+    add_to_history(cell, [&] {
+        return fmt::format("learns that {} is down: {}", to_text(ended).view(),
+                           reason.to_text().view());
+    });
+}
+
+// A SendObserver in a slot of the runtime learns who sends what, so that a rehearsal can compare
+// what two versions of a workflow do, and the simulator can crash a handler between two sends. A
+// real run has none. Messages reach the observer only while the node is tracing, because the fast
+// path of a send thus needs no further check.
+class SendObserver {
+public:
+    /// Called in the sender's turn for each `send` and `ask`. If it returns true, the observer has
+    /// taken the envelope, and the message is not delivered.
+    virtual bool try_intercept(Cell& sender, Address to, Envelope& message) noexcept = 0;
+    /// Called before a request to another server. Only `title` may be shown, because `content` may
+    /// hold secrets.
+    virtual void on_request(Cell& sender, std::string const& title, std::string_view content) = 0;
+
+    /// Returns the observer of the running turn, or null.
+    static SendObserver* of_this_turn() noexcept
+    {
+        Current const& turn = current();
+        return turn.spans != nullptr && turn.cell != nullptr
+                   ? turn.cell->runtime->find<SendObserver>()
+                   : nullptr;
+    }
+
+protected:
+    ~SendObserver() = default;
 };
 
 } // namespace janus::detail

@@ -14,7 +14,6 @@
 #include "actor/cold_state.hpp"
 #include "commit/grain_bugs.hpp"
 #include "message/call_chain.hpp"
-#include "message/observation/history_event.hpp"
 #include "message/observation/simulation_observer.hpp"
 #include "message/runtime.hpp"
 #include "parts/keys/keyed_ask.hpp"

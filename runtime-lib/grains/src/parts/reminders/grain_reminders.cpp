@@ -23,7 +23,6 @@
 #include "commit/grain_bugs.hpp"
 #include "commit/grain_context.hpp"
 #include "commit/grain_metrics.hpp"
-#include "message/observation/history_event.hpp"
 #include "message/observation/simulation_observer.hpp"
 #include "message/runtime.hpp"
 #include "parts/reminders/reminders.hpp"

@@ -8,8 +8,8 @@
 #include <janus/detail/api/api_table.hpp>
 
 #include "api/failure.hpp"
-#include "message/owned_envelope.hpp"
 #include "json/json_decoding.hpp"
+#include "message/dead_letter.hpp"
 
 namespace janus::detail {
 

@@ -15,8 +15,8 @@
 #include "api/conversion/api_json.hpp"
 #include "api/feeds.hpp"
 #include "api/front_end.hpp"
-#include "message/countdown.hpp"
 #include "message/runtime.hpp"
+#include "message/timer.hpp"
 
 namespace janus::detail {
 

@@ -29,7 +29,7 @@
 #include "actor/lifecycle.hpp"
 #include "client/client_frames.hpp"
 #include "client/node_connection.hpp"
-#include "message/recent_receivers.hpp"
+#include "message/effect_buffer.hpp"
 #include "node/node.hpp"
 #include "peer/client_peers.hpp"
 #include "peer/cluster_thresholds.hpp"

@@ -4,7 +4,7 @@
 
 #include "actor/pledge.hpp"
 #include "http/stand_ins.hpp"
-#include "message/observation/send_observer.hpp"
+#include "message/observation/simulation_observer.hpp"
 #include "net/message_memory.hpp"
 #include "task/earlier_commits.hpp"
 

@@ -9,7 +9,7 @@
 #include "commit/grain_context.hpp"
 #include "delivery/stored_message.hpp"
 #include "delivery/stored_posts.hpp"
-#include "message/owned_envelope.hpp"
+#include "message/dead_letter.hpp"
 #include "posts/durable_caller.hpp"
 #include "posts/post_messages.hpp"
 #include "task/polled_task.hpp"

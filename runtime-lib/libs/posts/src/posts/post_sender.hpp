@@ -17,8 +17,8 @@
 
 #include "commit/grain_context.hpp"
 #include "delivery/stored_posts.hpp"
-#include "message/countdown.hpp"
-#include "message/owned_envelope.hpp"
+#include "message/dead_letter.hpp"
+#include "message/timer.hpp"
 #include "observe/age_metric.hpp"
 #include "posts/post_messages.hpp"
 #include "seams/backoff.hpp"

@@ -5,7 +5,7 @@
 #include <fmt/format.h>
 
 #include "message/observation/request_trace.hpp"
-#include "message/observation/send_observer.hpp"
+#include "message/observation/simulation_observer.hpp"
 #include "sql/connection.hpp"
 #include "sql/node_databases.hpp"
 #include "sql/transaction.hpp"

@@ -5,7 +5,6 @@
 #include <janus/nursery.hpp>
 
 #include "actor/pledge.hpp"
-#include "message/after_commit.hpp"
 #include "message/effect_buffer.hpp"
 #include "net/acceptor.hpp"
 #include "net/socket_body.hpp"

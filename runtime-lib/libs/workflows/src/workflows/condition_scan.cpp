@@ -8,8 +8,8 @@
 
 #include "activation/due_work.hpp"
 #include "activation/grain_host.hpp"
-#include "message/coalesced_pause.hpp"
 #include "message/runtime.hpp"
+#include "message/timer.hpp"
 #include "node/startup.hpp"
 #include "queries/query.hpp"
 #include "seams/backoff.hpp"

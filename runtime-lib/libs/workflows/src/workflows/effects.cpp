@@ -11,7 +11,7 @@
 #include "actor/cold_state.hpp"
 #include "actor/failure.hpp"
 #include "actor/lifecycle.hpp"
-#include "message/after_commit.hpp"
+#include "message/effect_buffer.hpp"
 #include "message/observation/request_trace.hpp"
 #include "message/runtime.hpp"
 #include "spans/span_recorder.hpp"

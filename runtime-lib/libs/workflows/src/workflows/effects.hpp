@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "commit/grain_context.hpp"
-#include "message/countdown.hpp"
 #include "message/effect_buffer.hpp"
+#include "message/timer.hpp"
 #include "quarantine/quarantine.hpp"
 #include "seams/lock.hpp"
 #include "spans/span.hpp"

@@ -6,7 +6,7 @@
 #include "codec/encoded_fields.hpp"
 #include "delivery/stored_message.hpp"
 #include "delivery/stored_posts.hpp"
-#include "message/observation/history_event.hpp"
+#include "message/observation/simulation_observer.hpp"
 #include "posts/durable_caller.hpp"
 #include "seams/backoff.hpp"
 #include "spans/span_recorder.hpp"

@@ -19,7 +19,6 @@
 #include "admin/dashboard.hpp"
 #include "commit/grain_metrics.hpp"
 #include "message/mailbox/inbox_level.hpp"
-#include "message/observation/debugger.hpp"
 #include "message/runtime.hpp"
 #include "node/node.hpp"
 #include "node/private_node.hpp"

@@ -11,7 +11,7 @@
 #include <janus/http.hpp>
 #include <janus/version.hpp>
 
-#include "message/observation/debugger.hpp"
+#include "message/runtime.hpp"
 #include "net/waiting.hpp"
 #include "node/private_node.hpp"
 #include "otlp/otlp_encoding.hpp"

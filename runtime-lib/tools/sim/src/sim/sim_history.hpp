@@ -9,7 +9,7 @@
 #include <janus/detail/message/envelope.hpp>
 #include <janus/values/time_values.hpp>
 
-#include "message/observation/send_observer.hpp"
+#include "message/observation/simulation_observer.hpp"
 #include "sim/timeline.hpp"
 #include "spans/span_recorder.hpp"
 

@@ -9,8 +9,8 @@
 #include "api/decoding.hpp"
 #include "api/instrumentation.hpp"
 #include "delivery/stored_message.hpp"
-#include "message/countdown.hpp"
 #include "message/mailbox/inbox_level.hpp"
+#include "message/timer.hpp"
 #include "net/network.hpp"
 #include "parts/keys/call_queue.hpp"
 

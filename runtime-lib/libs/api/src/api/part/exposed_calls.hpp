@@ -11,8 +11,8 @@
 #include <janus/string.hpp>
 
 #include "api/part/requests.hpp"
-#include "message/mailbox/exposed_requests.hpp"
-#include "message/owned_envelope.hpp"
+#include "message/dead_letter.hpp"
+#include "message/mailbox/admission.hpp"
 #include "seams/lock.hpp"
 
 namespace janus::detail {

@@ -11,7 +11,7 @@
 #include "api/instrumentation.hpp"
 #include "api/part/exposed_calls.hpp"
 #include "delivery/stored_message.hpp"
-#include "message/countdown.hpp"
+#include "message/timer.hpp"
 #include "store/hashes.hpp"
 #include "task/task_group.hpp"
 #include "turn/turn_runner.hpp"

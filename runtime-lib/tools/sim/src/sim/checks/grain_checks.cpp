@@ -2,7 +2,6 @@
 
 #include "activation/grain_host.hpp"
 #include "actor/cold_state.hpp"
-#include "message/after_commit.hpp"
 #include "message/effect_buffer.hpp"
 #include "message/mailbox/inbox_level.hpp"
 #include "roles/cluster_member.hpp"

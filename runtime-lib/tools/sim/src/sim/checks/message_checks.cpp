@@ -12,7 +12,7 @@
 #include "message/mailbox/backpressure.hpp"
 #include "message/mailbox/inbox_level.hpp"
 #include "message/mailbox/receiving.hpp"
-#include "message/observation/actor_name.hpp"
+#include "message/observation/log.hpp"
 #include "message/runtime.hpp"
 #include "roles/cluster_member.hpp"
 

@@ -10,7 +10,7 @@
 #include "actor/cold_state.hpp"
 #include "actor/lifecycle.hpp"
 #include "message/dead_letter.hpp"
-#include "message/mailbox/delay_predictor.hpp"
+#include "message/mailbox/admission.hpp"
 #include "message/node_directory.hpp"
 #include "sim/sim_history.hpp"
 

@@ -11,7 +11,6 @@
 
 #include <janus/detail/seams/net.hpp>
 
-#include "message/observation/send_observer.hpp"
 #include "message/observation/simulation_observer.hpp"
 #include "sim/faults/fault_plan.hpp"
 

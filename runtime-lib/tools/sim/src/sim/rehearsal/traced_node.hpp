@@ -7,7 +7,7 @@
 
 #include <janus/detail/message/envelope.hpp>
 
-#include "message/observation/send_observer.hpp"
+#include "message/observation/simulation_observer.hpp"
 #include "sim/rehearsal/successor.hpp"
 
 namespace janus::detail::rehearsal {

@@ -1,5 +1,6 @@
 #pragma once
-// Names actors and grains in the log. Any thread may call these functions.
+// Names actors and grains in the log. Any thread may call these functions. The source file also
+// implements janus/log.hpp.
 
 #include <string>
 #include <string_view>
@@ -7,6 +8,8 @@
 #include <janus/detail/message/address.hpp>
 
 namespace janus::detail {
+
+// Names actors and grains in the log. Any thread may call these functions.
 
 /// Returns `Account("ann")` for a grain, with secrets masked and a long key cut short. Returns
 /// `Till <4>` for any other actor, where `type` is the stored name of the actor's type.

@@ -1,14 +1,17 @@
 #pragma once
-// A Countdown is a deadline with its own timer, which wakes the waiting party when the time is
-// over. Destroying it cancels the timer. It never ends early.
+// Timers for the runtime's own waits. The source file also implements the timers of cells.
 
 #include <functional>
 
 #include <janus/detail/message/timer.hpp>
 #include <janus/values/time_values.hpp>
 
+#include "message/runtime.hpp"
+
 namespace janus::detail {
 
+// A Countdown is a deadline with its own timer, which wakes the waiting party when the time is
+// over. Destroying it cancels the timer. It never ends early.
 class Countdown : Timer {
 public:
     /// Wakes `owner` after `time`.
@@ -26,5 +29,17 @@ private:
 
     std::function<void()> notify_;
 };
+
+// The periodic work of a node ends its pauses on whole seconds of the machine's clock, so that an
+// idle node wakes once for all of that work.
+
+/// Returns the longest time up to `limit` that ends on a whole second. `limit` must be at least a
+/// second.
+inline Duration coalesced_pause(Runtime& runtime, Duration limit)
+{
+    std::int64_t const now_ms =
+        runtime.start_nanoseconds() / 1'000'000 + runtime.elapsed_milliseconds();
+    return milliseconds(limit.millis() - (now_ms + limit.millis()) % 1'000);
+}
 
 } // namespace janus::detail
