@@ -6,7 +6,7 @@
 
 #include <janus/system.hpp>
 
-#include "actor/service.hpp"
+#include "actor/signals.hpp"
 #include "peer/link/link.hpp"
 
 namespace pacing_test {

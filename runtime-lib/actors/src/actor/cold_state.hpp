@@ -2,12 +2,16 @@
 // ColdState holds what only some actors need, such as a supervisor, links, monitors and interrupted
 // coroutines. It is allocated on first use, and only the cell's own turn touches it.
 
+#include <algorithm>
 #include <coroutine>
+#include <cstddef>
+#include <cstdint>
 #include <exception>
 #include <functional>
 #include <list>
 #include <map>
 #include <memory>
+#include <utility>
 #include <vector>
 
 #include <janus/detail/actor/cancellable.hpp>
@@ -21,17 +25,132 @@
 #include <janus/values/pid.hpp>
 #include <janus/values/time_values.hpp>
 
-#include "actor/child_home.hpp"
-#include "actor/crash_report.hpp"
-#include "actor/incarnation_resources.hpp"
-#include "actor/linked_actors.hpp"
-#include "actor/scope.hpp"
-#include "actor/stop_grace.hpp"
+#include "actor/cancellation.hpp"
+#include "actor/failure.hpp"
 #include "message/call_chain.hpp"
+#include "message/node_directory.hpp"
 #include "message/signal.hpp"
 #include "scheduler/strand.hpp"
+#include "seams/core_thresholds.hpp"
 
 namespace janus::detail {
+
+// ChildHome records the node that was chosen for a supervised child. It belongs to the child's
+// cell and outlives the incarnations, so that a restart finds the mailbox on that node again.
+class ChildHome {
+public:
+    explicit ChildHome(NodeId its_node) : node(its_node) {}
+    virtual ~ChildHome() = default;
+    ChildHome(ChildHome const&) = delete;
+    ChildHome& operator=(ChildHome const&) = delete;
+
+    NodeId const node; // 0 while the child has no node
+};
+
+class IncarnationResource {
+public:
+    IncarnationResource() = default;
+    IncarnationResource(IncarnationResource const&) = delete;
+    IncarnationResource& operator=(IncarnationResource const&) = delete;
+    virtual ~IncarnationResource() = default;
+
+    /// Ends the resource, because its incarnation has ended with `reason`.
+    virtual void end(ExitReason const& reason) noexcept = 0;
+    /// Returns whether the resource has ended by itself, like a timer whose message was handled.
+    virtual bool has_ended() const noexcept = 0;
+};
+
+// IncarnationResources tracks what one incarnation of a grain or supervised actor has set up and
+// the next incarnation must not inherit, such as the timers that send to the actor itself. All of
+// it ends with a crash, a restart, a deactivation or a migration. Use it only in the actor's turns.
+class IncarnationResources {
+public:
+    void add(std::unique_ptr<IncarnationResource> resource)
+    {
+        if (resources_.size() >= next_sweep_) {
+            std::erase_if(resources_, [](auto const& known) { return known->has_ended(); });
+            // Sweeping only when the list has doubled keeps `add` at amortised constant time.
+            next_sweep_ = std::max(2 * resources_.size(), CoreThresholds::min_resources_to_sweep());
+        }
+        resources_.push_back(std::move(resource));
+    }
+    bool have_ended() const noexcept
+    {
+        return std::ranges::all_of(resources_, [](auto const& one) { return one->has_ended(); });
+    }
+    void end_all(ExitReason const& reason) noexcept
+    {
+        for (auto const& resource : std::exchange(resources_, {})) {
+            resource->end(reason);
+        }
+    }
+
+private:
+    std::vector<std::unique_ptr<IncarnationResource>> resources_;
+    std::size_t next_sweep_ = CoreThresholds::min_resources_to_sweep();
+};
+
+/// Adds a resource to the present incarnation of `actor`, in that actor's turn and after all
+/// signals that were posted to it before. Any thread may call it.
+void post_resource(Address actor, std::unique_ptr<IncarnationResource> resource);
+
+/// Makes a one-way message that the cell's actor sends to itself end with the present incarnation,
+/// as the message of a timer does. The envelope must not have been delivered yet.
+void bind_message_to_incarnation(Cell& cell, Envelope& envelope);
+
+// LinkedActors is the set of actors that are linked to one actor. One actor may be linked to many
+// thousands, so the set is a tree. It occupies a single pointer while it is empty, because most
+// actors and grains have no links. It is not thread-safe.
+class LinkedActors {
+public:
+    bool empty() const noexcept { return actors_ == nullptr; }
+    bool contains(Address actor) const { return !empty() && find(actor) != actors_->end(); }
+
+    /// Adds the actor, unless it is already in the set.
+    void add(Address actor)
+    {
+        if (empty()) {
+            actors_ = std::make_unique<Actors>();
+        }
+        if (!contains(actor)) {
+            actors_->emplace(actor.number, actor);
+        }
+    }
+    /// Removes the actor, and returns whether it was in the set.
+    bool remove(Address actor)
+    {
+        if (!contains(actor)) {
+            return false;
+        }
+        actors_->erase(find(actor));
+        if (actors_->empty()) {
+            actors_.reset();
+        }
+        return true;
+    }
+    /// Empties the set, and calls `visit` for each former member in the order of their numbers.
+    template <class F> void remove_each(F visit)
+    {
+        if (std::unique_ptr<Actors> const former = std::move(actors_)) {
+            for (auto const& [number, actor] : *former) {
+                visit(actor);
+            }
+        }
+    }
+
+private:
+    using Actors = std::multimap<std::uint32_t, Address>; // actors of two nodes may share a number
+
+    Actors::iterator find(Address actor) const
+    {
+        auto const [first, last] = actors_->equal_range(actor.number);
+        auto const found =
+            std::find_if(first, last, [&](auto const& entry) { return entry.second == actor; });
+        return found == last ? actors_->end() : found;
+    }
+
+    std::unique_ptr<Actors> actors_;
+};
 
 class Activation;
 class TaskEffects;
@@ -39,6 +158,8 @@ class TaskEffects;
 // Called when a monitored actor ends. An empty handler selects the hook on_down.
 using DownHandler = std::function<Behaviour(Pid, ExitReason const&)>;
 
+// ColdState holds what only some actors need, such as a supervisor, links, monitors and interrupted
+// coroutines. It is allocated on first use, and only the cell's own turn touches it.
 struct ColdState : Pooled {
     // The saved state of a behaviour that is interrupted by a hook between messages, or by an
     // interleaved message.

@@ -1,16 +1,23 @@
 #pragma once
-// Translates the exception of a crash into the exit reason that other actors see, the error that
-// `on_crash` gets, and the text of the crash report.
+// Describes the failure of an actor to other actors, to `on_crash` and in the log.
 
+#include <cstddef>
+#include <cstdint>
 #include <exception>
+#include <map>
 #include <string>
 #include <vector>
 
+#include <janus/detail/memory/memory_pool.hpp>
+#include <janus/detail/message/cell.hpp>
 #include <janus/error.hpp>
 #include <janus/seams.hpp>
 #include <janus/values/exit_reason.hpp>
 
 namespace janus::detail {
+
+// Translates the exception of a crash into the exit reason that other actors see, the error that
+// `on_crash` gets, and the text of the crash report.
 
 struct FailureText {
     ExitReason reason;
@@ -49,5 +56,32 @@ bool is_unavailability(ExitReason const& reason);
 // Returns the exit reason for an error that the program has chosen, which must not pass for one of
 // those.
 ExitReason as_own_failure(ExitReason const& reason);
+
+// Logs a crash as one line with the actor, the error, its location and the message being handled. A
+// second line reports a poison message, which is a message that has crashed its actor three times
+// within the supervisor's window. Call it in the turn of the crashed actor.
+
+// The times of recent crashes in milliseconds, keyed by message number.
+struct CrashRecord : Pooled {
+    std::map<std::uint8_t, std::vector<std::int64_t>> times;
+};
+
+void report_crash(Cell& cell, FailureText const& failure);
+/// Logs the failure of a hook or a `defer` that runs while its actor or task is already ending.
+void report_failed_hook(Cell& cell, std::string_view hook, std::exception_ptr const& failure);
+/// Returns `on_stop`, or for a grain `on_deactivate`, which stands for all its last hooks.
+std::string_view name_of_stop_hook(Cell const& cell);
+/// Logs that the time for stopping has ended a handler or a hook.
+void report_unfinished_stop(Cell& cell);
+/// Returns the name of the running actor, grain or task; see `name_for_log`.
+std::string own_name_for_log(Cell const& cell);
+
+// Describes the turn on this thread into a buffer, for use in a signal handler.
+
+// Writes a string such as `Adder <3>` and returns its length. It does not allocate.
+std::size_t describe_actor(char* buffer, std::size_t size) noexcept;
+// Writes a string such as ` handling WorkMsg.Go`, or nothing, and returns its length. It may
+// allocate.
+std::size_t describe_message(char* buffer, std::size_t size) noexcept;
 
 } // namespace janus::detail

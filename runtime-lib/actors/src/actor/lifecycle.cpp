@@ -5,18 +5,19 @@
 
 #include <janus/detail/actor/actor_body.hpp>
 #include <janus/detail/message/actor_traits.hpp>
-#include <janus/detail/message/behaviour.hpp>
 #include <janus/detail/message/envelope.hpp>
 #include <janus/detail/message/reply_slot.hpp>
 #include <janus/detail/scheduler/current.hpp>
+#include <janus/spawn.hpp>
 
 #include "actor/activation.hpp"
+#include "actor/cancellation.hpp"
 #include "actor/cold_state.hpp"
-#include "actor/crash_report.hpp"
 #include "actor/failure.hpp"
-#include "actor/interleaved.hpp"
-#include "actor/scope.hpp"
-#include "actor/signal_body.hpp"
+#include "actor/pledge.hpp"
+#include "actor/signals.hpp"
+#include "actor/stuck_handlers.hpp"
+#include "actor/turn.hpp"
 #include "message/dead_letter.hpp"
 #include "message/mailbox/backpressure.hpp"
 #include "message/mailbox/inbox_level.hpp"
@@ -26,10 +27,65 @@
 #include "message/observation/observer.hpp"
 #include "message/observation/request_trace.hpp"
 #include "message/observation/simulation_observer.hpp"
-#include "message/runtime.hpp"
 #include "message/signal.hpp"
+#include "scheduler/this_thread.hpp"
 
 namespace janus::detail {
+
+namespace {
+
+Cell& open_if_allowed(Runtime& runtime)
+{
+    require(Pledge::actor_spawn);
+    return open_cell(runtime);
+}
+
+} // namespace
+
+Spawning::Spawning(Runtime& runtime)
+    : cell_(&open_if_allowed(runtime)), outer_(this_thread().cell),
+      outer_strand_(this_thread().strand)
+{
+    if (runtime.sim_observer() != nullptr && outer_ != nullptr) [[unlikely]] {
+        runtime.sim_observer()->spawns(*outer_, *cell_, true);
+    }
+    this_thread().cell = cell_;
+}
+
+Spawning::~Spawning()
+{
+    // The constructor may have given the new actor a strand.
+    if (this_thread().strand != outer_strand_) {
+        leave_strand(this_thread());
+    }
+    this_thread().strand = outer_strand_;
+    this_thread().cell = outer_;
+}
+
+Address Spawning::start(Body* body, std::exception_ptr failure)
+{
+    cell_->body = body;
+    if (failure) {
+        cold_state_of(*cell_).construction_failure = std::move(failure);
+    }
+    Address const address = address_of(*cell_);
+    cell_->runtime->ready(*cell_);
+    return address;
+}
+
+Runtime& current_runtime()
+{
+    return *current_cell().runtime;
+}
+
+Address own_address()
+{
+    Cell const& cell = current_cell();
+    if (cell.cold_state != nullptr && cell.cold_state->acts_for.cell != nullptr) {
+        return cell.cold_state->acts_for;
+    }
+    return address_of(cell);
+}
 
 namespace {
 
@@ -523,6 +579,40 @@ void end_inner_message(Cell& cell, std::uintptr_t outer_request, bool failed) no
         complete_message(cell);
     }
     cell.request = outer_request;
+}
+
+namespace {
+
+class LifeOfActors final : public ActorLife {
+public:
+    void run_turns(Runtime& runtime, Worker& worker) override
+    {
+        detail::run_turns(runtime, worker);
+    }
+    void stop_was_requested(Cell& cell, ExitReason const& reason) noexcept override
+    {
+        detail::stop_was_requested(cell, reason);
+    }
+    bool is_told_to_stop(Cell const& cell) noexcept override { return has_stop_deadline(&cell); }
+    void pause_before_next_message(Cell& sender, Address target) noexcept override
+    {
+        cold_state_of(sender).full_target = target;
+        end_turn_soon(sender); // makes the next receive suspend, so that the turn checks the target
+    }
+    SharedRequest& blocked_request(Cell& cell) noexcept override
+    {
+        return cold_state_of(cell).blocked_request;
+    }
+    void report_stuck_turn(StuckTurn const& turn) override { detail::report_stuck_turn(turn); }
+    void abandon(Cell& cell) noexcept override { detail::abandon(cell); }
+};
+
+} // namespace
+
+ActorLife& life_of_actors() noexcept
+{
+    static constinit LifeOfActors life;
+    return life;
 }
 
 } // namespace janus::detail

@@ -9,7 +9,12 @@
 #include <janus/detail/message/cell.hpp>
 #include <janus/values/exit_reason.hpp>
 
+#include "message/runtime.hpp"
+
 namespace janus::detail {
+
+// The steps in the life of an incarnation: start, run, stop, crash and end. They run in the cell's
+// own turn. After a step returns `Turn::over`, the caller must not touch the cell.
 
 enum class Turn : bool { over, continues };
 
@@ -50,5 +55,10 @@ void destroy_now(Cell& cell) noexcept;
 
 // Destroys a remaining actor without running its hooks. Call it after the threads have stopped.
 void abandon(Cell& cell) noexcept;
+
+// Provides the ActorLife through which the lower layers reach the steps in lifecycle.hpp.
+
+// Returns a stateless object that all runtimes share.
+ActorLife& life_of_actors() noexcept;
 
 } // namespace janus::detail

@@ -12,7 +12,6 @@
 
 #include "actor/backtrace.hpp"
 #include "actor/cold_state.hpp"
-#include "actor/lazy_backtraces.hpp"
 #include "message/mailbox/inbox_level.hpp"
 #include "message/observation/log.hpp"
 #include "message/runtime.hpp"

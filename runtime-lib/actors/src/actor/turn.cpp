@@ -1,34 +1,62 @@
 #include "actor/turn.hpp"
 
 #include <algorithm>
+#include <memory>
 #include <utility>
 
 #include <janus/detail/actor/actor_body.hpp>
 #include <janus/detail/actor/cancellation.hpp>
 #include <janus/detail/message/envelope.hpp>
 #include <janus/detail/message/reply_slot.hpp>
-#include <janus/detail/scheduler/current.hpp>
 #include <janus/mailbox.hpp>
+#include <janus/task.hpp>
 
 #include "actor/activation.hpp"
 #include "actor/cold_state.hpp"
-#include "actor/crash_report.hpp"
-#include "actor/interleaved.hpp"
-#include "actor/interrupted_wait.hpp"
-#include "actor/lifecycle.hpp"
-#include "actor/signal_body.hpp"
+#include "actor/failure.hpp"
 #include "actor/signals.hpp"
 #include "actor/stuck_handlers.hpp"
 #include "actor/turn_sampler.hpp"
+#include "message/call_chain.hpp"
+#include "message/dead_letter.hpp"
+#include "message/delivery.hpp"
 #include "message/effect_buffer.hpp"
 #include "message/mailbox/backpressure.hpp"
+#include "message/mailbox/inbox_level.hpp"
 #include "message/mailbox/receiving.hpp"
 #include "message/observation/observer.hpp"
+#include "message/observation/simulation_observer.hpp"
 #include "message/runtime.hpp"
 #include "message/signal.hpp"
 #include "scheduler/this_thread.hpp"
 
 namespace janus::detail {
+
+// Ends a wait before its condition is met. Only the turn of the waiting cell calls these functions.
+
+/// Returns whether the caller of the request being handled has abandoned it, before the reply.
+inline bool is_request_abandoned(Cell& cell) noexcept
+{
+    if ((cell.cold_state != nullptr && cell.cold_state->shields > 0) ||
+        cell.phase.load(std::memory_order_relaxed) == Phase::starting) {
+        return false;
+    }
+    ReplySlot* const slot = served_request(cell);
+    if (slot == nullptr || has_reply(*slot)) {
+        return false;
+    }
+    // The caller sets `abandoned` and then reads `handler`. Using the opposite order here ensures
+    // that at least one side sees the other's write.
+    slot->handler.exchange(&cell, std::memory_order_seq_cst);
+    return slot->is_abandoned();
+}
+
+/// Lets the behaviour continue although its condition is not met.
+inline Turn interrupt_wait(Cell& cell)
+{
+    cell.waiter = nullptr;
+    return Turn::continues;
+}
 
 namespace {
 
@@ -520,6 +548,121 @@ void run_turns(Runtime& runtime, Worker& worker)
             countdown = sampler.run_turn(cell);
         }
     }
+}
+
+namespace {
+
+bool is_running(Cell const& cell) noexcept
+{
+    Phase const phase = cell.phase.load(std::memory_order_relaxed);
+    return phase == Phase::running || phase == Phase::draining;
+}
+
+// Returns whether the actor is suspended in a handler, waiting for a reply or a task.
+bool waits_for_outcome(Cell const& cell) noexcept
+{
+    return cell.waiter != nullptr && (cell.waiter->asks || cell.waiter->joins) && is_running(cell);
+}
+
+} // namespace
+
+Turn begin_interleaved(Cell& cell, Envelope* envelope)
+{
+    envelope->slot &= ~interleaves;
+    if (SimulationObserver* const sim_observer = cell.runtime->sim_observer()) {
+        sim_observer->overtakes(*envelope);
+    }
+    if (request_slot(envelope->slot)->is_abandoned()) {
+        drop_silently(envelope, AskError{AskError::Timeout{}});
+        return Turn::continues;
+    }
+    ColdState& cold_state = cold_state_of(cell);
+    if (!waits_for_outcome(cell)) {
+        cold_state.pending_callbacks.push_back(envelope);
+        return Turn::continues;
+    }
+    ColdState::Interrupted outer;
+    outer.root = cell.root;
+    outer.waiter = cell.waiter;
+    outer.next = cell.next;
+    outer.request = std::exchange(cell.request, 0);
+    outer.handled = cell.handled.load(std::memory_order_relaxed);
+    outer.by_message = true;
+    if (cold_state.grain != nullptr) {
+        outer.untouched = cold_state.grain->begin_interleaved();
+    }
+    cold_state.interrupted.push_back(outer);
+    count_taken(cell, level_of(*envelope));
+    envelope->next = cell.queue;
+    cell.queue = envelope;
+    set_near_end(cell, nullptr);
+    end_turn_soon(cell); // so that the run stops at its first receive
+    try {
+        cell.root = cell.body->run_interleaved().release();
+    } catch (...) {
+        return crash(cell, std::current_exception());
+    }
+    cell.next = cell.root;
+    cell.waiter = nullptr;
+    return Turn::continues;
+}
+
+bool try_pending_callback(Cell& cell, ColdState& cold_state, Turn& outcome)
+{
+    if (!cell.waiter->receives && !(waits_for_outcome(cell) && !cell.waiter->ready(*cell.waiter))) {
+        return false;
+    }
+    Envelope* const envelope = cold_state.pending_callbacks.front();
+    cold_state.pending_callbacks.erase(cold_state.pending_callbacks.begin());
+    if (cell.waiter->receives) {
+        // The outer handler has finished, so there is no cycle and the request can be queued.
+        post_unlimited(address_of(cell), envelope);
+        outcome = Turn::continues;
+    } else {
+        outcome = begin_interleaved(cell, envelope);
+    }
+    return true;
+}
+
+bool is_between_interleaved(Cell const& cell, ColdState const& cold_state) noexcept
+{
+    return is_interleaved(cold_state) && cell.waiter->receives &&
+           cell.next.address() == cell.root.address();
+}
+
+Turn step_interleaved(Cell& cell, ColdState& cold_state)
+{
+    ColdState::Interrupted& outer = cold_state.interrupted.back();
+    if (!std::exchange(outer.begun, true)) {
+        cell.waiter = nullptr;
+        return Turn::continues;
+    }
+    return resume_interrupted(cell);
+}
+
+Turn resume_interrupted(Cell& cell)
+{
+    ColdState& cold_state = *cell.cold_state;
+    ColdState::Interrupted const outer = cold_state.interrupted.back();
+    cold_state.interrupted.pop_back();
+    std::exchange(cell.root, {}).destroy();
+    if (outer.by_message) {
+        cell.body->end_interleaved();
+        if (cold_state.grain != nullptr) {
+            cold_state.grain->end_interleaved(outer.untouched);
+        }
+    }
+    cell.root = outer.root;
+    cell.waiter = outer.waiter;
+    cell.next = outer.next;
+    cell.request = outer.request;
+    cell.handled.store(outer.handled, std::memory_order_relaxed);
+    return Turn::continues;
+}
+
+void continue_with(std::coroutine_handle<> caller) noexcept
+{
+    this_thread().cell->next = caller;
 }
 
 } // namespace janus::detail

@@ -7,9 +7,9 @@
 #include <janus/spawn.hpp>
 #include <janus/values/value_memory.hpp>
 
-#include "actor/describe_turn.hpp"
-#include "actor/lazy_backtraces.hpp"
-#include "actor/life.hpp"
+#include "actor/backtrace.hpp"
+#include "actor/failure.hpp"
+#include "actor/lifecycle.hpp"
 #include "actor/name_registry.hpp"
 #include "actor/stuck_handlers.hpp"
 #include "memory/unused_memory.hpp"

@@ -8,7 +8,7 @@
 #include <janus/values/checked.hpp>
 #include <janus/values/print.hpp>
 
-#include "actor/lazy_backtraces.hpp"
+#include "actor/backtrace.hpp"
 #include "actor/pledge.hpp"
 #include "message/runtime.hpp"
 #include "observe/process_output.hpp"

@@ -15,9 +15,9 @@
 #include <janus/system.hpp>
 #include <janus/task.hpp>
 
+#include "actor/cancellation.hpp"
 #include "actor/cold_state.hpp"
 #include "actor/condition_wait.hpp"
-#include "actor/stop_grace.hpp"
 #include "message/mailbox/inbox_level.hpp"
 #include "message/observation/log.hpp"
 #include "message/runtime.hpp"

@@ -10,8 +10,8 @@
 #include <janus/detail/message/envelope.hpp>
 #include <janus/mailbox.hpp>
 
+#include "actor/cancellation.hpp"
 #include "actor/cold_state.hpp"
-#include "actor/stop_grace.hpp"
 #include "message/call_chain.hpp"
 #include "message/runtime.hpp"
 #include "supervision/root_supervisors.hpp"

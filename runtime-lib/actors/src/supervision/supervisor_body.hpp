@@ -16,7 +16,7 @@
 #include <janus/supervisor.hpp>
 #include <janus/tracing.hpp>
 
-#include "actor/signal_body.hpp"
+#include "actor/signals.hpp"
 #include "supervision/child_record.hpp"
 #include "supervision/intensity_window.hpp"
 #include "supervision/node_losses.hpp"

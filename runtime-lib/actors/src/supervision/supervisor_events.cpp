@@ -6,9 +6,9 @@
 
 #include <janus/detail/message/actor_traits.hpp>
 
+#include "actor/cancellation.hpp"
 #include "actor/cold_state.hpp"
 #include "actor/signals.hpp"
-#include "actor/stop_grace.hpp"
 #include "message/observation/log.hpp"
 #include "message/observation/simulation_observer.hpp"
 #include "message/runtime.hpp"

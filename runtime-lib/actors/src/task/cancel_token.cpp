@@ -10,7 +10,7 @@
 #include <janus/values/panic.hpp>
 
 #include "actor/cold_state.hpp"
-#include "actor/crash_report.hpp"
+#include "actor/failure.hpp"
 #include "message/runtime.hpp"
 #include "message/signal.hpp"
 #include "scheduler/this_thread.hpp"

@@ -8,9 +8,9 @@
 #include <janus/detail/scheduler/current.hpp>
 #include <janus/values/deferred.hpp>
 
+#include "actor/backtrace.hpp"
 #include "actor/cold_state.hpp"
-#include "actor/crash_report.hpp"
-#include "actor/lazy_backtraces.hpp"
+#include "actor/failure.hpp"
 #include "message/observation/simulation_observer.hpp"
 #include "message/runtime.hpp"
 #include "seams/thread_stack.hpp"

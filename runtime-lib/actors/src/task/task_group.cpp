@@ -6,9 +6,9 @@
 
 #include <janus/detail/actor/cancellation.hpp>
 
+#include "actor/cancellation.hpp"
 #include "actor/cold_state.hpp"
 #include "actor/lifecycle.hpp"
-#include "actor/stop_grace.hpp"
 #include "message/signal.hpp"
 #include "task/task_failures.hpp"
 

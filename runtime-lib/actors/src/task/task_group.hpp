@@ -15,7 +15,7 @@
 #include <janus/detail/task/task_record.hpp>
 #include <janus/values/scope_exit.hpp>
 
-#include "actor/scope.hpp"
+#include "actor/cancellation.hpp"
 
 namespace janus::detail {
 

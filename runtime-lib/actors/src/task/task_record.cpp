@@ -6,11 +6,11 @@
 #include <janus/values/panic.hpp>
 
 #include "actor/activation.hpp"
+#include "actor/cancellation.hpp"
 #include "actor/cold_state.hpp"
 #include "actor/condition_wait.hpp"
 #include "actor/failure.hpp"
 #include "actor/lifecycle.hpp"
-#include "actor/stop_grace.hpp"
 #include "actor/turn.hpp"
 #include "message/call_chain.hpp"
 #include "message/effect_buffer.hpp"

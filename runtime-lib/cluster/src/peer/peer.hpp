@@ -9,7 +9,7 @@
 #include <memory>
 #include <string>
 
-#include "actor/signal_body.hpp"
+#include "actor/signals.hpp"
 #include "peer/actors/remote_monitors.hpp"
 #include "peer/actors/remote_starts.hpp"
 #include "peer/flow_control.hpp"

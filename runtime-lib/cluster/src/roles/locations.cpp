@@ -4,7 +4,6 @@
 #include <janus/spawn.hpp>
 
 #include "actor/cold_state.hpp"
-#include "actor/incarnation_resources.hpp"
 #include "placement/route.hpp"
 #include "roles/cluster_member.hpp"
 

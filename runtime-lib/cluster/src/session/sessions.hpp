@@ -4,7 +4,7 @@
 
 #include <deque>
 
-#include "actor/service.hpp"
+#include "actor/signals.hpp"
 #include "commit/grain_session.hpp"
 #include "membership/membership.hpp"
 #include "peer/peer_context.hpp"

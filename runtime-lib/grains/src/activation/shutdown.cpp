@@ -11,7 +11,7 @@
 
 #include "activation/grain_host.hpp"
 #include "activation/incarnation.hpp"
-#include "actor/stop_grace.hpp"
+#include "actor/cancellation.hpp"
 #include "message/mailbox/receiving.hpp"
 #include "message/runtime.hpp"
 #include "message/signal.hpp"

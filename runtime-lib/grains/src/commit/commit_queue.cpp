@@ -10,7 +10,7 @@
 
 #include <algorithm>
 
-#include "actor/service.hpp"
+#include "actor/signals.hpp"
 #include "commit/grain_bugs.hpp"
 #include "commit/grain_metrics.hpp"
 #include "commit/grain_state.hpp"

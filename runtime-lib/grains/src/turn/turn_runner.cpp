@@ -7,7 +7,7 @@
 #include <janus/detail/wire/wire_type.hpp>
 
 #include "activation/incarnation.hpp"
-#include "actor/stop_grace.hpp"
+#include "actor/cancellation.hpp"
 #include "commit/grain_bugs.hpp"
 #include "delivery/stored_message.hpp"
 #include "message/mailbox/inbox_level.hpp"

@@ -9,7 +9,7 @@
 
 #include "../actor/two_workers.hpp"
 #include "../actor/virtual_world.hpp"
-#include "actor/turn_timer.hpp"
+#include "actor/turn_sampler.hpp"
 #include "message/runtime.hpp"
 #include "observe/metrics.hpp"
 #include "peer/cluster_metrics.hpp"

@@ -6,7 +6,7 @@
 #include "../actor/looping.hpp"
 #include "../actor/two_workers.hpp"
 #include "../actor/virtual_world.hpp"
-#include "actor/life.hpp"
+#include "actor/lifecycle.hpp"
 #include "message/runtime.hpp"
 #include "scheduler/steal_trial.hpp"
 #include "sim/sim_executor.hpp"

@@ -3,7 +3,7 @@
 #include <vector>
 
 #include "../actor/virtual_world.hpp"
-#include "actor/life.hpp"
+#include "actor/lifecycle.hpp"
 #include "message/runtime.hpp"
 #include "scheduler/strand.hpp"
 

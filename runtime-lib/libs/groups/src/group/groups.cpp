@@ -14,8 +14,7 @@
 #include <janus/spawn.hpp>
 
 #include "actor/condition_wait.hpp"
-#include "actor/service.hpp"
-#include "actor/signal_body.hpp"
+#include "actor/signals.hpp"
 #include "message/delivery.hpp"
 #include "message/effect_buffer.hpp"
 #include "message/mailbox/backpressure.hpp"

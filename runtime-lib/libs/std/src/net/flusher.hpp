@@ -5,7 +5,7 @@
 
 #include <deque>
 
-#include "actor/service.hpp"
+#include "actor/signals.hpp"
 #include "seams/lock.hpp"
 
 namespace janus::detail {

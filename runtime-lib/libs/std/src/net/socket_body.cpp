@@ -3,7 +3,7 @@
 #include <janus/detail/wire/wire_message.hpp>
 
 #include "actor/cold_state.hpp"
-#include "actor/signal_body.hpp"
+#include "actor/signals.hpp"
 #include "message/delivery.hpp"
 #include "message/mailbox/backpressure.hpp"
 #include "net/message_memory.hpp"

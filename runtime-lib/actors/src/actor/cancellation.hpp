@@ -1,13 +1,10 @@
 #pragma once
-// StopGrace limits the waits of an actor that was told to stop. The actor finishes its current
-// message, but a wait for other actors is cancelled after `max_wait_for_others_ms`, because they
-// could take arbitrarily long. A sleep may use the whole grace period. A caller that stops many
-// actors in sequence first announces the stop to all of them, so that their waits time out
-// concurrently. Call these functions in the cell's own turn unless they say otherwise.
+// What ends the waits of an actor early: the cancellation of its task or of a nursery, and a stop.
 
 #include <cstdint>
 #include <exception>
 
+#include <janus/detail/actor/cancellable.hpp>
 #include <janus/detail/memory/memory_pool.hpp>
 #include <janus/detail/message/address.hpp>
 #include <janus/detail/message/cell.hpp>
@@ -15,8 +12,29 @@
 
 namespace janus::detail {
 
+// A Scope is an open nursery as seen by the cell that opened it. A cell's scopes form a stack,
+// innermost first, which only the cell's own turn touches.
+// Cancelling a scope cancels both its tasks and its block.
+class Scope : public Cancellable {
+public:
+    virtual ~Scope() = default;
+
+    // Ends the tasks because the block's frames, which they may refer to, are about to be
+    // destroyed.
+    virtual void abandon() noexcept = 0;
+    // Passes the cell's stop deadline on to the tasks; see `begin_stop_grace`.
+    virtual void notify_stop(std::int64_t limit) = 0;
+
+    Scope* outer = nullptr;
+};
+
 struct ColdState;
 
+// StopGrace limits the waits of an actor that was told to stop. The actor finishes its current
+// message, but a wait for other actors is cancelled after `max_wait_for_others_ms`, because they
+// could take arbitrarily long. A sleep may use the whole grace period. A caller that stops many
+// actors in sequence first announces the stop to all of them, so that their waits time out
+// concurrently. Call these functions in the cell's own turn unless they say otherwise.
 struct StopGrace : Pooled {
     static constexpr std::int64_t max_wait_for_others_ms = 500;
     static constexpr std::int64_t none = -1;
