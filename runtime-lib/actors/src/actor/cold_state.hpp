@@ -30,7 +30,7 @@
 #include "message/call_chain.hpp"
 #include "message/node_directory.hpp"
 #include "message/signal.hpp"
-#include "scheduler/strand.hpp"
+#include "scheduler/scheduler.hpp"
 #include "seams/core_thresholds.hpp"
 
 namespace janus::detail {

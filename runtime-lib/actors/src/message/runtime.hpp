@@ -34,7 +34,6 @@
 #include "observe/log_line.hpp"
 #include "observe/metrics.hpp"
 #include "scheduler/scheduler.hpp"
-#include "scheduler/strand.hpp"
 #include "seams/planted_bugs.hpp"
 #include "values/assertion.hpp"
 

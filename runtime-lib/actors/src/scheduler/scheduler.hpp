@@ -12,14 +12,16 @@
 #include <string_view>
 #include <vector>
 
+#include <janus/detail/memory/memory_pool.hpp>
 #include <janus/detail/scheduler/runnable.hpp>
+#include <janus/detail/scheduler/strand_ref.hpp>
 #include <janus/detail/scheduler/wheel_entry.hpp>
+#include <janus/detail/seams/lock.hpp>
 #include <janus/seams.hpp>
 #include <janus/values/time_values.hpp>
 
 #include "scheduler/turn_watch.hpp"
 #include "scheduler/worker.hpp"
-#include "scheduler/worker_list.hpp"
 #include "seams/busy_poll.hpp"
 #include "seams/forked.hpp"
 #include "seams/limited_warnings.hpp"
@@ -35,6 +37,9 @@ class Poller;
 /// Tells a forked child, on standard error, that it cannot use its parent's system.
 void report_inherited_system() noexcept;
 
+// Scheduler owns a node's workers, run queues and timers. It runs Runnables without knowing about
+// actors; the derived class defines what a turn does. Any thread may use a member unless it says
+// otherwise.
 class Scheduler {
 public:
     struct Settings {
@@ -232,6 +237,43 @@ private:
     std::atomic<std::int64_t> polled_at_ns_{0}; // when the sockets were last read
 
     EventCount nudges_;
+};
+
+// A Strand serialises the turns of cells that share variables, such as a task and its spawner, or
+// all users of module-level variables. A turn enters its strand first and leaves it at its end.
+// Cells that arrive meanwhile queue in the strand. Any thread may use it.
+class Strand : public Pooled {
+public:
+    explicit Strand(Scheduler& scheduler) : scheduler_(scheduler) {}
+    Strand(Strand const&) = delete;
+    Strand& operator=(Strand const&) = delete;
+
+    // Returns false if another turn is inside, and schedules the runnable again when it is next.
+    // That turn may be the runnable's own previous turn, because a cell can be woken as soon as it
+    // parks.
+    bool enter(Runnable& runnable) noexcept;
+    void leave() noexcept;
+    // Ends a turn without leaving, so that no other cell enters before this runnable's next turn.
+    void reserve_for(Runnable& runnable) noexcept;
+
+    void keep() noexcept { owners_.fetch_add(1, std::memory_order_relaxed); }
+    void drop() noexcept
+    {
+        if (owners_.fetch_sub(1, std::memory_order_acq_rel) == 1) {
+            delete this;
+        }
+    }
+
+private:
+    ~Strand() = default;
+
+    Scheduler& scheduler_;
+    std::atomic<std::uint32_t> owners_{0};
+    Lock lock_;
+    bool is_taken_ = false;
+    Runnable* reserved_for_ = nullptr; // meaningful only while is_taken_ is set
+    Runnable* first_ = nullptr;
+    Runnable* last_ = nullptr;
 };
 
 } // namespace janus::detail

@@ -4,7 +4,6 @@
 
 #include "platform/platform.hpp"
 #include "platform/system_memory.hpp"
-#include "scheduler/burst_memory.hpp"
 #include "scheduler/scheduler.hpp"
 
 namespace janus::detail {

@@ -4,13 +4,89 @@
 // worker's queue is handed to the other workers, after half a second a spare worker replaces the
 // stuck one, and after a second the turn is logged. See docs/internals/scheduler.md.
 
+#include <algorithm>
+#include <atomic>
 #include <cstdint>
 #include <vector>
 
-#include "scheduler/rests.hpp"
+#include <janus/values/time_values.hpp>
+
 #include "scheduler/worker.hpp"
 
 namespace janus::detail {
+
+// Rests tells whether a node is quiet, which means that it works in short bursts with rests between
+// them. A burst of a quiet node will probably end before any other thread could help with it, and
+// waking one would cost as much as the burst itself. Any thread may use it. The result is only a
+// guess, so the threads need not agree on it.
+class Rests {
+public:
+    /// With shorter rests, it is cheaper to let TurnWatch look once in a millisecond than to set
+    /// and stop its timer for each burst.
+    static constexpr Duration min_rest = microseconds(300);
+    /// Other workers begin to steal from a burst of this length.
+    static constexpr Duration max_burst = milliseconds(1);
+
+    /// Call it when the first worker becomes busy. Returns whether the node is quiet.
+    bool end_rest(Duration now) noexcept
+    {
+        Duration const idle_since = idle_since_.load(std::memory_order_relaxed);
+        Duration const burst = idle_since - busy_since_.load(std::memory_order_relaxed);
+        bool const is_quiet = burst < max_burst && now - idle_since >= std::max(min_rest, burst);
+        busy_since_.store(now, std::memory_order_relaxed);
+        is_quiet_.store(is_quiet, std::memory_order_relaxed);
+        return is_quiet;
+    }
+    /// Call it when the last worker becomes idle. Returns whether the node was quiet until now.
+    bool begin_rest(Duration now) noexcept
+    {
+        idle_since_.store(now, std::memory_order_relaxed);
+        return is_quiet_.load(std::memory_order_relaxed);
+    }
+    /// Returns whether a node that is idle now will probably have work again at once.
+    bool is_hurried(Duration now) const noexcept
+    {
+        return !is_quiet_.load(std::memory_order_relaxed) &&
+               now - idle_since_.load(std::memory_order_relaxed) < min_rest;
+    }
+
+private:
+    std::atomic<Duration> idle_since_{Duration()};
+    std::atomic<Duration> busy_since_{Duration()};
+    std::atomic<bool> is_quiet_{false};
+};
+
+// A queue of long computations looks like a queue of endless turns, so TurnWatch would run all of
+// them at once. BurstMemory stops that when they have taken a quarter of the available memory.
+
+class BurstMemory {
+public:
+    /// Returns whether more turns may start. `measure` returns the available bytes.
+    template <class Measure> bool allows_more(Duration now, Measure measure)
+    {
+        if (now < next_measurement_at_) {
+            return allows_more_;
+        }
+        next_measurement_at_ = now + measurement_interval;
+        std::int64_t const available = std::max<std::int64_t>(measure(), 0);
+        peak_bytes_ = now - allowed_at_ >= max_wait ? available : std::max(peak_bytes_, available);
+        allows_more_ = available >= peak_bytes_ / 4 * 3;
+        if (allows_more_) {
+            allowed_at_ = now;
+        }
+        return allows_more_;
+    }
+
+private:
+    static constexpr Duration measurement_interval = milliseconds(10);
+    // Memory that has not come back by then is written off, because its turns may be endless.
+    static constexpr Duration max_wait = seconds(30);
+
+    std::int64_t peak_bytes_ = 0; // the most that has been available during the burst
+    Duration allowed_at_ = {};
+    Duration next_measurement_at_ = {};
+    bool allows_more_ = true;
+};
 
 /// The time after which a handler that is still running is logged.
 inline constexpr Duration stuck_report_delay = seconds(1);
@@ -25,6 +101,10 @@ struct StuckTurn {
     bool is_repeated; ///< The turn has been reported before.
 };
 
+// TurnWatch samples the running turns from its own thread, so that workers need not read a clock. A
+// turn that has lasted 200 µs ends at its next message or loop iteration. After a millisecond the
+// worker's queue is handed to the other workers, after half a second a spare worker replaces the
+// stuck one, and after a second the turn is logged. See docs/internals/scheduler.md.
 class TurnWatch {
 public:
     struct Limits {

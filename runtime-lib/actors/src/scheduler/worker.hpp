@@ -1,28 +1,155 @@
 #pragma once
-// A Worker is one thread's run queue. The `lifo` slot holds the most recently woken actor, so that
-// a message is usually handled on the core that has it in its cache. Other workers can steal from
-// the ring, and what does not fit into it goes to the shared queue. While the owner is in a long
-// turn, another thread can also take over its private state. For that, the owner sets `inside` and
-// reads `taken`, the other thread does the reverse, and an asymmetric barrier orders the two.
+// A Worker is one thread's run queue, with what that thread measures about its turns.
 
+#include <algorithm>
 #include <array>
 #include <atomic>
 #include <cstddef>
 #include <cstdint>
+#include <memory>
+#include <utility>
 
 #include <pthread.h>
 
 #include <janus/detail/scheduler/runnable.hpp>
 
 #include "platform/stack_sample.hpp"
-#include "scheduler/steal_trial.hpp"
-#include "scheduler/time_slice.hpp"
 #include "scheduler/timer_wheel.hpp"
 #include "seams/lock.hpp"
 
 namespace janus::detail {
 
+// StealTrial measures whether stealing actors from another worker pays off. Actors that mostly
+// exchange messages run slower on two cores than on one, and the scheduler cannot see how much they
+// compute per message. The stealing worker therefore compares the system's throughput before and
+// after a steal. After a clear gain it steals eagerly for a while. Otherwise it returns the actors
+// and backs off exponentially. Only that worker's thread may use it, except for `runs`.
+class StealTrial {
+public:
+    // The work that all workers have done up to an instant.
+    struct Sample {
+        std::int64_t nanoseconds = 0;
+        std::int64_t turns = 0;    // excludes turns that yielded inside a loop
+        std::int64_t messages = 0; // excludes the first message of each turn
+    };
+    // `unknown` means that too few turns ran before the steal to provide a baseline.
+    enum class Verdict : std::uint8_t { open, paid, lost, unknown };
+
+    // A new system speeds up by itself as its page faults subside, which would distort a trial.
+    static bool is_too_early(Sample now) noexcept { return now.nanoseconds < warm_up; }
+    // Returns whether turns are long enough to be worth their own core.
+    static bool is_heavy(Sample before, Sample now) noexcept { return rate(before, now) < cheap; }
+
+    // Starts a trial for a steal at `now`. Work had been waiting since `before`.
+    void begin(Sample before, Sample now) noexcept
+    {
+        rate_before_ = rate(before, now);
+        turn_time_ = (now.nanoseconds - before.nanoseconds) /
+                     std::max<std::int64_t>(now.turns - before.turns, 1);
+        knows_before_ = now.turns - before.turns >= min_turns;
+        begun_ = now;
+        runs_.store(true, std::memory_order_relaxed);
+    }
+    bool runs() const noexcept { return runs_.load(std::memory_order_relaxed); }
+
+    // Returns whether `judge` can decide. Check it first, because sampling slows the other workers.
+    bool is_due(std::int64_t nanoseconds) const noexcept
+    {
+        return runs() && nanoseconds - begun_.nanoseconds >= duration;
+    }
+
+    Verdict judge(Sample now) noexcept
+    {
+        if (!is_due(now.nanoseconds)) {
+            return Verdict::open;
+        }
+        runs_.store(false, std::memory_order_relaxed);
+        if (!knows_before_ && !is_heavy(begun_, now)) {
+            return Verdict::unknown;
+        }
+        if (!knows_before_ || rate_before_ < cheap ||
+            rate(begun_, now) >= rate_before_ * min_gain) {
+            losses_ = 0;
+            eager_until_ = now.nanoseconds + eager_time;
+            return Verdict::paid;
+        }
+        rests_until_ = now.nanoseconds + (min_backoff << losses_);
+        losses_ = std::min(losses_ + 1, max_doublings);
+        return Verdict::lost;
+    }
+
+    bool rests(std::int64_t nanoseconds) const noexcept { return nanoseconds < rests_until_; }
+    bool is_eager(std::int64_t nanoseconds) const noexcept
+    {
+        return runs() || nanoseconds < eager_until_;
+    }
+    // Returns whether this many queued actors are enough work to move to another core.
+    bool is_worth(std::uint32_t queued) const noexcept { return queued * turn_time_ >= worth; }
+
+    static constexpr std::int64_t duration = 2'000'000; // all times here are in nanoseconds
+    static constexpr std::int64_t warm_up = 20'000'000;
+    static constexpr std::int64_t min_turns = 10;
+    static constexpr std::int64_t eager_time = 50'000'000;
+    static constexpr std::int64_t min_backoff = 20'000'000;
+    static constexpr int max_doublings = 5;
+    static constexpr double min_gain = 1.2;
+    static constexpr double cheap = 500; // turns and messages per millisecond
+    static constexpr std::int64_t worth = 20'000;
+
+private:
+    // Returns the turns and messages per millisecond between two samples.
+    static double rate(Sample from, Sample to) noexcept
+    {
+        std::int64_t const done = to.turns - from.turns + to.messages - from.messages;
+        std::int64_t const time = to.nanoseconds - from.nanoseconds;
+        return static_cast<double>(done) * 1e6 /
+               static_cast<double>(std::max<std::int64_t>(time, 1));
+    }
+
+    std::atomic<bool> runs_{false};
+    bool knows_before_ = false;
+    int losses_ = 0;
+    double rate_before_ = 0;
+    std::int64_t turn_time_ = 0; // the average length of a turn before the trial
+    Sample begun_;
+    std::int64_t rests_until_ = 0;
+    std::int64_t eager_until_ = 0;
+};
+
+// TimeSlice extends the turn of a loop that has yielded before. The iteration budget suits loops
+// that do some work, so a very tight loop would yield before its data is in the cache. A turn that
+// uses up its budget very quickly therefore gets one extension. Only the worker's thread may use
+// it.
+class TimeSlice {
+public:
+    static constexpr std::int64_t max_extensible_time = 8'000; // nanoseconds
+    static constexpr std::uint16_t extra_iterations = 30'000;
+
+    // Starts to time a turn. `pick` is the worker's turn counter, which starts at 1.
+    void begin(std::uint64_t pick, std::int64_t nanoseconds) noexcept
+    {
+        pick_ = pick;
+        begun_ = nanoseconds;
+    }
+
+    // Called when the budget is used up. Returns whether the turn gets `extra_iterations`.
+    bool extend(std::uint64_t pick, std::int64_t nanoseconds) noexcept
+    {
+        return std::exchange(pick_, 0) == pick && nanoseconds - begun_ < max_extensible_time;
+    }
+
+private:
+    std::uint64_t pick_ = 0;
+    std::int64_t begun_ = 0;
+};
+
 class Scheduler;
+
+// A Worker is one thread's run queue. The `lifo` slot holds the most recently woken actor, so that
+// a message is usually handled on the core that has it in its cache. Other workers can steal from
+// the ring, and what does not fit into it goes to the shared queue. While the owner is in a long
+// turn, another thread can also take over its private state. For that, the owner sets `inside` and
+// reads `taken`, the other thread does the reverse, and an asymmetric barrier orders the two.
 
 struct alignas(128) Worker {
     static constexpr std::uint32_t ring_size = 2048;
@@ -181,6 +308,49 @@ private:
     Runnable* pop_ring() noexcept;
     void push_elsewhere(Runnable& runnable) noexcept;
     void wake_deferred(std::uint32_t count) noexcept;
+};
+
+// WorkerList holds the workers of a runtime. One thread may append spare workers while other
+// threads read the list. Workers are never removed, but a spare thread may reuse one.
+class WorkerList {
+public:
+    // With its default settings, Linux lets a process map the stacks of fewer threads than this.
+    static constexpr std::size_t max_spares = 32'768;
+
+    WorkerList() = default;
+    WorkerList(WorkerList const&) = delete;
+    WorkerList& operator=(WorkerList const&) = delete;
+    ~WorkerList()
+    {
+        for (Worker* const worker : *this) {
+            delete worker;
+        }
+    }
+
+    // Allocates space for `count` workers and all spares.
+    void reserve(std::size_t count)
+    {
+        places_ = std::make_unique_for_overwrite<Worker*[]>(count + max_spares);
+        limit_ = count + max_spares;
+    }
+    bool has_capacity() const noexcept { return size() < limit_; }
+    Worker& add(Scheduler& scheduler)
+    {
+        std::size_t const number = size();
+        places_[number] = new Worker(scheduler, static_cast<std::uint32_t>(number));
+        count_.store(number + 1, std::memory_order_release);
+        return *places_[number];
+    }
+
+    std::size_t size() const noexcept { return count_.load(std::memory_order_acquire); }
+    Worker& operator[](std::size_t number) const noexcept { return *places_[number]; }
+    Worker* const* begin() const noexcept { return places_.get(); }
+    Worker* const* end() const noexcept { return places_.get() + size(); }
+
+private:
+    std::unique_ptr<Worker*[]> places_;
+    std::size_t limit_ = 0;
+    std::atomic<std::size_t> count_{0};
 };
 
 } // namespace janus::detail

@@ -1,6 +1,6 @@
 #include <catch2.hpp>
 
-#include "scheduler/burst_memory.hpp"
+#include "scheduler/turn_watch.hpp"
 
 TEST_CASE("long turns stop starting while a quarter of the memory is taken", "[scheduler]")
 {

@@ -8,7 +8,7 @@
 #include <janus/system.hpp>
 
 #include "message/runtime.hpp"
-#include "scheduler/rests.hpp"
+#include "scheduler/turn_watch.hpp"
 #include "sim/sim_executor.hpp"
 
 namespace rests_test {

@@ -8,7 +8,7 @@
 #include "../actor/virtual_world.hpp"
 #include "actor/lifecycle.hpp"
 #include "message/runtime.hpp"
-#include "scheduler/steal_trial.hpp"
+#include "scheduler/worker.hpp"
 #include "sim/sim_executor.hpp"
 
 using janus::detail::StealTrial;

@@ -5,7 +5,7 @@
 #include "../actor/virtual_world.hpp"
 #include "actor/lifecycle.hpp"
 #include "message/runtime.hpp"
-#include "scheduler/strand.hpp"
+#include "scheduler/scheduler.hpp"
 
 using janus::detail::Cell;
 using janus::detail::Runnable;

@@ -2,7 +2,7 @@
 
 #include <catch2.hpp>
 
-#include "scheduler/time_slice.hpp"
+#include "scheduler/worker.hpp"
 
 using janus::detail::TimeSlice;
 
