@@ -5,7 +5,7 @@
 #include "peer/peer.hpp"
 #include "peer/peers.hpp"
 #include "sample_grains.hpp"
-#include "task/completion.hpp"
+#include "task/until.hpp"
 
 namespace protocol_tools_test {
 

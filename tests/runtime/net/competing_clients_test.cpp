@@ -9,7 +9,7 @@
 #include "../sim/sample_cluster.hpp"
 #include "net/connection.hpp"
 #include "net/net_metrics.hpp"
-#include "task/served_clients.hpp"
+#include "task/shared_budget.hpp"
 
 namespace competing_clients_test {
 

@@ -1,7 +1,5 @@
 #pragma once
-// SharedBudget divides a limited resource among clients. Below the limit it grants every request.
-// At the limit it takes from the client that holds the most, and not from the client that comes
-// last, so that no client can lock the others out. Any thread may use it.
+// Divides a node's limited resources fairly among the clients that it serves.
 
 #include <algorithm>
 #include <atomic>
@@ -14,12 +12,19 @@
 #include <utility>
 #include <vector>
 
+#include <janus/detail/message/envelope.hpp>
+#include <janus/detail/message/reply_slot.hpp>
+
+#include "message/runtime.hpp"
 #include "seams/lock.hpp"
 #include "values/assertion.hpp"
 #include "values/client_id.hpp"
 
 namespace janus::detail {
 
+// SharedBudget divides a limited resource among clients. Below the limit it grants every request.
+// At the limit it takes from the client that holds the most, and not from the client that comes
+// last, so that no client can lock the others out. Any thread may use it.
 class SharedBudget {
 public:
     class Share;
@@ -289,5 +294,56 @@ inline std::vector<ClientId> SharedBudget::evict_idle(std::int64_t now_ms)
     }
     return losers;
 }
+
+// ServedClients records which client an actor or a task serves, so that work further down its call
+// chain can be charged to that client. It is in the slots of every node that has the component
+// `net`. Any thread may use it.
+class ServedClients {
+    using Key = std::pair<Cell const*, std::uint32_t>; // a cell and its generation
+
+public:
+    /// Records, for as long as this object lives, that a local actor serves the client.
+    class Entry {
+    public:
+        Entry(ServedClients& all, Address actor, ClientId client)
+            : all_(all), key_(actor.cell, actor.generation)
+        {
+            LockGuard const guard(all_.lock_);
+            all_.clients_[key_] = client;
+        }
+        Entry(Entry const&) = delete;
+        Entry& operator=(Entry const&) = delete;
+        ~Entry()
+        {
+            LockGuard const guard(all_.lock_);
+            all_.clients_.erase(key_);
+        }
+
+    private:
+        ServedClients& all_;
+        Key const key_;
+    };
+
+    /// Returns the client of the cell or of its nearest caller on this node, or the default value
+    /// if there is none. Call it in the cell's turn.
+    static ClientId client_of(Cell const& cell)
+    {
+        ServedClients* const all = cell.runtime->find<ServedClients>();
+        if (all == nullptr) {
+            return {};
+        }
+        LockGuard const guard(all->lock_);
+        auto found = all->clients_.find({&cell, address_of(cell).generation});
+        for (ReplySlot const* request = request_slot(cell.request);
+             found == all->clients_.end() && request != nullptr; request = request->parent) {
+            found = all->clients_.find({request->waiter, request->waiter_generation});
+        }
+        return found != all->clients_.end() ? found->second : ClientId();
+    }
+
+private:
+    Lock lock_;
+    std::map<Key, ClientId> clients_;
+};
 
 } // namespace janus::detail

@@ -7,7 +7,7 @@
 #include "message/runtime.hpp"
 #include "seams/blocking_pool.hpp"
 #include "seams/lock.hpp"
-#include "task/earlier_commits.hpp"
+#include "task/until.hpp"
 
 namespace janus::detail {
 

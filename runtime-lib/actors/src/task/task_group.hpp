@@ -1,7 +1,6 @@
 #pragma once
-// TaskGroup implements a nursery. It tracks the running tasks, the tasks that wait to start, and
-// the first failure. The tasks that a cell spawns outside any nursery also form a group, in which a
-// failure affects only its own task. Any thread may use a member unless it says otherwise.
+// A task is a coroutine with a cell of its own, and belongs to a TaskGroup. The source file also
+// implements the start and the end of a task, and the nurseries.
 
 #include <atomic>
 #include <cstdint>
@@ -19,6 +18,9 @@
 
 namespace janus::detail {
 
+// TaskGroup implements a nursery. It tracks the running tasks, the tasks that wait to start, and
+// the first failure. The tasks that a cell spawns outside any nursery also form a group, in which a
+// failure affects only its own task. Any thread may use a member unless it says otherwise.
 class TaskGroup final : public Scope {
 public:
     enum class Kind : std::uint8_t { nursery, loose };

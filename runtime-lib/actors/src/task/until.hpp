@@ -1,19 +1,33 @@
 #pragma once
-// `until(condition, deadline)` waits for a condition, and yields false if the deadline comes first.
-// A timer ends the wait, but the code that makes the condition true must wake the waiting party.
-// There is one overload for each kind of coroutine.
+// How the runtime's own coroutines wait: for a condition, for a callback, or for a grain's commits.
 
 #include <algorithm>
+#include <atomic>
+#include <coroutine>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <utility>
+#include <vector>
 
 #include <janus/detail/actor/cancellation.hpp>
+#include <janus/detail/message/cell.hpp>
 #include <janus/detail/message/suspend.hpp>
 #include <janus/detail/scheduler/current.hpp>
+#include <janus/mailbox.hpp>
+#include <janus/task.hpp>
 
+#include "message/effect_buffer.hpp"
 #include "message/runtime.hpp"
 #include "message/timer.hpp"
+#include "seams/lock.hpp"
 #include "task/polled_task.hpp"
 
 namespace janus::detail {
+
+// `until(condition, deadline)` waits for a condition, and yields false if the deadline comes first.
+// A timer ends the wait, but the code that makes the condition true must wake the waiting party.
+// There is one overload for each kind of coroutine.
 
 // -- In a PolledTask
 
@@ -101,5 +115,147 @@ template <class F> ActorUntil<F> until(F holds, Deadline deadline, WaitsFor what
 {
     return ActorUntil<F>(std::move(holds), deadline, what);
 }
+
+// ConditionWait suspends a coroutine of the runtime itself until a condition holds. The cell's turn
+// evaluates the condition after each wake-up. It always suspends, so that the turn can yield.
+
+template <class Ready> class ConditionWait : Waiter {
+public:
+    ConditionWait(Cell& cell, Waiter how, Ready is_ready)
+        : Waiter(how), cell_(cell), is_ready_(is_ready)
+    {
+        ready = [](Waiter const& self) noexcept {
+            return static_cast<ConditionWait const&>(self).is_ready_();
+        };
+    }
+    ConditionWait(ConditionWait const&) = delete;
+    ConditionWait& operator=(ConditionWait const&) = delete;
+
+    bool await_ready() const noexcept { return false; }
+    void await_suspend(std::coroutine_handle<> caller) noexcept
+    {
+        if (receives && cell_.request != 0) {
+            complete_message(cell_);
+        }
+        suspend(cell_, caller, *this);
+    }
+    void await_resume() const noexcept {}
+
+private:
+    Cell& cell_;
+    Ready is_ready_;
+};
+
+inline constexpr Waiter plain_wait{nullptr};
+// A message wakes the cell, and a stop takes effect, during this wait. Like `Mailbox::receive`, it
+// acknowledges the previous message, whose sender may send nothing more until then.
+inline constexpr Waiter message_wait{.ready = nullptr, .receives = true};
+
+// Completion lets a coroutine wait for a result that arrives through a callback:
+//
+//     Completion<LoadResult> reading(cell);          Completion<LoadResult> const reading;
+//     store.read(key, reading.callback());           store.read(key, reading.callback());
+//     LoadResult row = co_await reading;             auto waiting = reading.wait(deadline);
+//                                                    bool const is_done = co_await waiting;
+//
+// The left form is for a PolledTask, and the right one for an actor. Copies share the result, and
+// all of them may be destroyed before the callback runs.
+
+/// The part of a Completion that does not depend on the type of the result. It is thread-safe.
+class CompletionSignal {
+public:
+    /// `notify` may be empty.
+    explicit CompletionSignal(std::function<void()> notify) : notify_(std::move(notify)) {}
+
+    /// Returns true for the first caller, which must store the result and then call `finish`.
+    bool try_claim() noexcept { return !is_claimed_.exchange(true, std::memory_order_relaxed); }
+    void finish();
+    bool is_done() const noexcept { return is_done_.load(std::memory_order_acquire); }
+    static Task<bool> wait(std::shared_ptr<CompletionSignal> signal, Deadline deadline,
+                           WaitsFor what);
+
+private:
+    class Registration;
+
+    std::function<void()> const notify_;
+    std::atomic<bool> is_claimed_{false};
+    std::atomic<bool> is_done_{false};
+    Lock lock_;
+    std::vector<Cell*> waiters_; // the actors that are in `wait`
+};
+
+template <class T> class Completion final : public PollCondition {
+public:
+    /// Creates a completion for which actors `wait`.
+    Completion() : Completion(std::function<void()>()) {}
+    /// Creates a completion for a PolledTask. The callback calls `notify`, which must have the task
+    /// polled, and must be harmless after the task has been destroyed.
+    explicit Completion(std::function<void()> notify)
+        : state_(std::make_shared<State>(std::move(notify)))
+    {}
+    /// Creates a completion for a PolledTask that is polled in the turns of `cell`. Its callback
+    /// must be called, because the node is not idle until then.
+    explicit Completion(Cell& cell)
+        : Completion([&cell, &runtime = *cell.runtime] {
+              wake(cell);
+              runtime.end_pending();
+          })
+    {
+        pending_in_ = cell.runtime;
+    }
+
+    /// Returns the function that takes the result; ask for it only once. Any thread may call the
+    /// function, and calls after the first are ignored.
+    auto callback() const
+    {
+        if (pending_in_ != nullptr) {
+            pending_in_->begin_pending();
+        }
+        return [state = state_](T value) {
+            if (state->try_claim()) {
+                state->value.emplace(std::move(value));
+                state->finish();
+            }
+        };
+    }
+
+    bool is_done() const noexcept { return state_->is_done(); }
+    /// Returns the result, which must have arrived. A sole reader may move from it.
+    T& result() const
+    {
+        JANUS_ASSERT(is_done());
+        return *state_->value;
+    }
+    /// Suspends an actor like `until`, and yields whether the result has arrived. Several actors
+    /// may wait, and their node may end before the callback runs.
+    Task<bool> wait(Deadline deadline, WaitsFor what = WaitsFor::others) const
+    {
+        return CompletionSignal::wait(state_, deadline, what);
+    }
+
+    bool poll() override { return is_done(); }
+    T await_resume() { return std::move(result()); }
+
+private:
+    struct State : CompletionSignal {
+        using CompletionSignal::CompletionSignal;
+        std::optional<T> value;
+    };
+
+    std::shared_ptr<State> state_;
+    Runtime* pending_in_ = nullptr;
+};
+
+// A grain and its tasks act outside the program only after the grain's earlier turns are committed.
+// Files, databases and other machines then never see state that may still be lost, and a query
+// sees those turns. Call these functions in the turn of the cell that wants to act.
+
+/// Begins a wait for the commits that are in flight now.
+void mark_earlier_commits(Cell& cell);
+/// Returns the state of those commits. The cell is woken when they are no longer pending.
+EarlierCommits state_of_earlier_commits(Cell const& cell) noexcept;
+
+/// Does both. Throws Cancelled if the caller is cancelled, or if it is a task and a commit fails.
+Task<> wait_for_earlier_commits(WaitsFor what = WaitsFor::io);
 
 } // namespace janus::detail

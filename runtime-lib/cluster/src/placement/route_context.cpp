@@ -6,7 +6,7 @@
 #include "actor/cold_state.hpp"
 #include "actor/lifecycle.hpp"
 #include "commit/grain_metrics.hpp"
-#include "task/completion.hpp"
+#include "task/until.hpp"
 
 namespace janus::detail {
 

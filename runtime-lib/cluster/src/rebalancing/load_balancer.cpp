@@ -11,7 +11,6 @@
 #include "peer/peer.hpp"
 #include "placement/route.hpp"
 #include "rebalancing/load_history.hpp"
-#include "task/completion.hpp"
 #include "task/until.hpp"
 
 namespace janus::detail {

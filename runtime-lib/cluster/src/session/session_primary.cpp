@@ -12,7 +12,7 @@
 #include "session/sessions.hpp"
 #include "store/hashes.hpp"
 #include "store/purging.hpp"
-#include "task/completion.hpp"
+#include "task/until.hpp"
 
 namespace janus::detail {
 

@@ -24,7 +24,7 @@
 #include "store/hashes.hpp"
 #include "store/runtime_rows.hpp"
 #include "store/store_call.hpp"
-#include "task/completion.hpp"
+#include "task/until.hpp"
 
 namespace janus::detail {
 

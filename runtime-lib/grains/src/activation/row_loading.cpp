@@ -9,7 +9,7 @@
 #include "commit/grain_metrics.hpp"
 #include "commit/grain_state.hpp"
 #include "commit/store_gate.hpp"
-#include "task/completion.hpp"
+#include "task/until.hpp"
 
 namespace janus::detail {
 

@@ -20,7 +20,7 @@
 #include "store/hashes.hpp"
 #include "store/runtime_rows.hpp"
 #include "store/store_call.hpp"
-#include "task/completion.hpp"
+#include "task/until.hpp"
 
 namespace janus::detail {
 

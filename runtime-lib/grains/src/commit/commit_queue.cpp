@@ -19,7 +19,7 @@
 #include "store/grain_thresholds.hpp"
 #include "store/purging.hpp"
 #include "store/store_health.hpp"
-#include "task/completion.hpp"
+#include "task/until.hpp"
 
 namespace janus::detail {
 

@@ -13,7 +13,7 @@
 #include "message/observation/simulation_observer.hpp"
 #include "message/runtime.hpp"
 #include "schema/state_types.hpp"
-#include "task/completion.hpp"
+#include "task/until.hpp"
 
 namespace janus::detail {
 

@@ -10,7 +10,7 @@
 #include "activation/row_reading.hpp"
 #include "codec/change_log.hpp"
 #include "store/hashes.hpp"
-#include "task/completion.hpp"
+#include "task/until.hpp"
 #include "values/assertion.hpp"
 
 namespace janus::detail {

@@ -6,8 +6,7 @@
 
 #include "actor/activation.hpp"
 #include "actor/cold_state.hpp"
-#include "task/completion.hpp"
-#include "task/earlier_commits.hpp"
+#include "task/until.hpp"
 
 namespace janus::detail {
 

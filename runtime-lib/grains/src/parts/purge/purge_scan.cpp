@@ -26,7 +26,7 @@
 #include "store/runtime_rows.hpp"
 #include "store/store_call.hpp"
 #include "store/store_health.hpp"
-#include "task/completion.hpp"
+#include "task/until.hpp"
 #include "values/assertion.hpp"
 
 namespace janus::detail {

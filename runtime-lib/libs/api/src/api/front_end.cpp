@@ -18,7 +18,7 @@
 #include "node/node.hpp"
 #include "node/node_module.hpp"
 #include "seams/backoff.hpp"
-#include "task/completion.hpp"
+#include "task/until.hpp"
 
 namespace janus::detail {
 

@@ -5,7 +5,7 @@
 #include "net/waiting.hpp"
 #include "node/component.hpp"
 #include "node/node.hpp"
-#include "task/completion.hpp"
+#include "task/until.hpp"
 
 namespace janus::detail {
 

@@ -7,8 +7,8 @@
 #include "passwords/hash_queue.hpp"
 #include "seams/blocking_pool.hpp"
 #include "seams/real_world.hpp"
-#include "task/completion.hpp"
-#include "task/served_clients.hpp"
+#include "task/shared_budget.hpp"
+#include "task/until.hpp"
 
 namespace janus {
 

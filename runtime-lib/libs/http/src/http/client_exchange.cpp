@@ -6,7 +6,7 @@
 #include "http/stand_ins.hpp"
 #include "message/observation/simulation_observer.hpp"
 #include "net/message_memory.hpp"
-#include "task/earlier_commits.hpp"
+#include "task/until.hpp"
 
 namespace janus::detail {
 

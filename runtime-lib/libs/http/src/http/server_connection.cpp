@@ -16,7 +16,7 @@
 #include "message/observation/simulation_observer.hpp"
 #include "net/message_memory.hpp"
 #include "net/socket_body.hpp"
-#include "task/served_clients.hpp"
+#include "task/shared_budget.hpp"
 
 namespace janus::detail {
 

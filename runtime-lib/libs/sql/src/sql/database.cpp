@@ -9,7 +9,6 @@
 #include "sql/connection.hpp"
 #include "sql/node_databases.hpp"
 #include "sql/transaction.hpp"
-#include "task/earlier_commits.hpp"
 #include "task/until.hpp"
 
 namespace janus {

@@ -9,7 +9,6 @@
 #include "sqlite/sqlite_views.hpp"
 #include "store/view/view_request.hpp"
 #include "store/view/view_sql.hpp"
-#include "task/completion.hpp"
 #include "task/until.hpp"
 
 namespace janus::detail {

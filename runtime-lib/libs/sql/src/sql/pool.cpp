@@ -5,7 +5,7 @@
 
 #include "seams/work_thread.hpp"
 #include "sql/connection.hpp"
-#include "task/completion.hpp"
+#include "task/until.hpp"
 
 namespace janus::detail {
 

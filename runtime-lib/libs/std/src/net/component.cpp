@@ -7,7 +7,7 @@
 #include "net/node_network.hpp"
 #include "node/component.hpp"
 #include "node/node.hpp"
-#include "task/served_clients.hpp"
+#include "task/shared_budget.hpp"
 #include "transport/certificate_monitor.hpp"
 #include "transport/ip_address.hpp"
 

@@ -6,7 +6,7 @@
 #include "net/flusher.hpp"
 #include "net/net_metrics.hpp"
 #include "net/node_network.hpp"
-#include "task/completion.hpp"
+#include "task/until.hpp"
 #include "transport/certificate_monitor.hpp"
 #include "transport/open_file_limit.hpp"
 #include "transport/tcp_net.hpp"

@@ -9,7 +9,7 @@
 #include "net/message_memory.hpp"
 #include "net/net_metrics.hpp"
 #include "net/network.hpp"
-#include "task/served_clients.hpp"
+#include "task/shared_budget.hpp"
 
 janus::WireMessage const janus::type_info<janus::NetEvent>::wire = wire_message<NetEvent>();
 

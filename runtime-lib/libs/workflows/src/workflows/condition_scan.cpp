@@ -14,7 +14,7 @@
 #include "queries/query.hpp"
 #include "seams/backoff.hpp"
 #include "store/grain_thresholds.hpp"
-#include "task/completion.hpp"
+#include "task/until.hpp"
 #include "workflows/workflows.hpp"
 
 namespace janus::detail {

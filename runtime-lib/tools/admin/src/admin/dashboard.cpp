@@ -16,7 +16,7 @@
 #include "admin/stored_grains.hpp"
 #include "delivery/grain_ids.hpp"
 #include "posts/post_messages.hpp"
-#include "task/completion.hpp"
+#include "task/until.hpp"
 #include "workflows/workflows.hpp"
 
 namespace janus::detail {

@@ -11,7 +11,7 @@
 #include "admin/node_reporter.hpp"
 #include "peer/frames.hpp"
 #include "schema/schema.hpp"
-#include "task/completion.hpp"
+#include "task/until.hpp"
 
 namespace janus::detail {
 

@@ -13,7 +13,7 @@
 #include "message/runtime.hpp"
 #include "queries/column_fields.hpp"
 #include "schema/state_json.hpp"
-#include "task/completion.hpp"
+#include "task/until.hpp"
 
 namespace janus::detail {
 
