@@ -24,8 +24,7 @@
 #include "platform/system_memory.hpp"
 #include "scheduler/stack_guard.hpp"
 #include "seams/interrupts.hpp"
-#include "supervision/actor_tree.hpp"
-#include "supervision/root_supervisors.hpp"
+#include "supervision/supervision_tree.hpp"
 #include "task/task_failures.hpp"
 
 namespace janus::detail {

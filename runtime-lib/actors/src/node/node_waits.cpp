@@ -7,7 +7,7 @@
 
 #include "message/runtime.hpp"
 #include "node/node.hpp"
-#include "supervision/actor_tree.hpp"
+#include "supervision/supervision_tree.hpp"
 
 namespace janus {
 

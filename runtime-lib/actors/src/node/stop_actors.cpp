@@ -23,7 +23,7 @@
 #include "message/runtime.hpp"
 #include "message/timer.hpp"
 #include "node/node.hpp"
-#include "supervision/root_supervisors.hpp"
+#include "supervision/supervision_tree.hpp"
 
 namespace janus::detail {
 

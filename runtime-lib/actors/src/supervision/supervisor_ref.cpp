@@ -6,9 +6,8 @@
 #include "actor/lifecycle.hpp"
 #include "actor/pledge.hpp"
 #include "message/runtime.hpp"
-#include "supervision/root_supervisors.hpp"
-#include "supervision/supervision_table.hpp"
-#include "supervision/supervisor_body.hpp"
+#include "supervision/supervision_tree.hpp"
+#include "supervision/supervisor.hpp"
 
 namespace janus {
 

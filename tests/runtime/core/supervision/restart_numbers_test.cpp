@@ -1,7 +1,6 @@
 #include <catch2.hpp>
 
-#include "supervision/intensity_window.hpp"
-#include "supervision/restart_delay.hpp"
+#include "supervision/restart_policy.hpp"
 
 namespace {
 

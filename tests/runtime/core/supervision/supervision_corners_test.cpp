@@ -4,7 +4,7 @@
 #include <catch2.hpp>
 
 #include "../actor/virtual_world.hpp"
-#include "supervision/intensity_window.hpp"
+#include "supervision/restart_policy.hpp"
 #include "traced_worker.hpp"
 
 using namespace traced;

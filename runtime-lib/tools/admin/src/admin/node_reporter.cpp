@@ -20,8 +20,7 @@
 #include "roles/cluster_member.hpp"
 #include "schema/state_json.hpp"
 #include "seams/cpu_time.hpp"
-#include "supervision/root_supervisors.hpp"
-#include "supervision/supervision_table.hpp"
+#include "supervision/supervision_tree.hpp"
 
 namespace janus::detail {
 

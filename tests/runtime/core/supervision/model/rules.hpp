@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "supervision/supervisor_rules.hpp"
+#include "supervision/restart_policy.hpp"
 
 namespace supervision_model {
 

@@ -5,7 +5,7 @@
 
 #include <fmt/format.h>
 
-#include "supervision/node_losses.hpp"
+#include "supervision/restart_policy.hpp"
 
 namespace janus::detail {
 

@@ -13,7 +13,7 @@
 
 #include <janus/tracing.hpp>
 
-#include "supervision/supervisor_rules.hpp"
+#include "supervision/restart_policy.hpp"
 
 namespace janus::detail {
 

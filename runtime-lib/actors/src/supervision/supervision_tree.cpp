@@ -1,0 +1,406 @@
+#include "supervision/supervision_tree.hpp"
+
+#include <algorithm>
+#include <charconv>
+#include <set>
+
+#include <fmt/format.h>
+
+#include <janus/detail/message/actor_kind.hpp>
+#include <janus/detail/message/actor_traits.hpp>
+#include <janus/error.hpp>
+
+#include "actor/cold_state.hpp"
+#include "message/mailbox/inbox_level.hpp"
+#include "message/observation/log.hpp"
+#include "message/observation/observer.hpp"
+#include "message/runtime.hpp"
+
+namespace janus::detail {
+
+void SupervisionTable::set(ChildOrder order, ChildStatus status, Address address)
+{
+    LockGuard guard(lock_);
+    Entry& entry = entries_[order];
+    entry.status = std::move(status);
+    entry.address = address;
+}
+
+void SupervisionTable::remove(ChildOrder order)
+{
+    LockGuard guard(lock_);
+    entries_.erase(order);
+}
+
+void SupervisionTable::describe(ChildOrder order, Descriptor descriptor)
+{
+    LockGuard guard(lock_);
+    Entry& entry = entries_[order];
+    entry.descriptor = std::move(descriptor);
+    if (entry.descriptor.inner != nullptr) {
+        supervisors_[entry.address.cell] = order;
+    }
+}
+
+void SupervisionTable::clear()
+{
+    LockGuard guard(lock_);
+    entries_.clear();
+}
+
+// Visits each declared child and each pool once. The id of a member ends with its number.
+SupervisionTable::Entries::const_iterator SupervisionTable::locate(String const& id) const
+{
+    std::string_view const suffix = id.view().substr(id.view().rfind('#') + 1);
+    std::uint64_t number = 0;
+    std::from_chars(suffix.data(), suffix.data() + suffix.size(), number);
+    for (auto first = entries_.begin(); first != entries_.end();
+         first = entries_.lower_bound({first->first.position + 1, 0})) {
+        if (first->second.status.id == id) {
+            return first;
+        }
+        auto const member = entries_.find({first->first.position, number});
+        if (member != entries_.end() && member->second.status.id == id) {
+            return member;
+        }
+    }
+    return entries_.end();
+}
+
+std::optional<ChildOrder> SupervisionTable::order_of(String const& id) const
+{
+    LockGuard guard(lock_);
+    auto const found = locate(id);
+    return found == entries_.end() ? std::nullopt : std::optional(found->first);
+}
+
+Address SupervisionTable::find(String const& id) const
+{
+    return find(id, {});
+}
+
+Address SupervisionTable::find(String const& id, Protocols const& wanted) const
+{
+    LockGuard guard(lock_);
+    auto const found = locate(id);
+    if (found == entries_.end() || !takes_all(found->second.descriptor.protocols, wanted)) {
+        return {};
+    }
+    Address const grain = found->second.descriptor.grain;
+    return grain.cell != nullptr ? grain : found->second.address;
+}
+
+std::shared_ptr<SupervisionTable> SupervisionTable::inner(String const& id) const
+{
+    LockGuard guard(lock_);
+    auto const found = locate(id);
+    return found == entries_.end() ? nullptr : found->second.descriptor.inner;
+}
+
+std::shared_ptr<SupervisionTable> SupervisionTable::inner(Address child) const
+{
+    LockGuard guard(lock_);
+    auto const known = supervisors_.find(child.cell);
+    auto const found = known == supervisors_.end() ? entries_.end() : entries_.find(known->second);
+    bool const is_child = found != entries_.end() && found->second.address == child;
+    return is_child ? found->second.descriptor.inner : nullptr;
+}
+
+List<String> SupervisionTable::ids() const
+{
+    LockGuard guard(lock_);
+    List<String> all;
+    for (auto const& [order, entry] : entries_) {
+        all.push(entry.status.id);
+    }
+    return all;
+}
+
+List<ChildStatus> SupervisionTable::status() const
+{
+    LockGuard guard(lock_);
+    List<ChildStatus> all;
+    for (auto const& [order, entry] : entries_) {
+        all.push(entry.status);
+    }
+    return all;
+}
+
+std::size_t SupervisionTable::size() const
+{
+    LockGuard guard(lock_);
+    return entries_.size();
+}
+
+std::vector<SupervisionTable::ChildView> SupervisionTable::views(std::size_t limit) const
+{
+    LockGuard guard(lock_);
+    std::vector<ChildView> all;
+    for (auto const& [order, entry] : entries_) {
+        if (all.size() == limit) {
+            break;
+        }
+        Descriptor const& descriptor = entry.descriptor;
+        all.push_back(
+            {entry.status, descriptor.name, entry.address, descriptor.grain, descriptor.inner});
+    }
+    return all;
+}
+
+void throw_supervisor_failed()
+{
+    throw EscapedError(Error(String(supervisor_failed)), std::source_location());
+}
+
+// Stops a supervisor when its owner's incarnation ends, or if the owner is already gone.
+class RootSupervisors::Ownership final : public IncarnationResource {
+public:
+    Ownership(RootSupervisors& roots, Address supervisor, std::shared_ptr<bool> is_orphaned)
+        : roots_(roots), supervisor_(supervisor), is_orphaned_(std::move(is_orphaned))
+    {}
+    ~Ownership() override { roots_.stop_orphan(supervisor_); }
+
+    void end(ExitReason const&) noexcept override { *is_orphaned_ = true; }
+    bool has_ended() const noexcept override { return !is_alive(supervisor_); }
+
+private:
+    RootSupervisors& roots_;
+    Address const supervisor_;
+    std::shared_ptr<bool> const is_orphaned_;
+};
+
+void RootSupervisors::add(Root root, Address starter)
+{
+    Address const supervisor = root.address;
+    // A host starts supervisors in functions that return, so the program owns those of a function.
+    bool const is_program = !starter.is_grain() &&
+                            starter.cell->owner.load(std::memory_order_relaxed) == Owner::function;
+    root.owner = is_program ? Address{} : starter;
+    auto const is_orphaned = std::make_shared<bool>(false);
+    {
+        LockGuard guard(lock_);
+        roots_[supervisor.cell] = {std::move(root), is_orphaned};
+    }
+    if (!is_program) {
+        auto ownership = std::make_unique<Ownership>(*this, supervisor, is_orphaned);
+        post_call(starter, make_call([ownership = std::move(ownership)](Cell& cell) mutable {
+                      if (cell.body != nullptr) {
+                          cold_state_of(cell).resources.add(std::move(ownership));
+                      }
+                  }));
+    }
+}
+
+void RootSupervisors::remove(Address supervisor)
+{
+    LockGuard guard(lock_);
+    orphans_.erase({roots_.at(supervisor.cell).root.owner.number, supervisor.number});
+    roots_.erase(supervisor.cell);
+}
+
+void RootSupervisors::stop_orphan(Address supervisor)
+{
+    {
+        LockGuard guard(lock_);
+        auto const found = roots_.find(supervisor.cell);
+        if (found == roots_.end() || found->second.root.address != supervisor) {
+            return;
+        }
+        orphans_[{found->second.root.owner.number, supervisor.number}] = supervisor;
+    }
+    post_signal_about(supervisor, Signal::Kind::halt, {}, 0, ExitReason{ExitReason::shutdown{}});
+}
+
+std::vector<Address> RootSupervisors::predecessors(Address supervisor)
+{
+    LockGuard guard(lock_);
+    std::uint32_t const owner = roots_.at(supervisor.cell).root.owner.number;
+    std::vector<Address> found;
+    for (auto next = orphans_.lower_bound({owner, 0});
+         next != orphans_.end() && next->first.first == owner; ++next) {
+        found.push_back(next->second);
+    }
+    return found;
+}
+
+void RootSupervisors::crash_owner(Address supervisor)
+{
+    Entry const entry = [&] {
+        LockGuard guard(lock_);
+        return roots_.at(supervisor.cell);
+    }();
+    if (entry.root.owner.cell == nullptr) {
+        Runtime& runtime = *supervisor.cell->runtime;
+        runtime.root_failed();
+        // A second request would cancel what `main` does after `cluster.run()`.
+        if (!runtime.is_ending()) {
+            request_end_();
+        }
+        return;
+    }
+    auto signal = std::make_unique<Signal>(Signal::Kind::crash);
+    signal->work = make_call([is_orphaned = entry.is_orphaned](Cell& cell) {
+        // An owner that runs its last hook is about to end anyway, and must not lose that work.
+        if (!*is_orphaned && cell.body != nullptr &&
+            cell.phase.load(std::memory_order_relaxed) != Phase::stopping) {
+            throw_supervisor_failed();
+        }
+    });
+    post_signal(entry.root.owner, std::move(signal));
+}
+
+std::vector<RootSupervisors::Root> RootSupervisors::alive()
+{
+    LockGuard guard(lock_);
+    std::vector<Root> all;
+    for (auto const& [cell, entry] : roots_) {
+        all.push_back(entry.root);
+    }
+    std::ranges::sort(all, {}, [](Root const& root) { return root.address.number; });
+    return all;
+}
+
+namespace {
+
+constexpr std::size_t max_unsupervised_lines = 1'000;
+
+std::string_view state_of(Phase phase)
+{
+    switch (phase) {
+    case Phase::inactive:
+        return "inactive";
+    case Phase::down:
+        return "down";
+    case Phase::starting:
+        return "starting";
+    case Phase::running:
+        return "running";
+    case Phase::draining:
+    case Phase::halting:
+    case Phase::stopping:
+        return "stopping";
+    case Phase::dead:
+        break;
+    }
+    return "dead";
+}
+
+class Description {
+public:
+    explicit Description(Runtime& runtime) : runtime_(runtime) {}
+
+    std::string text()
+    {
+        for (RootSupervisors::Root const& root : runtime_.get<RootSupervisors>().alive()) {
+            text_ += fmt::format("supervisor {} <{}> {}\n", shown_name(root.name),
+                                 root.address.number, state_of(phase_of(root.address)));
+            listed_.insert(root.address.number);
+            children(*root.table, 1);
+        }
+        others();
+        return std::move(text_);
+    }
+
+private:
+    static Phase phase_of(Address actor)
+    {
+        return actor.cell->phase.load(std::memory_order_relaxed);
+    }
+
+    void children(SupervisionTable const& table, std::size_t depth)
+    {
+        for (SupervisionTable::ChildView const& child : table.views()) {
+            ChildStatus const& status = child.status;
+            listed_.insert(child.address.number);
+            text_.append(4 * depth, ' ');
+            text_ += child.inner == nullptr ? "" : "supervisor ";
+            text_ += status.id.view();
+            std::string_view const name = shown_name(child.name);
+            if (name != status.id.view()) {
+                text_ += fmt::format(" ({})", name);
+            }
+            if (status.pid.is_some()) {
+                text_ += fmt::format(" <{}>", status.pid.unwrap().number);
+            }
+            text_ += fmt::format(" {}", status.lifecycle.view());
+            if (status.restarts > 0) {
+                text_ += fmt::format(", restarts: {}", status.restarts);
+            }
+            if (status.last_exit.is_some()) {
+                text_ += fmt::format(", last exit: {}", status.last_exit.unwrap().to_text().view());
+            }
+            Address const actor = child.grain.cell == nullptr ? child.address : child.grain;
+            if (child.inner == nullptr && actor.cell != nullptr && is_alive(actor)) {
+                mailbox_and_counts(*actor.cell, actor.number);
+            }
+            text_ += '\n';
+            if (child.inner != nullptr) {
+                children(*child.inner, depth + 1);
+            }
+        }
+    }
+
+    void mailbox_and_counts(Cell const& cell, std::uint32_t number)
+    {
+        Level const level = level_seen_from_outside(cell);
+        if (messages_of(level) > 0) {
+            text_ += fmt::format(", mailbox: {} messages, {} bytes", messages_of(level),
+                                 std::uint64_t{weight_of(level)} * weight_unit);
+        }
+        Observer const* const observer = runtime_.observer();
+        if (observer == nullptr) {
+            return;
+        }
+        if (std::optional<ActorCounts> const counts = observer->counts_of(Pid{number})) {
+            text_ += fmt::format(", handled: {}, busy: {:.3f} ms", counts->messages,
+                                 static_cast<double>(counts->busy.nanoseconds()) / 1e6);
+        }
+    }
+
+    // Lists the actors that have no supervisor on this node, oldest first.
+    void others()
+    {
+        std::map<std::uint32_t, Cell const*> found;
+        runtime_.for_each_cell([&](Cell& cell) {
+            Owner const owner = cell.owner.load(std::memory_order_relaxed);
+            std::uint32_t const number = cell.number.load(std::memory_order_relaxed);
+            Phase const phase = cell.phase.load(std::memory_order_relaxed);
+            // Only in a cluster can a child be missing from the tables of this node's supervisors.
+            bool const may_be_missing = owner != Owner::supervisor || runtime_.nodes != nullptr;
+            if (may_be_missing && phase != Phase::dead && !listed_.contains(number)) {
+                found.emplace(number, &cell);
+            }
+        });
+        std::size_t lines = 0;
+        for (auto const& [number, cell] : found) {
+            if (++lines > max_unsupervised_lines) {
+                text_ += fmt::format("and {} more\n", found.size() - max_unsupervised_lines);
+                return;
+            }
+            bool const is_grain = cell->owner.load(std::memory_order_relaxed) == Owner::grain;
+            Address const actor = address_of(*cell);
+            std::string const name =
+                actor.is_grain()
+                    ? name_for_log(actor)
+                    : std::string(shown_name(cell->kind.load(std::memory_order_relaxed)->name));
+            text_ +=
+                fmt::format("{}{} <{}> {}", is_grain ? "grain " : "", name.empty() ? "task" : name,
+                            number, state_of(cell->phase.load(std::memory_order_relaxed)));
+            mailbox_and_counts(*cell, number);
+            text_ += '\n';
+        }
+    }
+
+    Runtime& runtime_;
+    std::string text_;
+    std::set<std::uint32_t> listed_; // the numbers of the supervisors and their children
+};
+
+} // namespace
+
+std::string describe_actors(Runtime& runtime)
+{
+    return Description(runtime).text();
+}
+
+} // namespace janus::detail
