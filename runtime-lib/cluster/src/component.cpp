@@ -1,7 +1,6 @@
 // The component `cluster`, with the options of members and clients.
 
 #include "node/component.hpp"
-#include "node/option_spec.hpp"
 #include "roles/cluster_module.hpp"
 #include "transport/address_option.hpp"
 

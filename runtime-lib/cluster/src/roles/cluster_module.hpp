@@ -4,7 +4,7 @@
 
 #include <memory>
 
-#include "node/node_module.hpp"
+#include "node/node.hpp"
 
 namespace janus::detail {
 

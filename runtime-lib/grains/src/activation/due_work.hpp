@@ -23,7 +23,7 @@
 #include "commit/grain_context.hpp"
 #include "message/runtime.hpp"
 #include "message/timer.hpp"
-#include "node/startup.hpp"
+#include "node/node.hpp"
 #include "seams/lock.hpp"
 
 namespace janus::detail {

@@ -1,7 +1,7 @@
 #pragma once
 // Turns the options that components declare into those of CLI11.
 
-#include "node/option_spec.hpp"
+#include "node/component.hpp"
 
 namespace CLI {
 class App;

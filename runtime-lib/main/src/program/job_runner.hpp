@@ -9,7 +9,7 @@
 
 #include <janus/system.hpp>
 
-#include "node/option_spec.hpp"
+#include "node/component.hpp"
 
 namespace janus::detail {
 

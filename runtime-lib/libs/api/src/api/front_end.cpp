@@ -16,7 +16,6 @@
 #include "message/runtime.hpp"
 #include "node/component.hpp"
 #include "node/node.hpp"
-#include "node/node_module.hpp"
 #include "seams/backoff.hpp"
 #include "task/until.hpp"
 

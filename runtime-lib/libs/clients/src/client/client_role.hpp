@@ -3,7 +3,7 @@
 
 #include <memory>
 
-#include "node/node_module.hpp"
+#include "node/node.hpp"
 
 namespace janus::detail {
 

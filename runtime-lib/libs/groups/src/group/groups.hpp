@@ -6,7 +6,7 @@
 
 #include "group/group_frames.hpp"
 #include "group/group_overview.hpp"
-#include "node/node_module.hpp"
+#include "node/node.hpp"
 #include "roles/member_extension.hpp"
 #include "seams/lock.hpp"
 

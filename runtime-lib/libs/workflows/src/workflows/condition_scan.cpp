@@ -10,7 +10,7 @@
 #include "activation/grain_host.hpp"
 #include "message/runtime.hpp"
 #include "message/timer.hpp"
-#include "node/startup.hpp"
+#include "node/node.hpp"
 #include "queries/query.hpp"
 #include "seams/backoff.hpp"
 #include "store/grain_thresholds.hpp"

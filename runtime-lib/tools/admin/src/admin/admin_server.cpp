@@ -21,7 +21,6 @@
 #include "message/mailbox/inbox_level.hpp"
 #include "message/runtime.hpp"
 #include "node/node.hpp"
-#include "node/private_node.hpp"
 #include "observe/exposition.hpp"
 #include "observe/process_output.hpp"
 #include "platform/platform.hpp"

@@ -13,7 +13,7 @@
 
 #include "message/runtime.hpp"
 #include "net/waiting.hpp"
-#include "node/private_node.hpp"
+#include "node/node.hpp"
 #include "otlp/otlp_encoding.hpp"
 #include "roles/cluster_member.hpp"
 #include "seams/backoff.hpp"
