@@ -9,7 +9,7 @@
 
 #include "post_workload.hpp"
 #include "sample_grains.hpp"
-#include "spans/span_recorder.hpp"
+#include "spans/span.hpp"
 
 namespace world_test {
 

@@ -16,7 +16,7 @@
 #include "message/observation/observer.hpp"
 #include "message/runtime.hpp"
 #include "message/signal.hpp"
-#include "observe/process_output.hpp"
+#include "observe/output.hpp"
 #include "observe/recent_events.hpp"
 
 namespace janus::detail {

@@ -9,7 +9,7 @@
 #include "message/dead_letter.hpp"
 #include "message/observation/request_trace.hpp"
 #include "message/runtime.hpp"
-#include "observe/process_output.hpp"
+#include "observe/output.hpp"
 #include "scheduler/this_thread.hpp"
 
 namespace janus::detail {

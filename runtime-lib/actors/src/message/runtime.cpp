@@ -11,10 +11,10 @@
 #include "memory/memory_region.hpp"
 #include "message/external_requests.hpp"
 #include "message/observation/observer.hpp"
-#include "observe/process_output.hpp"
+#include "observe/output.hpp"
 #include "scheduler/this_thread.hpp"
 #include "seams/lock.hpp"
-#include "spans/span_recorder.hpp"
+#include "spans/span.hpp"
 
 namespace janus::detail {
 

@@ -14,7 +14,7 @@
 #include "actor/backtrace.hpp"
 #include "actor/pledge.hpp"
 #include "message/runtime.hpp"
-#include "observe/process_output.hpp"
+#include "observe/output.hpp"
 #include "seams/c_names.hpp"
 #include "task/task_failures.hpp"
 

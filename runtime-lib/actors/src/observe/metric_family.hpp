@@ -1,19 +1,183 @@
 #pragma once
-// The counters, gauges and histograms of the runtime. They record nothing until they are enabled,
-// so that a node without `--admin` pays one load for an update. Any thread may use them.
+// The counters, gauges and histograms in which metrics are recorded. A family has one series for
+// each combination of label values. Any thread may use them.
 
+#include <algorithm>
 #include <array>
 #include <atomic>
+#include <cstdint>
+#include <deque>
 #include <memory>
+#include <numeric>
+#include <optional>
+#include <set>
 #include <span>
+#include <string>
 #include <string_view>
 #include <vector>
 
 #include <janus/values/time_values.hpp>
 
-#include "observe/series_table.hpp"
+#include "seams/lock.hpp"
 
 namespace janus::detail {
+
+// The values of a metric at one moment, as plain data. The writers of `/metrics` and the dashboard
+// read metrics in this form.
+
+enum class MetricType : std::uint8_t { counter, gauge, histogram };
+
+/// Identifies a sampled span of a trace.
+struct ExemplarIds {
+    std::array<std::uint8_t, 16> trace;
+    std::array<std::uint8_t, 8> span;
+};
+
+/// An observation that was made in a sampled span. It leads from a histogram to a trace.
+struct Exemplar {
+    ExemplarIds ids;
+    double value;
+};
+
+/// The values of a metric for one combination of label values.
+struct SeriesValues {
+    /// Returns the number of observations of a histogram.
+    double count() const { return std::accumulate(buckets.begin(), buckets.end(), 0.0); }
+
+    /// One value for each of the metric's `label_names`.
+    std::vector<std::string> labels;
+    /// The value of a counter or gauge, or the sum of a histogram's observations.
+    double value = 0;
+    /// The observations in each bucket of a histogram, without those of the buckets before it. The
+    /// last bucket has no upper bound.
+    std::vector<double> buckets = {};
+    /// The latest exemplar of each bucket. It is empty if no bucket has one.
+    std::vector<std::optional<Exemplar>> exemplars = {};
+};
+
+struct MetricValues {
+    std::string name;
+    std::string help;
+    MetricType type;
+    std::vector<std::string> label_names = {};
+    /// The inclusive upper bounds of a histogram's buckets, in ascending order.
+    std::vector<double> bounds = {};
+    /// Sorted by their labels.
+    std::vector<SeriesValues> series = {};
+};
+
+/// One value for each label of a metric, in the order of the labels.
+using LabelValues = std::span<std::string_view const>;
+
+/// Returns the sampled span in which the calling thread is running, if there is one.
+using ExemplarSource = std::optional<ExemplarIds> (*)() noexcept;
+
+// A MetricSeries holds the numbers of a metric for one combination of label values. Any thread may
+// use it. Counters and histograms are kept in several stripes, each on cache lines of its own, so
+// that threads seldom write to the same line. A reader adds the stripes up.
+class MetricSeries : public std::enable_shared_from_this<MetricSeries> {
+public:
+    /// `bounds` is empty unless the type is `histogram`, and must outlive the series.
+    MetricSeries(MetricType type, LabelValues labels, std::span<double const> bounds);
+
+    /// Makes all histograms record exemplars. The source holds no state of a node, so it is set for
+    /// the whole process.
+    static void set_exemplar_source(ExemplarSource source) noexcept;
+
+    /// Changes a counter or a gauge.
+    void add(double amount) noexcept;
+    /// Replaces the value of a gauge.
+    void set(double value) noexcept;
+    /// Records in a histogram that `value` was observed `times` times.
+    void observe(double value, double times = 1);
+    /// Records a duration as a number of seconds.
+    void observe(Duration duration, double times = 1)
+    {
+        observe(static_cast<double>(duration.nanoseconds()) / 1e9, times);
+    }
+
+    std::vector<std::string> const& labels() const noexcept { return labels_; }
+    SeriesValues values() const;
+
+private:
+    static constexpr std::size_t numbers_per_line = 8;
+    struct alignas(numbers_per_line * sizeof(double)) CacheLine {
+        std::array<std::atomic<double>, numbers_per_line> numbers{};
+    };
+
+    // Number 0 of a stripe is the value or the sum. The counts of the buckets follow it.
+    std::atomic<double>& number(std::size_t stripe, std::size_t index) const noexcept;
+    double total(std::size_t index) const noexcept;
+    std::size_t own_stripe() const noexcept;
+
+    std::vector<std::string> const labels_;
+    std::span<double const> const bounds_;
+    std::size_t const bucket_count_;
+    std::size_t const stripe_count_;
+    std::size_t const lines_per_stripe_;
+    std::unique_ptr<CacheLine[]> const lines_;
+
+    mutable Lock exemplars_lock_;
+    std::vector<std::optional<Exemplar>> exemplars_;
+};
+
+/// Writes a warning to the log.
+using MetricWarning = void (*)(std::string_view line);
+
+/// What never changes about a metric. The table does not copy what the views refer to.
+struct MetricShape {
+    MetricType type;
+    std::string_view name;
+    std::string_view help;
+    std::vector<std::string_view> label_names;
+    std::span<double const> bounds;
+};
+
+// SeriesTable finds the series of one metric by their label values, and limits their number. It is
+// a hash table to which entries are only ever added, so finding an existing series takes no lock.
+// Any thread may use it.
+class SeriesTable {
+public:
+    /// These limits bound the memory of the node, and of the server that scrapes it.
+    static constexpr std::size_t max_series = 1'000;
+    static constexpr std::size_t max_label_bytes = 256;
+    /// The value of every label in the series that takes the updates beyond the limits.
+    static constexpr std::string_view overflow_value = "_other";
+
+    /// `warn` may be null. It is called once, for the first update that exceeds a limit.
+    SeriesTable(MetricShape shape, MetricWarning warn) : shape_(std::move(shape)), warn_(warn) {}
+
+    /// Returns the series with these labels, or null if it has never been updated.
+    MetricSeries* find(LabelValues labels) const noexcept;
+    /// Returns the series with these labels, and adds it if it is new. Returns the overflow series
+    /// instead if the table is full, or if a value is too long or is not UTF-8.
+    MetricSeries& series(LabelValues labels);
+    MetricValues values() const;
+
+private:
+    struct Entry {
+        std::shared_ptr<MetricSeries> series;
+        Entry const* next;
+    };
+    static constexpr std::size_t chain_count = 256; // a full table has four entries in each chain
+
+    static std::size_t chain_of(LabelValues labels) noexcept;
+    // Returns null if the series is new and the table already has `limit` of them.
+    MetricSeries* add_series(LabelValues labels, std::size_t limit);
+    MetricSeries& overflow_series(std::string_view reason);
+
+    MetricShape const shape_;
+    MetricWarning const warn_;
+    std::array<std::atomic<Entry const*>, chain_count> chains_{};
+    std::atomic<bool> is_full_{false};
+    std::atomic<MetricSeries*> overflow_{nullptr};
+
+    mutable Lock lock_; // serialises additions, and guards `entries_`
+    std::deque<Entry> entries_;
+};
+
+// The counters, gauges and histograms of the runtime. They record nothing until they are enabled,
+// so that a node without `--admin` pays one load for an update. Any thread may use them.
 
 /// A label of a metric. The strings must outlive the metric.
 struct MetricLabel {
@@ -179,5 +343,47 @@ public:
 };
 
 using HistogramMetric = LabelledHistogramMetric<0>;
+
+// AgeMetric is a gauge that shows for how long the oldest of some items has been waiting. Any
+// thread may use it.
+class AgeMetric final : public GaugeMetric<0> {
+public:
+    /// Counts as waiting for as long as it exists. The metric must outlive it.
+    class Item {
+    public:
+        Item(AgeMetric& metric, Timestamp waiting_since) : metric_(metric)
+        {
+            LockGuard const guard(metric_.items_lock_);
+            entry_ = metric_.start_times_.insert(waiting_since);
+        }
+        Item(Item const&) = delete;
+        Item& operator=(Item const&) = delete;
+        ~Item()
+        {
+            LockGuard const guard(metric_.items_lock_);
+            metric_.start_times_.erase(entry_);
+        }
+
+    private:
+        AgeMetric& metric_;
+        std::multiset<Timestamp>::iterator entry_;
+    };
+
+    AgeMetric(Registry& registry, std::string_view name, std::string_view help)
+        : GaugeMetric(registry, name, help)
+    {}
+
+    /// Sets the gauge to the age of the oldest item, or to 0 if there is none.
+    void update(Timestamp now)
+    {
+        LockGuard const guard(items_lock_);
+        Timestamp const oldest = start_times_.empty() ? now : std::min(*start_times_.begin(), now);
+        set(static_cast<double>((now - oldest).millis()) / 1e3);
+    }
+
+private:
+    Lock items_lock_;
+    std::multiset<Timestamp> start_times_;
+};
 
 } // namespace janus::detail

@@ -21,7 +21,7 @@
 #include "message/observation/request_trace.hpp"
 #include "message/observation/simulation_observer.hpp"
 #include "message/runtime.hpp"
-#include "spans/span_recorder.hpp"
+#include "spans/span.hpp"
 #include "store/purging.hpp"
 #include "values/assertion.hpp"
 

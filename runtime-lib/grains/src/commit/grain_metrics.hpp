@@ -1,7 +1,7 @@
 #pragma once
 // The metrics of grains and their store. Any thread may use them.
 
-#include "observe/age_metric.hpp"
+#include "observe/metric_family.hpp"
 #include "observe/metrics.hpp"
 
 namespace janus::detail {

@@ -8,7 +8,7 @@
 #include <janus/list.hpp>
 #include <janus/string.hpp>
 
-#include "observe/log_line.hpp"
+#include "observe/output.hpp"
 #include "program/number_option.hpp"
 #include "values/error_text.hpp"
 #include "values/utf8.hpp"

@@ -14,7 +14,7 @@
 #include "actor/backtrace.hpp"
 #include "message/runtime.hpp"
 #include "node/node.hpp"
-#include "observe/process_output.hpp"
+#include "observe/output.hpp"
 #include "program/command_line.hpp"
 #include "program/declared_options.hpp"
 #include "program/job_runner.hpp"

@@ -4,8 +4,8 @@
 
 #include <limits>
 
-#include "observe/exposition.hpp"
-#include "observe/series_table.hpp"
+#include "observe/metric_family.hpp"
+#include "observe/metrics.hpp"
 
 namespace exposition_test {
 

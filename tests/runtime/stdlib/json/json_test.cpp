@@ -9,7 +9,7 @@
 #include <boost/json/serialize.hpp>
 #include <janus/actor.hpp>
 
-#include "observe/log_line.hpp"
+#include "observe/output.hpp"
 
 using janus::JsonValue;
 

@@ -14,7 +14,7 @@
 
 #include "message/grain_directory.hpp"
 #include "message/runtime.hpp"
-#include "observe/log_line.hpp"
+#include "observe/output.hpp"
 
 namespace janus::detail {
 

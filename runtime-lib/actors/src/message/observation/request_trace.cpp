@@ -11,7 +11,7 @@
 #include "message/effect_buffer.hpp"
 #include "message/grain_directory.hpp"
 #include "message/runtime.hpp"
-#include "spans/span_recorder.hpp"
+#include "spans/span.hpp"
 #include "values/assertion.hpp"
 
 namespace janus::detail {

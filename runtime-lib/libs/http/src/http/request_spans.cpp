@@ -6,7 +6,7 @@
 
 #include <fmt/format.h>
 
-#include "spans/span_recorder.hpp"
+#include "spans/span.hpp"
 #include "transport/tcp_net.hpp"
 
 namespace janus::detail {

@@ -19,7 +19,7 @@
 #include "delivery/stored_posts.hpp"
 #include "message/dead_letter.hpp"
 #include "message/timer.hpp"
-#include "observe/age_metric.hpp"
+#include "observe/metric_family.hpp"
 #include "posts/post_messages.hpp"
 #include "seams/backoff.hpp"
 #include "task/polled_task.hpp"

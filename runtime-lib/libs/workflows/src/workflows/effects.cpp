@@ -14,7 +14,7 @@
 #include "message/effect_buffer.hpp"
 #include "message/observation/request_trace.hpp"
 #include "message/runtime.hpp"
-#include "spans/span_recorder.hpp"
+#include "spans/span.hpp"
 #include "store/grain_thresholds.hpp"
 #include "task/until.hpp"
 

@@ -9,7 +9,7 @@
 #include "message/observation/simulation_observer.hpp"
 #include "posts/durable_caller.hpp"
 #include "seams/backoff.hpp"
-#include "spans/span_recorder.hpp"
+#include "spans/span.hpp"
 #include "values/assertion.hpp"
 #include "workflows/effects.hpp"
 #include "workflows/segment.hpp"

@@ -9,7 +9,7 @@
 #include "admin/span_export.hpp"
 #include "node/component.hpp"
 #include "node/node.hpp"
-#include "observe/process_output.hpp"
+#include "observe/output.hpp"
 #include "roles/cluster_member.hpp"
 #include "transport/address_option.hpp"
 

@@ -14,7 +14,7 @@
 #include "group/group_overview.hpp"
 #include "message/mailbox/inbox_level.hpp"
 #include "net/net_metrics.hpp"
-#include "observe/metric_values.hpp"
+#include "observe/metric_family.hpp"
 #include "platform/platform.hpp"
 #include "quarantine/quarantine.hpp"
 #include "roles/cluster_member.hpp"

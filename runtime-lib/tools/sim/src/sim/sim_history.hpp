@@ -11,7 +11,7 @@
 
 #include "message/observation/simulation_observer.hpp"
 #include "sim/timeline.hpp"
-#include "spans/span_recorder.hpp"
+#include "spans/span.hpp"
 
 namespace janus::detail {
 

@@ -8,7 +8,7 @@
 #include <janus/json.hpp>
 #include <janus/version.hpp>
 
-#include "observe/log_line.hpp"
+#include "observe/output.hpp"
 
 namespace janus::detail {
 

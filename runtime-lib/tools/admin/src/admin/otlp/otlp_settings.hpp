@@ -8,7 +8,7 @@
 #include <janus/hash_map.hpp>
 #include <janus/seams.hpp>
 
-#include "spans/span_recorder.hpp"
+#include "spans/span.hpp"
 
 namespace janus::detail {
 
