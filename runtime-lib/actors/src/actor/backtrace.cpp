@@ -18,7 +18,7 @@
 #include <janus/detail/seams/lock.hpp>
 
 #include "seams/lock.hpp"
-#include "seams/work_thread.hpp"
+#include "seams/threads.hpp"
 #include "values/error_text.hpp"
 
 #if JANUS_HAS_LIBBACKTRACE

@@ -31,7 +31,7 @@
 #include "message/node_directory.hpp"
 #include "message/signal.hpp"
 #include "scheduler/scheduler.hpp"
-#include "seams/core_thresholds.hpp"
+#include "seams/threshold.hpp"
 
 namespace janus::detail {
 

@@ -6,7 +6,7 @@
 #include <janus/detail/message/actor_kind.hpp>
 
 #include "message/runtime.hpp"
-#include "seams/cpu_time.hpp"
+#include "seams/real_world.hpp"
 
 namespace janus::detail {
 

@@ -13,7 +13,7 @@
 #include <janus/detail/message/external_request.hpp>
 
 #include "scheduler/timer_wheel.hpp"
-#include "seams/work_thread.hpp"
+#include "seams/threads.hpp"
 
 namespace janus::detail {
 

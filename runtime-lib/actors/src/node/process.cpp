@@ -15,7 +15,7 @@
 #include "actor/pledge.hpp"
 #include "message/runtime.hpp"
 #include "observe/output.hpp"
-#include "seams/c_names.hpp"
+#include "seams/file_system.hpp"
 #include "task/task_failures.hpp"
 
 namespace janus {

@@ -22,7 +22,6 @@
 
 #include "scheduler/turn_watch.hpp"
 #include "scheduler/worker.hpp"
-#include "seams/busy_poll.hpp"
 #include "seams/forked.hpp"
 #include "seams/limited_warnings.hpp"
 #include "seams/lock.hpp"

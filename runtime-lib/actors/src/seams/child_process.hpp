@@ -1,11 +1,12 @@
 #pragma once
-// ChildProcess runs an operating-system process with pipes to its standard streams. A dedicated
-// thread reads, writes and waits for the exit. The process has a group of its own, whose other
-// members are killed when it ends by itself. The destructor kills the whole group and waits for it.
+// Starts other programs. Everything here throws std::system_error if the system refuses.
 
+#include <array>
+#include <cstddef>
 #include <cstdint>
 #include <functional>
 #include <mutex>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <thread>
@@ -13,6 +14,46 @@
 
 namespace janus::detail {
 
+// Starts other programs. Everything here throws std::system_error if the system refuses.
+
+/// A pipe whose ends are closed unless they were released. End 0 reads, and end 1 writes.
+class ProcessPipe {
+public:
+    ProcessPipe();
+    ~ProcessPipe();
+    ProcessPipe(ProcessPipe const&) = delete;
+    ProcessPipe& operator=(ProcessPipe const&) = delete;
+
+    int fd(std::size_t end) const noexcept { return ends_[end]; }
+    void close(std::size_t end) noexcept;
+    /// Makes the end non-blocking, and returns its descriptor, which the caller must close.
+    int release(std::size_t end) noexcept;
+
+private:
+    std::array<int, 2> ends_{-1, -1};
+};
+
+struct ProcessSetup {
+    ProcessPipe const* input; ///< Null gives the process an empty input.
+    ProcessPipe const& output;
+    ProcessPipe const& errors;
+    /// Gives the process its own group and the default actions for signals, so that Ctrl-C reaches
+    /// only this program, which then stops the process in order.
+    bool is_supervised = false;
+};
+
+/// Starts `program`, which is searched in `PATH`, and returns its process id. The caller must wait
+/// for the process.
+int start_process(std::string const& program, std::vector<std::string> const& arguments,
+                  ProcessSetup const& setup);
+
+/// Waits until the process has ended, and returns its status as `waitpid` does. Returns nothing if
+/// the status is lost, because SIGCHLD is ignored or other code has waited for the process.
+std::optional<int> wait_for_process(int pid) noexcept;
+
+// ChildProcess runs an operating-system process with pipes to its standard streams. A dedicated
+// thread reads, writes and waits for the exit. The process has a group of its own, whose other
+// members are killed when it ends by itself. The destructor kills the whole group and waits for it.
 class ChildProcess {
 public:
     /// Is reported if the exit status is lost; see `wait_for_process`.

@@ -1,10 +1,13 @@
 #include "seams/real_world.hpp"
 
+#include <array>
 #include <chrono>
 #include <ctime>
 
 #include <sys/random.h>
 #include <unistd.h>
+
+#include <janus/values/hashers.hpp>
 
 #include "platform/platform.hpp"
 
@@ -60,6 +63,35 @@ std::uint64_t RealRandom::next() noexcept
     mixed = (mixed ^ (mixed >> 30)) * 0xBF58476D1CE4E5B9U;
     mixed = (mixed ^ (mixed >> 27)) * 0x94D049BB133111EBU;
     return mixed ^ (mixed >> 31);
+}
+
+Duration thread_cpu_time() noexcept
+{
+    timespec time{};
+    ::clock_gettime(CLOCK_THREAD_CPUTIME_ID, &time);
+    return seconds(time.tv_sec) + nanoseconds(time.tv_nsec);
+}
+
+Duration process_cpu_time() noexcept
+{
+    timespec time{};
+    ::clock_gettime(CLOCK_PROCESS_CPUTIME_ID, &time);
+    return seconds(time.tv_sec) + nanoseconds(time.tv_nsec);
+}
+
+std::string host_name()
+{
+    std::array<char, 256> name{};
+    return ::gethostname(name.data(), name.size() - 1) == 0 && name[0] != 0 ? name.data() : "node";
+}
+
+// The seed of hash tables is random even in a simulation, because no result depends on the seed.
+
+SeededHasher SeededHasher::of_process() noexcept
+{
+    // A generator has only 64 bits of entropy, so each word comes from a new one.
+    static SeededHasher const seeded(RealRandom().next(), RealRandom().next());
+    return seeded;
 }
 
 } // namespace janus::detail

@@ -1,12 +1,17 @@
 #pragma once
-// The real clock and randomness. Any thread may use them.
+// What a real system reads from its machine: clocks, CPU times, randomness and its own identity.
+// Any thread may use them.
 
 #include <atomic>
 #include <cstdint>
+#include <string>
 
 #include <janus/seams.hpp>
+#include <janus/values/time_values.hpp>
 
 namespace janus::detail {
+
+// The real clock and randomness. Any thread may use them.
 
 class RealClock final : public Clock {
 public:
@@ -31,5 +36,16 @@ public:
 private:
     std::atomic<std::uint64_t> state_;
 };
+
+// The CPU time of a thread, which does not advance while the operating system runs other threads.
+
+/// Returns the CPU time that the calling thread has used. It costs a system call.
+Duration thread_cpu_time() noexcept;
+/// Returns the CPU time that all threads of the process have used. It costs a system call.
+Duration process_cpu_time() noexcept;
+
+// Information about the machine on which a node runs. Any thread may call these functions.
+
+std::string host_name();
 
 } // namespace janus::detail

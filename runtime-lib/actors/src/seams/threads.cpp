@@ -1,19 +1,99 @@
 #include "seams/threads.hpp"
 
-#include <algorithm>
 #include <climits>
 #include <ctime>
+#include <deque>
+#include <exception>
+#include <optional>
 #include <utility>
 
 #include <sched.h>
+#include <unistd.h>
 
+#include "platform/kernel_timer.hpp"
 #include "platform/platform.hpp"
+#include "platform/stack_sample.hpp"
 #include "seams/interrupts.hpp"
 #include "seams/poller.hpp"
 #include "seams/thread_stack.hpp"
-#include "seams/wake_timer.hpp"
 
 namespace janus::detail {
+
+// WakeTimer lets one thread sleep until an instant that any thread may change. Where the platform
+// allows, a change does not wake the sleeper, which would cost several times as much.
+class WakeTimer {
+public:
+    WakeTimer() : kernel_timer_(platform::open_timer()) {}
+
+    ~WakeTimer()
+    {
+        if (kernel_timer_) {
+            ::close(*kernel_timer_);
+        }
+    }
+
+    WakeTimer(WakeTimer const&) = delete;
+    WakeTimer& operator=(WakeTimer const&) = delete;
+
+    /// Makes the timer expire after `delay`, or never if there is none. An earlier expiry that has
+    /// not ended a `wait` is forgotten.
+    void set(std::optional<Duration> delay) noexcept
+    {
+        std::lock_guard const guard(mutex_);
+        if (is_closed_) {
+            return;
+        }
+        if (kernel_timer_) {
+            platform::set_timer(*kernel_timer_, delay);
+        } else if (delay) {
+            due_ =
+                std::chrono::steady_clock::now() + std::chrono::nanoseconds(delay->nanoseconds());
+            changed_.notify_one();
+        } else {
+            due_.reset();
+        }
+    }
+
+    /// Waits until the timer has expired, and may return early. Returns false after `close`.
+    bool wait() noexcept
+    {
+        std::unique_lock lock(mutex_);
+        if (kernel_timer_ && !is_closed_) {
+            lock.unlock();
+            platform::wait_for_timer(*kernel_timer_);
+            lock.lock();
+            return !is_closed_;
+        }
+        while (!is_closed_ && (!due_ || std::chrono::steady_clock::now() < *due_)) {
+            if (auto const due = due_) {
+                changed_.wait_until(lock, *due);
+            } else {
+                changed_.wait(lock);
+            }
+        }
+        due_.reset();
+        return !is_closed_;
+    }
+
+    /// Ends the current `wait` and all later ones.
+    void close() noexcept
+    {
+        std::lock_guard const guard(mutex_);
+        is_closed_ = true;
+        if (kernel_timer_) {
+            platform::set_timer(*kernel_timer_, Duration());
+        }
+        changed_.notify_one();
+    }
+
+private:
+    std::optional<int> const kernel_timer_;
+    std::mutex mutex_;
+    bool is_closed_ = false;
+    // These two are used only if there is no timer of the kernel.
+    std::condition_variable changed_;
+    std::optional<std::chrono::steady_clock::time_point> due_;
+};
 
 namespace {
 
@@ -246,6 +326,140 @@ void AlarmThread::run()
             fire_();
         }
     }
+}
+
+WorkThread::WorkThread(std::function<bool()> run)
+    : run_(std::move(run)), thread_(start_service_thread([this] { loop(); }))
+{}
+
+void WorkThread::stop()
+{
+    stopping_.store(true, std::memory_order_seq_cst);
+    wakes_.wake_all();
+    if (thread_.joinable()) {
+        thread_.join();
+    }
+}
+
+void WorkThread::loop()
+{
+    for (;;) {
+        std::uint32_t const seen = wakes_.epoch();
+        bool const stopping = stopping_.load(std::memory_order_seq_cst);
+        if (run_()) {
+            continue;
+        }
+        if (stopping) {
+            return;
+        }
+        wakes_.sleep(seen);
+    }
+}
+
+namespace {
+
+// The pool is stalled if work waits and none has started for this long.
+constexpr std::chrono::milliseconds pool_stall_time(500);
+
+class BlockingPool {
+public:
+    void run(std::function<void()> work)
+    {
+        std::lock_guard const guard(mutex_);
+        start_thread_for(queue_.size() + 1);
+        queue_.push_back(std::move(work));
+        wakes_.notify_one();
+    }
+
+private:
+    // Starts a thread if too few are idle. Throws only if the pool has no thread at all.
+    void start_thread_for(std::size_t queued)
+    {
+        bool const is_spare = threads_ >= max_blocking_threads;
+        if (idle_ >= queued || (is_spare && has_waiting_spare_)) {
+            return;
+        }
+        try {
+            ::pthread_detach(start_program_thread([this, is_spare] { run_thread(is_spare); }));
+        } catch (std::exception const&) {
+            if (threads_ == 0) {
+                throw;
+            }
+            return;
+        }
+        if (is_spare) {
+            has_waiting_spare_ = true;
+        } else {
+            ++threads_;
+        }
+    }
+
+    // Returns false if the queue has drained instead.
+    bool wait_for_stall(std::unique_lock<std::mutex>& lock)
+    {
+        std::uint64_t started_before = 0;
+        do {
+            started_before = started_;
+            lock.unlock();
+            std::this_thread::sleep_for(pool_stall_time);
+            lock.lock();
+        } while (!queue_.empty() && started_ != started_before);
+        has_waiting_spare_ = false;
+        return !queue_.empty();
+    }
+
+    void run_thread(bool is_spare)
+    {
+        // A thread that a stuck turn has started inherits its low priority, and so must not stay.
+        bool const stays = !platform::has_lowered_priority();
+        std::unique_lock lock(mutex_);
+        if (is_spare) {
+            if (!wait_for_stall(lock)) {
+                return;
+            }
+            ++threads_;
+        }
+        while (!queue_.empty() || (stays && (threads_ <= max_blocking_threads || idle_ == 0))) {
+            ++idle_;
+            wakes_.wait(lock, [this] { return !queue_.empty(); });
+            --idle_;
+            // The newest work is the least likely to be like the work that has stalled the pool.
+            bool const takes_newest = is_spare && threads_ > max_blocking_threads;
+            auto const next = takes_newest ? queue_.end() - 1 : queue_.begin();
+            std::function<void()> work = std::move(*next);
+            queue_.erase(next);
+            ++started_;
+            if (threads_ >= max_blocking_threads) {
+                start_thread_for(queue_.size());
+            }
+            lock.unlock();
+            work();
+            work = nullptr;
+            lock.lock();
+        }
+        --threads_;
+    }
+
+    std::mutex mutex_;
+    std::condition_variable wakes_;
+    std::deque<std::function<void()>> queue_;
+    int threads_ = 0; // without a spare that still waits for a stall
+    std::size_t idle_ = 0;
+    std::uint64_t started_ = 0;
+    bool has_waiting_spare_ = false;
+};
+
+} // namespace
+
+void run_on_blocking_pool(std::function<void()> work)
+{
+    // The pool is never destroyed, because a thread may be reading standard input at exit.
+    static BlockingPool* threads = [] {
+        // A forked child has none of the pool's threads, and may start a system of its own.
+        ::pthread_atfork(nullptr, nullptr, [] { threads = new BlockingPool; });
+        return new BlockingPool;
+    }();
+    threads->run(std::move(work));
 }
 
 } // namespace janus::detail

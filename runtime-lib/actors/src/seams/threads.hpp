@@ -1,7 +1,9 @@
 #pragma once
 // The threads of a real system, and the primitives with which they sleep and wake each other.
 
+#include <algorithm>
 #include <atomic>
+#include <chrono>
 #include <condition_variable>
 #include <cstdint>
 #include <functional>
@@ -18,6 +20,8 @@ namespace janus::detail {
 
 class Poller;
 class WakeTimer;
+
+// The threads of a real system, and the primitives with which they sleep and wake each other.
 
 // An event count. A waker first changes the condition and then calls `wake_one` or `wake_all`. A
 // sleeper reads the epoch, checks the condition, and then sleeps unless the epoch has changed.
@@ -133,5 +137,78 @@ private:
     std::int64_t due_;
     std::thread thread_;
 };
+
+// BusyPoll spins for some microseconds before a thread sleeps, because waking the thread may take
+// longer than the awaited event. It backs off exponentially when spinning finds nothing. Only one
+// thread at a time may use it.
+class BusyPoll {
+public:
+    // Calls `poll(keep_polling)`, which must spin while `keep_polling()` is true and return whether
+    // it found something. Returns that result, or false while backing off.
+    template <class Poll> bool with(Poll poll)
+    {
+        if (to_skip_ != 0) {
+            --to_skip_;
+            return false;
+        }
+        auto const limit = Clock::now() + std::chrono::microseconds(80);
+        bool const has_found = poll([limit] {
+            yield_thread();
+            return Clock::now() < limit;
+        });
+        misses_ = has_found && Clock::now() < limit ? 0 : std::min(misses_ + 1, 8U);
+        to_skip_ = (1U << misses_) / 4;
+        return has_found;
+    }
+
+    template <class Condition> bool until(Condition holds)
+    {
+        return with([&](auto keep_polling) {
+            while (!holds() && keep_polling()) {
+            }
+            return holds();
+        });
+    }
+
+private:
+    using Clock = std::chrono::steady_clock;
+
+    std::uint32_t misses_ = 0;
+    std::uint32_t to_skip_ = 0;
+};
+
+// WorkThread calls a function on a dedicated thread as long as the function returns true, and then
+// sleeps until `notify`. The destructor waits until all work is done.
+class WorkThread {
+public:
+    explicit WorkThread(std::function<bool()> run);
+    ~WorkThread() { stop(); }
+    WorkThread(WorkThread const&) = delete;
+    WorkThread& operator=(WorkThread const&) = delete;
+
+    // Signals that there may be new work. Any thread may call it.
+    void notify() noexcept { wakes_.wake_one(); }
+    // Waits until all work is done, and ends the thread. Later notifications have no effect.
+    void stop();
+
+private:
+    void loop();
+
+    std::function<bool()> run_;
+    EventCount wakes_;
+    std::atomic<bool> stopping_{false};
+    std::thread thread_;
+};
+
+// The blocking pool runs functions that block their thread, such as file access, so that no worker
+// has to wait. Its threads start on demand, are never joined, and end with the process. Any thread
+// may submit work.
+
+// Runs `work` on the pool. Up to `max_blocking_threads` functions run at a time, and the others
+// queue. Whenever the queue has not moved for half a second, the pool adds a thread. `work` must
+// not throw.
+void run_on_blocking_pool(std::function<void()> work);
+
+inline constexpr int max_blocking_threads = 32;
 
 } // namespace janus::detail

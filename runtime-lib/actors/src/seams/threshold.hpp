@@ -36,6 +36,10 @@ private:
     Choice const outer_;
 };
 
+// A Threshold is a size or a count at which the runtime takes another path. Simulated programs are
+// too small to reach the real values, so a simulation draws lower ones from its seed. Each
+// component gathers its thresholds in one struct. A limit that the manual promises is not a
+// threshold.
 class Threshold {
 public:
     /// A lower value of a `pacing` threshold makes work take longer.
@@ -57,6 +61,17 @@ private:
     std::size_t min_;
     unsigned line_;
     Kind kind_;
+};
+
+// The thresholds of the component `core`, each with its real and its lowest value.
+
+struct CoreThresholds {
+    /// An actor with fewer timers and other resources keeps those that have ended.
+    static constexpr Threshold min_resources_to_sweep{8, 1};
+    /// Admission control keeps the measurements of this many unused mailboxes in each shard.
+    static constexpr Threshold min_mailboxes_to_sweep{16, 1};
+    /// The records of handlers that have ended are removed from this number on.
+    static constexpr Threshold min_handlers_to_prune{64, 1};
 };
 
 } // namespace janus::detail

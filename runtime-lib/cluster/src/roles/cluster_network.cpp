@@ -6,7 +6,7 @@
 #include <fmt/format.h>
 
 #include "platform/platform.hpp"
-#include "seams/machine.hpp"
+#include "seams/real_world.hpp"
 #include "store/store_engine.hpp"
 #include "transport/certificate_monitor.hpp"
 #include "transport/open_file_limit.hpp"

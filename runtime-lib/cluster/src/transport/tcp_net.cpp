@@ -19,11 +19,11 @@
 
 #include "platform/platform.hpp"
 #include "platform/socket_option.hpp"
-#include "seams/c_names.hpp"
+#include "seams/file_system.hpp"
 #include "seams/forked.hpp"
 #include "seams/lock.hpp"
 #include "seams/poller.hpp"
-#include "seams/work_thread.hpp"
+#include "seams/threads.hpp"
 
 // The application's macros are filtered out, unless they come with its copy of Boost.
 #ifndef BOOST_ASIO_HAS_THREADS

@@ -13,7 +13,7 @@
 #include <janus/seams.hpp>
 
 #include "platform/platform.hpp"
-#include "seams/c_names.hpp"
+#include "seams/file_system.hpp"
 
 namespace janus::detail {
 

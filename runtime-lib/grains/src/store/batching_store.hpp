@@ -11,9 +11,8 @@
 
 #include <janus/store.hpp>
 
-#include "seams/busy_poll.hpp"
 #include "seams/lock.hpp"
-#include "seams/work_thread.hpp"
+#include "seams/threads.hpp"
 #include "store/member_table.hpp"
 #include "store/purging.hpp"
 

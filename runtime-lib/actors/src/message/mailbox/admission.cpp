@@ -13,7 +13,7 @@
 #include "message/observation/log.hpp"
 #include "message/observation/request_trace.hpp"
 #include "message/runtime.hpp"
-#include "seams/core_thresholds.hpp"
+#include "seams/threshold.hpp"
 #include "values/assertion.hpp"
 
 namespace janus::detail {

@@ -2,7 +2,7 @@
 
 #include <janus/reply.hpp>
 
-#include "seams/core_thresholds.hpp"
+#include "seams/threshold.hpp"
 
 namespace janus::detail {
 

@@ -14,7 +14,7 @@
 #include <span>
 
 #include "seams/lock.hpp"
-#include "seams/work_thread.hpp"
+#include "seams/threads.hpp"
 #include "store/view/view_request.hpp"
 
 namespace janus::detail {

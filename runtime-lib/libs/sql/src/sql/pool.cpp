@@ -3,7 +3,7 @@
 #include <optional>
 #include <system_error>
 
-#include "seams/work_thread.hpp"
+#include "seams/threads.hpp"
 #include "sql/connection.hpp"
 #include "task/until.hpp"
 

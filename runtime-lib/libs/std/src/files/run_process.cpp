@@ -13,7 +13,7 @@
 #include <unistd.h>
 
 #include "actor/pledge.hpp"
-#include "seams/process_start.hpp"
+#include "seams/child_process.hpp"
 
 namespace janus {
 

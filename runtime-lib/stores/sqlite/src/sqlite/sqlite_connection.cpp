@@ -10,7 +10,7 @@
 #include <fmt/format.h>
 
 #include "memory/prefault.hpp"
-#include "seams/c_names.hpp"
+#include "seams/file_system.hpp"
 #include "seams/threads.hpp"
 
 namespace janus::detail {

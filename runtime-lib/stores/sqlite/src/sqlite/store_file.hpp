@@ -10,7 +10,7 @@
 
 #include <janus/values/time_values.hpp>
 
-#include "seams/protected_file.hpp"
+#include "seams/file_system.hpp"
 #include "sqlite/process_lock.hpp"
 #include "sqlite/sqlite_connection.hpp"
 #include "store/store_engine.hpp"

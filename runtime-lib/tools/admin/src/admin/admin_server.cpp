@@ -25,7 +25,7 @@
 #include "observe/output.hpp"
 #include "platform/platform.hpp"
 #include "roles/cluster_member.hpp"
-#include "seams/cpu_time.hpp"
+#include "seams/real_world.hpp"
 #include "transport/tcp_net.hpp"
 
 namespace janus::detail {

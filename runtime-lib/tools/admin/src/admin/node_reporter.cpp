@@ -19,7 +19,7 @@
 #include "quarantine/quarantine.hpp"
 #include "roles/cluster_member.hpp"
 #include "schema/state_json.hpp"
-#include "seams/cpu_time.hpp"
+#include "seams/real_world.hpp"
 #include "supervision/supervision_tree.hpp"
 
 namespace janus::detail {
