@@ -12,7 +12,6 @@
 #include "memory/unused_memory.hpp"
 #include "platform/platform.hpp"
 #include "platform/prefetch.hpp"
-#include "platform/system_memory.hpp"
 #include "seams/lock.hpp"
 
 namespace janus::detail {

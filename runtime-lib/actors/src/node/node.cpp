@@ -31,7 +31,7 @@
 #include "message/timer.hpp"
 #include "node/absent_options.hpp"
 #include "observe/output.hpp"
-#include "platform/system_memory.hpp"
+#include "platform/platform.hpp"
 #include "scheduler/stack_guard.hpp"
 #include "seams/interrupts.hpp"
 #include "supervision/supervision_tree.hpp"

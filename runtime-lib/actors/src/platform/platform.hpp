@@ -7,18 +7,26 @@
 #include <atomic>
 #include <cstddef>
 #include <cstdint>
+#include <cstdio>
 #include <ctime>
 #include <optional>
 #include <set>
+#include <span>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include <pthread.h>
 #include <sys/stat.h>
+#include <sys/types.h>
 
 #include <janus/values/time_values.hpp>
 
 namespace janus::detail::platform {
+
+// Everything that the runtime needs of the operating system beyond POSIX. The folder `linux`
+// implements it with the calls of Linux, and the folder `posix` does as well as it can without
+// them. Any thread may call these functions. See docs/reference/platforms.md.
 
 // Threads
 
@@ -132,5 +140,99 @@ std::string boot_identity();
 std::optional<std::set<std::string>> found_capabilities();
 /// Sends a state such as "READY=1" to systemd, if systemd has started this process and listens.
 void notify_service_manager(std::string_view state);
+
+// Finds out what another thread of this process is executing, and lowers its priority. Any thread
+// may call these functions.
+
+/// Identifies a thread. Unlike a `pthread_t`, it is safe to use after the thread has ended.
+struct SampledThread {
+    pid_t id = 0;
+    clockid_t cpu_clock{};
+};
+
+/// Returns the calling thread.
+SampledThread this_sampled_thread() noexcept;
+
+/// Returns the CPU time that the thread has used, or zero if that is unknown.
+Duration cpu_time_of(SampledThread thread) noexcept;
+
+/// Ensures that the thread's nice value is at least `niceness` above the caller's, if the system
+/// can do that. Beyond the highest nice value, every other thread preempts the thread. This cannot
+/// be undone, and the threads that `thread` starts inherit it.
+void lower_priority(SampledThread thread, int niceness) noexcept;
+
+/// Returns whether the calling thread has a lower priority than the first thread of the process.
+bool has_lowered_priority() noexcept;
+
+/// Returns the return addresses on the stack of `thread`, innermost first. At the moment of the
+/// sample, that thread calls `inspect(context)` from a signal handler. A thread that is blocked in
+/// a system call is not disturbed. The result is empty if the thread uses no CPU within `timeout`,
+/// or if the system cannot take samples.
+std::vector<void*> sample_stack(SampledThread thread, Duration timeout, void (*inspect)(void*),
+                                void* context);
+
+// A timer for which one thread waits, and which other threads can set without waking that thread.
+// Linux provides it with timerfd. POSIX has nothing of the kind, so the fallback never opens one.
+
+/// Returns a descriptor that its owner must close, or nothing if the system has no such timers or
+/// the process has no descriptors left.
+std::optional<int> open_timer() noexcept;
+/// Makes the timer expire after `delay`, or never if there is none. An earlier expiry for which no
+/// thread has waited is forgotten.
+void set_timer(int timer, std::optional<Duration> delay) noexcept;
+/// Waits until the timer has expired. May return early.
+void wait_for_timer(int timer) noexcept;
+
+// How much memory this process can get. Any thread may call these functions.
+
+/// The memory of the process's container, or else of the machine.
+struct SystemMemory {
+    std::int64_t total_bytes = 0; ///< Excludes swap space.
+    /// What is unused or holds only cached files. It equals `total_bytes` if that is unknown.
+    std::int64_t available_bytes = 0;
+};
+
+/// Measures the memory by reading several files, which a test may put into the folder `root`.
+SystemMemory system_memory(std::string const& root = "");
+
+/// Asks `malloc` to return its free memory to the system.
+void release_free_memory() noexcept;
+
+// Tells the addresses of functions from those of variables.
+
+/// Returns false if the address is known to be outside the code of the program and its libraries.
+bool may_be_code(void const* address) noexcept;
+
+// Writes to a pipe or socket without blocking, although its descriptor lacks O_NONBLOCK.
+
+/// Returns how many bytes of `text` could be written at once. That is 0 after any error, if the
+/// system cannot do this, or if `earlier` is in use or has buffered output, which must come first.
+/// It raises no SIGPIPE. Any thread may call it.
+std::size_t write_immediately(int fd, std::string_view text, std::FILE* earlier) noexcept;
+
+// A set of sockets on which a thread can wait for input, at a cost that does not depend on the size
+// of the set. Linux provides it with epoll. POSIX has nothing of the kind, so the fallback never
+// opens a set. Any thread may call these functions.
+
+/// The two descriptors of a set, which its owner must close.
+struct SocketSet {
+    int sockets = -1;
+    int interrupts = -1;
+};
+
+/// The largest number of sockets that one call of `wait_for_input` reports.
+inline constexpr std::size_t max_ready_sockets = 256;
+
+/// Returns nothing if the system has no such sets, or the process has no descriptors left.
+std::optional<SocketSet> open_socket_set() noexcept;
+/// Returns false if the system refuses to watch another socket.
+bool add_socket(SocketSet set, int socket) noexcept;
+void remove_socket(SocketSet set, int socket) noexcept;
+/// Waits until sockets have input, have ended or have failed, but at most for `timeout` if there is
+/// one. Stores those sockets in `ready`, and returns their number. May return early.
+std::size_t wait_for_input(SocketSet set, std::span<int, max_ready_sockets> ready,
+                           std::optional<Duration> timeout) noexcept;
+/// Ends the current call of `wait_for_input`, or else the next one.
+void interrupt_wait(SocketSet set) noexcept;
 
 } // namespace janus::detail::platform

@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "platform/platform.hpp"
-#include "platform/system_memory.hpp"
 #include "scheduler/scheduler.hpp"
 
 namespace janus::detail {

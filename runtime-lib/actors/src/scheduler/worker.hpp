@@ -13,7 +13,7 @@
 
 #include <janus/detail/scheduler/runnable.hpp>
 
-#include "platform/stack_sample.hpp"
+#include "platform/platform.hpp"
 #include "scheduler/timer_wheel.hpp"
 #include "seams/lock.hpp"
 

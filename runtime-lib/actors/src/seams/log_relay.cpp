@@ -11,7 +11,6 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "platform/immediate_write.hpp"
 #include "platform/platform.hpp"
 #include "seams/interrupts.hpp"
 

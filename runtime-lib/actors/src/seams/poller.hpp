@@ -9,7 +9,7 @@
 #include <optional>
 #include <vector>
 
-#include "platform/socket_set.hpp"
+#include "platform/platform.hpp"
 #include "seams/lock.hpp"
 
 namespace janus::detail {

@@ -10,9 +10,7 @@
 #include <sched.h>
 #include <unistd.h>
 
-#include "platform/kernel_timer.hpp"
 #include "platform/platform.hpp"
-#include "platform/stack_sample.hpp"
 #include "seams/interrupts.hpp"
 #include "seams/poller.hpp"
 #include "seams/thread_stack.hpp"

@@ -18,7 +18,7 @@
 #include <janus/seams.hpp>
 
 #include "platform/platform.hpp"
-#include "platform/socket_option.hpp"
+#include "platform/portable.hpp"
 #include "seams/file_system.hpp"
 #include "seams/forked.hpp"
 #include "seams/lock.hpp"

@@ -1,9 +1,8 @@
-// Threads, clocks, memory and child processes on Linux.
-
-#include "platform/platform.hpp"
+// Threads, clocks, timers, memory and child processes on Linux.
 
 #include <algorithm>
 #include <cerrno>
+#include <cstdint>
 #include <cstdlib>
 #include <filesystem>
 #include <fstream>
@@ -17,14 +16,17 @@
 #include <sched.h>
 #include <sys/mman.h>
 #include <sys/syscall.h>
+#include <sys/timerfd.h>
 #include <unistd.h>
 
-#include "platform/signal_barrier.hpp"
-#include "platform/stack_estimate.hpp"
+#include "platform/platform.hpp"
+#include "platform/portable.hpp"
 
 namespace janus::detail::platform {
 
 namespace {
+
+// Threads, clocks, memory and child processes on Linux.
 
 // Registering happens before `main`, because it takes 10 to 20 ms once there is a second thread.
 bool const has_membarrier =
@@ -145,6 +147,35 @@ std::optional<std::size_t> open_descriptor_count()
     }
     // The listing includes the descriptor through which it is read.
     return error ? std::nullopt : std::optional(count - 1);
+}
+
+// A timer on Linux, which is a timerfd.
+
+// If the process was started without a standard stream, the timer must not take its place.
+std::optional<int> open_timer() noexcept
+{
+    int timer = ::timerfd_create(CLOCK_MONOTONIC, TFD_CLOEXEC);
+    if (int const first = timer; first >= 0 && first <= STDERR_FILENO) {
+        timer = ::fcntl(first, F_DUPFD_CLOEXEC, STDERR_FILENO + 1);
+        ::close(first);
+    }
+    return timer >= 0 ? std::optional(timer) : std::nullopt;
+}
+
+void set_timer(int timer, std::optional<Duration> delay) noexcept
+{
+    itimerspec setting{}; // a time of zero stops the timer
+    if (delay) {
+        Duration const time = std::max(*delay, nanoseconds(1));
+        setting.it_value = {time.seconds(), time.nanoseconds() % 1'000'000'000};
+    }
+    ::timerfd_settime(timer, 0, &setting, nullptr);
+}
+
+void wait_for_timer(int timer) noexcept
+{
+    std::uint64_t expiries = 0;
+    [[maybe_unused]] auto const size = ::read(timer, &expiries, sizeof expiries);
 }
 
 } // namespace janus::detail::platform

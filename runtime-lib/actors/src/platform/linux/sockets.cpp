@@ -1,15 +1,23 @@
-// TCP sockets on Linux.
+// TCP sockets and sets of sockets on Linux.
+
+#include <array>
+#include <cstdint>
 
 #include <netinet/in.h>
 #include <netinet/tcp.h>
+#include <poll.h>
+#include <sys/epoll.h>
+#include <sys/eventfd.h>
 #include <sys/ioctl.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 
 #include "platform/platform.hpp"
-#include "platform/socket_option.hpp"
+#include "platform/portable.hpp"
 
 namespace janus::detail::platform {
+
+// TCP sockets on Linux.
 
 void allow_nonblocking_calls(int) noexcept {} // Linux always honours MSG_DONTWAIT.
 
@@ -43,6 +51,73 @@ void reset_connection(int socket) noexcept
 void stop_listening(int socket) noexcept
 {
     ::shutdown(socket, SHUT_RD);
+}
+
+namespace {
+
+// A set of sockets on Linux, which is an epoll instance with an eventfd among its members.
+
+bool add_to_epoll(int epoll, int descriptor, std::uint32_t events) noexcept
+{
+    epoll_event event{};
+    event.events = events;
+    event.data.fd = descriptor;
+    return ::epoll_ctl(epoll, EPOLL_CTL_ADD, descriptor, &event) == 0;
+}
+
+} // namespace
+
+// The eventfd is edge-triggered, so that it never has to be read.
+std::optional<SocketSet> open_socket_set() noexcept
+{
+    SocketSet const set{::epoll_create1(EPOLL_CLOEXEC), ::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)};
+    if (add_to_epoll(set.sockets, set.interrupts, EPOLLIN | EPOLLET)) {
+        return set;
+    }
+    for (int const descriptor : {set.sockets, set.interrupts}) {
+        if (descriptor >= 0) {
+            ::close(descriptor);
+        }
+    }
+    return std::nullopt;
+}
+
+bool add_socket(SocketSet set, int socket) noexcept
+{
+    return add_to_epoll(set.sockets, socket, EPOLLIN);
+}
+
+void remove_socket(SocketSet set, int socket) noexcept
+{
+    ::epoll_ctl(set.sockets, EPOLL_CTL_DEL, socket, nullptr);
+}
+
+std::size_t wait_for_input(SocketSet set, std::span<int, max_ready_sockets> ready,
+                           std::optional<Duration> timeout) noexcept
+{
+    // epoll_wait counts in whole milliseconds, so ppoll does the waiting if there is a timeout.
+    if (timeout && *timeout > Duration()) {
+        pollfd any{set.sockets, POLLIN, 0};
+        timespec const limit{timeout->seconds(), timeout->nanoseconds() % 1'000'000'000};
+        if (::ppoll(&any, 1, &limit, nullptr) <= 0) {
+            return 0;
+        }
+    }
+    std::array<epoll_event, max_ready_sockets> events;
+    int const found = ::epoll_wait(set.sockets, events.data(), max_ready_sockets, timeout ? 0 : -1);
+    std::size_t count = 0;
+    for (int i = 0; i < found; ++i) {
+        if (int const socket = events[static_cast<std::size_t>(i)].data.fd;
+            socket != set.interrupts) {
+            ready[count++] = socket;
+        }
+    }
+    return count;
+}
+
+void interrupt_wait(SocketSet set) noexcept
+{
+    ::eventfd_write(set.interrupts, 1);
 }
 
 } // namespace janus::detail::platform

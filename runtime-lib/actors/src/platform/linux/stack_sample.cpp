@@ -1,7 +1,7 @@
 // Samples a stack with a timer on the thread's CPU clock. Such a timer fires only while the thread
 // runs, whereas `pthread_kill` would cut a `sleep` or `poll` of the program short.
 
-#include "platform/stack_sample.hpp"
+#include "platform/platform.hpp"
 
 #include <array>
 #include <atomic>

@@ -1,9 +1,11 @@
-// Files on systems other than Linux.
-
-#include "platform/platform.hpp"
+// Files and pipes on systems other than Linux.
 
 #include <fcntl.h>
 #include <unistd.h>
+
+#include "platform/platform.hpp"
+
+// Files on systems other than Linux.
 
 #if defined(__APPLE__)
 #include <sys/mount.h>
@@ -62,6 +64,13 @@ bool sync_file_system(int file) noexcept
 {
     ::sync();
     return sync_file(file);
+}
+
+// POSIX has no way to make a single write to a pipe non-blocking.
+
+std::size_t write_immediately(int, std::string_view, std::FILE*) noexcept
+{
+    return 0;
 }
 
 } // namespace janus::detail::platform

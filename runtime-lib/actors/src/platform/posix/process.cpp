@@ -1,7 +1,4 @@
-// Clocks, memory, child processes and the machine with POSIX alone, which offers little of them.
-
-#include "platform/code_address.hpp"
-#include "platform/platform.hpp"
+// Clocks, timers, memory, child processes and the machine with POSIX alone, which offers little.
 
 #include <cerrno>
 #include <csignal>
@@ -10,7 +7,11 @@
 #include <fcntl.h>
 #include <unistd.h>
 
+#include "platform/platform.hpp"
+
 namespace janus::detail::platform {
+
+// Clocks, memory, child processes and the machine with POSIX alone, which offers little of them.
 
 // On macOS this clock keeps running while the machine is suspended.
 clockid_t const boot_clock = CLOCK_MONOTONIC;
@@ -96,5 +97,27 @@ std::string_view build_id() noexcept
 {
     return {};
 }
+
+// POSIX has no timer that a thread can wait for without a signal, so none is ever opened and the
+// other functions are never called.
+
+std::optional<int> open_timer() noexcept
+{
+    return std::nullopt;
+}
+
+void set_timer(int, std::optional<Duration>) noexcept {}
+
+void wait_for_timer(int) noexcept {}
+
+// POSIX knows no containers, and does not report how much memory is in use.
+
+SystemMemory system_memory(std::string const&)
+{
+    std::int64_t const total = std::int64_t{::sysconf(_SC_PHYS_PAGES)} * ::sysconf(_SC_PAGESIZE);
+    return {total, total};
+}
+
+void release_free_memory() noexcept {}
 
 } // namespace janus::detail::platform

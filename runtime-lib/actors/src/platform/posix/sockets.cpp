@@ -1,17 +1,18 @@
 // TCP sockets with POSIX alone, and the options of macOS where they exist.
 
-#include "platform/platform.hpp"
-
 #include <fcntl.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <unistd.h>
 
-#include "platform/socket_option.hpp"
+#include "platform/platform.hpp"
+#include "platform/portable.hpp"
 
 namespace janus::detail::platform {
 
 namespace {
+
+// TCP sockets with POSIX alone, and the options of macOS where they exist.
 
 // Closes a socket, but keeps its number in use, because other threads may still pass that number to
 // the system. Without a free descriptor for the substitute, the socket is only shut down.
@@ -74,5 +75,27 @@ void stop_listening(int socket) noexcept
 {
     replace_with_unconnected(socket);
 }
+
+// POSIX has no sets of sockets, so no set is ever opened and the other functions are never called.
+
+std::optional<SocketSet> open_socket_set() noexcept
+{
+    return std::nullopt;
+}
+
+bool add_socket(SocketSet, int) noexcept
+{
+    return false;
+}
+
+void remove_socket(SocketSet, int) noexcept {}
+
+std::size_t wait_for_input(SocketSet, std::span<int, max_ready_sockets>,
+                           std::optional<Duration>) noexcept
+{
+    return 0;
+}
+
+void interrupt_wait(SocketSet) noexcept {}
 
 } // namespace janus::detail::platform

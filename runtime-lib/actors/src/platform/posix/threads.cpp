@@ -1,7 +1,5 @@
 // Threads with POSIX alone.
 
-#include "platform/platform.hpp"
-
 #include <algorithm>
 #include <chrono>
 #include <condition_variable>
@@ -9,12 +7,14 @@
 #include <thread>
 #include <vector>
 
-#include "platform/signal_barrier.hpp"
-#include "platform/stack_estimate.hpp"
+#include "platform/platform.hpp"
+#include "platform/portable.hpp"
 
 namespace janus::detail::platform {
 
 namespace {
+
+// Threads with POSIX alone.
 
 struct Sleeper {
     void const* word;
@@ -79,6 +79,32 @@ unsigned processor_count() noexcept
 AddressRange stack_range() noexcept
 {
     return estimate_stack_range();
+}
+
+// POSIX cannot direct the signal of a CPU timer to one thread, and `pthread_kill` would make a
+// blocking call of the program fail with EINTR. This platform therefore takes no samples.
+
+SampledThread this_sampled_thread() noexcept
+{
+    return {};
+}
+
+Duration cpu_time_of(SampledThread) noexcept
+{
+    return {};
+}
+
+// In POSIX, the nice value belongs to the whole process.
+void lower_priority(SampledThread, int) noexcept {}
+
+bool has_lowered_priority() noexcept
+{
+    return false;
+}
+
+std::vector<void*> sample_stack(SampledThread, Duration, void (*)(void*), void*)
+{
+    return {};
 }
 
 } // namespace janus::detail::platform

@@ -1,6 +1,6 @@
 #include <janus/detail/foreign/c_function.hpp>
 
-#include "platform/code_address.hpp"
+#include "platform/platform.hpp"
 
 #include <array>
 #include <atomic>

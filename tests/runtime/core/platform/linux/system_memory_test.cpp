@@ -6,7 +6,7 @@
 #include <filesystem>
 #include <fstream>
 
-#include "platform/system_memory.hpp"
+#include "platform/platform.hpp"
 
 namespace system_memory_test {
 

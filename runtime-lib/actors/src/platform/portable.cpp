@@ -1,4 +1,4 @@
-#include "platform/signal_barrier.hpp"
+#include "platform/portable.hpp"
 
 #include <atomic>
 #include <chrono>
