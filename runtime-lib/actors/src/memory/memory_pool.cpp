@@ -8,8 +8,7 @@
 #include <unistd.h>
 
 #include "memory/block_checks.hpp"
-#include "memory/memory_region.hpp"
-#include "memory/unused_memory.hpp"
+#include "memory/pages.hpp"
 #include "platform/platform.hpp"
 #include "platform/prefetch.hpp"
 #include "seams/lock.hpp"

@@ -8,7 +8,7 @@
 #include <janus/detail/message/module_variables.hpp>
 #include <janus/detail/seams/file_system.hpp>
 
-#include "memory/memory_region.hpp"
+#include "memory/pages.hpp"
 #include "message/external_requests.hpp"
 #include "message/observation/observer.hpp"
 #include "observe/output.hpp"

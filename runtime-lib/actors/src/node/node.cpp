@@ -23,7 +23,7 @@
 #include "actor/lifecycle.hpp"
 #include "actor/name_registry.hpp"
 #include "actor/stuck_handlers.hpp"
-#include "memory/unused_memory.hpp"
+#include "memory/pages.hpp"
 #include "message/dead_letter.hpp"
 #include "message/external_requests.hpp"
 #include "message/mailbox/inbox_level.hpp"

@@ -7,7 +7,7 @@
 #include "activation/grain_host.hpp"
 #include "activation/incarnation.hpp"
 #include "commit/grain_metrics.hpp"
-#include "memory/unused_memory.hpp"
+#include "memory/pages.hpp"
 #include "message/runtime.hpp"
 #include "message/signal.hpp"
 

@@ -13,7 +13,7 @@
 #include "activation/part_kind.hpp"
 #include "actor/failure.hpp"
 #include "codec/encoded_fields.hpp"
-#include "memory/prefault.hpp"
+#include "memory/pages.hpp"
 #include "message/runtime.hpp"
 #include "schema/state_types.hpp"
 #include "store/grain_thresholds.hpp"

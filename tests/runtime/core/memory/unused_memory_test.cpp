@@ -8,7 +8,7 @@
 
 #include <janus/detail/memory/memory_pool.hpp>
 
-#include "memory/unused_memory.hpp"
+#include "memory/pages.hpp"
 #include "platform/platform.hpp"
 
 namespace unused_memory_test {

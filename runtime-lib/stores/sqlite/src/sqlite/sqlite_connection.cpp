@@ -9,7 +9,7 @@
 
 #include <fmt/format.h>
 
-#include "memory/prefault.hpp"
+#include "memory/pages.hpp"
 #include "seams/file_system.hpp"
 #include "seams/threads.hpp"
 

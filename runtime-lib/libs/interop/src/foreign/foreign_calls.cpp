@@ -1,6 +1,4 @@
-#include <janus/detail/foreign/c_function.hpp>
-
-#include "platform/platform.hpp"
+// What calls of C and C++ need at run time: the checks of C symbols, and the locks of objects.
 
 #include <array>
 #include <atomic>
@@ -8,7 +6,11 @@
 
 #include <fmt/format.h>
 
+#include <janus/detail/foreign/c_function.hpp>
+#include <janus/detail/foreign/crossing_values.hpp>
 #include <janus/values/panic.hpp>
+
+#include "platform/platform.hpp"
 
 namespace janus::detail {
 
@@ -51,6 +53,16 @@ static bool is_callable_target(void const* target) noexcept
               where);
     }
     return function;
+}
+
+constinit std::atomic<bool> has_object_locks{false};
+
+std::shared_ptr<ObjectLock> make_object_lock()
+{
+    if (!has_object_locks.load(std::memory_order_relaxed)) {
+        has_object_locks.store(true, std::memory_order_relaxed);
+    }
+    return std::make_shared<ObjectLock>();
 }
 
 } // namespace janus::detail
