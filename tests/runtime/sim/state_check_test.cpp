@@ -4,7 +4,7 @@
 #include <janus/actor.hpp>
 #include <janus/nursery.hpp>
 
-#include "program/test_run.hpp"
+#include "program/job_runner.hpp"
 #include "sample_cluster.hpp"
 
 namespace state_check_test {

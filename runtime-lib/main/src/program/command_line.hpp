@@ -7,7 +7,7 @@
 
 #include <janus/options.hpp>
 
-#include "program/settings/setting_options.hpp"
+#include "program/settings.hpp"
 
 namespace janus::detail {
 

@@ -11,7 +11,7 @@
 #include <fmt/format.h>
 #include <toml_library.hpp>
 
-#include "program/nearest_option.hpp"
+#include "program/declared_options.hpp"
 #include "values/error_text.hpp"
 
 namespace janus::detail {

@@ -1,13 +1,71 @@
 #include "program/declared_options.hpp"
 
+#include <algorithm>
 #include <map>
 
 #include <CLI/CLI.hpp>
+#include <fmt/format.h>
 
-#include "program/duration_option.hpp"
 #include "program/number_option.hpp"
 
 namespace janus::detail {
+
+namespace {
+
+struct DurationUnit {
+    std::string_view suffix;
+    Duration length;
+};
+
+// `duration_text` uses the first unit that fits, so that two days are written as 48h.
+constexpr DurationUnit duration_units[] = {{"h", hours(1)},   {"m", minutes(1)},
+                                           {"s", seconds(1)}, {"ms", milliseconds(1)},
+                                           {"d", days(1)},    {"", milliseconds(1)}};
+
+// Sums and small multiples of such durations cannot overflow.
+constexpr Duration max_option_duration = days(50 * 365);
+
+} // namespace
+
+std::optional<Duration> read_duration(std::string const& text)
+{
+    std::size_t const digits = std::min(text.find_first_not_of("0123456789"), text.size());
+    std::optional<std::uint64_t> const count = read_decimal(text.substr(0, digits));
+    for (auto const& [suffix, length] : duration_units) {
+        if (count && text.substr(digits) == suffix &&
+            *count <= static_cast<std::uint64_t>(divide(max_option_duration, length))) {
+            return length * static_cast<std::int64_t>(*count);
+        }
+    }
+    return std::nullopt;
+}
+
+std::string duration_text(Duration time)
+{
+    for (auto const& [suffix, length] : duration_units) {
+        if (remainder(time, length) == Duration()) {
+            return fmt::format("{}{}", divide(time, length), suffix);
+        }
+    }
+    return fmt::format("{}ms", time.millis());
+}
+
+CLI::Option* add_duration(CLI::App& app, std::string const& name, Duration& target,
+                          std::string const& help)
+{
+    return app
+        .add_option_function<std::string>(
+            name, [&target](std::string const& text) { target = *read_duration(text); }, help)
+        ->check([](std::string const& text) {
+            return read_duration(text)
+                       ? std::string()
+                       : fmt::format(
+                             "'{}' is not a valid duration; write, for example, 500ms or 30s",
+                             text);
+        })
+        ->type_name("TIME")
+        ->default_str(std::to_string(target.millis() / 1'000) + 's');
+}
 
 namespace {
 
@@ -82,6 +140,45 @@ void add_options(CLI::App& app, std::vector<OptionSpec> const& specs)
     for (auto const& entry : by_position) {
         add_declared_option(app, *entry.second);
     }
+}
+
+namespace {
+
+// Returns the optimal string alignment distance: the number of insertions, deletions, substitutions
+// and swaps of neighbouring characters that turn `left` into `right`.
+std::size_t option_distance(std::string_view left, std::string_view right)
+{
+    std::vector table(left.size() + 1, std::vector<std::size_t>(right.size() + 1));
+    for (std::size_t i = 0; i <= left.size(); ++i) {
+        for (std::size_t j = 0; j <= right.size(); ++j) {
+            if (i == 0 || j == 0) {
+                table[i][j] = i + j;
+                continue;
+            }
+            std::size_t const substitution = left[i - 1] == right[j - 1] ? 0 : 1;
+            table[i][j] = std::min(
+                {table[i - 1][j] + 1, table[i][j - 1] + 1, table[i - 1][j - 1] + substitution});
+            if (i > 1 && j > 1 && left[i - 1] == right[j - 2] && left[i - 2] == right[j - 1]) {
+                table[i][j] = std::min(table[i][j], table[i - 2][j - 2] + 1);
+            }
+        }
+    }
+    return table[left.size()][right.size()];
+}
+
+} // namespace
+
+std::string suggest_option(std::string_view name, std::vector<std::string> const& known)
+{
+    std::string nearest;
+    std::size_t limit = std::clamp<std::size_t>(name.size() / 4, 1, 3) + 1;
+    for (std::string const& candidate : known) {
+        if (std::size_t const distance = option_distance(name, candidate); distance < limit) {
+            limit = distance;
+            nearest = candidate;
+        }
+    }
+    return nearest.empty() ? "" : fmt::format("; did you mean '{}'?", nearest);
 }
 
 } // namespace janus::detail

@@ -1,13 +1,18 @@
 #pragma once
-// JobRunner lets a higher component run a program's main function or tests in its own way.
+// Runs a program's main function or its tests. A higher component, such as the simulator, can run
+// them in its own way.
 
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include <janus/options.hpp>
+#include <janus/seams.hpp>
 #include <janus/system.hpp>
+#include <janus/testing.hpp>
 
 #include "node/component.hpp"
 
@@ -31,6 +36,7 @@ struct JobRequest {
     std::vector<std::string> setting_flags; ///< The program's settings on the command line.
 };
 
+// JobRunner lets a higher component run a program's main function or tests in its own way.
 class JobRunner {
 public:
     virtual ~JobRunner() = default;
@@ -51,5 +57,22 @@ public:
 void set_job_runner(std::unique_ptr<JobRunner> (*make)());
 /// Returns a new runner, or null if no linked component has one.
 std::unique_ptr<JobRunner> make_job_runner();
+
+// Helpers for running a single test, shared by the test runner and the simulator.
+
+struct TestFailure {
+    std::string text;
+    std::string place; // file:line
+};
+
+// Returns all tests of the program, ordered by file and line.
+std::vector<TestCase> registered_tests();
+
+// Runs `body` and describes its exception, if any. `start` is the location to report if the
+// exception has none in the program.
+std::optional<TestFailure> failure_of(std::function<void()> const& body, std::string const& start);
+
+// Runs the test on a new actor system with the given seams.
+std::optional<TestFailure> run_test(TestCase const& test, Options const& options, Seams seams);
 
 } // namespace janus::detail

@@ -31,7 +31,7 @@
 #include "peer/frames.hpp"
 #include "peer/link/link.hpp"
 #include "program/command_line.hpp"
-#include "program/duration_option.hpp"
+#include "program/declared_options.hpp"
 #include "roles/cluster_network.hpp"
 #include "schema/state_json.hpp"
 #include "seams/real_world.hpp"

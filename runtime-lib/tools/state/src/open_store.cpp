@@ -18,7 +18,7 @@
 #include "commit/grain_session.hpp"
 #include "commit/grain_state.hpp"
 #include "membership/membership_view.hpp"
-#include "program/duration_option.hpp"
+#include "program/declared_options.hpp"
 #include "schema/state_types.hpp"
 #include "seams/real_world.hpp"
 #include "seams/threads.hpp"

@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 
 #include "node/component.hpp"
-#include "program/duration_option.hpp"
+#include "program/declared_options.hpp"
 #include "sim/checks/state_check.hpp"
 #include "sim/faults/fault_plan.hpp"
 #include "sim/simulate.hpp"

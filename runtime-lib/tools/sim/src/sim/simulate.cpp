@@ -13,8 +13,8 @@
 #include <janus/detail/node/not_simulable.hpp>
 #include <janus/values/print.hpp>
 
-#include "program/duration_option.hpp"
-#include "program/test_run.hpp"
+#include "program/declared_options.hpp"
+#include "program/job_runner.hpp"
 #include "seams/forked.hpp"
 #include "seams/thread_stack.hpp"
 #include "sim/faults/fault_plan.hpp"

@@ -7,7 +7,7 @@
 #include "commit/grain_state.hpp"
 #include "commit/kept_fields.hpp"
 #include "delivery/stored_message.hpp"
-#include "program/test_run.hpp"
+#include "program/job_runner.hpp"
 #include "sim/rehearsal/steps.hpp"
 #include "sim/rehearsal/traced_node.hpp"
 #include "sim/sim_executor.hpp"

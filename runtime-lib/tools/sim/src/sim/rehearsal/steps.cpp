@@ -18,7 +18,7 @@
 #include "delivery/stored_message.hpp"
 #include "message/runtime.hpp"
 #include "parts/keys/keyed_ask.hpp"
-#include "program/test_run.hpp"
+#include "program/job_runner.hpp"
 #include "seams/forked.hpp"
 #include "sim/rehearsal/successor.hpp"
 #include "sim/world.hpp"

@@ -1,6 +1,6 @@
 #pragma once
-// SettingOptions makes an option of each field of the program's settings, and reads their values.
-// Call `describe`, `read` and `values` in this order. They throw ConfigError.
+// The settings that a program declares. Each field of their structs becomes an option, whose value
+// is converted from and to text.
 
 #include <memory>
 #include <string>
@@ -18,6 +18,8 @@ namespace janus::detail {
 class OptionSources;
 struct SettingField;
 
+// SettingOptions makes an option of each field of the program's settings, and reads their values.
+// Call `describe`, `read` and `values` in this order. They throw ConfigError.
 class SettingOptions {
 public:
     enum class Use {

@@ -1,4 +1,4 @@
-#include <janus/options.hpp>
+#include "program/command_line.hpp"
 
 #include <algorithm>
 #include <cstdlib>
@@ -9,12 +9,11 @@
 
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
+
 #include <janus/version.hpp>
 
 #include "node/absent_options.hpp"
-#include "program/command_line.hpp"
 #include "program/declared_options.hpp"
-#include "program/nearest_option.hpp"
 #include "program/option_sources.hpp"
 #include "values/error_text.hpp"
 
