@@ -2,7 +2,7 @@
 
 #include "node/component.hpp"
 #include "roles/cluster_module.hpp"
-#include "transport/address_option.hpp"
+#include "transport/ip_address.hpp"
 
 namespace janus::detail {
 

@@ -4,7 +4,7 @@
 
 #include <openssl/ssl.h>
 
-#include "net/socket_certificates.hpp"
+#include "net/network.hpp"
 
 TEST_CASE("a TLS client has no session without a host name to verify", "[net]")
 {

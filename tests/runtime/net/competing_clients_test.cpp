@@ -8,7 +8,7 @@
 
 #include "../sim/sample_cluster.hpp"
 #include "net/connection.hpp"
-#include "net/net_metrics.hpp"
+#include "net/network.hpp"
 #include "task/shared_budget.hpp"
 
 namespace competing_clients_test {

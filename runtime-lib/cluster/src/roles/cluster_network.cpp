@@ -9,9 +9,8 @@
 #include "seams/real_world.hpp"
 #include "store/store_engine.hpp"
 #include "transport/certificate_monitor.hpp"
-#include "transport/open_file_limit.hpp"
 #include "transport/tcp_net.hpp"
-#include "transport/tls_net.hpp"
+#include "transport/tls.hpp"
 #include "wire/type_registry.hpp"
 
 namespace janus::detail {

@@ -4,7 +4,11 @@
 #include <charconv>
 
 #include <arpa/inet.h>
+
 #include <boost/endian/conversion.hpp>
+#include <fmt/format.h>
+
+#include "transport/tcp_net.hpp"
 
 namespace janus::detail {
 
@@ -83,6 +87,15 @@ std::optional<IpRange> IpRange::parse(std::string_view text)
         return std::nullopt;
     }
     return IpRange(*first, bits);
+}
+
+std::string address_problem(std::string const& text)
+{
+    return split_address(text).second.empty()
+               ? fmt::format("'{}' is not a valid address; write, for example, 10.0.0.5:7470 "
+                             "or [::]:7470",
+                             text)
+               : std::string();
 }
 
 } // namespace janus::detail

@@ -1,5 +1,5 @@
 #pragma once
-// IP addresses and ranges of them, as values.
+// IP addresses and ranges of them as values, and the check of an option that holds an address.
 
 #include <array>
 #include <cstdint>
@@ -8,6 +8,8 @@
 #include <string_view>
 
 namespace janus::detail {
+
+// IP addresses and ranges of them, as values.
 
 /// An IPv4 or IPv6 address. `10.0.0.1` and `::ffff:10.0.0.1` are the same address.
 class IpAddress {
@@ -46,5 +48,10 @@ private:
     IpAddress first_;
     unsigned bits_; // the length of the prefix in an IPv6 address
 };
+
+// Checks the options whose value is an address.
+
+/// Returns why `text` is not of the form HOST:PORT, or an empty string.
+std::string address_problem(std::string const& text);
 
 } // namespace janus::detail

@@ -6,7 +6,7 @@
 #include <janus/detail/message/module_variables.hpp>
 
 #include "message/runtime.hpp"
-#include "net/node_network.hpp"
+#include "net/network.hpp"
 
 namespace several_nodes {
 

@@ -2,7 +2,7 @@
 
 #include <map>
 
-#include "net/waiting.hpp"
+#include "net/connection.hpp"
 #include "node/component.hpp"
 #include "node/node.hpp"
 #include "task/until.hpp"

@@ -5,7 +5,7 @@
 #include "actor/pledge.hpp"
 #include "http/stand_ins.hpp"
 #include "message/observation/simulation_observer.hpp"
-#include "net/message_memory.hpp"
+#include "net/network.hpp"
 #include "task/until.hpp"
 
 namespace janus::detail {

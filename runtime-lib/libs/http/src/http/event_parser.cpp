@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "net/waiting.hpp"
+#include "net/connection.hpp"
 #include "values/utf8.hpp"
 
 namespace janus::detail {

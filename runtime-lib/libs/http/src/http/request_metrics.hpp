@@ -7,8 +7,8 @@
 #include <optional>
 #include <string>
 
-#include "net/net_metrics.hpp"
-#include "net/waiting.hpp"
+#include "net/connection.hpp"
+#include "net/network.hpp"
 
 namespace janus::detail {
 

@@ -7,7 +7,7 @@
 
 #include "actor/cold_state.hpp"
 #include "http/server_connection.hpp"
-#include "net/node_network.hpp"
+#include "net/network.hpp"
 #include "node/node.hpp"
 
 namespace janus {

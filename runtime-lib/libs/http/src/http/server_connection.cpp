@@ -14,8 +14,8 @@
 #include "http/request_spans.hpp"
 #include "http/stand_ins.hpp"
 #include "message/observation/simulation_observer.hpp"
-#include "net/message_memory.hpp"
-#include "net/socket_body.hpp"
+#include "net/network.hpp"
+#include "net/sockets.hpp"
 #include "task/shared_budget.hpp"
 
 namespace janus::detail {

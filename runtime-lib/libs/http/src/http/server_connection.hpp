@@ -5,7 +5,7 @@
 #include <janus/http.hpp>
 
 #include "http/trusted_proxies.hpp"
-#include "net/acceptor.hpp"
+#include "net/network.hpp"
 
 struct janus::HttpServer::State {
     std::shared_ptr<detail::Acceptor> const acceptor;

@@ -6,7 +6,7 @@
 
 #include "http/authority.hpp"
 #include "http/header_values.hpp"
-#include "net/waiting.hpp"
+#include "net/connection.hpp"
 #include "transport/tcp_net.hpp"
 
 namespace janus::detail {

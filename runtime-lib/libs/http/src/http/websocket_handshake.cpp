@@ -10,7 +10,7 @@
 #include "http/origin.hpp"
 #include "http/websocket_deflate.hpp"
 #include "http/websocket_frames.hpp"
-#include "net/socket_body.hpp"
+#include "net/sockets.hpp"
 
 namespace janus {
 

@@ -3,8 +3,7 @@
 #include <fmt/format.h>
 
 #include "http/stand_ins.hpp"
-#include "net/net_metrics.hpp"
-#include "net/node_network.hpp"
+#include "net/network.hpp"
 #include "node/component.hpp"
 #include "node/node.hpp"
 #include "task/shared_budget.hpp"

@@ -1,6 +1,7 @@
 #include "net/connection.hpp"
 
-#include "net/net_metrics.hpp"
+#include <janus/detail/wire/error_codec.hpp>
+
 #include "net/network.hpp"
 #include "transport/ip_address.hpp"
 #include "transport/tcp_net.hpp"
@@ -201,3 +202,11 @@ Task<> Connection::sent(std::int64_t timeout_ms)
 }
 
 } // namespace janus::detail
+
+namespace janus {
+
+// Defines the codec of `NetError`.
+
+constinit ErrorCodec const type_info<NetError>::codec = error_codec<NetError>();
+
+} // namespace janus

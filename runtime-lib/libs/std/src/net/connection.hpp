@@ -1,19 +1,77 @@
 #pragma once
-// Connection adapts a Stream for actors and tasks. It buffers incoming bytes, pauses reading at 64
-// KiB, and wakes the one cell that reads from it. Any thread may write.
+// A connection as actors and tasks use it, which wait for the network without blocking a worker.
+
+#include <list>
+#include <map>
+#include <string_view>
+#include <utility>
 
 #include <janus/detail/seams/net.hpp>
+#include <janus/net.hpp>
 
-#include "net/waiting.hpp"
+#include "message/mailbox/backpressure.hpp"
+#include "message/runtime.hpp"
 #include "task/shared_budget.hpp"
+#include "task/until.hpp"
+#include "values/error_text.hpp"
 
 namespace janus::detail {
+
+// Helpers with which an actor or a task waits for the network without blocking a worker.
+
+// Waits until an overfilled receiver has capacity again. Yields false at the deadline.
+inline auto until_capacity(Address full, Deadline deadline)
+{
+    return until([&sender = current_cell(), full] { return capacity_or_wait(sender, full); },
+                 deadline);
+}
+
+// A scope guard. Its deleter also runs when a suspended coroutine is destroyed.
+using AtExit = std::shared_ptr<void>;
+
+// Thrown when a network operation fails. Public functions convert it with `as_result`.
+struct NetFailure {
+    NetError error;
+};
+
+template <class Case> [[noreturn]] void fail_with(Case error)
+{
+    throw NetFailure{{std::move(error)}};
+}
+
+[[noreturn]] inline void fail_because(std::string const& why)
+{
+    fail_with(NetError::Failed{String(why)});
+}
+
+template <class T> NetTask<T> as_result(Task<T> step)
+{
+    try {
+        if constexpr (std::is_void_v<T>) {
+            co_await step;
+            co_return ok;
+        } else {
+            T value = co_await step;
+            co_return value;
+        }
+    } catch (NetFailure const& failure) {
+        co_return failure.error;
+    } catch (Cancelled const&) {
+        throw;
+    } catch (EscapedError const& escaped) { // An accept function has failed.
+        co_return NetError{NetError::Failed{error_with_details(escaped.error())}};
+    } catch (ClusterError const& error) { // An address or a certificate is unusable.
+        co_return NetError{NetError::Failed{String(error.what()).replace("\n", ". ")}};
+    }
+}
 
 class Network;
 
 /// Returns the client at `host:port`, or the default value if the host is not an IP address.
 ClientId client_at(std::string_view address);
 
+// Connection adapts a Stream for actors and tasks. It buffers incoming bytes, pauses reading at 64
+// KiB, and wakes the one cell that reads from it. Any thread may write.
 class Connection : public std::enable_shared_from_this<Connection> {
 public:
     static constexpr std::size_t chunk_size = std::size_t{64} << 10;
@@ -115,6 +173,54 @@ private:
     SeriesHandle open_count_;
     SeriesHandle received_bytes_;
     SeriesHandle sent_bytes_;
+};
+
+// Many responses can share the memory of one string. HeldBodies charges that memory to only one of
+// their connections, and passes the charge on when that connection is done. It is thread-safe.
+
+class HeldBodies {
+public:
+    /// Records that a connection is sending `body`. Both must outlive this object.
+    class Hold;
+
+private:
+    using Key = std::pair<std::uintptr_t, std::size_t>; // the address and the size of a body
+    using Senders = std::list<Connection*>;             // the first one is charged
+
+    Lock lock_;
+    std::map<Key, Senders> senders_;
+};
+
+// The charges change under the lock, so that no connection is charged after its hold has ended.
+class HeldBodies::Hold {
+public:
+    Hold(HeldBodies& bodies, Connection& connection, std::string_view body)
+        : bodies_(bodies), key_(reinterpret_cast<std::uintptr_t>(body.data()), body.size())
+    {
+        LockGuard const guard(bodies_.lock_);
+        Senders& senders = bodies_.senders_[key_];
+        own_ = senders.insert(senders.end(), &connection);
+        senders.front()->set_queued_bytes(key_.second);
+    }
+    Hold(Hold const&) = delete;
+    Hold& operator=(Hold const&) = delete;
+    ~Hold()
+    {
+        LockGuard const guard(bodies_.lock_);
+        Senders& senders = bodies_.senders_.at(key_);
+        (*own_)->set_queued_bytes(0);
+        senders.erase(own_);
+        if (senders.empty()) {
+            bodies_.senders_.erase(key_);
+        } else {
+            senders.front()->set_queued_bytes(key_.second);
+        }
+    }
+
+private:
+    HeldBodies& bodies_;
+    Key const key_;
+    Senders::iterator own_;
 };
 
 } // namespace janus::detail

@@ -4,7 +4,7 @@
 
 #include <janus/values/panic.hpp>
 
-#include "net/waiting.hpp"
+#include "net/connection.hpp"
 
 namespace janus::detail {
 

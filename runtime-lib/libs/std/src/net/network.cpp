@@ -1,18 +1,128 @@
 #include "net/network.hpp"
 
 #include <fmt/format.h>
+#include <openssl/err.h>
+#include <openssl/ssl.h>
+#include <openssl/x509v3.h>
 
 #include "actor/failure.hpp"
-#include "net/flusher.hpp"
-#include "net/net_metrics.hpp"
-#include "net/node_network.hpp"
+#include "actor/pledge.hpp"
+#include "net/outbox.hpp"
 #include "task/until.hpp"
 #include "transport/certificate_monitor.hpp"
-#include "transport/open_file_limit.hpp"
 #include "transport/tcp_net.hpp"
-#include "transport/tls_stream.hpp"
+#include "transport/tls.hpp"
 
 namespace janus::detail {
+
+namespace {
+
+TlsContext new_context()
+{
+    TlsContext const made(SSL_CTX_new(TLS_method()), &SSL_CTX_free);
+    SSL_CTX_set_min_proto_version(made.get(), TLS1_2_VERSION);
+    SSL_CTX_set_options(made.get(), SSL_OP_NO_RENEGOTIATION);
+    return made;
+}
+
+} // namespace
+
+std::shared_ptr<Certificates> server_certificates(std::string const& folder, Warn warn)
+{
+    auto const load = [](TlsFolder const& files) {
+        TlsContext const made = new_context();
+        if (!files.load_identity(made.get(), TlsFolder::Use::socket)) {
+            files.refuse_without_identity(
+                fmt::format("To create test certificates, run: janusc cert test {}", files.path()));
+        }
+        if (files.load_client_authority(made.get())) {
+            SSL_CTX_set_verify(made.get(), SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT,
+                               nullptr);
+        }
+        // Without a session id context, a client with a certificate cannot resume its session.
+        unsigned char const name[] = "janus";
+        SSL_CTX_set_session_id_context(made.get(), name, sizeof name);
+        return made;
+    };
+    return std::make_shared<Certificates>(folder, load, std::move(warn));
+}
+
+std::shared_ptr<Certificates> client_certificates(std::string const& folder, Warn warn)
+{
+    auto const load = [](TlsFolder const& files) {
+        TlsContext const made = new_context();
+        SSL_CTX_set_verify(made.get(), SSL_VERIFY_PEER, nullptr);
+        bool const is_folder = files.path() != "system";
+        bool const has_authority = is_folder && files.load_authority(made.get());
+        if (is_folder && !files.load_identity(made.get(), TlsFolder::Use::socket) &&
+            !has_authority) {
+            files.refuse_without_authority("For a public server write tls: \"system\"");
+        }
+        if (!has_authority) {
+            SSL_CTX_set_default_verify_paths(made.get());
+        }
+        return made;
+    };
+    return std::make_shared<Certificates>(folder, load, std::move(warn));
+}
+
+SSL* session_with(Certificates& certificates, std::string const& host)
+{
+    SSL* const session = certificates.new_session(true);
+    X509_VERIFY_PARAM* const expected = SSL_get0_param(session);
+    if (X509_VERIFY_PARAM_set1_ip_asc(expected, host.c_str()) == 1) {
+        return session;
+    }
+    // A session without an expected name would accept the certificate of any host.
+    if (host.empty() || X509_VERIFY_PARAM_set1_host(expected, host.data(), host.size()) != 1) {
+        SSL_free(session);
+        ERR_clear_error();
+        return nullptr;
+    }
+    SSL_ctrl(session, SSL_CTRL_SET_TLSEXT_HOSTNAME, TLSEXT_NAMETYPE_host_name,
+             const_cast<char*>(host.c_str()));
+    return session;
+}
+
+namespace {
+
+MetricLabel http_method_label()
+{
+    return {"method", {"GET", "POST"}};
+}
+
+MetricLabel connection_side_label()
+{
+    return {"side", {"server", "client"}};
+}
+
+} // namespace
+
+NetMetrics::NetMetrics(MetricFamily::Registry& registry)
+    : http_requests(registry, "janus_http_requests_total",
+                    "HTTP requests to which this node has responded.",
+                    {http_method_label(), MetricLabel{"status", {"200", "404", "500", "503"}}}),
+      http_duration(registry, "janus_http_request_duration_seconds",
+                    "Time from the end of an HTTP request to the head of its response.",
+                    {http_method_label()}),
+      http_in_flight(registry, "janus_http_requests_in_flight",
+                     "HTTP requests that wait for their response."),
+      connections(registry, "janus_connections", "Open connections of HTTP and of sockets.",
+                  {connection_side_label()}),
+      connections_opened(registry, "janus_connections_opened_total",
+                         "Connections that this node has accepted or made.",
+                         {connection_side_label()}),
+      connections_evicted(registry, "janus_connections_evicted_total",
+                          "Connections that this node has closed to stay within a limit.",
+                          {MetricLabel{"reason", {"slow", "connection_limit", "memory"}}}),
+      connection_bytes(registry, "janus_connection_bytes_total",
+                       "Bytes on the connections of HTTP and of sockets, before encryption.",
+                       {MetricLabel{"direction", {"received", "sent"}}}),
+      sockets(registry, "janus_sockets", "Open TCP sockets, WebSockets and event streams."),
+      socket_messages(registry, "janus_socket_messages_total",
+                      "Messages on TCP sockets, WebSockets and event streams.",
+                      {MetricLabel{"event", {"received", "sent", "dropped"}}})
+{}
 
 namespace {
 
@@ -234,6 +344,146 @@ void report_failure(std::string_view what, std::exception_ptr const& failure)
 {
     current_cell().runtime->log().write(
         LogLevel::error, fmt::format("{} failed: {}", what, describe_failure(failure).text));
+}
+
+std::shared_ptr<Acceptor> Acceptor::open(std::int64_t port, String const& address,
+                                         String const& tls, std::int64_t max_connections)
+{
+    require(Pledge::net_listen);
+    if (port < 0 || port > 65'535) {
+        fail_with(NetError::BadUrl{});
+    }
+    Network& network = Network::of_this_node();
+    auto const made = std::make_shared<Acceptor>(network);
+    made->max_connections_ = static_cast<std::size_t>(std::max<std::int64_t>(max_connections, 1));
+    if (network.is_real() && max_descriptors_of_port() < made->max_connections_) {
+        made->max_connections_ = max_descriptors_of_port();
+        made->limit_ = SharedLimit::open_files;
+    }
+    if (!tls.is_empty() && network.is_real()) {
+        made->certificates_ = server_certificates(tls.to_std(), network.warning());
+        network.runtime.get<CertificateMonitor>().watch(made->certificates_, *network.net);
+    }
+    try {
+        made->bound_ =
+            network.net->listen(joined_address(address.to_std(), std::to_string(port)),
+                                [known = std::weak_ptr(made)](std::unique_ptr<Stream> stream) {
+                                    if (auto const still = known.lock()) {
+                                        still->accepted(std::move(stream));
+                                    }
+                                });
+    } catch (AddressInUse const&) {
+        fail_with(NetError::AddressInUse{});
+    }
+    made->port_ = std::stoi(split_address(made->bound_).second);
+    network.add_acceptor(made);
+    return made;
+}
+
+void Acceptor::accepted(std::unique_ptr<Stream> stream)
+{
+    if (stream == nullptr) {
+        return free_descriptors();
+    }
+    if (network_.runtime.is_stopping()) {
+        return;
+    }
+    auto share = std::make_unique<SharedBudget::Share>(budget_, client_at(stream->other_address()));
+    SharedBudget::Outcome const outcome =
+        share->try_resize(1, max_connections_, network_.runtime.coarse_milliseconds());
+    network_.report_losers(limit_, outcome.losers);
+    if (!outcome.is_granted) {
+        return;
+    }
+    std::shared_ptr<Connection> made = Connection::open(
+        net_,
+        certificates_ ? secure(std::move(stream), certificates_->new_session(false), certificates_)
+                      : std::move(stream),
+        network_.runtime, Connection::Side::server);
+    made->share = std::move(share);
+    made->share->allow_eviction(Connection::aborter_of(made), &made->idle_since);
+    made->limit_backlog(network_);
+    {
+        LockGuard const guard(lock_);
+        if (connections_.size() >= next_sweep_) {
+            std::erase_if(connections_, [](auto const& one) { return one.expired(); });
+            next_sweep_ = 2 * connections_.size();
+        }
+        connections_.push_back(made);
+    }
+    enqueue(std::move(made));
+}
+
+void Acceptor::free_descriptors()
+{
+    network_.report_limit(SharedLimit::open_files, std::nullopt);
+    for (auto const& known : network_.acceptors()) {
+        if (auto const port = known.lock()) {
+            network_.report_losers(
+                SharedLimit::open_files,
+                port->budget_->evict_idle(network_.runtime.coarse_milliseconds()));
+        }
+    }
+}
+
+void Acceptor::enqueue(std::shared_ptr<Connection> connection)
+{
+    connection->set_reader(nullptr);
+    LockGuard const guard(lock_);
+    if (!is_stopped_) {
+        waiting_.push_back(std::move(connection));
+    }
+    if (!waiters_.empty()) {
+        wake(*waiters_.front());
+    }
+}
+
+Task<std::shared_ptr<Connection>> Acceptor::next()
+{
+    Cell* const own = &current_cell();
+    lock_.lock();
+    waiters_.push_back(own);
+    lock_.unlock();
+    AtExit const leave(nullptr, [this, own](void*) {
+        LockGuard const guard(lock_);
+        if (std::erase(waiters_, own); !waiters_.empty()) {
+            wake(*waiters_.front());
+        }
+    });
+    auto coming = until(
+        [this, own] {
+            LockGuard const guard(lock_);
+            return waiters_.front() == own && (is_stopped_ || !waiting_.empty());
+        },
+        no_deadline);
+    co_await coming;
+    std::shared_ptr<Connection> first;
+    if (LockGuard const guard(lock_); !waiting_.empty()) {
+        first = std::move(waiting_.front());
+        waiting_.pop_front();
+    }
+    co_return first;
+}
+
+void Acceptor::stop()
+{
+    {
+        LockGuard const guard(lock_);
+        is_stopped_ = true;
+        net_->stop_listening(std::exchange(bound_, {}));
+        waiters_.empty() ? waiting_.clear() : wake(*waiters_.front());
+    }
+    wake_all();
+}
+
+void Acceptor::wake_all()
+{
+    LockGuard const guard(lock_);
+    for (auto const& known : connections_) {
+        if (auto const one = known.lock()) {
+            one->wake_reader();
+        }
+    }
 }
 
 } // namespace janus::detail

@@ -1,15 +1,51 @@
 #pragma once
-// Network holds what the sockets of one node share: the Net, the client certificates and the pool
-// of idle HTTP connections. Any thread may use it, but only an actor or a task may call `dial`.
+// What the sockets of one node share: the Net, the certificates, the listening ports, the limits
+// and the metrics.
 
 #include <array>
+#include <deque>
 #include <map>
+#include <memory>
+#include <set>
+
+#include <janus/options.hpp>
 
 #include "net/connection.hpp"
-#include "net/held_bodies.hpp"
-#include "net/socket_certificates.hpp"
+#include "observe/metrics.hpp"
+#include "transport/tls_folder.hpp"
 
 namespace janus::detail {
+
+// What `tls: "folder"` means for a server and for a client. Any thread may call these functions.
+
+/// Returns the certificates of a server. If the folder has an authority for clients, each client
+/// must present a certificate of that authority. Throws ClusterError.
+std::shared_ptr<Certificates> server_certificates(std::string const& folder, Warn warn);
+/// Returns the certificates of a client, which needs no certificate of its own. The client trusts
+/// the folder's authority, or the system's authorities if there is none or `folder` is "system".
+/// Throws ClusterError.
+std::shared_ptr<Certificates> client_certificates(std::string const& folder, Warn warn);
+/// Returns a client session in which the server must prove to be `host`, or null if OpenSSL
+/// does not accept `host` as a name to verify.
+SSL* session_with(Certificates& certificates, std::string const& host);
+
+// What the sockets of one node share: the Net, the listening ports, the limits and the metrics.
+
+// The metrics of HTTP and sockets. Any thread may use them.
+
+struct NetMetrics {
+    explicit NetMetrics(MetricFamily::Registry& registry);
+
+    CounterMetric<2> http_requests;           ///< by method and status
+    LabelledHistogramMetric<1> http_duration; ///< by method
+    GaugeMetric<0> http_in_flight;
+    GaugeMetric<1> connections;           ///< by side
+    CounterMetric<1> connections_opened;  ///< by side
+    CounterMetric<1> connections_evicted; ///< by reason
+    CounterMetric<1> connection_bytes;    ///< by direction
+    GaugeMetric<0> sockets;
+    CounterMetric<1> socket_messages; ///< by event
+};
 
 class Acceptor;
 class Flusher;
@@ -32,6 +68,8 @@ enum class SharedLimit : std::uint8_t {
     received_responses
 };
 
+// Network holds what the sockets of one node share: the Net, the client certificates and the pool
+// of idle HTTP connections. Any thread may use it, but only an actor or a task may call `dial`.
 class Network {
 public:
     // Returns the network of the running actor's node, and starts it on first use. Throws
@@ -93,5 +131,148 @@ private:
 /// Logs that a handler or an accept function has failed. `what` is the subject of the sentence,
 /// such as "http: the handler of GET /".
 void report_failure(std::string_view what, std::exception_ptr const& failure);
+
+// MessageMemory charges a partly received message or request body to a budget of bytes. One thread
+// may use it at a time.
+class MessageMemory {
+public:
+    /// `evict` may run on any thread, and must make the receiver drop the message.
+    MessageMemory(Network& network, std::shared_ptr<SharedBudget> budget, ClientId client,
+                  std::function<void()> evict)
+        : network_(network), idle_since_(network.runtime.coarse_milliseconds()),
+          share_(std::move(budget), client)
+    {
+        share_.allow_eviction(std::move(evict), &idle_since_);
+    }
+
+    /// Records the size of the message. Returns false if the message must be dropped.
+    bool try_resize(std::size_t bytes, SharedLimit limit, std::size_t max_total_bytes)
+    {
+        std::int64_t const now = network_.runtime.coarse_milliseconds();
+        if (bytes >= size_at_progress_ + Connection::min_progress_bytes) {
+            size_at_progress_ = bytes;
+            idle_since_ = now;
+        }
+        SharedBudget::Outcome const outcome = share_.try_resize(bytes, max_total_bytes, now);
+        network_.report_losers(limit, outcome.losers);
+        return outcome.is_granted;
+    }
+    /// Prevents the eviction of a complete message. Returns false if it has been evicted already.
+    bool try_pin() { return share_.try_pin(); }
+
+private:
+    Network& network_;
+    std::size_t size_at_progress_ = 0;
+    SharedBudget::IdleSince idle_since_;
+    SharedBudget::Share share_;
+};
+
+// Acceptor owns a listening port and queues its connections until a task serves them. At the
+// connection limit, a SharedBudget chooses the connection to close. Any thread may use it.
+class Acceptor {
+public:
+    // Throws NetFailure and ClusterError.
+    static std::shared_ptr<Acceptor> open(std::int64_t port, String const& address,
+                                          String const& tls, std::int64_t max_connections);
+    explicit Acceptor(Network& network) : network_(network) {}
+    ~Acceptor() { net_->stop_listening(bound_); }
+
+    std::int64_t port() const { return port_; }
+    bool is_secure() const { return certificates_ != nullptr; }
+    // Yields the next connection, or null once the acceptor has stopped. Waiting tasks are served
+    // in FIFO order.
+    Task<std::shared_ptr<Connection>> next();
+    // Queues a new or returned connection for the next caller of `next`.
+    void enqueue(std::shared_ptr<Connection> connection);
+    void stop();
+    bool is_stopped() const { return is_stopped_; }
+    // Wakes the readers of all connections, so that they check their wait conditions again.
+    void wake_all();
+
+private:
+    void accepted(std::unique_ptr<Stream> stream);
+    // Aborts a batch of idle connections on every port, because all ports share the descriptors.
+    void free_descriptors();
+
+    Network& network_;
+    std::shared_ptr<Net> const net_ = network_.net;
+    std::shared_ptr<Certificates> certificates_;
+    std::int64_t port_ = 0;
+    // Comparing all connections would make each refusal expensive. A sample of this size misses a
+    // client that has 2 % of them less than once in 100 times.
+    static constexpr std::size_t eviction_sample = 256;
+    std::shared_ptr<SharedBudget> const budget_ = std::make_shared<SharedBudget>(eviction_sample);
+    std::size_t max_connections_ = 0;
+    SharedLimit limit_ = SharedLimit::connections; // the source of `max_connections_`
+    std::atomic<bool> is_stopped_{false};
+
+    Lock lock_;
+    std::string bound_;
+    std::vector<std::weak_ptr<Connection>> connections_;
+    std::size_t next_sweep_ = 0;
+    std::deque<std::shared_ptr<Connection>> waiting_;
+    std::vector<Cell*> waiters_;
+};
+
+// NodeNetwork starts a node's Network on first use, so that a program without sockets has no thread
+// for them. Any thread may use it.
+class NodeNetwork {
+public:
+    NodeNetwork(Runtime& runtime, Options const& options)
+        : trusted_proxies(options.trusted_proxies),
+          uses_forwarded_header(options.uses_forwarded_header), runtime_(runtime)
+    {}
+
+    /// Returns the network, which the first call starts. Throws NetFailure.
+    Network& start()
+    {
+        LockGuard const guard(lock_);
+        if (network_ == nullptr) {
+            network_ = std::make_unique<Network>(runtime_);
+        }
+        return *network_;
+    }
+    /// Returns the network, or null if it has not started.
+    Network* find()
+    {
+        LockGuard const guard(lock_);
+        return network_.get();
+    }
+
+    /// An HTTP server is listed from the call of `serve` until its last request has ended.
+    void add_server(Acceptor& server)
+    {
+        LockGuard const guard(lock_);
+        servers_.insert(&server);
+    }
+    void remove_server(Acceptor& server)
+    {
+        LockGuard const guard(lock_);
+        servers_.extract(&server);
+    }
+    /// Closes the ports of the listed servers.
+    void stop_servers()
+    {
+        LockGuard const guard(lock_);
+        for (Acceptor* const server : servers_) {
+            server->stop();
+        }
+    }
+    bool has_servers()
+    {
+        LockGuard const guard(lock_);
+        return !servers_.empty();
+    }
+
+    // These are copied from `Options`.
+    List<String> const trusted_proxies;
+    bool const uses_forwarded_header;
+
+private:
+    Runtime& runtime_;
+    Lock lock_;
+    std::unique_ptr<Network> network_;
+    std::multiset<Acceptor*> servers_;
+};
 
 } // namespace janus::detail

@@ -1,12 +1,44 @@
 #pragma once
-// Outbox is the send queue of a socket, shared by all of its handles. Messages collect here until a
-// Flusher writes them, so that many messages leave in one system call. Any thread may use it.
+// The send queues of sockets, and the services that write them in batches.
 
+#include <deque>
+
+#include "actor/signals.hpp"
 #include "net/connection.hpp"
-#include "net/flusher.hpp"
 #include "net/framing.hpp"
+#include "seams/lock.hpp"
 
 namespace janus::detail {
+
+class Outbox;
+
+// Flusher batches socket writes by writing outboxes once actors pause in sending. A system call
+// costs as much as a hundred messages, so several messages to one socket should share one call. A
+// node has one flusher for each worker, and they live as long as the node.
+class Flusher final : public Service {
+public:
+    using Service::Service;
+
+    // Schedules an outbox that has received its first message. Any thread may call it.
+    void add(std::shared_ptr<Outbox> outbox);
+    // Reports a further message to a scheduled outbox, which delays the next write a little.
+    void mark_active() noexcept { has_more_.store(true, std::memory_order_relaxed); }
+
+    std::string_view name() const noexcept override { return "flusher"; }
+    bool has_work() noexcept override;
+    Turn work() override;
+
+private:
+    std::int64_t clock() const;
+    // Returns the oldest outbox if it was added by `added_until`, and null otherwise.
+    std::shared_ptr<Outbox> dequeue(std::int64_t added_until);
+
+    std::atomic<bool> has_more_{false};
+    std::atomic<std::int64_t> writing_{0}; // total nanoseconds spent in writes
+    Lock lock_;
+    // The scheduled outboxes, each with the `clock()` time at which it was added.
+    std::deque<std::pair<std::shared_ptr<Outbox>, std::int64_t>> waiting_;
+};
 
 struct SocketSettings {
     NetSlow slow = NetSlow::close;
@@ -19,6 +51,8 @@ struct SocketSettings {
     String address = {}; // the client behind a proxy, or empty to use the connection's address
 };
 
+// Outbox is the send queue of a socket, shared by all of its handles. Messages collect here until a
+// Flusher writes them, so that many messages leave in one system call. Any thread may use it.
 class Outbox : public std::enable_shared_from_this<Outbox> {
 public:
     Outbox(std::shared_ptr<Connection> connection, std::unique_ptr<Framing> socket_framing,

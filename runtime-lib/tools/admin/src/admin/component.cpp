@@ -11,7 +11,7 @@
 #include "node/node.hpp"
 #include "observe/output.hpp"
 #include "roles/cluster_member.hpp"
-#include "transport/address_option.hpp"
+#include "transport/ip_address.hpp"
 
 namespace janus::detail {
 

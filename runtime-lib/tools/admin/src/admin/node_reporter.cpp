@@ -13,7 +13,7 @@
 #include "commit/grain_metrics.hpp"
 #include "group/group_overview.hpp"
 #include "message/mailbox/inbox_level.hpp"
-#include "net/net_metrics.hpp"
+#include "net/network.hpp"
 #include "observe/metric_family.hpp"
 #include "platform/platform.hpp"
 #include "quarantine/quarantine.hpp"

@@ -12,7 +12,7 @@
 #include <janus/version.hpp>
 
 #include "message/runtime.hpp"
-#include "net/waiting.hpp"
+#include "net/connection.hpp"
 #include "node/node.hpp"
 #include "otlp/otlp_encoding.hpp"
 #include "roles/cluster_member.hpp"

@@ -1,10 +1,12 @@
 #pragma once
-// The cell of a socket parses incoming bytes into events, no faster than the owner handles them,
-// and writes the outbox. It ends when the connection or the owner ends.
+// The sockets that belong to actors. Each has a cell, which turns incoming bytes into events.
 
 #include "net/outbox.hpp"
 
 namespace janus::detail {
+
+// The cell of a socket parses incoming bytes into events, no faster than the owner handles them,
+// and writes the outbox. It ends when the connection or the owner ends.
 
 // Turns the connection into a socket whose owner is the actor that `accept` returns. If `accept`
 // fails, closes the socket and throws the error.
