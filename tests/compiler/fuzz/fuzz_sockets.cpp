@@ -6,10 +6,9 @@
 #include <janus/encoding.hpp>
 #include <janus/json_decode.hpp>
 
+#include "http/forms.hpp"
 #include "http/message_reader.hpp"
-#include "http/multipart.hpp"
-#include "http/websocket_deflate.hpp"
-#include "http/websocket_frames.hpp"
+#include "http/websocket.hpp"
 
 namespace {
 

@@ -4,7 +4,7 @@
 
 #include <janus/encoding.hpp>
 
-#include "http/websocket_deflate.hpp"
+#include "http/websocket.hpp"
 
 namespace {
 

@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "http/client_exchange.hpp"
+#include "http/client.hpp"
 
 namespace janus::detail {
 

@@ -1,14 +1,20 @@
 #pragma once
-// The syntax that many header values share: lists with commas, and parameters with semicolons
-// (RFC 9110, section 5.6). These functions are pure and accept any bytes.
+// The syntax of header values: lists, parameters, authorities and origins. These functions are pure
+// and accept any bytes.
 
+#include <optional>
 #include <string_view>
 #include <vector>
 
+#include <janus/encoding.hpp>
+#include <janus/http.hpp>
 #include <janus/option.hpp>
 #include <janus/string.hpp>
 
 namespace janus::detail {
+
+// The syntax that many header values share: lists with commas, and parameters with semicolons
+// (RFC 9110, section 5.6). These functions are pure and accept any bytes.
 
 /// Returns the text without the spaces and tabs at its ends.
 std::string_view trim_blanks(std::string_view text);
@@ -32,5 +38,28 @@ HeaderParameters parse_parameters(std::string_view text);
 
 /// Returns the value of the first parameter with this lower-case name, or null.
 Option<String> find_parameter(HeaderParameters const& parameters, std::string_view name);
+
+// The `host[:port]` of a Host header, a request target or an origin (RFC 9110, section 7.2).
+
+/// Views into the text that was parsed.
+struct Authority {
+    std::string_view host; ///< A name or an IP address, without the brackets of IPv6.
+    std::string_view port; ///< Empty if the text names no port.
+};
+
+/// Splits the text into host and port. Returns nothing if the host is empty or malformed, if the
+/// port is not a number up to 65535, or if the text has anything else, such as a user or a path.
+std::optional<Authority> parse_authority(std::string_view text);
+
+// The origin of a URL (RFC 6454).
+
+/// Returns the origin as a browser writes it: in lower case, and without a default port.
+std::string origin_of(Url const& url);
+/// Returns the origin of a URL that has nothing else but a final slash, or else null.
+Option<String> parse_origin(String const& text);
+/// Returns whether the origin names the site that the request was sent to (RFC 6454). If the scheme
+/// of the request is unknown, both schemes pass, unless a proxy claims to have ended TLS.
+bool is_same_origin(HttpRequest const& request, String const& origin);
+bool is_loopback_name(String const& host);
 
 } // namespace janus::detail

@@ -7,7 +7,7 @@
 
 #include <janus/encoding.hpp>
 
-#include "http/authority.hpp"
+#include "http/header_values.hpp"
 
 namespace janus::detail {
 

@@ -4,7 +4,6 @@
 
 #include <fmt/format.h>
 
-#include "http/authority.hpp"
 #include "http/header_values.hpp"
 #include "net/connection.hpp"
 #include "transport/tcp_net.hpp"

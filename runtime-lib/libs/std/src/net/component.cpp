@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "http/stand_ins.hpp"
+#include "http/client.hpp"
 #include "net/network.hpp"
 #include "node/component.hpp"
 #include "node/node.hpp"

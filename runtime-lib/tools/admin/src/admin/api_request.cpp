@@ -9,7 +9,7 @@
 #include <janus/encoding.hpp>
 
 #include "admin/grain_json.hpp"
-#include "http/authority.hpp"
+#include "http/header_values.hpp"
 #include "schema/state_json.hpp"
 #include "transport/ip_address.hpp"
 

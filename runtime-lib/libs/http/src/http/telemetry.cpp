@@ -1,12 +1,9 @@
-#include "http/request_spans.hpp"
+#include "http/telemetry.hpp"
 
-#include <algorithm>
-#include <array>
 #include <utility>
 
 #include <fmt/format.h>
 
-#include "spans/span.hpp"
 #include "transport/tcp_net.hpp"
 
 namespace janus::detail {

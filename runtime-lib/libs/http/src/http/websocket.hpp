@@ -1,12 +1,16 @@
 #pragma once
-// The WebSocket extension permessage-deflate (RFC 7692): its negotiation and its compression. No
-// message refers to an earlier one, so a connection keeps no state for it. The functions are pure.
+// WebSocket (RFC 6455): its opening handshake, its frames and their compression.
 
 #include <optional>
 #include <string>
 #include <string_view>
 
+#include "net/framing.hpp"
+
 namespace janus::detail {
+
+// The WebSocket extension permessage-deflate (RFC 7692): its negotiation and its compression. No
+// message refers to an earlier one, so a connection keeps no state for it. The functions are pure.
 
 /// The Sec-WebSocket-Extensions header of our client.
 inline constexpr std::string_view deflate_offer =
@@ -26,5 +30,16 @@ std::string deflate_message(std::string_view message);
 /// Returns the message in a compressed payload, or nothing if the payload is damaged or truncated.
 /// Stops early once the result is longer than `max_size` bytes.
 std::optional<std::string> inflate_message(std::string_view payload, std::size_t max_size);
+
+// The frames of WebSocket (RFC 6455).
+
+// What the handshake has negotiated, and the size limit of a received message in bytes.
+struct WebSocketParameters {
+    bool is_client = false;
+    bool compresses = false;
+    std::int64_t max_message = default_max_message;
+};
+
+std::unique_ptr<Framing> websocket_framing(WebSocketParameters parameters);
 
 } // namespace janus::detail

@@ -1,17 +1,52 @@
 #pragma once
-// RequestMetrics counts and times the requests of one HTTP connection. A request lasts from when it
-// has been read completely until the head of its response is ready.
+// The spans and metrics of HTTP requests.
 
 #include <algorithm>
 #include <array>
 #include <optional>
 #include <string>
 
+#include <janus/encoding.hpp>
+#include <janus/http.hpp>
+
+#include "message/observation/request_trace.hpp"
 #include "net/connection.hpp"
 #include "net/network.hpp"
+#include "spans/span.hpp"
 
 namespace janus::detail {
 
+// The spans of HTTP requests, with the attributes of OpenTelemetry's semantic conventions. They
+// leave out the query, because it often holds credentials. Use them in an actor or a task.
+
+/// The span of one request on either side. It ends when it is destroyed.
+class HttpSpan {
+public:
+    HttpSpan() = default;
+    HttpSpan(HttpSpan const&) = delete;
+    HttpSpan& operator=(HttpSpan const&) = delete;
+
+    /// Begins the span of a request that a server has received, and makes it the task's current
+    /// span. The span continues the trace that the headers name. Does nothing if tracing is off.
+    void begin_serving(HttpRequest const& request);
+    /// Begins the span of a request that is about to be sent, and names the span in `headers`,
+    /// whose names are in lower case. Does nothing if tracing is off.
+    void begin_sending(String const& method, Url const& url, HashMap<String, String>& headers);
+    /// Records the status of the response. Until the first call, the span counts as failed.
+    void set_status(std::int64_t status);
+    /// Records why the request has failed.
+    void fail(NetError const& error) { span_.fail(case_name(error)); }
+
+private:
+    void describe_request(String const& method);
+
+    Span span_;
+    std::optional<TraceScope> scope_; // only on a server
+    bool has_status_ = false;
+};
+
+// RequestMetrics counts and times the requests of one HTTP connection. A request lasts from when it
+// has been read completely until the head of its response is ready.
 class RequestMetrics {
 public:
     explicit RequestMetrics(Runtime& runtime) : runtime_(runtime) {}

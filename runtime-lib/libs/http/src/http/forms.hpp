@@ -1,5 +1,5 @@
 #pragma once
-// The body of a form with the content type multipart/form-data (RFC 7578).
+// The query parameters, form fields and uploads of a request.
 
 #include <string_view>
 #include <vector>
@@ -9,6 +9,8 @@
 #include <janus/string.hpp>
 
 namespace janus::detail {
+
+// The body of a form with the content type multipart/form-data (RFC 7578).
 
 /// One field of a form.
 struct FormPart {

@@ -1,9 +1,12 @@
 #pragma once
-// Logs the failure of a handler, and chooses the response to it.
+// What surrounds the program's HTTP handlers: the response to their failures, and the handlers that
+// wrap other handlers.
 
 #include <janus/http.hpp>
 
 namespace janus::detail {
+
+// Logs the failure of a handler, and chooses the response to it.
 
 /// Logs the error that a handler has returned. The status is 503 for overload and for an outage,
 /// and otherwise 500.

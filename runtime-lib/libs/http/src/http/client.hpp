@@ -1,0 +1,125 @@
+#pragma once
+// The HTTP client: one exchange on a pooled connection, and the requests that are built on it.
+// Buffered requests follow redirects, and streamed requests do not.
+
+#include <janus/encoding.hpp>
+
+#include "http/header_values.hpp"
+#include "http/message_reader.hpp"
+#include "http/message_writer.hpp"
+#include "http/telemetry.hpp"
+#include "net/network.hpp"
+
+namespace janus::detail {
+
+class Runtime;
+
+// A stand-in for an HTTP service is an ordinary server on a loopback port, to which clients connect
+// instead. Streams, WebSockets, timeouts and the simulator's faults therefore work as usual.
+
+/// Returns the port of the stand-in for the URL's origin, or null. A node sees its own stand-ins,
+/// and those of the other nodes of its simulation.
+Option<std::int64_t> stand_in_port(Runtime& runtime, Url const& url);
+/// Returns whether the node has started a stand-in on this port.
+bool is_stand_in_port(Runtime const& runtime, std::int64_t port);
+/// Removes the stand-ins that a node has started. Call it after the node's actors have ended, so
+/// that none of them reaches the real service.
+void forget_stand_ins(Runtime const& runtime);
+
+// ClientExchange sends one request and reads its response, and then returns the connection to the
+// pool. One task may use it at a time. Every step throws NetFailure when it fails.
+class ClientExchange {
+public:
+    ClientExchange(String method, String const& url, HashMap<String, String> headers,
+                   String const& tls);
+
+    Task<> connect(bool may_reuse);
+    // Sends a part of the body. The head is sent together with the first part.
+    Task<> write(String part, bool is_last);
+    Task<HttpResponse> read_head();
+    // Yields the next part of the response body, or an empty string at its end.
+    Task<std::string> read_part();
+    /// Yields the response with its body, which is charged to the node's limit while it arrives.
+    Task<HttpResponse> read_whole(std::int64_t max_body);
+
+    // Returns whether a failed request may be retried: its method is idempotent, and the server
+    // closed a pooled connection without sending anything.
+    bool may_repeat() const;
+    std::shared_ptr<Connection> take_connection() { return std::move(connection_); }
+
+    HttpSpan span;
+    Deadline deadline = 0;
+    std::int64_t timeout = 0;         // milliseconds for each step of an HttpCall
+    std::atomic<bool> is_used{false}; // whether a step of an HttpCall is running
+    /// False for a request of the node itself, which need not wait for the commits of the grain
+    /// that happens to make it.
+    bool belongs_to_caller = true;
+
+private:
+    // Parses the received bytes. Returns false if more are needed to make progress.
+    bool parse();
+    Task<> receive();
+
+    Network& network_ = Network::of_this_node();
+    String const method_;
+    Destination to_;
+    std::string outside_origin_; // set in a simulation if another host has no stand-in
+    std::string head_;           // empty once it has been sent
+    std::shared_ptr<Connection> connection_;
+    std::optional<MessageReader<false>> reader_;
+    bool was_reused_ = false;
+    bool is_written_ = false;
+};
+
+// A request of a client whose body is in memory, so that it can be sent again after a redirect.
+
+struct WholeRequest {
+    String method;
+    String url;
+    HashMap<String, String> headers;
+    String body;
+    String tls;
+
+    /// Turns this request into the one that a redirect asks for. Returns false if the response is
+    /// not a redirect that is safe to follow.
+    bool follow(HttpResponse const& response)
+    {
+        Option<String> const location = response.header("location");
+        std::int64_t const status = response.status;
+        // Another method would either lose its body, or take its effect to a place that the program
+        // has not chosen.
+        if (!location || status < 301 || status > 308 || (status > 303 && status < 307) ||
+            (method != "GET" && method != "HEAD")) {
+            return false;
+        }
+        String const target = url_join(url, location->replace(" ", "%20")).unwrap_or(String());
+        Url const from = url_parse(url).unwrap_or(Url());
+        Url const to = url_parse(target).unwrap_or(Url());
+        if (std::tie(from.scheme, from.host, from.port) != std::tie(to.scheme, to.host, to.port)) {
+            // A folder of certificates may hold the client's own identity.
+            bool const has_own_certificates = !tls.is_empty() && tls != "system";
+            if (has_own_certificates || (from.scheme == "https" && to.scheme != "https")) {
+                return false;
+            }
+            drop_private_parts();
+        }
+        url = target;
+        return true;
+    }
+
+    /// Keeps only the headers that are known to be no credentials.
+    void drop_private_parts()
+    {
+        String const harmless = "accept,accept-encoding,accept-language,cache-control,"
+                                "if-modified-since,if-none-match,if-range,last-event-id,range,"
+                                "user-agent";
+        for (String const& name : headers.keys()) {
+            if (!has_token(harmless, name)) {
+                headers.remove(name);
+            }
+        }
+        body = String();
+    }
+};
+
+} // namespace janus::detail
