@@ -1,5 +1,6 @@
-// Issuers, their claims and their errors.
+// Issuers, their claims and their errors, and each node's cache of the keys of remote issuers.
 
+#include <map>
 #include <variant>
 
 #include <fmt/format.h>
@@ -8,13 +9,404 @@
 #include <janus/process.hpp>
 
 #include "actor/cold_state.hpp"
-#include "jwt/key_cache.hpp"
-#include "jwt/seeded_library.hpp"
-#include "jwt/signature.hpp"
+#include "http/client.hpp"
+#include "jwt/token.hpp"
+#include "net/connection.hpp"
+#include "node/component.hpp"
+#include "node/node.hpp"
+#include "task/until.hpp"
+
+namespace janus::detail {
+
+// Downloads the public keys of a remote issuer.
+
+struct KeySource {
+    /// Throws `BadSetup` if the URL or an algorithm is unusable.
+    void check() const;
+
+    String issuer;
+    JwtRemoteOptions options;
+};
+
+/// Yields the usable keys of the JWK Set, and ignores the others, as RFC 7517 asks. Throws
+/// `Unavailable`.
+Task<List<JwtKey>> download_keys(KeySource source);
+
+namespace {
+
+// The download must end before an `ask` with the default timeout of five seconds does.
+constexpr std::int64_t key_download_ms = 4'000;
+// Real sets have a few keys of about 2 KiB each. A token without `kid` is tried with all keys.
+constexpr std::size_t max_document_bytes = 1024 * 1024;
+constexpr std::int64_t max_published_keys = 100;
+
+// Anyone on the path of plain HTTP could replace the keys.
+bool is_safe_for_keys(String const& url, bool allows_loopback)
+{
+    Url const place = url_parse(url).unwrap_or(Url());
+    return place.scheme == "https" ||
+           (place.scheme == "http" && allows_loopback && is_loopback_name(place.host));
+}
+
+// The user and the query of the URL are left out, because they may hold a password.
+[[noreturn]] void fail_download(String const& url, std::string_view problem)
+{
+    Url const place = url_parse(url).unwrap_or(Url());
+    throw JwtError{JwtError::Unavailable{
+        fmt::format("{}{}: {}", origin_of(place), place.path.view(), problem)}};
+}
+
+// Redirects are not followed, so that keys come only from a URL that has been checked.
+Task<std::string> download_document(String url, String tls, Deadline deadline)
+{
+    HashMap<String, String> headers;
+    headers.set("accept", "application/json, application/jwk-set+json");
+    ClientExchange exchange("GET", url, headers, tls);
+    exchange.deadline = deadline;
+    exchange.belongs_to_caller = false; // All callers of the node may be waiting for these keys.
+    auto connecting = exchange.connect(false);
+    co_await connecting;
+    auto beginning = exchange.read_head();
+    HttpResponse const response = co_await beginning;
+    if (response.status != 200) {
+        fail_because(fmt::format("the status is {}", response.status));
+    }
+    std::string body;
+    while (body.size() <= max_document_bytes) {
+        auto reading = exchange.read_part();
+        std::string const part = co_await reading;
+        if (part.empty()) {
+            co_return body;
+        }
+        body += part;
+    }
+    fail_because(fmt::format("the response has more than {} bytes", max_document_bytes));
+}
+
+Task<JsonValue> download_json(String url, String tls, Deadline deadline)
+{
+    auto downloading = as_result(download_document(url, tls, deadline));
+    Result<std::string, NetError> const body = co_await downloading;
+    if (body.is_error()) {
+        fail_download(url, body.error().message());
+    }
+    auto const document = JsonValue::parse(*body);
+    if (document.is_error()) {
+        fail_download(url, "the response is not JSON");
+    }
+    co_return *document;
+}
+
+Task<String> discover_jwks(KeySource source, Deadline deadline)
+{
+    String const url = source.issuer.strip_suffix("/").unwrap_or(source.issuer) +
+                       "/.well-known/openid-configuration";
+    auto downloading = download_json(url, source.options.tls, deadline);
+    JsonValue const document = co_await downloading;
+    if (string_member(document, "issuer") != source.issuer) {
+        fail_download(url, "its `issuer` is another name; even a final slash must be the same");
+    }
+    String const found = string_member(document, "jwks_uri");
+    if (!is_safe_for_keys(found, !is_safe_for_keys(url, false))) {
+        fail_download(url, "its `jwks_uri` is not an https URL");
+    }
+    co_return found;
+}
+
+// Throws `BadSetup` if the key must be ignored.
+JwtKey published_key(JsonValue const& jwk, List<String> const& algorithms)
+{
+    if (jwk.get("d") || jwk.get("k")) {
+        refuse_setup("its secret part is published, so anyone could sign with it");
+    }
+    JwtKeyOptions options;
+    if (string_member(jwk, "kty") == "RSA" && !jwk.get("alg")) {
+        auto const first = std::ranges::find_if(algorithms, [](String const& name) {
+            return find_token_algorithm(name)->key_type == "RSA";
+        });
+        options.algorithm = first == algorithms.end() ? String() : *first;
+    }
+    JwtKey const key = key_from_jwk(jwk, options);
+    if (!algorithms.is_empty() && std::ranges::none_of(algorithms, [&](String const& name) {
+            return key.material().is_for(*find_token_algorithm(name));
+        })) {
+        refuse_setup(fmt::format("{} is not in `algorithms`", key.algorithm().view()));
+    }
+    return key;
+}
+
+} // namespace
+
+void KeySource::check() const
+{
+    if (!is_safe_for_keys(options.jwks.is_empty() ? issuer : options.jwks, true)) {
+        refuse_setup(
+            fmt::format("{} must be an https URL, or an http URL of localhost",
+                        options.jwks.is_empty() ? "without `jwks`, the issuer's name" : "`jwks`"));
+    }
+    for (String const& name : options.algorithms) {
+        TokenAlgorithm const* const algorithm = find_token_algorithm(name);
+        if (algorithm == nullptr || algorithm->key_type == "oct") {
+            refuse_setup(fmt::format("'{}' is not an algorithm with public keys; write, for "
+                                     "example, RS256, PS256, ES256 or EdDSA",
+                                     name.view()));
+        }
+    }
+}
+
+Task<List<JwtKey>> download_keys(KeySource source)
+{
+    Deadline const deadline = deadline_in(key_download_ms);
+    String url = source.options.jwks;
+    if (url.is_empty()) {
+        auto discovering = discover_jwks(source, deadline);
+        url = co_await discovering;
+    }
+    auto downloading = download_json(url, source.options.tls, deadline);
+    JsonValue const document = co_await downloading;
+    auto const published = document.get("keys").unwrap_or(JsonValue()).as_array();
+    if (!published || published->len() > max_published_keys) {
+        fail_download(url, fmt::format("the response is not a JWK Set of at most {} keys",
+                                       max_published_keys));
+    }
+    List<JwtKey> keys;
+    String problem = "its set is empty";
+    for (JsonValue const& jwk : *published) {
+        try {
+            keys.push(published_key(jwk, source.options.algorithms));
+        } catch (JwtError const& error) {
+            problem = error.message();
+        }
+    }
+    // An empty set is not a failure, because the earlier keys would then stay in use.
+    if (keys.is_empty()) {
+        current_cell().runtime->warn(fmt::format("jwt: {} has no usable key: {}",
+                                                 origin_of(*url_parse(url)), problem.view()));
+    }
+    co_return keys;
+}
+
+// Each node caches the keys of remote issuers. The cache is not part of the issuer's handle,
+// because a module-level handle outlives tests and seeds, and a handler may make a new one for each
+// request.
+
+/// Yields the token's `signature_problem` with the issuer's keys. The keys are fetched if they are
+/// too old or none of them fits. Throws `Unavailable`. Both arguments must outlive the task.
+Task<std::string> check_with_remote_keys(KeySource const& source, ReceivedToken const& token);
+
+namespace {
+
+// Anyone can send a token with an unknown key, so such tokens cause only one download in this time.
+constexpr std::int64_t unknown_key_pause_ms = 10'000;
+// After a failed download, the next one waits this long. A node without keys is in more of a hurry.
+constexpr std::int64_t retry_with_keys_ms = 10'000;
+constexpr std::int64_t retry_without_keys_ms = 1'000;
+// While the issuer cannot be reached, its keys stay in use for this long after their time.
+constexpr std::int64_t stale_keys_ms = 3'600'000;
+
+} // namespace
+
+// The keys of one issuer. At most one caller downloads them at a time. Any actor may use the
+// object.
+class CachedKeys {
+public:
+    struct Snapshot {
+        Option<List<JwtKey>> keys; // null if there are none, or if they are too old to be used
+        Option<JwtError> failure;  // of the latest download
+        std::uint64_t downloads = 0;
+        bool is_due = false; // whether the caller should renew the keys
+    };
+
+    explicit CachedKeys(Runtime& runtime) : runtime_(runtime) {}
+
+    Snapshot snapshot()
+    {
+        LockGuard const guard(lock_);
+        Deadline const time = runtime_.elapsed_milliseconds();
+        return {time < usable_until_ ? keys_ : Option<List<JwtKey>>(), failure_, downloads_,
+                time >= renew_at_ && !running_};
+    }
+
+    // Waits until a download has ended since `seen`, and performs it unless another caller does.
+    // Returns at once if it is too early for a download.
+    Task<> renew(KeySource const& source, std::uint64_t seen)
+    {
+        while (std::optional<Download> const next = claim(seen)) {
+            if (next->is_ours) {
+                AtExit const claimed(nullptr, [this](void*) { release(); });
+                auto downloading = download(source);
+                co_await downloading;
+            } else {
+                auto waiting = next->ended.wait(no_deadline, WaitsFor::server);
+                co_await waiting;
+            }
+        }
+    }
+
+    bool is_obsolete()
+    {
+        LockGuard const guard(lock_);
+        return !running_ && runtime_.elapsed_milliseconds() >= std::max(usable_until_, renew_at_);
+    }
+
+private:
+    struct Download {
+        Completion<Unit> ended;
+        bool is_ours;
+    };
+
+    std::optional<Download> claim(std::uint64_t seen)
+    {
+        LockGuard const guard(lock_);
+        if (downloads_ != seen) {
+            return std::nullopt;
+        }
+        if (running_) {
+            return Download{*running_, false};
+        }
+        if (runtime_.elapsed_milliseconds() < std::min(renew_at_, early_renewal_at_)) {
+            return std::nullopt;
+        }
+        return Download{running_.emplace(), true};
+    }
+
+    // This also runs if the downloading caller is cancelled or killed. A waiter then takes over.
+    void release()
+    {
+        lock_.lock();
+        auto const notify = running_->callback();
+        running_.reset();
+        lock_.unlock();
+        notify(Unit{});
+    }
+
+    Task<> download(KeySource const& source)
+    {
+        try {
+            auto downloading = download_keys(source);
+            List<JwtKey> const keys = co_await downloading;
+            on_downloaded(keys, source.options.cache);
+        } catch (JwtError const& error) {
+            runtime_.warn("jwt: " + error.message().to_std());
+            on_failed(error);
+        }
+    }
+
+    void on_downloaded(List<JwtKey> const& keys, Duration cache)
+    {
+        LockGuard const guard(lock_);
+        Deadline const time = runtime_.elapsed_milliseconds();
+        if (time < renew_at_) {
+            early_renewal_at_ = time + unknown_key_pause_ms;
+        }
+        keys_ = keys;
+        failure_ = none;
+        renew_at_ = time + std::max<std::int64_t>(cache.millis(), 0);
+        usable_until_ = renew_at_ + stale_keys_ms;
+        ++downloads_;
+    }
+
+    void on_failed(JwtError const& error)
+    {
+        LockGuard const guard(lock_);
+        Deadline const time = runtime_.elapsed_milliseconds();
+        failure_ = error;
+        early_renewal_at_ =
+            time + (time < usable_until_ ? retry_with_keys_ms : retry_without_keys_ms);
+        renew_at_ = std::max(renew_at_, early_renewal_at_);
+        ++downloads_;
+    }
+
+    Runtime& runtime_;
+    Lock lock_;
+    List<JwtKey> keys_;
+    Option<JwtError> failure_;
+    std::uint64_t downloads_ = 0; // that have succeeded or failed
+    Deadline renew_at_ = 0;
+    Deadline early_renewal_at_ = 0; // from when an unknown key may cause a download
+    Deadline usable_until_ = 0;
+    std::optional<Completion<Unit>> running_;
+};
+
+namespace {
+
+class KeyCaches {
+public:
+    std::shared_ptr<CachedKeys> find_or_add(Runtime& runtime, KeySource const& source)
+    {
+        JwtRemoteOptions const& options = source.options;
+        Name const name{source.issuer, options.jwks, options.tls, options.algorithms,
+                        options.cache};
+        LockGuard const guard(lock_);
+        if (auto const known = caches_.find(name); known != caches_.end()) {
+            return known->second;
+        }
+        if (caches_.size() >= next_sweep_) {
+            std::erase_if(caches_, [](auto const& entry) { return entry.second->is_obsolete(); });
+            next_sweep_ = 2 * caches_.size();
+        }
+        return caches_.emplace(name, std::make_shared<CachedKeys>(runtime)).first->second;
+    }
+
+private:
+    using Name = std::tuple<String, String, String, List<String>, Duration>;
+
+    Lock lock_;
+    std::map<Name, std::shared_ptr<CachedKeys>> caches_;
+    std::size_t next_sweep_ = 0;
+};
+
+class JwtModule final : public NodeModule {
+public:
+    explicit JwtModule(Node& node) : node_(node) {}
+
+    void start(NodeStage stage) override
+    {
+        if (stage == NodeStage::objects) {
+            node_.runtime().slots.emplace<KeyCaches>();
+        }
+    }
+
+private:
+    Node& node_;
+};
+
+} // namespace
+
+// The component has no component.cpp, so that the linker keeps it only in a program that uses it.
+JANUS_COMPONENT(jwt)
+{
+    add_component({.name = "jwt", .level = 3, .make_module = &construct_module<JwtModule>});
+}
+
+Task<std::string> check_with_remote_keys(KeySource const& source, ReceivedToken const& token)
+{
+    Runtime& runtime = *current_cell().runtime;
+    std::shared_ptr<CachedKeys> const cache = runtime.get<KeyCaches>().find_or_add(runtime, source);
+    CachedKeys::Snapshot const before = cache->snapshot();
+    std::string problem = before.keys ? token.signature_problem(*before.keys) : "there are no keys";
+    if (problem.empty() && !before.is_due) {
+        co_return problem;
+    }
+    auto renewing = cache->renew(source, before.downloads);
+    co_await renewing;
+    CachedKeys::Snapshot const after = cache->snapshot();
+    if (after.keys && after.downloads != before.downloads) {
+        problem = token.signature_problem(*after.keys);
+    }
+    if (!problem.empty() && after.failure) { // The token may have a key that we could not fetch.
+        throw *after.failure;
+    }
+    co_return problem;
+}
+
+} // namespace janus::detail
 
 namespace janus {
 
 namespace detail {
+
+// Issuers, their claims and their errors.
 
 struct TokenIssuer {
     TokenRules rules;

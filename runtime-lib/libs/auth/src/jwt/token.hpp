@@ -1,15 +1,19 @@
 #pragma once
-// The keys and algorithms of JSON Web Signatures (RFC 7518). Inside this component, functions throw
+// The keys, signatures and checks of JSON Web Tokens. Inside this component, functions throw
 // JwtError, and the public ones turn it into a result.
 
 #include <span>
 
 #include <openssl/err.h>
 #include <openssl/evp.h>
+#include <openssl/types.h>
 
 #include <janus/jwt.hpp>
 
 namespace janus::detail {
+
+// The keys and algorithms of JSON Web Signatures (RFC 7518). Inside this component, functions throw
+// JwtError, and the public ones turn it into a result.
 
 template <auto free> struct OpensslDeleter {
     template <class T> void operator()(T* object) const { free(object); }
@@ -74,5 +78,56 @@ std::shared_ptr<EVP_PKEY> key_from_parameters(OSSL_LIB_CTX* library, char const*
                                               OSSL_PARAM* parameters);
 /// Returns a number in big-endian order, padded to `bytes` unless that is 0.
 std::string big_endian(BIGNUM const& number, int bytes);
+
+// ECDSA and PSS put random numbers into a signature, which a simulation must derive from its seed.
+
+/// In a simulation, returns a separate instance of OpenSSL whose generator is `crypto_random`.
+/// Otherwise returns null, which selects the default instance.
+OSSL_LIB_CTX* library_for_signing();
+
+// Makes and checks signatures, in the form that they have in a token.
+
+/// Returns the signature, or an empty string if OpenSSL fails. ECDSA and PSS take their random
+/// numbers from `library`, which is null for OpenSSL's default.
+std::string make_signature(TokenKey const& key, std::string_view text, OSSL_LIB_CTX* library);
+
+bool is_signed_by(TokenKey const& key, std::string_view text, std::string_view signature);
+
+// The checks of a token. Its errors quote nothing from the token, because they reach logs.
+
+/// What a token must say, apart from having a valid signature.
+struct TokenRules {
+    String issuer;
+    String audience;
+    String kind;
+    Duration leeway;
+};
+
+[[noreturn]] inline void refuse_token(std::string const& problem)
+{
+    throw JwtError{JwtError::Invalid{problem}};
+}
+
+class ReceivedToken {
+public:
+    /// Limits the work for one token. Servers accept far less in a header.
+    static constexpr std::int64_t max_bytes = 64 * 1024;
+
+    /// Splits the token and checks its header. Throws `Invalid`.
+    explicit ReceivedToken(String const& text);
+
+    /// Returns why none of the keys has signed the token, or an empty string if one has.
+    std::string signature_problem(List<JwtKey> const& keys) const;
+    /// Checks and returns the claims of a token whose signature is valid. Throws `Invalid` or
+    /// `Expired`.
+    JwtClaims accept(TokenRules const& rules) const;
+
+private:
+    String signed_text_;
+    JsonValue header_;
+    Bytes payload_;
+    Bytes signature_;
+    TokenAlgorithm const* algorithm_ = nullptr;
+};
 
 } // namespace janus::detail
