@@ -20,6 +20,7 @@
 #include "seams/lock.hpp"
 #include "seams/threads.hpp"
 #include "values/error_text.hpp"
+#include "values/never_destroyed.hpp"
 
 #if JANUS_HAS_LIBBACKTRACE
 #include <backtrace.h>
@@ -240,13 +241,6 @@ private:
     std::unique_ptr<WorkThread> thread_; // started for the first backtrace
 };
 
-LazyBacktraces& lazy_backtraces()
-{
-    // The object is never destroyed. `finish_backtraces` stops its thread instead.
-    static LazyBacktraces* const all = new LazyBacktraces;
-    return *all;
-}
-
 } // namespace
 
 void write_backtrace_soon(Log& log, std::string heading, std::vector<void*> addresses)
@@ -259,17 +253,17 @@ void write_backtrace_soon(Log& log, std::string heading, std::vector<void*> addr
             log.write(LogLevel::error, first_line + functions);
         }
     };
-    lazy_backtraces().add(std::move(write), max_waiting);
+    never_destroyed<LazyBacktraces>().add(std::move(write), max_waiting);
 }
 
 void run_on_backtrace_thread(std::function<void()> work)
 {
-    lazy_backtraces().add(std::move(work), SIZE_MAX);
+    never_destroyed<LazyBacktraces>().add(std::move(work), SIZE_MAX);
 }
 
 void finish_backtraces()
 {
-    lazy_backtraces().finish();
+    never_destroyed<LazyBacktraces>().finish();
 }
 
 } // namespace janus::detail

@@ -15,6 +15,7 @@
 #include "scheduler/this_thread.hpp"
 #include "seams/lock.hpp"
 #include "spans/span.hpp"
+#include "values/never_destroyed.hpp"
 
 namespace janus::detail {
 
@@ -34,18 +35,11 @@ struct FreeCells {
     Runnable* free = nullptr;
 };
 
-// The pool is never destroyed, because references may outlive all other statics.
-FreeCells& free_cells()
-{
-    static FreeCells* const instance = new FreeCells;
-    return *instance;
-}
-
 } // namespace
 
 Cell& take_cell()
 {
-    FreeCells& supply = free_cells();
+    FreeCells& supply = never_destroyed<FreeCells>();
     LockGuard guard(supply.lock);
     if (supply.free == nullptr) {
         auto* const slab = static_cast<Cell*>(supply.memory.cut(slab_length * sizeof(Cell)));
@@ -62,7 +56,7 @@ Cell& take_cell()
 
 void return_cell(Cell& cell) noexcept
 {
-    FreeCells& supply = free_cells();
+    FreeCells& supply = never_destroyed<FreeCells>();
     LockGuard guard(supply.lock);
     cell.link = supply.free;
     supply.free = &cell;
@@ -489,18 +483,11 @@ struct ProgramVariables {
     bool are_taken = false;
 };
 
-// The object is never destroyed, because a node may itself be a static variable.
-ProgramVariables& program_variables()
-{
-    static auto* const variables = new ProgramVariables;
-    return *variables;
-}
-
 } // namespace
 
 NodeVariables::NodeVariables()
 {
-    ProgramVariables& program = program_variables();
+    ProgramVariables& program = never_destroyed<ProgramVariables>();
     LockGuard const guard(program.lock);
     has_originals_ = !std::exchange(program.are_taken, true);
     for (auto const& [place, copy, destroy] : program.all) {
@@ -516,8 +503,8 @@ NodeVariables::NodeVariables()
 NodeVariables::~NodeVariables()
 {
     if (has_originals_) {
-        LockGuard const guard(program_variables().lock);
-        program_variables().are_taken = false;
+        LockGuard const guard(never_destroyed<ProgramVariables>().lock);
+        never_destroyed<ProgramVariables>().are_taken = false;
     }
 }
 
@@ -537,7 +524,7 @@ void* place_on_this_node(void* variable) noexcept
 
 janus::ModuleVariables::ModuleVariables(std::initializer_list<detail::ModuleVariable> variables)
 {
-    detail::ProgramVariables& program = detail::program_variables();
+    detail::ProgramVariables& program = detail::never_destroyed<detail::ProgramVariables>();
     detail::LockGuard const guard(program.lock);
     for (detail::ModuleVariable const& variable : variables) {
         if (variable.copy != nullptr) {

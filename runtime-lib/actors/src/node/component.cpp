@@ -8,34 +8,36 @@
 
 #include <janus/detail/node/not_simulable.hpp>
 
+#include "values/never_destroyed.hpp"
+
 namespace janus::detail {
 
 namespace {
 
-std::vector<Component>& component_list()
-{
-    static auto& components = *new std::vector<Component>;
-    return components;
-}
+// What the linked code has registered before `main`.
+struct Registrations {
+    std::vector<Component> components;
+    std::set<std::string_view> claimed;
+    std::vector<std::string_view> not_simulable;
+};
 
 } // namespace
 
 bool claim_registration(std::string_view component)
 {
-    static auto& claimed = *new std::set<std::string_view>;
-    return claimed.insert(component).second;
+    return never_destroyed<Registrations>().claimed.insert(component).second;
 }
 
 void add_component(Component component)
 {
     auto const rank = [](Component const& one) { return std::pair(one.level, one.name); };
-    std::vector<Component>& list = component_list();
+    std::vector<Component>& list = never_destroyed<Registrations>().components;
     list.insert(std::ranges::upper_bound(list, rank(component), {}, rank), component);
 }
 
 std::span<Component const> linked_components()
 {
-    return component_list();
+    return never_destroyed<Registrations>().components;
 }
 
 void check_linked_program()
@@ -55,15 +57,14 @@ std::string absent_component_message(std::string_view component)
                        component);
 }
 
+std::vector<std::string_view>& functions_not_simulable()
+{
+    return never_destroyed<Registrations>().not_simulable;
+}
+
 } // namespace janus::detail
 
 namespace janus {
-
-std::vector<std::string_view>& detail::functions_not_simulable()
-{
-    static auto& names = *new std::vector<std::string_view>;
-    return names;
-}
 
 NotSimulable::NotSimulable(std::initializer_list<std::string_view> functions)
 {

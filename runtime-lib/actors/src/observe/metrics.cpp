@@ -18,6 +18,7 @@
 #include <janus/values/panic.hpp>
 
 #include "seams/lock.hpp"
+#include "values/never_destroyed.hpp"
 
 namespace janus::detail {
 
@@ -29,13 +30,6 @@ struct MetricDeclarations {
     Lock lock;
     std::deque<MetricDeclaration> all;
 };
-
-// The table is never destroyed, because a thread may still update a metric while the process exits.
-MetricDeclarations& metric_declarations()
-{
-    static auto* const table = new MetricDeclarations;
-    return *table;
-}
 
 bool is_prometheus_name(std::string_view name)
 {
@@ -134,7 +128,7 @@ MetricDeclaration const& declare_metric(MetricDeclaration declaration, std::sour
     if (std::string const problem = problem_with_declaration(declaration); !problem.empty()) {
         refuse(problem);
     }
-    MetricDeclarations& table = metric_declarations();
+    MetricDeclarations& table = never_destroyed<MetricDeclarations>();
     LockGuard const guard(table.lock);
     auto const earlier = std::ranges::find(table.all, family_name_of(declaration), family_name_of);
     if (earlier != table.all.end()) {
@@ -152,7 +146,7 @@ MetricDeclaration const& declare_metric(MetricDeclaration declaration, std::sour
 
 std::vector<MetricDeclaration const*> declared_metrics()
 {
-    MetricDeclarations& table = metric_declarations();
+    MetricDeclarations& table = never_destroyed<MetricDeclarations>();
     LockGuard const guard(table.lock);
     std::vector<MetricDeclaration const*> all;
     for (MetricDeclaration const& declaration : table.all) {
@@ -169,19 +163,11 @@ struct ProcessMetrics {
     bool is_owned = false;                   // whether a node holds `metrics`
 };
 
-// The object is never destroyed, because a thread may still update a metric while the process
-// exits.
-ProcessMetrics& process_metrics()
-{
-    static auto* const process = new ProcessMetrics;
-    return *process;
-}
-
 } // namespace
 
 ProgramMetrics::Ownership::Ownership(MetricWarning warn)
 {
-    ProcessMetrics& process = process_metrics();
+    ProcessMetrics& process = never_destroyed<ProcessMetrics>();
     LockGuard const guard(process.lock);
     bool const is_first = !std::exchange(process.is_owned, true);
     metrics_ =
@@ -194,7 +180,7 @@ ProgramMetrics::Ownership::Ownership(MetricWarning warn)
 // The values end with their node, so that each test begins at 0.
 ProgramMetrics::Ownership::~Ownership()
 {
-    ProcessMetrics& process = process_metrics();
+    ProcessMetrics& process = never_destroyed<ProcessMetrics>();
     LockGuard const guard(process.lock);
     if (process.metrics == metrics_) {
         process.metrics = nullptr;
@@ -204,7 +190,7 @@ ProgramMetrics::Ownership::~Ownership()
 
 std::shared_ptr<ProgramMetrics> ProgramMetrics::of_process(MetricWarning warn)
 {
-    ProcessMetrics& process = process_metrics();
+    ProcessMetrics& process = never_destroyed<ProcessMetrics>();
     LockGuard const guard(process.lock);
     if (process.metrics == nullptr) {
         process.metrics = std::make_shared<ProgramMetrics>(warn);

@@ -12,6 +12,7 @@
 #include "message/mailbox/receiving.hpp"
 #include "message/runtime.hpp"
 #include "message/signal.hpp"
+#include "values/never_destroyed.hpp"
 
 namespace janus::detail {
 
@@ -56,13 +57,6 @@ struct Markers {
     std::unordered_map<Cell const*, Envelope*> newest;
 };
 
-Markers& markers()
-{
-    // The table is never destroyed, because actors may send during static destruction.
-    static Markers* const all = new Markers;
-    return *all;
-}
-
 // Pushes a new marker and returns it, or returns null if the mailbox is closed.
 Envelope* put_marker_in(Cell& cell, std::uintptr_t word) noexcept
 {
@@ -100,7 +94,7 @@ Delivery keep_newest(Cell& cell, Envelope* envelope) noexcept
     MailboxLimits const& limits = cell.kind.load(std::memory_order_relaxed)->limits;
     Overflow dropped;
     {
-        Markers& all = markers();
+        Markers& all = never_destroyed<Markers>();
         LockGuard const guard(all.lock);
         std::uintptr_t const word = cell.inbox.load(std::memory_order_acquire);
         auto const known = all.newest.find(&cell);
@@ -156,7 +150,7 @@ Envelope* open_overflow(Cell& cell, Envelope* marker) noexcept
 {
     Overflow overflow;
     {
-        Markers& all = markers();
+        Markers& all = never_destroyed<Markers>();
         LockGuard const guard(all.lock);
         overflow = overflow_of(marker);
         auto const known = all.newest.find(&cell);
