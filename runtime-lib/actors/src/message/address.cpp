@@ -1,3 +1,5 @@
+// Tells whether the actor at an address is alive, where a grain is now, and which Pid names it.
+
 #include <fmt/format.h>
 
 #include <janus/detail/message/address.hpp>

@@ -14,11 +14,10 @@
 
 namespace janus::detail {
 
-// SharedRequest keeps a reply slot alive for an observer that neither replies nor waits.
-
 struct DropOwner {
     void operator()(ReplySlot* slot) const noexcept { drop_owner(*slot); }
 };
+/// Keeps a reply slot alive for an observer that neither replies nor waits.
 using SharedRequest = std::unique_ptr<ReplySlot, DropOwner>;
 
 inline SharedRequest share(ReplySlot& slot) noexcept
@@ -27,38 +26,23 @@ inline SharedRequest share(ReplySlot& slot) noexcept
     return SharedRequest(&slot);
 }
 
-// Deadlock detection along the call chain. A request to an actor that is waiting for that request's
-// outcome could never complete, so it fails at once with a description of the cycle. Call these
-// functions in the turn of the asking actor.
-
 // Shares a request with a cell that runs because of it without handling it, such as a grain that it
 // activates or a child that it starts. That cell's requests then belong to the call chain.
 class RequestShare {
 public:
     // The request may be null.
-    explicit RequestShare(ReplySlot* request) noexcept : request_(request)
-    {
-        if (request_ != nullptr) {
-            request_->owners.fetch_add(1, std::memory_order_relaxed);
-        }
-    }
-    RequestShare(RequestShare const&) = delete;
-    RequestShare& operator=(RequestShare const&) = delete;
-    ~RequestShare()
-    {
-        if (request_ != nullptr) {
-            drop_owner(*request_);
-        }
-    }
+    explicit RequestShare(ReplySlot* request) noexcept
+        : request_(request != nullptr ? share(*request) : nullptr)
+    {}
 
     // Passes the share to the cell, which holds it until it takes its first message or ends.
     void give_to(Cell& cell) noexcept
     {
-        cell.request = reinterpret_cast<std::uintptr_t>(std::exchange(request_, nullptr));
+        cell.request = reinterpret_cast<std::uintptr_t>(request_.release());
     }
 
 private:
-    ReplySlot* request_;
+    SharedRequest request_;
 };
 
 // Returns whether the request's caller still waits, and no reply is on its way on this node.

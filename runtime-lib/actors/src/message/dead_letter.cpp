@@ -122,6 +122,8 @@ void dead_letter_unmatched(std::string_view type_name, std::string_view case_nam
     }
 }
 
+// -- monitors on the receiver
+
 // The delay keeps a watcher that sends its message again at once from spinning, and merges a flood
 // of losses into one signal.
 constexpr Duration lost_signal_delay = milliseconds(100);

@@ -16,9 +16,6 @@ namespace janus::detail {
 
 class Runtime;
 
-// Dead letters are messages that cannot be delivered. Their replies fail with the reason, and a
-// rate-limited warning is logged.
-
 // Returns a name such as `ChatMsg.Send`.
 std::string message_text(std::string_view type_name, std::string_view case_name);
 
@@ -43,16 +40,17 @@ void drop_overflow(Address to, Envelope* envelope) noexcept;
 // Destroys the message without a warning. Its replies fail with `reason`.
 void drop_silently(Envelope* envelope, AskError const& reason) noexcept;
 
-// OwnedEnvelope owns a message that is in no mailbox, because it is migrating with its grain. It is
-// destroyed only if a node of that migration is lost, so its replies then fail with `NodeLost`.
-
 struct LoseEnvelope {
     void operator()(Envelope* envelope) const noexcept
     {
         drop_silently(envelope, AskError{AskError::NodeLost{}});
     }
 };
+/// Owns a message that is in no mailbox, because it is migrating with its grain. The message is
+/// destroyed only if a node of that migration is lost, so its replies then fail with `NodeLost`.
 using OwnedEnvelope = std::unique_ptr<Envelope, LoseEnvelope>;
+
+// -- monitors on the receiver
 
 /// The reason that a monitor reports for a dropped message.
 inline ExitReason message_lost()

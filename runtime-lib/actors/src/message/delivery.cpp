@@ -1,3 +1,7 @@
+// Puts a message into the inbox of its receiver, and schedules a receiver that is parked. Each
+// `send` begins at `post_from_turn` or `post_in_loop`, and each `ask` at `post_request`. They try
+// `deliver_fast`, and leave everything that is unusual to `post_slow`.
+
 #include "message/delivery.hpp"
 
 #include <new>
@@ -40,6 +44,8 @@ void make_ready(Cell& cell) noexcept
         cell.runtime->ready(cell);
     }
 }
+
+// -- delivery to any receiver
 
 // Says whether a message may exceed the mailbox's limits. `none` is for the runtime's own messages,
 // which always may. `policy` is for a `send`, and `strict` for `try_send` and `ask`, which never
@@ -204,6 +210,8 @@ Delivery deliver(Address to, Envelope* envelope, Limit limit) noexcept
     return outcome;
 }
 
+// -- the fast path
+
 // Sends to actors with short inboxes cost an eighth of the turn's budget. A sender that fans out
 // thus gives each receiver a small batch, while the messages still fit into the CPU's caches.
 constexpr std::uint8_t few_messages = 32;
@@ -259,6 +267,8 @@ enum class FastPath : std::uint8_t { not_taken, delivered, delivered_to_few, del
     }
     return are_few(level) ? FastPath::delivered_to_few : FastPath::delivered;
 }
+
+// -- the slow path, and the choice between the two
 
 bool is_taken(Delivery outcome) noexcept
 {
@@ -436,6 +446,8 @@ bool ends_loop(Cell* sender, Address& full) noexcept
 }
 
 } // namespace
+
+// -- the entry points
 
 Delivery post(Address to, Envelope* envelope) noexcept
 {

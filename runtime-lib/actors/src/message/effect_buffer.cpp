@@ -64,6 +64,8 @@ void RecentReceivers::forget_arrived()
     kept_ = last_.size();
 }
 
+// -- the buffer
+
 void EffectBuffer::add(Effect effect)
 {
     if (clock != nullptr) [[unlikely]] {
@@ -142,16 +144,6 @@ void EffectBuffer::hold_slot(ReplySlot& slot, bool is_sending)
     add(Effect{{}, nullptr, &slot, false, is_sending});
 }
 
-void EffectBuffer::hold_reply(ReplySlot& slot)
-{
-    hold_slot(slot, false);
-}
-
-void EffectBuffer::hold_sending(ReplySlot& sending)
-{
-    hold_slot(sending, true);
-}
-
 bool EffectBuffer::holds_message() const
 {
     return std::any_of(effects_.begin(), effects_.end(), [](Effect const& effect) {
@@ -217,12 +209,7 @@ void EffectBuffer::drop(AskError const& reason) noexcept
     current().effects = outer;
 }
 
-namespace {
-
-// This bounds the queue while the store is slow.
-constexpr std::size_t max_queued_task_effects = 1'024;
-
-} // namespace
+// -- the effects of tasks
 
 TaskEffectQueue::TaskEffectQueue(Cell& grain, EffectBuffer& own) : grain_(grain)
 {
@@ -378,6 +365,8 @@ void TaskEffects::mark_earlier_commits(Cell& task)
 
 bool TaskEffects::must_pause(Cell& task)
 {
+    constexpr std::size_t max_queued_task_effects =
+        1'024; // bounds the queue while the store is slow
     LockGuard const guard(queue_->lock_);
     if (queue_->size() < max_queued_task_effects) {
         return false;

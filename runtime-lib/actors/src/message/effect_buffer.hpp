@@ -113,10 +113,10 @@ public:
         }
     }
     // Holds back a reply that is already stored in the slot, and keeps the slot alive.
-    void hold_reply(ReplySlot& slot);
+    void hold_reply(ReplySlot& slot) { hold_slot(slot, false); }
     /// Works like `hold_reply` for an AfterCommit that sends a message, such as a publication. It
     /// counts for `holds_message`, so that a grain commits and releases it before a wait.
-    void hold_sending(ReplySlot& sending);
+    void hold_sending(ReplySlot& sending) { hold_slot(sending, true); }
     // Moves the other buffer's effects to the end of this buffer.
     void append(EffectBuffer& other);
     /// Takes over the effects of a buffer with the same `clock`, and orders all effects by it.
@@ -184,6 +184,7 @@ inline bool is_buffer_of_grain(EffectBuffer const* effects)
     return effects != nullptr && effects->task == nullptr;
 }
 
+// -- the effects of tasks
 // The tasks of a grain may know values that the grain has not committed. They therefore pass their
 // messages and replies to the grain, which releases them with its own after its next commit.
 
@@ -255,7 +256,7 @@ public:
     Level held_for(Address receiver);
     /// Returns true if the queue is full. The task's cell is then woken when it may continue.
     bool must_pause(Cell& task);
-    /// These implement task/earlier_commits.hpp. Later commits do not prolong the wait.
+    /// These implement `wait_for_earlier_commits`. Later commits do not prolong the wait.
     void mark_earlier_commits(Cell& task);
     EarlierCommits earlier_commits() const
     {

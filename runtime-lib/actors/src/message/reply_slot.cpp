@@ -1,3 +1,5 @@
+// The life of a request: its deadline, its one reply or failure, and the release of its slot.
+
 #include <janus/detail/message/reply_slot.hpp>
 
 #include <algorithm>
@@ -95,15 +97,6 @@ void warn_of_second_reply(ReplySlot const* slot) noexcept
     }
 }
 
-namespace {
-
-bool ends_as_told(Cell const* cell) noexcept
-{
-    return cell != nullptr && cell->runtime->life().is_told_to_stop(*cell);
-}
-
-} // namespace
-
 void drop_sender(ReplySlot& slot) noexcept
 {
     bool const is_alone = slot.is_asked && slot.senders.load(std::memory_order_acquire) == 1;
@@ -115,8 +108,10 @@ void drop_sender(ReplySlot& slot) noexcept
         if (AskError const* const given = this_thread().drop_reason) {
             reason = *given;
         } else if (std::uncaught_exceptions() > 0) {
-            reason = ends_as_told(this_thread().cell) ? AskError{AskError::Cancelled{}}
-                                                      : AskError{AskError::ActorCrashed{}};
+            Cell const* const cell = this_thread().cell;
+            reason = cell != nullptr && cell->runtime->life().is_told_to_stop(*cell)
+                         ? AskError{AskError::Cancelled{}}
+                         : AskError{AskError::ActorCrashed{}};
         }
         slot.is_unused = true;
         slot.operations->fail(slot, std::move(reason));

@@ -19,23 +19,18 @@
 
 namespace janus::detail {
 
-// The process-wide pool of cells. Cells are never returned to the system, so a reference is safe to
-// follow even after its actor system has ended.
-
-Cell& take_cell();
-void return_cell(Cell& cell) noexcept;
-
 namespace {
 
-constexpr std::size_t slab_length = 32;
+constexpr std::uint32_t kept_cells = 256; // the maximum number of free cells per worker
+constexpr std::size_t slab_length = 32;   // the number of cells that are allocated at once
 
+// The process-wide pool of cells. Cells are never returned to the system, so a reference is safe to
+// follow even after its actor system has ended.
 struct FreeCells {
     Lock lock;
     MemoryRegion memory;
     Runnable* free = nullptr;
 };
-
-} // namespace
 
 Cell& take_cell()
 {
@@ -62,9 +57,12 @@ void return_cell(Cell& cell) noexcept
     supply.free = &cell;
 }
 
-namespace {
-
-constexpr std::uint32_t kept_cells = 256; // the maximum number of free cells per worker
+void wake_cells(std::vector<Cell*> const& cells) noexcept
+{
+    for (Cell* const cell : cells) {
+        wake(*cell);
+    }
+}
 
 } // namespace
 
@@ -144,6 +142,8 @@ void Runtime::report_stuck_turn(StuckTurn const& turn)
     life_.report_stuck_turn(turn);
 }
 
+// -- cells
+
 bool Runtime::is_main(Runnable const& runnable) const noexcept
 {
     auto const& cell = static_cast<Cell const&>(runnable);
@@ -195,8 +195,7 @@ Cell& Runtime::allocate_cell()
     if (cell->runtime != this) {
         cell->runtime = this;
     }
-    cell->number.store(next_number_.fetch_add(1, std::memory_order_relaxed),
-                       std::memory_order_relaxed);
+    cell->number.store(new_number(), std::memory_order_relaxed);
     return *cell;
 }
 
@@ -260,10 +259,28 @@ void Runtime::share_free_cells(Worker& worker, std::uint32_t kept) noexcept
     free_cells_ = first;
 }
 
-void Runtime::root_failed() noexcept
+void Runtime::for_each_cell(std::function<void(Cell&)> const& visit)
 {
-    root_failed_.store(true, std::memory_order_release);
+    std::vector<Cell*> all;
+    {
+        LockGuard guard(cells_lock_);
+        all = cells_;
+    }
+    for (Cell* const cell : all) {
+        visit(*cell);
+    }
 }
+
+std::vector<Cell*> Runtime::next_cells(std::size_t& cursor, std::size_t limit)
+{
+    LockGuard const guard(cells_lock_);
+    std::span<Cell* const> const rest = std::span(cells_).subspan(cursor);
+    std::span<Cell* const> const part = rest.first(std::min(rest.size(), limit));
+    cursor = part.size() < rest.size() ? cursor + part.size() : 0;
+    return {part.begin(), part.end()};
+}
+
+// -- the end of the program
 
 void Runtime::request_end() noexcept
 {
@@ -293,11 +310,11 @@ bool Runtime::wake_run_waiters() noexcept
         LockGuard guard(idle_lock_);
         waiters.swap(run_waiters_);
     }
-    for (Cell* const cell : waiters) {
-        wake(*cell);
-    }
+    wake_cells(waiters);
     return !waiters.empty();
 }
+
+// -- senders that wait for capacity in a mailbox
 
 void Runtime::add_waiting_sender(Address target, Cell& sender)
 {
@@ -337,9 +354,7 @@ void Runtime::wake_paused_callees(Cell const& caller) noexcept
             callees = std::move(found.mapped());
         }
     }
-    for (Cell* const callee : callees) {
-        wake(*callee);
-    }
+    wake_cells(callees);
 }
 
 bool Runtime::has_waiting_sender(Cell& target, Cell const& sender) noexcept
@@ -366,31 +381,10 @@ void Runtime::release_waiting_senders(Cell& target) noexcept
             }
         }
     }
-    for (Cell* const sender : released) {
-        wake(*sender);
-    }
+    wake_cells(released);
 }
 
-void Runtime::for_each_cell(std::function<void(Cell&)> const& visit)
-{
-    std::vector<Cell*> all;
-    {
-        LockGuard guard(cells_lock_);
-        all = cells_;
-    }
-    for (Cell* const cell : all) {
-        visit(*cell);
-    }
-}
-
-std::vector<Cell*> Runtime::next_cells(std::size_t& cursor, std::size_t limit)
-{
-    LockGuard const guard(cells_lock_);
-    std::span<Cell* const> const rest = std::span(cells_).subspan(cursor);
-    std::span<Cell* const> const part = rest.first(std::min(rest.size(), limit));
-    cursor = part.size() < rest.size() ? cursor + part.size() : 0;
-    return {part.begin(), part.end()};
-}
+// -- idleness
 
 void Runtime::went_idle() noexcept
 {
@@ -453,6 +447,8 @@ bool Runtime::no_cell_is_busy() noexcept
     });
 }
 
+// -- slots
+
 Slots::~Slots()
 {
     while (!owned_.empty()) {
@@ -473,6 +469,8 @@ void Slots::store(std::atomic<std::size_t>& index, void* object) noexcept
     }
     objects_[index].store(object, std::memory_order_release);
 }
+
+// -- module-level variables
 
 namespace {
 

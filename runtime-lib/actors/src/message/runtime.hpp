@@ -37,11 +37,27 @@
 #include "seams/planted_bugs.hpp"
 #include "values/assertion.hpp"
 
+namespace janus {
+class WireMessage;
+}
+
 namespace janus::detail {
 
-// Slots lets higher layers attach objects to a runtime, which does not know their types.
-/// Holds at most one object of each type. Any thread may find an object, but only the thread that
-/// starts or destroys the node may add or remove one.
+class ActorLife;
+class GrainDirectory;
+class NodeDirectory;
+class Observer;
+class RemoteActors;
+class SpanRecorder;
+class TurnSamples;
+struct ActorType;
+struct GrainType;
+struct RecentEvents;
+struct SpanSettings;
+
+/// Slots lets higher layers attach objects to a runtime, which does not know their types. It holds
+/// at most one object of each type. Any thread may find an object, but only the thread that starts
+/// or destroys the node may add or remove one.
 class Slots {
 public:
     Slots() = default;
@@ -79,8 +95,6 @@ private:
     std::vector<std::shared_ptr<void>> owned_;
 };
 
-struct StuckTurn;
-
 // ActorLife is the interface through which message delivery calls the actor layer above it. None of
 // these calls is on the fast path.
 class ActorLife {
@@ -109,7 +123,7 @@ protected:
 // may look up their addresses, but the code that uses them runs on one strand.
 class NodeVariables {
 public:
-    // Keyed by the address of the original
+    // The key is the address of the original variable.
     using Copies = std::map<void*, std::unique_ptr<void, void (*)(void*)>>;
 
     NodeVariables();
@@ -126,17 +140,6 @@ private:
     Copies copies_;
 };
 
-} // namespace janus::detail
-
-namespace janus {
-class WireMessage;
-}
-
-namespace janus::detail {
-
-struct ActorType;
-struct GrainType;
-
 // ProgramTypes lists the types of one version of a program. A real node has every type that is
 // linked into its process. A simulated node may be given such a list instead, so that two versions
 // of a program, whose types have the same names, can run side by side in one process.
@@ -146,33 +149,18 @@ struct ProgramTypes {
     std::vector<ActorType const*> actors = {}; // those that other nodes may start
 };
 
-class Runtime;
+// -- implemented in the folder `observation`
 
-// Keeps the list of runtimes from which the scripts in runtime-lib/gdb find all actors, in a live
-// process or a core file. Any thread may call these functions.
-
-// Lists the runtime until `hide_from_debugger` is called.
+/// Lists the runtime, so that the scripts for gdb find its actors in a process or a core file.
 void show_to_debugger(Runtime const& runtime);
 void hide_from_debugger(Runtime const& runtime) noexcept;
-
-// Connects the metrics to the node of the running actor. The source file implements
-// janus/metrics.hpp.
-
 /// Logs a warning about a metric, on the node of the running actor if there is one.
 void warn_about_metric(std::string_view line);
 
 /// Makes histograms remember the sampled spans in which they are updated.
 void record_exemplars() noexcept;
 
-class ActorLife;
-class GrainDirectory;
-class NodeDirectory;
-class Observer;
-struct RecentEvents;
-class RemoteActors;
-class SpanRecorder;
-class TurnSamples;
-struct SpanSettings;
+// -- the runtime
 
 // Runtime holds what all cells of one node share. `ActorSystem` is its public interface. Higher
 // layers attach objects to it, so that they can be reached from any cell. Any thread may use a
@@ -236,10 +224,7 @@ public:
     Tracer* tracer() noexcept { return tracer_; }             // usually null
     Observer* observer() noexcept { return observer_.get(); } // usually null
     Faults* faults() noexcept { return faults_; }             // null outside simulations
-    SimulationObserver* sim_observer() noexcept
-    {
-        return sim_observer_;
-    } // null outside simulations
+    SimulationObserver* sim_observer() noexcept { return sim_observer_; } // null like `faults`
     bool should_inject(Faults::Site site) noexcept
     {
         return faults_ != nullptr && faults_->should_inject(site);
@@ -262,7 +247,7 @@ public:
 
     // -- the end of the program (`cluster.run()`)
     // Makes the exit code 1. The caller also requests the end.
-    void root_failed() noexcept;
+    void root_failed() noexcept { root_failed_.store(true, std::memory_order_release); }
     void request_end() noexcept;
     bool is_ending() const noexcept { return ending_.load(std::memory_order_acquire); }
     // Returns whether the program was told to end while no cell was waiting in `cluster.run()`.

@@ -97,15 +97,8 @@ void post_call(Address to, std::shared_ptr<Call> work) noexcept;
 // The sentinel in `Cell::signal_list` of a cell that accepts no signals.
 inline Signal* const no_signals = reinterpret_cast<Signal*>(1);
 
-// An end marker records the position in a watcher's mailbox at which another actor ended. The
-// `down` signal overtakes messages, so the watcher delays the notification until the marker. When
-// the marker leaves the mailbox for any reason, the watcher gets a `reached` signal with its
-// number.
-
-// Posts `down` and its marker. The ending actor calls it, so that the marker precedes everything
-// that its next incarnation sends. Any thread may call it.
-void post_down(Address watcher, std::unique_ptr<Signal> down) noexcept;
-// Puts a marker into the watcher's mailbox and returns its number. Call it in the watcher's turn.
+// Puts an end marker (see signal.cpp) into the watcher's mailbox, and returns the marker's number.
+// Call it in the watcher's turn.
 std::uint64_t post_own_end_marker(Cell& watcher) noexcept;
 
 } // namespace janus::detail

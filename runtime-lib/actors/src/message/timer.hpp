@@ -30,11 +30,9 @@ private:
     std::function<void()> notify_;
 };
 
-// The periodic work of a node ends its pauses on whole seconds of the machine's clock, so that an
-// idle node wakes once for all of that work.
-
-/// Returns the longest time up to `limit` that ends on a whole second. `limit` must be at least a
-/// second.
+/// Returns the longest time up to `limit` that ends on a whole second of the machine's clock. The
+/// periodic work of a node pauses for such times, so that an idle node wakes once for all of that
+/// work. `limit` must be at least a second.
 inline Duration coalesced_pause(Runtime& runtime, Duration limit)
 {
     std::int64_t const now_ms =

@@ -18,6 +18,8 @@
 
 namespace janus::detail {
 
+// -- the prediction of delays
+
 namespace {
 
 // Times are limited to this, so that multiplying them cannot overflow.
@@ -123,6 +125,8 @@ bool DelayPredictor::has_refused_within(Duration time, Duration now) const noexc
     return last_refusal_ && now - last_refusal_->at < time;
 }
 
+// -- the report of refusals
+
 void OverloadReport::add(Queue queue, std::string_view subject,
                          std::function<std::string()> const& receiver,
                          std::function<std::string()> const& reason)
@@ -150,6 +154,8 @@ std::string OverloadReport::delay_text(std::string_view where, Duration delay, D
     return fmt::format("they would wait {} ms {}, and the caller has only {} ms left",
                        delay.millis(), where, time_left.millis());
 }
+
+// -- exposed requests
 
 ExposedRequests* exposed_requests_of(Cell const& cell) noexcept
 {
@@ -188,6 +194,8 @@ bool try_refuse_exposed_request(Address to, Envelope* message) noexcept
     drop_silently(message, AskError{AskError::MailboxFull{}});
     return true;
 }
+
+// -- asks that would miss their deadline
 
 namespace {
 
@@ -358,6 +366,8 @@ void end_probe(Cell const& cell, ReplySlot& probe) noexcept
 {
     cell.runtime->mailbox_admission.end_probe(cell, probe);
 }
+
+// -- marks
 
 namespace {
 

@@ -25,6 +25,8 @@
 
 namespace janus::detail {
 
+// -- the prediction of delays
+
 /// Returns whether a caller waits for a reply to the message.
 inline bool is_ask(Envelope const& envelope) noexcept
 {
@@ -95,7 +97,7 @@ private:
     std::optional<Refusal> last_refusal_; // an ask with much less time does not replace it
 };
 
-class Runtime;
+// -- the report of refusals
 
 // OverloadReport counts the asks that fail with `Overloaded`, and logs the first of each period of
 // overload. Any thread may use it.
@@ -119,10 +121,11 @@ private:
     std::map<std::pair<Queue, std::string>, Duration> last_refusals_;
 };
 
+// -- exposed requests
 // The calls and polls that `http.api` makes for its callers wait in a grain's mailbox before anyone
 // has authorised them. They therefore count against a limit for each caller, and not against the
 // limits of the mailbox, so that they neither keep out nor evict another party's message. Any
-// thread may use this file.
+// thread may call these functions.
 
 /// The runtime has it in a slot, which is empty unless the program exposes a grain. A grain is
 /// identified by its generation.
@@ -152,6 +155,8 @@ Level limited_level(Cell const& cell, Level inbox) noexcept;
 /// Fails the message with `MailboxFull` and returns true, if it is an exposed request whose caller
 /// has reached the limit.
 bool try_refuse_exposed_request(Address to, Envelope* message) noexcept;
+
+// -- asks that would miss their deadline
 
 // MailboxAdmission refuses an ask that would still be waiting in its receiver's mailbox at its
 // deadline. Any thread may use it.
@@ -211,8 +216,8 @@ private:
     std::array<Shard, 16> shards_;
 };
 
-/// Fails the message and returns true, if it is an ask that the mailbox of a
-/// local receiver does not admit. Otherwise the caller must deliver the message at once.
+/// Fails the message and returns true, if it is an ask that the mailbox of a local receiver does
+/// not admit. Otherwise the caller must deliver the message at once.
 bool try_refuse_late_ask(Address to, Envelope* envelope) noexcept;
 
 /// Calls `MailboxAdmission::end_probe` for the cell's node.
@@ -226,6 +231,7 @@ inline void end_probe_if_any(Cell const& cell, Envelope const& envelope) noexcep
     }
 }
 
+// -- marks
 // The admitted mark says that `try_send` has accepted a message for a grain. The message passes
 // through the grain's local cell, and the mark tells the host that it must not drop the message if
 // the mailbox has filled up in the meantime. The envelope carries the mark in place of a request.

@@ -1,3 +1,6 @@
+// Moves messages from the inbox, to which senders push, to the private queue of the cell, and takes
+// them from there one at a time.
+
 #include "message/mailbox/receiving.hpp"
 
 #include <memory>
@@ -42,6 +45,8 @@ ExitReason take_stop_reason(Envelope* marker) noexcept
     free_envelope(marker);
     return reason;
 }
+
+// -- from the inbox to the queue
 
 namespace {
 
@@ -244,6 +249,8 @@ bool refill(Cell& cell) noexcept
     }
     return cell.queue != nullptr && (cell.queue->slot == 0 || has_wanted_message(cell));
 }
+
+// -- from the queue to the actor
 
 bool has_wanted_message(Cell& cell) noexcept
 {

@@ -14,9 +14,6 @@
 
 namespace janus::detail {
 
-// Functions with which an actor takes messages in its own turn. janus/mailbox.hpp declares those
-// that the actor's coroutine calls.
-
 // Moves the messages in the inbox to the end of the cell's private queue.
 void absorb(Cell& cell) noexcept;
 // Absorbs the inbox after each turn of an actor with a long queue. If that waited until the queue
@@ -38,13 +35,29 @@ inline void set_near_end(Cell& cell, Envelope* envelope) noexcept
                                std::memory_order_relaxed);
     }
 }
-// Marks a stop request in the mailbox. Messages sent after it become dead letters. Its payload is
-// the ExitReason, because the actor may end before the signal of the same request has arrived.
-extern PayloadOperations const stop_marker;
-Envelope* make_stop_marker(ExitReason const& reason) noexcept;
-// Frees a stop marker, and returns its reason.
-ExitReason take_stop_reason(Envelope* marker) noexcept;
 
+/// Returns a waiting request that is still wanted and for which `matches(slot)` is true, or null.
+/// It takes linear time, so it is only for rare events. Call it in the cell's turn.
+template <class F> ReplySlot* find_waiting_request(Cell const& cell, F matches)
+{
+    auto const find = [&](Envelope const* envelope, Envelope const* end) -> ReplySlot* {
+        for (; envelope != end; envelope = envelope->next) {
+            ReplySlot* const request = request_slot(envelope->slot);
+            if (request != nullptr && request->operations->is_request && !request->is_abandoned() &&
+                matches(*request)) {
+                return request;
+            }
+        }
+        return nullptr;
+    };
+    ReplySlot* const found = find(cell.queue, nullptr);
+    // Other senders remove envelopes from the inbox of a mailbox that drops its oldest messages.
+    bool const owns_inbox =
+        cell.kind.load(std::memory_order_relaxed)->limits.policy != MailboxPolicy::drop_oldest;
+    return found == nullptr && owns_inbox ? find(newest(cell.inbox.load()), cell.in_place) : found;
+}
+
+// -- markers
 // A marker is an envelope that marks a position in a mailbox and holds no message. The address of
 // its operations identifies its kind.
 
@@ -57,6 +70,14 @@ constexpr PayloadOperations marker_operations(std::string_view name,
             [](void const*) noexcept { return std::string_view(); }};
 }
 
+// Marks a stop request in the mailbox. Messages sent after it become dead letters. Its payload is
+// the ExitReason, because the actor may end before the signal of the same request has arrived.
+extern PayloadOperations const stop_marker;
+Envelope* make_stop_marker(ExitReason const& reason) noexcept;
+// Frees a stop marker, and returns its reason.
+ExitReason take_stop_reason(Envelope* marker) noexcept;
+
+// -- messages that are handled in place
 // A message that is alone in the inbox stays there while it is handled "in place". The inbox word
 // then changes only twice, at the send and when the actor parks, instead of three times. The
 // envelope must stay allocated until it leaves the inbox, because the next sender links to it. Call
@@ -101,30 +122,6 @@ inline Envelope* take_in_place(Cell& cell, Envelope* before, Envelope* envelope)
     envelope->slot = is_open;
     cell.in_place = envelope;
     return envelope;
-}
-
-// Searches a mailbox for a request without taking it. That takes linear time, so it is only for
-// rare events.
-
-/// Returns a waiting request that is still wanted and for which `matches(slot)` is true, or null.
-/// Call it in the cell's turn.
-template <class F> ReplySlot* find_waiting_request(Cell const& cell, F matches)
-{
-    auto const find = [&](Envelope const* envelope, Envelope const* end) -> ReplySlot* {
-        for (; envelope != end; envelope = envelope->next) {
-            ReplySlot* const request = request_slot(envelope->slot);
-            if (request != nullptr && request->operations->is_request && !request->is_abandoned() &&
-                matches(*request)) {
-                return request;
-            }
-        }
-        return nullptr;
-    };
-    ReplySlot* const found = find(cell.queue, nullptr);
-    // Other senders remove envelopes from the inbox of a mailbox that drops its oldest messages.
-    bool const owns_inbox =
-        cell.kind.load(std::memory_order_relaxed)->limits.policy != MailboxPolicy::drop_oldest;
-    return found == nullptr && owns_inbox ? find(newest(cell.inbox.load()), cell.in_place) : found;
 }
 
 } // namespace janus::detail

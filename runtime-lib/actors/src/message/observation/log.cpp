@@ -1,3 +1,5 @@
+// Names actors in the log, and writes the lines of janus::log to the output of the running node.
+
 #include "message/observation/log.hpp"
 
 #include <array>

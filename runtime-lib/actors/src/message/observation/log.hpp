@@ -9,8 +9,6 @@
 
 namespace janus::detail {
 
-// Names actors and grains in the log. Any thread may call these functions.
-
 /// Returns `Account("ann")` for a grain, with secrets masked and a long key cut short. Returns
 /// `Till <4>` for any other actor, where `type` is the stored name of the actor's type.
 std::string name_for_log(Address actor, std::string_view type);

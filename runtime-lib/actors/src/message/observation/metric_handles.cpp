@@ -1,3 +1,5 @@
+// Implements janus/metrics.hpp, whose handles update the metrics of the running actor's node.
+
 #include "message/runtime.hpp"
 
 #include <algorithm>

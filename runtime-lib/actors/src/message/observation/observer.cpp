@@ -97,58 +97,7 @@ std::optional<ActorCounts> Observer::counts_of(Pid actor) const
     return found == shard.counts.end() ? std::nullopt : std::optional(found->second);
 }
 
-Observing::Observing(Observer* observer) noexcept
-    : outer_(std::exchange(this_thread().observer, observer))
-{}
-
-Observing::~Observing()
-{
-    this_thread().observer = outer_;
-}
-
-} // namespace janus::detail
-
-namespace janus {
-
-std::string to_line(TraceEvent const& event)
-{
-    static constexpr std::array<std::string_view, 15> kinds{"begins",
-                                                            "has started its children",
-                                                            "starts",
-                                                            "has started",
-                                                            "stops",
-                                                            "kills",
-                                                            "saw the exit of",
-                                                            "will restart",
-                                                            "was told to stop",
-                                                            "was told to end",
-                                                            "gives up",
-                                                            "has ended",
-                                                            "takes",
-                                                            "crashed",
-                                                            "ended"};
-    std::string line =
-        fmt::format("{:9.3f} s  {} <{}> {}", static_cast<double>(event.elapsed.millis()) / 1'000.0,
-                    detail::shown_name(event.name), event.actor.number,
-                    kinds[static_cast<std::size_t>(event.kind)]);
-    if (!event.id.empty()) {
-        line += fmt::format(" {} <{}>", event.id, event.child.number);
-    }
-    if (event.kind == TraceEvent::Kind::restart_planned) {
-        line += fmt::format(" after {} ms, {} in a row", event.restart_delay.millis(), event.row);
-    }
-    if (event.reason != nullptr) {
-        line += ": " + event.reason->to_text().to_std();
-    }
-    if (!event.text.empty()) {
-        line += fmt::format(" {}", event.text);
-    }
-    return line;
-}
-
-} // namespace janus
-
-namespace janus::detail {
+// -- samples of turns
 
 thread_local constinit TurnSample* sampled_turn = nullptr;
 
@@ -183,3 +132,39 @@ std::vector<TurnSample> TurnSamples::take()
 }
 
 } // namespace janus::detail
+
+std::string janus::to_line(TraceEvent const& event)
+{
+    static constexpr std::array<std::string_view, 15> kinds{"begins",
+                                                            "has started its children",
+                                                            "starts",
+                                                            "has started",
+                                                            "stops",
+                                                            "kills",
+                                                            "saw the exit of",
+                                                            "will restart",
+                                                            "was told to stop",
+                                                            "was told to end",
+                                                            "gives up",
+                                                            "has ended",
+                                                            "takes",
+                                                            "crashed",
+                                                            "ended"};
+    std::string line =
+        fmt::format("{:9.3f} s  {} <{}> {}", static_cast<double>(event.elapsed.millis()) / 1'000.0,
+                    detail::shown_name(event.name), event.actor.number,
+                    kinds[static_cast<std::size_t>(event.kind)]);
+    if (!event.id.empty()) {
+        line += fmt::format(" {} <{}>", event.id, event.child.number);
+    }
+    if (event.kind == TraceEvent::Kind::restart_planned) {
+        line += fmt::format(" after {} ms, {} in a row", event.restart_delay.millis(), event.row);
+    }
+    if (event.reason != nullptr) {
+        line += ": " + event.reason->to_text().to_std();
+    }
+    if (!event.text.empty()) {
+        line += fmt::format(" {}", event.text);
+    }
+    return line;
+}

@@ -18,15 +18,15 @@
 
 #include "message/node_directory.hpp"
 #include "message/runtime.hpp"
+#include "scheduler/this_thread.hpp"
 #include "seams/lock.hpp"
 
 namespace janus::detail {
 
-// Reports the events of an actor to the tracer, if there is one.
-
 void write_trace(Tracer& tracer, Cell& cell, TraceEvent::Kind kind, ExitReason const* reason,
                  std::string_view text) noexcept;
 
+/// Reports an event of the actor to the tracer, if there is one.
 inline void trace_actor(Cell& cell, TraceEvent::Kind kind, ExitReason const* reason,
                         std::string_view text = {}) noexcept
 {
@@ -88,16 +88,20 @@ private:
 // Makes `observer`, which may be null, the observer of this thread while the object exists.
 class Observing {
 public:
-    explicit Observing(Observer* observer) noexcept;
+    explicit Observing(Observer* observer) noexcept
+        : outer_(std::exchange(this_thread().observer, observer))
+    {}
     Observing(Observing const&) = delete;
     Observing& operator=(Observing const&) = delete;
-    ~Observing();
+    ~Observing() { this_thread().observer = outer_; }
 
 private:
     Observer* const outer_;
 };
 
 struct GrainType;
+
+// -- samples of turns
 
 /// The sender or the receiver of a message: either one grain, or anything else on one node.
 struct MessageParty {

@@ -185,6 +185,8 @@ std::optional<SpanContext> current_span()
     return trace != nullptr ? std::optional(current_span_of(*trace)) : std::nullopt;
 }
 
+// -- the sender
+
 void begin_ask_span(Runtime& runtime, Envelope& envelope, ReplySlot& slot)
 {
     RequestTrace* const outer = current_trace();
@@ -256,6 +258,8 @@ std::optional<SpanContext> trace_post(Envelope& message, std::string_view receiv
     return context;
 }
 
+// -- on the way
+
 SpanContext const* sender_span(Envelope const& envelope) noexcept
 {
     ReplySlot const* const slot = request_slot(envelope.slot);
@@ -288,6 +292,8 @@ OwnedTrace remove_trace_mark(Envelope& envelope) noexcept
     drop_owner(*slot);
     return trace;
 }
+
+// -- the receiver
 
 void begin_turn_span(Cell& cell, Envelope& envelope)
 {

@@ -115,8 +115,7 @@ protected:
     ~SimulationObserver() = default;
 };
 
-// Lets a feature explain in the simulator's history why an actor's code runs, or why it does not.
-
+/// Lets a feature explain in the simulator's history why an actor's code runs, or why it does not.
 /// Calls `describe` only in a simulation; see `SimulationObserver::reports`.
 template <class F> void add_to_history(Cell& cell, F describe, Envelope const* message = nullptr)
 {
