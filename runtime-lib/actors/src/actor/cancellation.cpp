@@ -31,7 +31,9 @@ Shield::~Shield()
     }
 }
 
-namespace detail {
+} // namespace janus
+
+namespace janus::detail {
 
 bool looks_cancelled(Cell const& cell) noexcept
 {
@@ -50,12 +52,6 @@ bool looks_cancelled(Cell const& cell) noexcept
     }
     return false;
 }
-
-} // namespace detail
-
-} // namespace janus
-
-namespace janus::detail {
 
 namespace {
 

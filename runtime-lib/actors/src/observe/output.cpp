@@ -80,12 +80,6 @@ void LimitedWarnings::write(std::int64_t second, std::string_view line) noexcept
     }
 }
 
-} // namespace janus::detail
-
-namespace janus {
-
-namespace detail {
-
 namespace {
 
 std::atomic<bool> is_standard_output_a_log{false};
@@ -243,7 +237,9 @@ void print_error(std::string_view text)
     output().error(text);
 }
 
-} // namespace detail
+} // namespace janus::detail
+
+namespace janus {
 
 void print_float(double value)
 {

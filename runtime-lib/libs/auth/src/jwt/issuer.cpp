@@ -400,12 +400,6 @@ Task<std::string> check_with_remote_keys(KeySource const& source, ReceivedToken 
     co_return problem;
 }
 
-} // namespace janus::detail
-
-namespace janus {
-
-namespace detail {
-
 // Issuers, their claims and their errors.
 
 struct TokenIssuer {
@@ -489,7 +483,9 @@ String token_payload(TokenIssuer const& issuer, String const& subject, String co
 
 } // namespace
 
-} // namespace detail
+} // namespace janus::detail
+
+namespace janus {
 
 constinit ErrorCodec const type_info<JwtError>::codec = error_codec<JwtError>();
 template Error detail::declared_error(JwtError const&);

@@ -145,12 +145,6 @@ struct Argon2Hash {
     Bytes tag;
 };
 
-} // namespace janus::detail
-
-namespace janus {
-
-namespace detail {
-
 namespace {
 
 constexpr std::int64_t max_password_bytes = 4096; // limits the memory of the queue
@@ -228,7 +222,9 @@ Task<Option<Bytes>> compute_tag(Argon2Hash hash, String password)
 
 } // namespace
 
-} // namespace detail
+} // namespace janus::detail
+
+namespace janus {
 
 constinit ErrorCodec const type_info<PasswordError>::codec = error_codec<PasswordError>();
 template Error detail::declared_error(PasswordError const&);

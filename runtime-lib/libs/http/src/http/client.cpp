@@ -315,12 +315,6 @@ bool ClientExchange::may_repeat() const
            has_token(String("GET,HEAD,OPTIONS,PUT,DELETE"), method_);
 }
 
-} // namespace janus::detail
-
-namespace janus {
-
-namespace detail {
-
 namespace {
 
 Task<HttpResponse> exchange_whole(ClientExchange& exchange, String body, bool may_reuse,
@@ -393,7 +387,9 @@ Task<Option<String>> next_part(ClientExchange& exchange)
 
 } // namespace
 
-} // namespace detail
+} // namespace janus::detail
+
+namespace janus {
 
 NetTask<HttpResponse> http_request(String method, String url, String body,
                                    HttpClientOptions options)

@@ -108,12 +108,6 @@ private:
     Option<Duration> retry_;
 };
 
-} // namespace janus::detail
-
-namespace janus {
-
-namespace detail {
-
 // The client for server-sent events.
 
 // One task may use a subscription at a time. That task may be cancelled at any wait, and the next
@@ -302,7 +296,9 @@ Task<HttpEventSource> open_subscription(std::shared_ptr<EventSubscription> subsc
 
 } // namespace
 
-} // namespace detail
+} // namespace janus::detail
+
+namespace janus {
 
 NetTask<Option<HttpEvent>> HttpEventSource::next() const
 {

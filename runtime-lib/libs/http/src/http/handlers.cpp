@@ -104,12 +104,6 @@ HttpResponse respond_to_exception(String const& method, String const& path)
     }
 }
 
-} // namespace janus::detail
-
-namespace janus {
-
-namespace detail {
-
 namespace {
 
 // Handlers that wrap other handlers. CORS follows the Fetch standard.
@@ -220,7 +214,9 @@ Task<Handled> handle_with_cors(std::shared_ptr<CorsPolicy const> policy, HttpReq
 
 } // namespace
 
-} // namespace detail
+} // namespace janus::detail
+
+namespace janus {
 
 HttpHandler http_wrap(HttpHandler handler, HttpWrapper wrapper)
 {

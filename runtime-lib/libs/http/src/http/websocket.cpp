@@ -356,12 +356,6 @@ std::unique_ptr<Framing> websocket_framing(WebSocketParameters parameters)
     return std::make_unique<WebSocketFrames>(parameters);
 }
 
-} // namespace janus::detail
-
-namespace janus {
-
-namespace detail {
-
 namespace {
 
 // The opening handshake of a WebSocket (RFC 6455, section 4), for servers and clients.
@@ -478,7 +472,9 @@ Task<NetSocket> dial_websocket(WebSocketCall call, NetAccept accept, std::int64_
 
 } // namespace
 
-} // namespace detail
+} // namespace janus::detail
+
+namespace janus {
 
 HttpResponse http_websocket(HttpRequest const& request, NetAccept accept,
                             HttpWebSocketOptions const& options)

@@ -458,12 +458,6 @@ Task<NetSocket> open_socket(std::shared_ptr<Connection> connection,
     co_return NetSocket(outbox);
 }
 
-} // namespace janus::detail
-
-namespace janus {
-
-namespace detail {
-
 namespace {
 
 template <class F> void as_effect(std::shared_ptr<Outbox> const& outbox, F work)
@@ -586,7 +580,9 @@ Task<bool> flushed(std::shared_ptr<Outbox> outbox)
 
 } // namespace
 
-} // namespace detail
+} // namespace janus::detail
+
+namespace janus {
 
 String NetError::message() const
 {
