@@ -189,6 +189,8 @@ std::string backtrace_text(std::vector<void*> const& addresses)
     return text;
 }
 
+// -- the backtrace thread
+
 namespace {
 
 class LazyBacktraces {

@@ -10,9 +10,6 @@
 
 namespace janus::detail {
 
-// Formats backtraces, leaving out the runtime's own functions. The first call is slow because it
-// reads the program's debug information. Any thread may call it.
-
 // Returns one line for each function, preceded by a newline, as in `    at shop::Till::on_Pay
 // (shop.jan:12)`. The location appears only if the program has debug information.
 std::string backtrace_text(std::vector<void*> const& addresses);
@@ -20,9 +17,9 @@ std::string backtrace_text(std::vector<void*> const& addresses);
 /// Returns an empty string if the debug information names none.
 std::string janus_places_text(std::vector<void*> const& addresses);
 
-// Writes backtraces on a background thread, in the order of the crashes. The first backtrace takes
-// a few hundred milliseconds to read the debug information, and that must not delay the restart or
-// any other actor. Any thread may call these functions.
+// -- the backtrace thread
+// Backtraces are written on a background thread, in the order of the crashes. The first one takes a
+// few hundred milliseconds, which must not delay the restart or any other actor.
 
 // Logs the line `heading` with the functions below it, or nothing if no function can be named. The
 // log must stay alive until `finish_backtraces` returns.

@@ -53,6 +53,8 @@ bool looks_cancelled(Cell const& cell) noexcept
     return false;
 }
 
+// -- the grace period of a stop
+
 namespace {
 
 // A wait is not cancelled this close to the limit, because the limit is about to end the actor.

@@ -1,3 +1,6 @@
+// The small features whose state is in the ColdState: shared variables, functions that are confined
+// to their creator, and `@reductions`.
+
 #include "actor/cold_state.hpp"
 
 #include <janus/detail/actor/actor_body.hpp>

@@ -1,3 +1,5 @@
+// Messages that are sent after a delay. Those of an actor to itself end with its incarnation.
+
 #include <atomic>
 #include <memory>
 

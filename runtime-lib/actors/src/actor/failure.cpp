@@ -38,20 +38,14 @@ std::string place_in_program(std::source_location where)
 
 FailureText describe_panic(Panic const& panic)
 {
-    std::string text = "panic";
-    if (!panic.code().empty()) {
-        text += ' ' + panic.code();
-    }
-    text += fmt::format(": {}{}", panic.text(), at_place(panic.where()));
-    return FailureText{
-        ExitReason{ExitReason::panic{String(panic.code().empty() ? panic.text() : panic.code())}},
-        Error(String("panic"), String(panic.text())),
-        std::move(text),
-        false,
-        false,
-        std::vector<void*>(panic.addresses(), panic.addresses() + panic.address_count()),
-        LogLevel::error,
-        place_in_program(panic.where())};
+    std::string const& code = panic.code();
+    return {.reason = ExitReason{ExitReason::panic{String(code.empty() ? panic.text() : code)}},
+            .error = Error(String("panic"), String(panic.text())),
+            .text = fmt::format("panic{}{}: {}{}", code.empty() ? "" : " ", code, panic.text(),
+                                at_place(panic.where())),
+            .addresses =
+                std::vector<void*>(panic.addresses(), panic.addresses() + panic.address_count()),
+            .place = place_in_program(panic.where())};
 }
 
 std::string refusal_text(Error const& refusal)
@@ -136,16 +130,11 @@ FailureText describe_failure(std::exception_ptr const& failure)
     }
 }
 
+// -- reports in the log
+
 namespace {
 
 constexpr std::size_t poison_threshold = 3; // crashes
-
-std::string handled_message(Cell const& cell)
-{
-    ActorKind const& kind = *cell.kind.load(std::memory_order_relaxed);
-    std::uint8_t const number = message_number(cell);
-    return kind.message_name == nullptr ? std::string() : kind.message_name(number);
-}
 
 // Records this crash, and returns how often the current message has crashed the actor within the
 // window. An actor that is not restarted can crash only once.
@@ -177,6 +166,13 @@ void remember_crash(Cell const& cell, FailureText const& failure, std::string co
 }
 
 } // namespace
+
+std::string handled_message(Cell const& cell)
+{
+    ActorKind const& kind = *cell.kind.load(std::memory_order_relaxed);
+    std::uint8_t const number = message_number(cell);
+    return kind.message_name == nullptr ? std::string() : kind.message_name(number);
+}
 
 std::string own_name_for_log(Cell const& cell)
 {
@@ -246,6 +242,8 @@ void report_crash(Cell& cell, FailureText const& failure)
                               crashes, cell.cold_state->crash_window));
     }
 }
+
+// -- the turn on this thread, for a signal handler
 
 std::size_t describe_actor(char* buffer, std::size_t size) noexcept
 {

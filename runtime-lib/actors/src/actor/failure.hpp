@@ -16,6 +16,7 @@
 
 namespace janus::detail {
 
+// -- the description of a failure
 // Translates the exception of a crash into the exit reason that other actors see, the error that
 // `on_crash` gets, and the text of the crash report.
 
@@ -57,15 +58,17 @@ bool is_unavailability(ExitReason const& reason);
 // those.
 ExitReason as_own_failure(ExitReason const& reason);
 
-// Logs a crash as one line with the actor, the error, its location and the message being handled. A
-// second line reports a poison message, which is a message that has crashed its actor three times
-// within the supervisor's window. Call it in the turn of the crashed actor.
+// -- reports in the log
+// Call these functions in the turn of the actor.
 
 // The times of recent crashes in milliseconds, keyed by message number.
 struct CrashRecord : Pooled {
     std::map<std::uint8_t, std::vector<std::int64_t>> times;
 };
 
+/// Logs a crash as one line with the actor, the error, its location and the message being handled.
+/// A second line reports a poison message, which is a message that has crashed its actor three
+/// times within the supervisor's window.
 void report_crash(Cell& cell, FailureText const& failure);
 /// Logs the failure of a hook or a `defer` that runs while its actor or task is already ending.
 void report_failed_hook(Cell& cell, std::string_view hook, std::exception_ptr const& failure);
@@ -76,7 +79,10 @@ void report_unfinished_stop(Cell& cell);
 /// Returns the name of the running actor, grain or task; see `name_for_log`.
 std::string own_name_for_log(Cell const& cell);
 
-// Describes the turn on this thread into a buffer, for use in a signal handler.
+/// Returns the name of the message that the cell has taken last, or an empty string.
+std::string handled_message(Cell const& cell);
+
+// -- the turn on this thread, for a signal handler
 
 // Writes a string such as `Adder <3>` and returns its length. It does not allocate.
 std::size_t describe_actor(char* buffer, std::size_t size) noexcept;

@@ -34,61 +34,6 @@ namespace janus::detail {
 
 namespace {
 
-Cell& open_if_allowed(Runtime& runtime)
-{
-    require(Pledge::actor_spawn);
-    return open_cell(runtime);
-}
-
-} // namespace
-
-Spawning::Spawning(Runtime& runtime)
-    : cell_(&open_if_allowed(runtime)), outer_(this_thread().cell),
-      outer_strand_(this_thread().strand)
-{
-    if (runtime.sim_observer() != nullptr && outer_ != nullptr) [[unlikely]] {
-        runtime.sim_observer()->spawns(*outer_, *cell_, true);
-    }
-    this_thread().cell = cell_;
-}
-
-Spawning::~Spawning()
-{
-    // The constructor may have given the new actor a strand.
-    if (this_thread().strand != outer_strand_) {
-        leave_strand(this_thread());
-    }
-    this_thread().strand = outer_strand_;
-    this_thread().cell = outer_;
-}
-
-Address Spawning::start(Body* body, std::exception_ptr failure)
-{
-    cell_->body = body;
-    if (failure) {
-        cold_state_of(*cell_).construction_failure = std::move(failure);
-    }
-    Address const address = address_of(*cell_);
-    cell_->runtime->ready(*cell_);
-    return address;
-}
-
-Runtime& current_runtime()
-{
-    return *current_cell().runtime;
-}
-
-Address own_address()
-{
-    Cell const& cell = current_cell();
-    if (cell.cold_state != nullptr && cell.cold_state->acts_for.cell != nullptr) {
-        return cell.cold_state->acts_for;
-    }
-    return address_of(cell);
-}
-
-namespace {
-
 AskError const actor_crashed{AskError::ActorCrashed{}};
 AskError const actor_dead{AskError::ActorDead{}};
 
@@ -145,29 +90,14 @@ void release_request(std::uintptr_t request) noexcept
     }
 }
 
-} // namespace
-
-void destroy_frames(Cell& cell) noexcept
+// Releases the cell's request, which fails with `reason` unless it has a reply.
+void fail_request(Cell& cell, AskError const& reason) noexcept
 {
-    if (cell.cold_state != nullptr) {
-        end_tasks_and_calls(*cell.cold_state);
-    }
-    if (cell.root) {
-        std::exchange(cell.root, {}).destroy();
-    }
-    if (cell.cold_state != nullptr) {
-        for (ColdState::Interrupted const& outer :
-             std::exchange(cell.cold_state->interrupted, {})) {
-            outer.root.destroy();
-        }
-    }
-    cell.next = {};
-    cell.waiter = nullptr;
-    // Destroying a handler in an inner receive has restored its outer request.
+    Current& now = current();
+    AskError const* const outer = std::exchange(now.drop_reason, &reason);
     release_request(std::exchange(cell.request, 0));
+    now.drop_reason = outer;
 }
-
-namespace {
 
 // Destroys the frames. Requests that the incarnation has not completed fail with `owed`.
 void end_handlers(Cell& cell, AskError const* owed) noexcept
@@ -236,6 +166,12 @@ void drain(Cell& cell) noexcept
     release_waiting(cell);
 }
 
+Cell& open_if_allowed(Runtime& runtime)
+{
+    require(Pledge::actor_spawn);
+    return open_cell(runtime);
+}
+
 Cell& reset_cell(Cell& cell, Phase phase)
 {
     set_phase(cell, phase);
@@ -248,39 +184,26 @@ Cell& reset_cell(Cell& cell, Phase phase)
     return cell;
 }
 
+// Ends a message whose wait was cancelled because the actor was told to stop.
+Turn end_cancelled_by_stop(Cell& cell)
+{
+    AskError const cancelled{AskError::Cancelled{}};
+    ColdState& cold_state = *cell.cold_state;
+    // A grain must not store the changes of a hook that has run only halfway.
+    if (!cold_state.interrupted.empty() &&
+        (cold_state.grain == nullptr || is_interleaved(cold_state))) {
+        fail_request(cell, cancelled);
+        return resume_interrupted(cell);
+    }
+    end_handlers(cell, &cancelled);
+    // A grain's changes since its last commit are undone, as after a crash.
+    return cold_state.grain != nullptr ? end_incarnation(cell, ExitReason{ExitReason::shutdown{}})
+                                       : begin_stop(cell);
+}
+
 } // namespace
 
-void notify_watchers(Cell& cell, ExitReason const& reason)
-{
-    ColdState& cold_state = *cell.cold_state;
-    for (auto const& [number, watcher] : std::exchange(cold_state.monitors, {})) {
-        post_signal_about(watcher, Signal::Kind::down, address_of(cell), number, reason);
-    }
-    // A link to a grain follows the grain from one activation to the next, until one crashes.
-    if (cold_state.grain != nullptr && !breaks_links(reason)) {
-        return;
-    }
-    cold_state.links.remove_each([&](Address linked) {
-        post_signal_about(linked, Signal::Kind::exit, address_of(cell), 0, reason);
-    });
-}
-
-// A plain actor loses only messages from other nodes. A service, such as that of the groups, would
-// take a grain for gone.
-void notify_of_lost_message(Cell& cell, std::uint64_t next_monitor)
-{
-    Address const self = address_of(cell);
-    std::erase_if(cold_state_of(cell).monitors, [&](auto const& monitor) {
-        auto const [number, watcher] = monitor;
-        bool const is_service =
-            watcher.cell->owner == Owner::none && watcher.cell->kind.load()->protocols == nullptr;
-        if (number >= next_monitor || (self.is_grain() ? is_service : !is_elsewhere(watcher))) {
-            return false;
-        }
-        post_signal_about(watcher, Signal::Kind::down, self, number, message_lost());
-        return true;
-    });
-}
+// -- the start
 
 Cell& open_cell(Runtime& runtime)
 {
@@ -305,9 +228,54 @@ Cell& open_down_cell(Runtime& runtime, Address supervisor)
     return cell;
 }
 
+Spawning::Spawning(Runtime& runtime)
+    : cell_(&open_if_allowed(runtime)), outer_(this_thread().cell),
+      outer_strand_(this_thread().strand)
+{
+    if (runtime.sim_observer() != nullptr && outer_ != nullptr) [[unlikely]] {
+        runtime.sim_observer()->spawns(*outer_, *cell_, true);
+    }
+    this_thread().cell = cell_;
+}
+
+Spawning::~Spawning()
+{
+    // The constructor may have given the new actor a strand.
+    if (this_thread().strand != outer_strand_) {
+        leave_strand(this_thread());
+    }
+    this_thread().strand = outer_strand_;
+    this_thread().cell = outer_;
+}
+
+Address Spawning::start(Body* body, std::exception_ptr failure)
+{
+    cell_->body = body;
+    if (failure) {
+        cold_state_of(*cell_).construction_failure = std::move(failure);
+    }
+    Address const address = address_of(*cell_);
+    cell_->runtime->ready(*cell_);
+    return address;
+}
+
+Runtime& current_runtime()
+{
+    return *current_cell().runtime;
+}
+
+Address own_address()
+{
+    Cell const& cell = current_cell();
+    if (cell.cold_state != nullptr && cell.cold_state->acts_for.cell != nullptr) {
+        return cell.cold_state->acts_for;
+    }
+    return address_of(cell);
+}
+
 Turn start_incarnation(Cell& cell)
 {
-    // A crash in on_start is not caused by a message
+    // A crash in on_start is not caused by a message.
     cell.handled.store(0, std::memory_order_relaxed);
     if (cell.body == nullptr) {
         ColdState& cold_state = cold_state_of(cell);
@@ -331,29 +299,7 @@ Turn start_incarnation(Cell& cell)
     return begin_running(cell);
 }
 
-namespace {
-
-// Ends a message whose wait was cancelled because the actor was told to stop.
-Turn end_cancelled_by_stop(Cell& cell)
-{
-    AskError const cancelled{AskError::Cancelled{}};
-    ColdState& cold_state = *cell.cold_state;
-    // A grain must not store the changes of a hook that has run only halfway.
-    if (!cold_state.interrupted.empty() &&
-        (cold_state.grain == nullptr || is_interleaved(cold_state))) {
-        Current& now = current();
-        AskError const* const outer = std::exchange(now.drop_reason, &cancelled);
-        release_request(std::exchange(cell.request, 0));
-        now.drop_reason = outer;
-        return resume_interrupted(cell);
-    }
-    end_handlers(cell, &cancelled);
-    // A grain's changes since its last commit are undone, as after a crash.
-    return cold_state.grain != nullptr ? end_incarnation(cell, ExitReason{ExitReason::shutdown{}})
-                                       : begin_stop(cell);
-}
-
-} // namespace
+// -- hooks, stops and crashes
 
 Turn root_ended(Cell& cell)
 {
@@ -482,6 +428,60 @@ Turn crash(Cell& cell, std::exception_ptr const& failure)
     return end_incarnation(cell, is_own ? as_own_failure(described.reason) : described.reason);
 }
 
+// -- the end
+
+void destroy_frames(Cell& cell) noexcept
+{
+    if (cell.cold_state != nullptr) {
+        end_tasks_and_calls(*cell.cold_state);
+    }
+    if (cell.root) {
+        std::exchange(cell.root, {}).destroy();
+    }
+    if (cell.cold_state != nullptr) {
+        for (ColdState::Interrupted const& outer :
+             std::exchange(cell.cold_state->interrupted, {})) {
+            outer.root.destroy();
+        }
+    }
+    cell.next = {};
+    cell.waiter = nullptr;
+    // Destroying a handler in an inner receive has restored its outer request.
+    release_request(std::exchange(cell.request, 0));
+}
+
+void notify_watchers(Cell& cell, ExitReason const& reason)
+{
+    ColdState& cold_state = *cell.cold_state;
+    for (auto const& [number, watcher] : std::exchange(cold_state.monitors, {})) {
+        post_signal_about(watcher, Signal::Kind::down, address_of(cell), number, reason);
+    }
+    // A link to a grain follows the grain from one activation to the next, until one crashes.
+    if (cold_state.grain != nullptr && !breaks_links(reason)) {
+        return;
+    }
+    cold_state.links.remove_each([&](Address linked) {
+        post_signal_about(linked, Signal::Kind::exit, address_of(cell), 0, reason);
+    });
+}
+
+// A plain actor loses only messages from other nodes. A service, such as that of the groups, would
+// take a grain for gone.
+void notify_of_lost_message(Cell& cell, std::uint64_t next_monitor)
+{
+    Address const self = address_of(cell);
+    std::erase_if(cold_state_of(cell).monitors, [&](auto const& monitor) {
+        auto const [number, watcher] = monitor;
+        bool const is_service =
+            watcher.cell->owner == Owner::none && watcher.cell->kind.load()->protocols == nullptr;
+        if (number >= next_monitor || (self.is_grain() ? is_service : !is_elsewhere(watcher))) {
+            return false;
+        }
+        post_signal_about(watcher, Signal::Kind::down, self, number, message_lost());
+        return true;
+    });
+}
+
 Turn end_incarnation(Cell& cell, ExitReason const& reason)
 {
     Phase const phase = phase_of(cell);
@@ -546,9 +546,11 @@ Turn dispose(Cell& cell, ExitReason const& reason)
     if (Observer* const observer = cell.runtime->observer()) [[unlikely]] {
         observer->forget(cell);
     }
-    cell.owner.load(std::memory_order_relaxed) == Owner::grain
-        ? cell.runtime->release_cell_later(cell)
-        : cell.runtime->release_cell(cell);
+    if (cell.owner.load(std::memory_order_relaxed) == Owner::grain) {
+        cell.runtime->release_cell_later(cell);
+    } else {
+        cell.runtime->release_cell(cell);
+    }
     return Turn::over;
 }
 
@@ -570,16 +572,14 @@ void abandon(Cell& cell) noexcept
 void end_inner_message(Cell& cell, std::uintptr_t outer_request, bool failed) noexcept
 {
     if (cell.request != 0 && failed) {
-        AskError const crashed{AskError::ActorCrashed{}};
-        Current& now = current();
-        AskError const* const outer = std::exchange(now.drop_reason, &crashed);
-        release_request(std::exchange(cell.request, 0));
-        now.drop_reason = outer;
+        fail_request(cell, AskError{AskError::ActorCrashed{}});
     } else if (cell.request != 0) {
         complete_message(cell);
     }
     cell.request = outer_request;
 }
+
+// -- the interface for the lower layers
 
 namespace {
 

@@ -13,9 +13,6 @@
 
 namespace janus::detail {
 
-// The steps in the life of an incarnation: start, run, stop, crash and end. They run in the cell's
-// own turn. After a step returns `Turn::over`, the caller must not touch the cell.
-
 enum class Turn : bool { over, continues };
 
 // Prepares a new cell that accepts messages and is in the phase `starting`.
@@ -56,9 +53,7 @@ void destroy_now(Cell& cell) noexcept;
 // Destroys a remaining actor without running its hooks. Call it after the threads have stopped.
 void abandon(Cell& cell) noexcept;
 
-// Provides the ActorLife through which the lower layers reach the steps in lifecycle.hpp.
-
-// Returns a stateless object that all runtimes share.
+// Returns the stateless object through which the lower layers of all runtimes reach these steps.
 ActorLife& life_of_actors() noexcept;
 
 } // namespace janus::detail

@@ -10,51 +10,42 @@
 
 namespace janus::detail {
 
-bool NameRegistry::add(std::string const& name, Address address, Protocols protocols)
+// Returns false if another living actor has the name.
+bool register_address(String const& name, Address address, Protocols protocols)
 {
-    LockGuard guard(lock_);
-    auto const found = entries_.find(name);
-    bool const taken = found != entries_.end() && is_alive(found->second.address);
+    auto& names = current_runtime().get<NameRegistry>();
+    LockGuard const guard(names.lock);
+    auto const found = names.entries.find(name.to_std());
+    bool const taken = found != names.entries.end() && is_alive(found->second.address);
     if (taken && found->second.address != address) { // a restarted actor may register again
         return false;
     }
-    if (entries_.size() >= next_sweep_) {
-        std::erase_if(entries_, [](auto const& entry) { return !is_alive(entry.second.address); });
-        next_sweep_ = std::max<std::size_t>(64, entries_.size() * 2);
+    if (names.entries.size() >= names.next_sweep) {
+        std::erase_if(names.entries,
+                      [](auto const& entry) { return !is_alive(entry.second.address); });
+        names.next_sweep = std::max<std::size_t>(64, names.entries.size() * 2);
     }
-    entries_.insert_or_assign(name, Entry{address, std::move(protocols)});
+    names.entries.insert_or_assign(name.to_std(),
+                                   NameRegistry::Entry{address, std::move(protocols)});
     return true;
-}
-
-void NameRegistry::remove(std::string const& name)
-{
-    LockGuard guard(lock_);
-    entries_.erase(name);
-}
-
-Address NameRegistry::find(std::string const& name, Protocols const& protocols) const
-{
-    LockGuard guard(lock_);
-    auto const found = entries_.find(name);
-    if (found == entries_.end() || !is_alive(found->second.address)) {
-        return {};
-    }
-    return takes_all(found->second.protocols, protocols) ? found->second.address : Address{};
-}
-
-bool register_address(String const& name, Address address, Protocols protocols)
-{
-    return current_runtime().get<NameRegistry>().add(name.to_std(), address, std::move(protocols));
 }
 
 void unregister_address(String const& name)
 {
-    current_runtime().get<NameRegistry>().remove(name.to_std());
+    auto& names = current_runtime().get<NameRegistry>();
+    LockGuard const guard(names.lock);
+    names.entries.erase(name.to_std());
 }
 
 Address find_registered(String const& name, Protocols const& protocols)
 {
-    return current_runtime().get<NameRegistry>().find(name.to_std(), protocols);
+    auto& names = current_runtime().get<NameRegistry>();
+    LockGuard const guard(names.lock);
+    auto const found = names.entries.find(name.to_std());
+    if (found == names.entries.end() || !is_alive(found->second.address)) {
+        return {};
+    }
+    return takes_all(found->second.protocols, protocols) ? found->second.address : Address{};
 }
 
 } // namespace janus::detail

@@ -11,22 +11,15 @@
 
 namespace janus::detail {
 
-class NameRegistry {
-public:
-    // Returns false if another living actor has the name.
-    bool add(std::string const& name, Address address, Protocols protocols);
-    void remove(std::string const& name);
-    Address find(std::string const& name, Protocols const& protocols) const;
-
-private:
+struct NameRegistry {
     struct Entry {
         Address address;
         Protocols protocols;
     };
 
-    mutable Lock lock_;
-    std::map<std::string, Entry> entries_;
-    std::size_t next_sweep_ = 64; // size at which the entries of dead actors are removed
+    Lock lock;
+    std::map<std::string, Entry> entries;
+    std::size_t next_sweep = 64; // the size at which the entries of dead actors are removed
 };
 
 } // namespace janus::detail

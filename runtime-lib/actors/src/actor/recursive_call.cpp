@@ -1,3 +1,5 @@
+// Limits the depth of a recursion among coroutines, whose frames are on the heap.
+
 #include <janus/detail/actor/recursive_call.hpp>
 
 #include <janus/values/stack.hpp>

@@ -164,7 +164,7 @@ Turn handle_common_signal(Cell& cell, std::unique_ptr<Signal> signal)
     case What::start:
     case What::call:
         signal->work->run(cell);
-        return Turn::continues;
+        break;
     case What::crash:
         return crash_if_thrown(cell, *signal->work);
     case What::stop:
@@ -176,7 +176,7 @@ Turn handle_common_signal(Cell& cell, std::unique_ptr<Signal> signal)
         if (cell.phase.load(std::memory_order_relaxed) != Phase::inactive) {
             begin_stop_grace(cell, signal->due);
         }
-        return Turn::continues;
+        break;
     case What::kill:
         if (cell.phase.load(std::memory_order_relaxed) == Phase::down) {
             return Turn::continues;
@@ -186,30 +186,30 @@ Turn handle_common_signal(Cell& cell, std::unique_ptr<Signal> signal)
         return dispose(cell, signal->reason);
     case What::monitor:
         cold_state_of(cell).monitors.emplace(signal->monitor, signal->from);
-        return Turn::continues;
+        break;
     case What::demonitor:
         cold_state_of(cell).monitors.erase(signal->monitor);
-        return Turn::continues;
+        break;
     case What::link:
         cold_state_of(cell).links.add(signal->from);
-        return Turn::continues;
+        break;
     case What::unlink:
         cold_state_of(cell).links.remove(signal->from);
-        return Turn::continues;
+        break;
     case What::exit:
         return linked_exit(cell, *signal);
     case What::down:
         monitored_ended(cell, *signal);
-        return Turn::continues;
+        break;
     case What::lost:
         message_was_lost(cell, signal->monitor);
-        return Turn::continues;
+        break;
     case What::reached:
         marker_reached(cell, signal->marker);
-        return Turn::continues;
+        break;
     case What::trim:
         trim(cell);
-        return Turn::continues;
+        break;
     case What::interleave:
         return begin_interleaved(cell, std::exchange(signal->envelope, nullptr));
     case What::started:
@@ -217,7 +217,7 @@ Turn handle_common_signal(Cell& cell, std::unique_ptr<Signal> signal)
     case What::start_resumed:
     case What::exited:
     case What::forward:
-        return Turn::continues;
+        break;
     }
     return Turn::continues;
 }
@@ -275,9 +275,9 @@ void stop_running(ExitReason reason)
     request_stop(own_address(), std::move(reason));
 }
 
-namespace {
+// -- monitors and links between the running actor and another one
 
-// Monitors and links between the running actor and another one.
+namespace {
 
 // A link that a grain has made itself. Unlike a link to the grain, it ends with the activation.
 class OwnLink final : public IncarnationResource {

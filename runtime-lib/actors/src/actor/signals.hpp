@@ -12,8 +12,6 @@
 
 namespace janus::detail {
 
-// Handles signals as steps of the cell's own turn.
-
 // Handles all pending signals in the order in which they were posted.
 Turn handle_signals(Cell& cell);
 // Applies the default handling of a signal.

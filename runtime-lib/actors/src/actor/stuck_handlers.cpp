@@ -38,9 +38,7 @@ constinit std::atomic<int> pending_stuck_reports{0};
 
 std::string activity_text(Cell const& cell, Duration age)
 {
-    ActorKind const& kind = *cell.kind.load(std::memory_order_relaxed);
-    std::uint8_t const number = message_number(cell);
-    std::string const message = kind.message_name != nullptr ? kind.message_name(number) : "";
+    std::string const message = handled_message(cell);
     return fmt::format("has been {} for {} ms", message.empty() ? "running" : "handling " + message,
                        age.millis());
 }

@@ -1,3 +1,7 @@
+// Runs a turn. A worker's loop is `run_turns`, and one turn is `run_turn`. Plain messages take the
+// fast path `take_messages`, which resumes the actor's coroutine with each of them. Everything else
+// is a `step`: signals, waits, the commits of a grain, and the start and end of an incarnation.
+
 #include "actor/turn.hpp"
 
 #include <algorithm>
@@ -32,31 +36,7 @@
 
 namespace janus::detail {
 
-// Ends a wait before its condition is met. Only the turn of the waiting cell calls these functions.
-
-/// Returns whether the caller of the request being handled has abandoned it, before the reply.
-inline bool is_request_abandoned(Cell& cell) noexcept
-{
-    if ((cell.cold_state != nullptr && cell.cold_state->shields > 0) ||
-        cell.phase.load(std::memory_order_relaxed) == Phase::starting) {
-        return false;
-    }
-    ReplySlot* const slot = served_request(cell);
-    if (slot == nullptr || has_reply(*slot)) {
-        return false;
-    }
-    // The caller sets `abandoned` and then reads `handler`. Using the opposite order here ensures
-    // that at least one side sees the other's write.
-    slot->handler.exchange(&cell, std::memory_order_seq_cst);
-    return slot->is_abandoned();
-}
-
-/// Lets the behaviour continue although its condition is not met.
-inline Turn interrupt_wait(Cell& cell)
-{
-    cell.waiter = nullptr;
-    return Turn::continues;
-}
+// -- parking
 
 namespace {
 
@@ -156,6 +136,8 @@ Turn park_or_continue(Cell& cell, bool receives) noexcept
     return Turn::continues;
 }
 
+// -- the steps of a turn
+
 Turn resume(Cell& cell)
 {
     std::exchange(cell.next, {}).resume();
@@ -185,45 +167,38 @@ Activation::Wait kind_of_wait(Waiter const& waiter) noexcept
                : Activation::Wait::independent;
 }
 
-// Consults a grain's activation before each wait. Returns false if the step ends with `outcome`.
-bool settle_grain(Cell& cell, ColdState& cold_state, Turn& outcome)
+// Consults a grain's activation before each wait. Returns nothing if the wait may proceed.
+std::optional<Turn> settle_grain(Cell& cell, ColdState& cold_state)
 {
     using Wait = Activation::Wait;
     bool const interleaved = is_between_interleaved(cell, cold_state);
     if (interleaved && !cold_state.interrupted.back().begun) {
-        return true;
+        return std::nullopt;
     }
     Wait const wait = interleaved ? Wait::interleaved : kind_of_wait(*cell.waiter);
     switch (cold_state.grain->before_wait(wait)) {
     case Activation::Step::proceed:
-        return true;
+        break;
     case Activation::Step::wait:
-        outcome = park_or_continue(cell, false);
-        return false;
+        return park_or_continue(cell, false);
     case Activation::Step::wait_for_message:
-        outcome = park_or_continue(cell, true);
-        return false;
+        return park_or_continue(cell, true);
     case Activation::Step::failed:
-        outcome = crash(cell, cold_state.grain->failure());
-        return false;
+        return crash(cell, cold_state.grain->failure());
     case Activation::Step::begin_turn:
-        outcome = begin_turn_of_grain(cell, *cold_state.grain);
-        return false;
+        return begin_turn_of_grain(cell, *cold_state.grain);
     case Activation::Step::yield:
         requeue(cell);
-        outcome = Turn::over;
-        return false;
+        return Turn::over;
     case Activation::Step::hibernate:
-        outcome = cold_state.grain->hibernate() ? Turn::over : Turn::continues;
-        return false;
+        return cold_state.grain->hibernate() ? Turn::over : Turn::continues;
     case Activation::Step::sleep:
         if (!cold_state.stop_requested) { // a stop has a reason of its own
             cold_state.exit_reason = cold_state.grain->exit_reason();
         }
-        outcome = begin_stop(cell);
-        return false;
+        return begin_stop(cell);
     }
-    return true;
+    return std::nullopt;
 }
 
 // Returns whether `@reductions` applies, in which case a turn is never extended.
@@ -304,6 +279,30 @@ bool has_reached_end_marker(Cell& cell) noexcept
     return has_urgent_signal(cell);
 }
 
+// Returns whether the caller of the request being handled has abandoned it, before the reply.
+bool is_request_abandoned(Cell& cell) noexcept
+{
+    if ((cell.cold_state != nullptr && cell.cold_state->shields > 0) ||
+        cell.phase.load(std::memory_order_relaxed) == Phase::starting) {
+        return false;
+    }
+    ReplySlot* const slot = served_request(cell);
+    if (slot == nullptr || has_reply(*slot)) {
+        return false;
+    }
+    // The caller sets `abandoned` and then reads `handler`. Using the opposite order here ensures
+    // that at least one side sees the other's write.
+    slot->handler.exchange(&cell, std::memory_order_seq_cst);
+    return slot->is_abandoned();
+}
+
+// Lets the behaviour continue although its condition is not met.
+Turn interrupt_wait(Cell& cell)
+{
+    cell.waiter = nullptr;
+    return Turn::continues;
+}
+
 // Handles a suspended behaviour, and resumes it if its condition is met.
 Turn wait_step(Cell& cell)
 {
@@ -330,16 +329,18 @@ Turn wait_step(Cell& cell)
         if (cold_state.task_effects != nullptr && cold_state.task_effects->must_pause(cell)) {
             return park_or_continue(cell, false);
         }
-        Turn outcome = Turn::continues;
-        if (cold_state.grain != nullptr && !settle_grain(cell, cold_state, outcome)) {
-            return outcome;
+        if (cold_state.grain != nullptr) {
+            if (std::optional<Turn> const outcome = settle_grain(cell, cold_state)) {
+                return *outcome;
+            }
         }
         if (is_between_interleaved(cell, cold_state)) {
             return step_interleaved(cell, cold_state);
         }
-        if (!cold_state.pending_callbacks.empty() &&
-            try_pending_callback(cell, cold_state, outcome)) {
-            return outcome;
+        if (!cold_state.pending_callbacks.empty()) {
+            if (std::optional<Turn> const outcome = handle_pending_callback(cell, cold_state)) {
+                return *outcome;
+            }
         }
         bool const late = cold_state.stop_limit.fired.load(std::memory_order_acquire);
         if (waiter.receives && (phase == Phase::halting || (phase == Phase::draining && late))) {
@@ -406,6 +407,8 @@ Turn step_inactive(Cell& cell, Activation& grain)
     }
     return park_or_continue(cell, false);
 }
+
+// -- the turn
 
 // The fast path of a turn, for an actor without cold state that only receives messages. Returns
 // `over` if the turn has ended, and `continues` if `step` must run next.
@@ -485,6 +488,11 @@ Strand& own_strand(Cell& cell)
     return *cold_state.strand.get();
 }
 
+void continue_with(std::coroutine_handle<> caller) noexcept
+{
+    this_thread().cell->next = caller;
+}
+
 void run_turn(Cell& cell, TurnLimits limits) noexcept
 {
     Current& now = this_thread();
@@ -550,6 +558,8 @@ void run_turns(Runtime& runtime, Worker& worker)
     }
 }
 
+// -- interleaved messages
+
 namespace {
 
 bool is_running(Cell const& cell) noexcept
@@ -607,21 +617,19 @@ Turn begin_interleaved(Cell& cell, Envelope* envelope)
     return Turn::continues;
 }
 
-bool try_pending_callback(Cell& cell, ColdState& cold_state, Turn& outcome)
+std::optional<Turn> handle_pending_callback(Cell& cell, ColdState& cold_state)
 {
     if (!cell.waiter->receives && !(waits_for_outcome(cell) && !cell.waiter->ready(*cell.waiter))) {
-        return false;
+        return std::nullopt;
     }
     Envelope* const envelope = cold_state.pending_callbacks.front();
     cold_state.pending_callbacks.erase(cold_state.pending_callbacks.begin());
     if (cell.waiter->receives) {
         // The outer handler has finished, so there is no cycle and the request can be queued.
         post_unlimited(address_of(cell), envelope);
-        outcome = Turn::continues;
-    } else {
-        outcome = begin_interleaved(cell, envelope);
+        return Turn::continues;
     }
-    return true;
+    return begin_interleaved(cell, envelope);
 }
 
 bool is_between_interleaved(Cell const& cell, ColdState const& cold_state) noexcept
@@ -658,11 +666,6 @@ Turn resume_interrupted(Cell& cell)
     cell.request = outer.request;
     cell.handled.store(outer.handled, std::memory_order_relaxed);
     return Turn::continues;
-}
-
-void continue_with(std::coroutine_handle<> caller) noexcept
-{
-    this_thread().cell->next = caller;
 }
 
 } // namespace janus::detail

@@ -4,6 +4,7 @@
 // (signals.cpp) and the steps of the actor's life (lifecycle.cpp).
 
 #include <cstdint>
+#include <optional>
 
 #include <janus/detail/message/address.hpp>
 #include <janus/detail/message/cell.hpp>
@@ -12,10 +13,6 @@
 #include "actor/lifecycle.hpp"
 
 namespace janus::detail {
-
-// In a turn, an actor handles messages until it must wait or has used up its budget. turn.cpp
-// drives the receiving of messages (message/mailbox/receiving.cpp), the handling of signals
-// (signals.cpp) and the steps of the actor's life (lifecycle.cpp).
 
 inline constexpr std::uint8_t turn_budget = 250; // messages
 
@@ -37,14 +34,15 @@ void leave_strand(Current& now) noexcept;
 
 struct ColdState;
 
+// -- interleaved messages
 // An interleaved message is handled in the middle of another message that waits for its outcome
 // (`@reentrant`). The outer handler stays suspended until the inner handler is done. These
 // functions are steps of the cell's own turn.
 
 Turn begin_interleaved(Cell& cell, Envelope* envelope);
 // Handles the oldest request that arrived before the actor began to wait for its outcome. Returns
-// false if the actor is still not waiting, and otherwise sets `outcome`.
-bool try_pending_callback(Cell& cell, ColdState& cold_state, Turn& outcome);
+// nothing if the actor is still not waiting.
+std::optional<Turn> handle_pending_callback(Cell& cell, ColdState& cold_state);
 // Returns whether an interleaved run is suspended at its top-level receive, as opposed to inside a
 // handler.
 bool is_between_interleaved(Cell const& cell, ColdState const& cold_state) noexcept;

@@ -49,6 +49,8 @@ std::string_view actor_type_label(ActorKind const& kind) noexcept
     return kind.name.empty() ? "other" : kind.name;
 }
 
+// -- samples
+
 namespace {
 
 // A sample costs about 1.5 µs and each of its receivers about 30 ns, so these two intervals keep

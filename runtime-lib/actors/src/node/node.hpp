@@ -106,7 +106,7 @@ Task<> wait_while_starting(Runtime& runtime, Duration limit);
 void report_long_start(Runtime& runtime, Readiness readiness);
 
 class Interrupts;
-class NameRegistry;
+struct NameRegistry;
 class RootSupervisors;
 
 // Node owns the runtime and the modules of one node, and `ActorSystem` is its public interface. A
