@@ -54,7 +54,7 @@ void Scheduler::end_worker(Worker& worker) noexcept
 {
     worker.running.store(nullptr, std::memory_order_relaxed);
     if (worker.is_replaced()) {
-        worker.hand_over();
+        worker.share_ring();
         thread_count_.fetch_sub(1, std::memory_order_relaxed);
         end_activity();
     }

@@ -35,6 +35,8 @@ void Scheduler::refuse_if_inherited() const noexcept
     }
 }
 
+// -- threads
+
 void Scheduler::start_threads(Settings const& settings)
 {
     unsigned const count = settings.workers == 0 ? platform::processor_count() : settings.workers;
@@ -143,13 +145,47 @@ void Scheduler::stop_threads()
     }
 }
 
-void Scheduler::close_timers() noexcept
+bool Scheduler::block_until(std::function<bool()> const& done, std::int64_t due_milliseconds)
 {
-    for (Worker* const worker : workers_) {
-        worker->timers.close();
+    refuse_if_inherited();
+    if (executor_ != nullptr) {
+        auto call = [](void* context) {
+            return (*static_cast<std::function<bool()> const*>(context))();
+        };
+        bool const ends = due_milliseconds != TimerWheel::never;
+        return executor_->run_until(call, const_cast<std::function<bool()>*>(&done),
+                                    ends ? started_ + due_milliseconds * 1'000'000 : INT64_MAX);
     }
-    shared_timers_.close();
+    for (;;) {
+        std::uint32_t const epoch = nudges_.epoch();
+        if (done()) {
+            return true;
+        }
+        if (due_milliseconds == TimerWheel::never) {
+            nudges_.sleep(epoch);
+            continue;
+        }
+        std::int64_t const remaining = due_milliseconds - elapsed_milliseconds();
+        if (remaining <= 0) {
+            return false;
+        }
+        nudges_.sleep_for(epoch, remaining * 1'000);
+    }
 }
+
+void Scheduler::nudge() noexcept
+{
+    nudges_.wake_all();
+}
+
+void Scheduler::warn(std::string_view line) noexcept
+{
+    if (!stopping_.load(std::memory_order_relaxed)) {
+        warnings_.write(elapsed_milliseconds() / 1'000, line);
+    }
+}
+
+// -- run queues
 
 void Scheduler::ready(Runnable& runnable) noexcept
 {
@@ -260,45 +296,7 @@ StealTrial::Sample Scheduler::work_done() noexcept
     return sample;
 }
 
-bool Scheduler::block_until(std::function<bool()> const& done, std::int64_t due_milliseconds)
-{
-    refuse_if_inherited();
-    if (executor_ != nullptr) {
-        auto call = [](void* context) {
-            return (*static_cast<std::function<bool()> const*>(context))();
-        };
-        bool const ends = due_milliseconds != TimerWheel::never;
-        return executor_->run_until(call, const_cast<std::function<bool()>*>(&done),
-                                    ends ? started_ + due_milliseconds * 1'000'000 : INT64_MAX);
-    }
-    for (;;) {
-        std::uint32_t const epoch = nudges_.epoch();
-        if (done()) {
-            return true;
-        }
-        if (due_milliseconds == TimerWheel::never) {
-            nudges_.sleep(epoch);
-            continue;
-        }
-        std::int64_t const remaining = due_milliseconds - elapsed_milliseconds();
-        if (remaining <= 0) {
-            return false;
-        }
-        nudges_.sleep_for(epoch, remaining * 1'000);
-    }
-}
-
-void Scheduler::warn(std::string_view line) noexcept
-{
-    if (!stopping_.load(std::memory_order_relaxed)) {
-        warnings_.write(elapsed_milliseconds() / 1'000, line);
-    }
-}
-
-void Scheduler::nudge() noexcept
-{
-    nudges_.wake_all();
-}
+// -- timers
 
 std::int64_t Scheduler::instant_after(Duration time) noexcept
 {
@@ -338,6 +336,14 @@ void Scheduler::fire_timers() noexcept
     }
 }
 
+void Scheduler::close_timers() noexcept
+{
+    for (Worker* const worker : workers_) {
+        worker->timers.close();
+    }
+    shared_timers_.close();
+}
+
 void Scheduler::for_each_timer(std::function<void(WheelEntry const&)> const& visit)
 {
     shared_timers_.for_each(visit);
@@ -356,6 +362,8 @@ std::int64_t Scheduler::next_timer() noexcept
     }
     return due;
 }
+
+// -- strands
 
 StrandRef::StrandRef(Strand* strand) noexcept : strand_(strand)
 {

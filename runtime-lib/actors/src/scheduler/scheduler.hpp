@@ -224,7 +224,7 @@ private:
     EventCount work_;
     std::atomic<std::uint32_t> sleepers_{0};
     std::atomic<std::uint32_t> active_{0};
-    // A worker is polling the shared queue, so none need be woken
+    // Set while a worker polls the shared queue, so that no worker need be woken.
     std::atomic<bool> is_polled_{false};
     BusyPoll polling_;
     std::atomic<bool> watched_{false};

@@ -58,7 +58,6 @@ private:
 
 // A queue of long computations looks like a queue of endless turns, so TurnWatch would run all of
 // them at once. BurstMemory stops that when they have taken a quarter of the available memory.
-
 class BurstMemory {
 public:
     /// Returns whether more turns may start. `measure` returns the available bytes.

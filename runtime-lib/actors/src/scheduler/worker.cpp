@@ -1,3 +1,6 @@
+// The run queue of a worker: which runnable it picks next, and how other threads steal from the
+// queue or take it over. idle_worker.cpp continues where the queue is empty.
+
 #include "scheduler/worker.hpp"
 
 #include <janus/detail/scheduler/current.hpp>
@@ -9,6 +12,16 @@
 #include "values/assertion.hpp"
 
 namespace janus::detail {
+
+namespace {
+
+// A busy worker checks the sockets and the shared queue first once in this many picks.
+constexpr std::uint32_t shared_queue_interval = 64;
+// A worker with deferred timers reads the clock once in this many picks.
+constexpr std::uint32_t clock_interval = 16;
+constexpr std::int64_t deferred_flush_interval = 8; // milliseconds; far less than `long_wait`
+
+} // namespace
 
 thread_local constinit Current thread_current{};
 
@@ -25,16 +38,6 @@ Cell& current_cell()
     }
     return *cell;
 }
-
-namespace {
-
-// A busy worker checks the sockets and the shared queue first once in this many picks.
-constexpr std::uint32_t shared_queue_interval = 64;
-// A worker with deferred timers reads the clock once in this many picks.
-constexpr std::uint32_t clock_interval = 16;
-constexpr std::int64_t deferred_flush_interval = 8; // milliseconds; far less than `long_wait`
-
-} // namespace
 
 void Worker::push_back(Runnable& runnable) noexcept
 {
@@ -171,7 +174,6 @@ bool Worker::gives_back() noexcept
     return true;
 }
 
-// Other threads call this too; see `take_over`.
 void Worker::share_ring() noexcept
 {
     while (Runnable* const runnable = pop_ring()) {
@@ -240,11 +242,6 @@ void Worker::reinstate() noexcept
     replaced.store(false, std::memory_order_relaxed);
     overdue.store(false, std::memory_order_relaxed);
     ended.store(false, std::memory_order_relaxed);
-}
-
-void Worker::hand_over() noexcept
-{
-    share_ring();
 }
 
 Runnable* Worker::steal_from(Worker& victim) noexcept

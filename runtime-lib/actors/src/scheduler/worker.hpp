@@ -150,10 +150,9 @@ class Scheduler;
 // the ring, and what does not fit into it goes to the shared queue. While the owner is in a long
 // turn, another thread can also take over its private state. For that, the owner sets `inside` and
 // reads `taken`, the other thread does the reverse, and an asymmetric barrier orders the two.
-
 struct alignas(128) Worker {
     static constexpr std::uint32_t ring_size = 2048;
-    // Consecutive LIFO turns before the ring is served
+    // The ring is served after this many consecutive turns from `lifo`.
     static constexpr std::uint32_t lifo_limit = 64;
 
     Worker(Scheduler& owner, std::uint32_t number) : scheduler(&owner), id(number) {}
@@ -284,8 +283,8 @@ struct alignas(128) Worker {
     {
         return overdue.load(std::memory_order_acquire) && !ended.load(std::memory_order_acquire);
     }
-    // Moves the remaining work to the shared queue when the thread ends.
-    void hand_over() noexcept;
+    // Moves the ring to the shared queue. Other threads call this too; see `take_over`.
+    void share_ring() noexcept;
 
 private:
     bool enter() noexcept
@@ -304,7 +303,6 @@ private:
     void look_at_clock() noexcept;
     // If a steal did not pay off, moves this worker's queue to the shared queue and returns true.
     bool gives_back() noexcept;
-    void share_ring() noexcept;
     Runnable* pop_ring() noexcept;
     void push_elsewhere(Runnable& runnable) noexcept;
     void wake_deferred(std::uint32_t count) noexcept;
