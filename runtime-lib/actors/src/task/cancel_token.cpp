@@ -247,6 +247,8 @@ void CancelToken::on_cancel(Function<void()> function) const
     tell(callback);
 }
 
+// -- contexts
+
 struct Context::State {
     bool everything = true;
     List<String> capabilities; // ignored if `everything` is set

@@ -157,6 +157,8 @@ std::int64_t ChannelQueue::length() const noexcept
     return buffered_;
 }
 
+// -- one operation
+
 OneOperation::Wait::Wait(ChannelShare const& on, bool sends, void* slot, std::source_location at)
     : Waiter{.ready = &is_ready, .cancellable = true, .waits_for = WaitsFor::others}, channel(on),
       operation(*on, sends, slot), where(at)
@@ -213,6 +215,8 @@ bool OneOperation::finish_wait()
     }
     return outcome >= 0;
 }
+
+// -- select
 
 namespace {
 

@@ -1,3 +1,5 @@
+// Runs a function on the blocking pool while its caller waits. A grain first waits for its commits.
+
 #include <janus/detail/task/spawn_blocking.hpp>
 
 #include <janus/detail/actor/cancellation.hpp>

@@ -30,6 +30,21 @@
 
 namespace janus::detail {
 
+// -- groups
+
+namespace {
+
+bool is_cancellation(std::exception_ptr const& failure) noexcept
+try {
+    std::rethrow_exception(failure);
+} catch (Cancelled const&) {
+    return true;
+} catch (...) {
+    return false;
+}
+
+} // namespace
+
 bool TaskGroup::is_closed() noexcept
 {
     LockGuard guard(lock_);
@@ -176,18 +191,7 @@ NurseryOutcome TaskGroup::close(BlockExit& exit)
     watch.reset();
     ColdState& cold_state = cold_state_of(parent_);
     cold_state.scopes = outer;
-    bool const interrupted = [&] {
-        if (!exit.failed()) {
-            return false;
-        }
-        try {
-            std::rethrow_exception(exit.failure());
-        } catch (Cancelled const&) {
-            return true;
-        } catch (...) {
-            return false;
-        }
-    }();
+    bool const interrupted = exit.failed() && is_cancellation(exit.failure());
     // If the block failed by awaiting a failed task, the nursery reports that failure itself.
     bool const by_task = exit.failed() && exit.failure() == awaited_;
     awaited_ = nullptr;
@@ -206,6 +210,8 @@ NurseryOutcome TaskGroup::close(BlockExit& exit)
     }
     return NurseryOutcome(is_cancelled(), std::move(failure_));
 }
+
+// -- tasks
 
 namespace {
 
@@ -488,6 +494,8 @@ Address start_task(Behaviour behaviour, std::shared_ptr<TaskRecord> record,
 } // namespace janus::detail
 
 namespace janus {
+
+// -- nurseries
 
 namespace {
 

@@ -25,11 +25,10 @@
 
 namespace janus::detail {
 
+// -- conditions
 // `until(condition, deadline)` waits for a condition, and yields false if the deadline comes first.
 // A timer ends the wait, but the code that makes the condition true must wake the waiting party.
 // There is one overload for each kind of coroutine.
-
-// -- In a PolledTask
 
 template <class F> class [[nodiscard]] PolledUntil final : public PollCondition {
 public:
@@ -57,8 +56,6 @@ inline auto until_end_of(Countdown const& pause)
 {
     return until([&pause] { return pause.has_ended(); });
 }
-
-// -- In an actor, a task or `main`
 
 /// A point in time, in milliseconds of the runtime's clock.
 using Deadline = std::int64_t;
@@ -118,7 +115,6 @@ template <class F> ActorUntil<F> until(F holds, Deadline deadline, WaitsFor what
 
 // ConditionWait suspends a coroutine of the runtime itself until a condition holds. The cell's turn
 // evaluates the condition after each wake-up. It always suspends, so that the turn can yield.
-
 template <class Ready> class ConditionWait : Waiter {
 public:
     ConditionWait(Cell& cell, Waiter how, Ready is_ready)
@@ -151,6 +147,7 @@ inline constexpr Waiter plain_wait{nullptr};
 // acknowledges the previous message, whose sender may send nothing more until then.
 inline constexpr Waiter message_wait{.ready = nullptr, .receives = true};
 
+// -- callbacks
 // Completion lets a coroutine wait for a result that arrives through a callback:
 //
 //     Completion<LoadResult> reading(cell);          Completion<LoadResult> const reading;
@@ -246,6 +243,7 @@ private:
     Runtime* pending_in_ = nullptr;
 };
 
+// -- the commits of a grain
 // A grain and its tasks act outside the program only after the grain's earlier turns are committed.
 // Files, databases and other machines then never see state that may still be lost, and a query
 // sees those turns. Call these functions in the turn of the cell that wants to act.
