@@ -1,3 +1,5 @@
+// The actor that represents an operating-system process as the child of a supervisor.
+
 #include <janus/os_process.hpp>
 
 #include <atomic>
@@ -14,6 +16,7 @@
 #include "message/mailbox/backpressure.hpp"
 #include "message/runtime.hpp"
 #include "seams/child_process.hpp"
+#include "task/until.hpp"
 
 namespace janus {
 
@@ -28,28 +31,6 @@ struct OsEvent {
     Bytes data;
     int status = 0;
     int signal = 0;
-};
-
-// Waits for the end of the process.
-class ProcessEnd : Waiter {
-public:
-    explicit ProcessEnd(std::atomic<bool> const& ended)
-        : Waiter{&ProcessEnd::is_ready}, ended_(ended)
-    {}
-    ProcessEnd(ProcessEnd const&) = delete;
-    ProcessEnd& operator=(ProcessEnd const&) = delete;
-
-    bool await_ready() const noexcept { return ended_.load(std::memory_order_acquire); }
-    void await_suspend(std::coroutine_handle<> caller) { suspend(current_cell(), caller, *this); }
-    void await_resume() const noexcept {}
-
-private:
-    static bool is_ready(Waiter const& waiter) noexcept
-    {
-        return static_cast<ProcessEnd const&>(waiter).await_ready();
-    }
-
-    std::atomic<bool> const& ended_;
 };
 
 class OsProcessActor {
@@ -129,7 +110,8 @@ void OsProcessActor::on_start()
 Task<> OsProcessActor::on_stop(ExitReason)
 {
     process_->terminate();
-    ProcessEnd end(*ended_);
+    ConditionWait end(current_cell(), plain_wait,
+                      [this] { return ended_->load(std::memory_order_acquire); });
     co_await end;
 }
 

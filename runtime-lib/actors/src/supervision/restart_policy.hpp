@@ -41,7 +41,7 @@ private:
     std::deque<Delay> delays_;
 };
 
-// Computes the exponential backoff of restarts. All times are in milliseconds.
+// -- the exponential backoff of restarts, in milliseconds
 
 // Returns the delay before the n-th consecutive restart, where n counts from 1.
 std::int64_t restart_delay(Backoff const& backoff, std::int64_t n, Random& random);
@@ -85,6 +85,7 @@ private:
     Duration last_loss_at_;
 };
 
+// -- the rules for the simulator
 // The declared policies of a supervisor and its children, as plain values for the simulator's
 // reference model. Times are in milliseconds.
 

@@ -18,6 +18,8 @@
 
 namespace janus::detail {
 
+// -- the table of children
+
 void SupervisionTable::set(ChildOrder order, ChildStatus status, Address address)
 {
     LockGuard guard(lock_);
@@ -72,11 +74,6 @@ std::optional<ChildOrder> SupervisionTable::order_of(String const& id) const
     LockGuard guard(lock_);
     auto const found = locate(id);
     return found == entries_.end() ? std::nullopt : std::optional(found->first);
-}
-
-Address SupervisionTable::find(String const& id) const
-{
-    return find(id, {});
 }
 
 Address SupervisionTable::find(String const& id, Protocols const& wanted) const
@@ -146,6 +143,8 @@ std::vector<SupervisionTable::ChildView> SupervisionTable::views(std::size_t lim
     }
     return all;
 }
+
+// -- root supervisors
 
 void throw_supervisor_failed()
 {
@@ -259,6 +258,8 @@ std::vector<RootSupervisors::Root> RootSupervisors::alive()
     std::ranges::sort(all, {}, [](Root const& root) { return root.address.number; });
     return all;
 }
+
+// -- the description as text
 
 namespace {
 

@@ -49,9 +49,8 @@ public:
     void clear();
 
     std::optional<ChildOrder> order_of(String const& id) const;
-    Address find(String const& id) const;
     // Returns a null address if the child does not accept the wanted protocols.
-    Address find(String const& id, Protocols const& wanted) const;
+    Address find(String const& id, Protocols const& wanted = {}) const;
     std::shared_ptr<SupervisionTable> inner(String const& id) const;
     std::shared_ptr<SupervisionTable> inner(Address child) const;
     List<String> ids() const;
@@ -142,7 +141,6 @@ class Runtime;
 // Describes all actors of a system as text: first the supervision trees, then the unsupervised
 // actors. Any thread may call it. While actors are running, the lines are not a consistent
 // snapshot.
-
 std::string describe_actors(Runtime& runtime);
 
 } // namespace janus::detail

@@ -103,7 +103,23 @@ void post_to(Address to, Signal::Kind kind, ExitReason reason, std::int64_t due 
     post_signal(to, std::move(signal));
 }
 
+ChildRules rules_of(ChildSpec const& spec)
+{
+    Shutdown const shutdown = spec.shutdown_limit();
+    return {.id = spec.id().to_std(),
+            .restart = spec.restart_policy(),
+            .significant = spec.is_significant(),
+            .is_pool = spec.is_pool(),
+            .restarts_on_pledge = spec.restarts_on_pledge(),
+            .shutdown = shutdown.is_infinite() ? -1
+                        : shutdown.is_brutal() ? 0
+                                               : shutdown.time().millis(),
+            .start_timeout = spec.start_limit().millis()};
+}
+
 } // namespace
+
+// -- the start, and the bookkeeping
 
 SupervisorBody::SupervisorBody(Cell& cell, std::unique_ptr<Supervisor> supervisor,
                                std::string_view name)
@@ -253,6 +269,8 @@ void SupervisorBody::publish(ChildRecord& child)
     status.restarts = child.restarts;
     table_->set(child.order, std::move(status), child.address);
 }
+
+// -- the steps that follow from the child records
 
 bool SupervisorBody::has_work() noexcept
 {
@@ -488,7 +506,7 @@ void SupervisorBody::arm_timer(std::int64_t time)
     }
 }
 
-// How a supervisor updates its child records for each event and command.
+// -- events and commands, which only update the child records
 
 Turn SupervisorBody::handle(std::unique_ptr<Signal> signal)
 {
@@ -867,23 +885,7 @@ void SupervisorBody::on_start_child_command(String const& id,
     start(child);
 }
 
-namespace {
-
-ChildRules rules_of(ChildSpec const& spec)
-{
-    Shutdown const shutdown = spec.shutdown_limit();
-    return {.id = spec.id().to_std(),
-            .restart = spec.restart_policy(),
-            .significant = spec.is_significant(),
-            .is_pool = spec.is_pool(),
-            .restarts_on_pledge = spec.restarts_on_pledge(),
-            .shutdown = shutdown.is_infinite() ? -1
-                        : shutdown.is_brutal() ? 0
-                                               : shutdown.time().millis(),
-            .start_timeout = spec.start_limit().millis()};
-}
-
-} // namespace
+// -- reports to the tracer and the simulator
 
 void SupervisorBody::show_rules(SimulationObserver& sim_observer, Intensity intensity) const
 {

@@ -1,3 +1,6 @@
+// Implements SupervisorRef: starts a root supervisor, sends commands to a supervisor's cell, and
+// reads the table of its children.
+
 #include <janus/supervisor.hpp>
 
 #include <fmt/format.h>
