@@ -59,8 +59,6 @@ struct OptionError {
 class Node;
 class NodeModule;
 
-// The optional components of the runtime that this program is linked with.
-
 /// Describes a component to the code below it. Each function may be null.
 struct Component {
     /// The name of its folder and of its CMake target.

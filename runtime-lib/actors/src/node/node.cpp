@@ -44,6 +44,7 @@ namespace {
 
 constexpr Duration min_reported_start = seconds(10);
 
+// Logs what the node is waiting for, if it is still starting after `min_reported_start`.
 class LongStartReport final : public Body {
 public:
     LongStartReport(Runtime& runtime, Readiness readiness)
@@ -74,39 +75,9 @@ private:
 
 } // namespace
 
-void start_service(Runtime& runtime, std::unique_ptr<Body> service)
-{
-    // It has no number, so that the numbers of the actors of the program do not depend on it.
-    Cell& cell = open_cell(runtime.allocate_unused_cell(0));
-    cell.body = service.release();
-    cell.idleness.store(in_background, std::memory_order_relaxed);
-    cell.owner.store(Owner::supervisor, std::memory_order_relaxed);
-    runtime.ready(cell);
-}
-
-Task<> wait_while_starting(Runtime& runtime, Duration limit)
-{
-    std::int64_t const end = runtime.elapsed_milliseconds() + limit.millis();
-    while (runtime.is_starting && !runtime.is_stopping() && runtime.elapsed_milliseconds() < end) {
-        auto sleeping = sleep(startup_poll_interval);
-        co_await sleeping;
-    }
-}
-
-void report_long_start(Runtime& runtime, Readiness readiness)
-{
-    start_service(runtime, std::make_unique<LongStartReport>(runtime, readiness));
-}
-
 class Node;
 
-// The orderly shutdown of a node's actors.
-
-/// Stops the root supervisors and the unsupervised actors, and kills those that have not ended
-/// within `Node::time_for_stop_step`. It blocks, so it must not be called on a worker.
-void stop_actors(Node& node);
-/// Logs the actors with one of these owners that are still running, if there are any.
-void report_unfinished(Runtime& runtime, std::initializer_list<Owner> owners);
+// -- the orderly shutdown of a node's actors
 
 namespace {
 
@@ -254,32 +225,7 @@ void hurry_grains(Runtime& runtime, Duration time)
     });
 }
 
-Task<> stop_all(Node& node)
-{
-    Runtime& runtime = node.runtime();
-    runtime.for_each_cell([](Cell& cell) { announce_stop(address_of(cell)); });
-    Duration const start = milliseconds(runtime.elapsed_milliseconds());
-    Duration const time = node.time_for_stop_step();
-    std::span<Unowned> rest;
-    // A stopping actor may spawn further ones, and leaves its supervisors behind.
-    for (auto all = find_unowned(runtime); !all.empty() && rest.empty();
-         all = find_unowned(runtime)) {
-        rest = all;
-        for (Step const step : {Step::one_by_one, Step::by_type, Step::all}) {
-            auto stopping =
-                stop_in_order(rest, step, [&] { return time_left(runtime, step, start, time); });
-            rest = co_await stopping;
-        }
-    }
-    report_unfinished(runtime, {Owner::none, Owner::supervisor});
-    for (Unowned const& actor : find_unowned(runtime)) {
-        request_kill(actor.address);
-    }
-    hurry_grains(runtime, std::min(node.options().shutdown, node.time_for_stop_step()));
-}
-
-} // namespace
-
+// Logs the actors with one of these owners that are still running, if there are any.
 void report_unfinished(Runtime& runtime, std::initializer_list<Owner> owners)
 {
     std::size_t count = 0;
@@ -312,6 +258,32 @@ void report_unfinished(Runtime& runtime, std::initializer_list<Owner> owners)
     }
 }
 
+Task<> stop_all(Node& node)
+{
+    Runtime& runtime = node.runtime();
+    runtime.for_each_cell([](Cell& cell) { announce_stop(address_of(cell)); });
+    Duration const start = milliseconds(runtime.elapsed_milliseconds());
+    Duration const time = node.time_for_stop_step();
+    std::span<Unowned> rest;
+    // A stopping actor may spawn further ones, and leaves its supervisors behind.
+    for (auto all = find_unowned(runtime); !all.empty() && rest.empty();
+         all = find_unowned(runtime)) {
+        rest = all;
+        for (Step const step : {Step::one_by_one, Step::by_type, Step::all}) {
+            auto stopping =
+                stop_in_order(rest, step, [&] { return time_left(runtime, step, start, time); });
+            rest = co_await stopping;
+        }
+    }
+    report_unfinished(runtime, {Owner::none, Owner::supervisor});
+    for (Unowned const& actor : find_unowned(runtime)) {
+        request_kill(actor.address);
+    }
+    hurry_grains(runtime, std::min(node.options().shutdown, node.time_for_stop_step()));
+}
+
+// Stops the root supervisors and the unsupervised actors, and kills those that have not ended
+// within `Node::time_for_stop_step`. It blocks, so it must not be called on a worker.
 void stop_actors(Node& node)
 {
     Runtime& runtime = node.runtime();
@@ -319,6 +291,10 @@ void stop_actors(Node& node)
     start_function(runtime, run_function<void>([&node] { return stop_all(node); }, outcome), true);
     wait_until(runtime, outcome->done);
 }
+
+} // namespace
+
+// -- the node and its stages
 
 namespace {
 
@@ -375,6 +351,25 @@ Runtime::Settings settings_from(Options const& options, Seams const& seams)
 }
 
 } // namespace
+
+void start_service(Runtime& runtime, std::unique_ptr<Body> service)
+{
+    // It has no number, so that the numbers of the actors of the program do not depend on it.
+    Cell& cell = open_cell(runtime.allocate_unused_cell(0));
+    cell.body = service.release();
+    cell.idleness.store(in_background, std::memory_order_relaxed);
+    cell.owner.store(Owner::supervisor, std::memory_order_relaxed);
+    runtime.ready(cell);
+}
+
+Task<> wait_while_starting(Runtime& runtime, Duration limit)
+{
+    std::int64_t const end = runtime.elapsed_milliseconds() + limit.millis();
+    while (runtime.is_starting && !runtime.is_stopping() && runtime.elapsed_milliseconds() < end) {
+        auto sleeping = sleep(startup_poll_interval);
+        co_await sleeping;
+    }
+}
 
 Node::Modules::~Modules()
 {
@@ -482,7 +477,8 @@ void Node::start(NodeStage last)
             module->start(stage);
         }
         if (stage == NodeStage::ready && runtime_->is_starting) {
-            report_long_start(*runtime_, options_.readiness);
+            start_service(*runtime_,
+                          std::make_unique<LongStartReport>(*runtime_, options_.readiness));
         }
     }
 }

@@ -93,18 +93,6 @@ public:
 
 class Runtime;
 
-// Helps the parts of the runtime that wait until their node serves.
-
-/// Work that waits for the end of the start checks for it this often.
-inline constexpr Duration startup_poll_interval = milliseconds(50);
-
-/// Runs a service of the runtime, which is neither listed nor stopped with the program's actors.
-void start_service(Runtime& runtime, std::unique_ptr<Body> service);
-/// Waits until the node serves or stops, but at most for `limit`.
-Task<> wait_while_starting(Runtime& runtime, Duration limit);
-/// Makes the node log what it is waiting for, if it is still starting after ten seconds.
-void report_long_start(Runtime& runtime, Readiness readiness);
-
 class Interrupts;
 struct NameRegistry;
 class RootSupervisors;
@@ -209,10 +197,18 @@ private:
     bool has_lost_work_ = false;
 };
 
-// The admin port and the exporter of spans each run on a private node, so that they keep working
-// while the workers of the observed node are stuck.
+/// Work that waits for the end of the start checks for it this often.
+inline constexpr Duration startup_poll_interval = milliseconds(50);
 
-/// Returns the options of a node that has one worker and stores nothing.
+/// Runs a service of the runtime, which is neither listed nor stopped with the program's actors.
+void start_service(Runtime& runtime, std::unique_ptr<Body> service);
+
+/// Waits until the node serves or stops, but at most for `limit`.
+Task<> wait_while_starting(Runtime& runtime, Duration limit);
+
+/// Returns the options of a node that has one worker and stores nothing. The admin port and the
+/// exporter of spans each run on such a private node, so that they keep working while the workers
+/// of the observed node are stuck.
 inline Options private_node_options()
 {
     Options options;

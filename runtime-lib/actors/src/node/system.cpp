@@ -191,9 +191,9 @@ detail::Runtime& ActorSystem::runtime()
     return node_->runtime();
 }
 
-namespace {
+// -- the functions of the `cluster` module
 
-// Implements the functions of the `cluster` module that need only this node.
+namespace {
 
 // Waits until the program is asked to end, or the caller is cancelled.
 class EndRequest : detail::Waiter {
