@@ -19,6 +19,7 @@
 #include "actor/backtrace.hpp"
 #include "actor/cancellation.hpp"
 #include "actor/cold_state.hpp"
+#include "actor/condition_wait.hpp"
 #include "actor/failure.hpp"
 #include "actor/lifecycle.hpp"
 #include "actor/name_registry.hpp"

@@ -13,7 +13,7 @@
 
 namespace janus::detail {
 
-// Formats the parts of log lines. Any thread may call these functions.
+// -- log lines
 
 enum class LogFormat : std::uint8_t { untimed, timed, json };
 
@@ -49,22 +49,7 @@ private:
     LogFormat const format_;
 };
 
-// LimitedWarnings rate-limits the warnings that a flood of messages can cause. The number of
-// suppressed warnings is logged before the next one that is written. Any thread may use it.
-class LimitedWarnings {
-public:
-    explicit LimitedWarnings(Log& log) : log_(log) {}
-    void write(std::int64_t second, std::string_view line) noexcept;
-
-private:
-    static constexpr std::uint32_t each_second = 10;
-
-    Log& log_;
-    std::atomic<std::int64_t> second_{-1};
-    std::atomic<std::uint32_t> count_{0};
-};
-
-// The standard output and error of the process, which every system uses by default.
+// -- the standard output and error of the process, which every system uses by default
 
 // The object is never destroyed, because actors may print during static destruction.
 Output& process_output();

@@ -12,11 +12,11 @@
 #include <janus/spawn.hpp>
 #include <janus/task.hpp>
 
+#include "actor/condition_wait.hpp"
 #include "message/delivery.hpp"
 #include "message/mailbox/backpressure.hpp"
 #include "message/runtime.hpp"
 #include "seams/child_process.hpp"
-#include "task/until.hpp"
 
 namespace janus {
 

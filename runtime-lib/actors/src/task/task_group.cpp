@@ -14,6 +14,7 @@
 
 #include "actor/activation.hpp"
 #include "actor/cold_state.hpp"
+#include "actor/condition_wait.hpp"
 #include "actor/failure.hpp"
 #include "actor/lifecycle.hpp"
 #include "actor/turn.hpp"
