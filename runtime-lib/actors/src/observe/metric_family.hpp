@@ -22,6 +22,7 @@
 
 namespace janus::detail {
 
+// -- values
 // The values of a metric at one moment, as plain data. The writers of `/metrics` and the dashboard
 // read metrics in this form.
 
@@ -65,6 +66,8 @@ struct MetricValues {
     /// Sorted by their labels.
     std::vector<SeriesValues> series = {};
 };
+
+// -- series
 
 /// One value for each label of a metric, in the order of the labels.
 using LabelValues = std::span<std::string_view const>;
@@ -176,8 +179,9 @@ private:
     std::deque<Entry> entries_;
 };
 
-// The counters, gauges and histograms of the runtime. They record nothing until they are enabled,
-// so that a node without `--admin` pays one load for an update. Any thread may use them.
+// -- the families of the runtime
+// They record nothing until they are enabled, so that a node without `--admin` pays one load for an
+// update.
 
 /// A label of a metric. The strings must outlive the metric.
 struct MetricLabel {

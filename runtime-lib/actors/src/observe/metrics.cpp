@@ -22,6 +22,8 @@
 
 namespace janus::detail {
 
+// -- the declarations of the program
+
 namespace {
 
 constexpr std::size_t max_bucket_bounds = 64;
@@ -144,16 +146,7 @@ MetricDeclaration const& declare_metric(MetricDeclaration declaration, std::sour
     return table.all.emplace_back(std::move(declaration));
 }
 
-std::vector<MetricDeclaration const*> declared_metrics()
-{
-    MetricDeclarations& table = never_destroyed<MetricDeclarations>();
-    LockGuard const guard(table.lock);
-    std::vector<MetricDeclaration const*> all;
-    for (MetricDeclaration const& declaration : table.all) {
-        all.push_back(&declaration);
-    }
-    return all;
-}
+// -- the values of those declarations
 
 namespace {
 
@@ -220,12 +213,22 @@ SeriesTable& ProgramMetrics::add_table(MetricDeclaration const& metric)
 
 std::vector<MetricValues> ProgramMetrics::values()
 {
+    std::vector<MetricDeclaration const*> declared;
+    {
+        MetricDeclarations& table = never_destroyed<MetricDeclarations>();
+        LockGuard const guard(table.lock);
+        for (MetricDeclaration const& declaration : table.all) {
+            declared.push_back(&declaration);
+        }
+    }
     std::vector<MetricValues> all;
-    for (MetricDeclaration const* const metric : declared_metrics()) {
+    for (MetricDeclaration const* const metric : declared) {
         all.push_back(table_of(*metric).values());
     }
     return all;
 }
+
+// -- all metrics of a node
 
 MetricLabel grain_type_label()
 {
@@ -264,7 +267,7 @@ std::vector<MetricValues> Metrics::values() const
     for (MetricFamily const* const family : registry_.families) {
         all.push_back(family->values());
     }
-    std::ranges::move(program_values(), std::back_inserter(all));
+    std::ranges::move(program().values(), std::back_inserter(all));
     return all;
 }
 
@@ -272,6 +275,8 @@ std::string Metrics::text() const
 {
     return exposition(values(), ExpositionFormat::classic);
 }
+
+// -- the text formats
 
 namespace {
 

@@ -15,6 +15,7 @@
 
 namespace janus::detail {
 
+// -- the metrics of the program
 // The metrics that a program has declared. Like the tables of types, the declarations belong to the
 // process and are never destroyed; their values belong to each node. Any thread may call these
 // functions.
@@ -35,9 +36,6 @@ struct MetricDeclaration {
 /// declaration is invalid, or if it differs from an earlier one with the same name. The transpiler
 /// checks literals by the same rules, and tests/tools/driver/metrics.sh checks that the two agree.
 MetricDeclaration const& declare_metric(MetricDeclaration declaration, std::source_location where);
-
-/// Returns all declarations so far, in their order.
-std::vector<MetricDeclaration const*> declared_metrics();
 
 // ProgramMetrics holds one node's values of the metrics that the program has declared. Unlike the
 // runtime's own metrics they are always recorded, so that a test can read them. Any thread may use
@@ -82,7 +80,7 @@ private:
     std::vector<std::unique_ptr<SeriesTable>> tables_;
 };
 
-// What a node measures for Prometheus. docs/guides/operating.md explains each metric to operators.
+// -- all metrics of a node
 
 /// Returns the label `type`, whose series exist from the start for all grain types.
 MetricLabel grain_type_label();
@@ -102,15 +100,8 @@ public:
     /// Creates every series with the value 0 and starts to record. Call it before a grain is
     /// active.
     void enable(std::span<std::string_view const> grain_types);
-    /// Makes histograms record the sampled span of an observation as an exemplar.
-    static void set_exemplar_source(ExemplarSource source) noexcept
-    {
-        MetricSeries::set_exemplar_source(source);
-    }
 
     ProgramMetrics& program() const noexcept { return *program_; }
-    /// Returns the metrics that the program has declared.
-    std::vector<MetricValues> program_values() const { return program().values(); }
     /// Returns the metrics of all components, followed by the program's metrics.
     std::vector<MetricValues> values() const;
     /// Returns `values` in the text format 0.0.4 of Prometheus.
@@ -124,7 +115,7 @@ public:
     CounterMetric<1> spans_dropped; ///< by reason
 };
 
-// Writes metrics in the two text formats that Prometheus scrapes. The functions are pure.
+// -- the two text formats that Prometheus scrapes
 
 /// Only OpenMetrics can carry exemplars. In the classic format, one would fail the whole scrape.
 enum class ExpositionFormat : std::uint8_t { classic, open_metrics };

@@ -23,6 +23,20 @@ bool is_error_name(std::string_view name)
            });
 }
 
+// The OpenTelemetry Collector refuses a body above 20 MiB, and JSON may need six bytes for one.
+constexpr std::size_t max_span_batch_bytes = std::size_t{2} << 20;
+
+std::size_t estimated_bytes(SpanData const& span)
+{
+    constexpr std::size_t overhead = 64; // of a span and of each attribute
+    std::size_t bytes = overhead + span.name.size() + span.context.state.view().size();
+    for (SpanAttribute const& attribute : span.attributes) {
+        auto const* const text = std::get_if<std::string>(&attribute.value);
+        bytes += overhead + (text != nullptr ? text->size() : 0);
+    }
+    return bytes;
+}
+
 } // namespace
 
 Span::Span(std::shared_ptr<SpanRecorder> recorder, SpanData data)
@@ -80,24 +94,6 @@ void Span::submit() noexcept
     }
     ended->recorder->submit(std::move(ended->data));
 }
-
-namespace {
-
-// The OpenTelemetry Collector refuses a body above 20 MiB, and JSON may need six bytes for one.
-constexpr std::size_t max_span_batch_bytes = std::size_t{2} << 20;
-
-std::size_t estimated_bytes(SpanData const& span)
-{
-    constexpr std::size_t overhead = 64; // of a span and of each attribute
-    std::size_t bytes = overhead + span.name.size() + span.context.state.view().size();
-    for (SpanAttribute const& attribute : span.attributes) {
-        auto const* const text = std::get_if<std::string>(&attribute.value);
-        bytes += overhead + (text != nullptr ? text->size() : 0);
-    }
-    return bytes;
-}
-
-} // namespace
 
 std::uint64_t SpanRecorder::new_id()
 {

@@ -41,7 +41,7 @@ void warn_about_metric(std::string_view line)
 
 void record_exemplars() noexcept
 {
-    Metrics::set_exemplar_source(&sampled_span_ids);
+    MetricSeries::set_exemplar_source(&sampled_span_ids);
 }
 
 } // namespace janus::detail
