@@ -14,6 +14,8 @@ constexpr std::size_t small_total = std::size_t{1} << 20;
 constexpr std::size_t huge_page = std::size_t{2} << 20;
 constexpr std::size_t large_piece = 2 * huge_page;
 
+constexpr std::size_t min_prefaulted = std::size_t{1} << 20;
+
 } // namespace
 
 void* MemoryRegion::cut(std::size_t size)
@@ -41,12 +43,6 @@ void MemoryRegion::fetch(std::size_t size)
     unused_ = static_cast<char*>(piece);
     end_ = unused_ + length;
 }
-
-namespace {
-
-constexpr std::size_t min_prefaulted = std::size_t{1} << 20;
-
-} // namespace
 
 void reserve_prefaulted(std::string& bytes, std::size_t size)
 {

@@ -25,6 +25,7 @@ private:
     std::vector<void*> pieces_; // keeps the memory reachable for leak checkers
 };
 
+// -- prefaulting
 // Faults large amounts of memory in with a few system calls, instead of one page fault per 4 KiB.
 // Sizes up to 1 MiB are left alone. Any thread may use these functions.
 
@@ -40,6 +41,7 @@ private:
     std::unique_ptr<char[]> fence_; // keeps malloc from trimming the free memory below it
 };
 
+// -- unused memory
 // Returns memory that the process no longer uses to the system. Any thread may call these
 // functions, which take about 50 ms for a million free blocks.
 

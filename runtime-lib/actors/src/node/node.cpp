@@ -41,43 +41,6 @@
 
 namespace janus::detail {
 
-namespace {
-
-constexpr Duration min_reported_start = seconds(10);
-
-// Logs what the node is waiting for, if it is still starting after `min_reported_start`.
-class LongStartReport final : public Body {
-public:
-    LongStartReport(Runtime& runtime, Readiness readiness)
-        : runtime_(runtime), readiness_(readiness)
-    {}
-
-    std::string_view name() const noexcept override { return "start report"; }
-    Behaviour run() override
-    {
-        Task<> waiting = wait_while_starting(runtime_, min_reported_start);
-        co_await waiting;
-        if (runtime_.is_starting && !runtime_.is_stopping()) {
-            runtime_.warn(fmt::format(
-                "this node is still starting after {} s, because {}. Until then it is not ready, "
-                "and its stored workflows, reminders and posts wait. Call `cluster.ready()` where "
-                "the program can serve",
-                min_reported_start.seconds(),
-                readiness_ == Readiness::declared
-                    ? "the program has not declared that it is ready"
-                    : "`main` has not reached `cluster.run()` or a server"));
-        }
-    }
-
-private:
-    Runtime& runtime_;
-    Readiness const readiness_;
-};
-
-} // namespace
-
-class Node;
-
 // -- the orderly shutdown of a node's actors
 
 namespace {
@@ -350,6 +313,37 @@ Runtime::Settings settings_from(Options const& options, Seams const& seams)
     settings.seams = seams;
     return settings;
 }
+
+constexpr Duration min_reported_start = seconds(10);
+
+// Logs what the node is waiting for, if it is still starting after `min_reported_start`.
+class LongStartReport final : public Body {
+public:
+    LongStartReport(Runtime& runtime, Readiness readiness)
+        : runtime_(runtime), readiness_(readiness)
+    {}
+
+    std::string_view name() const noexcept override { return "start report"; }
+    Behaviour run() override
+    {
+        Task<> waiting = wait_while_starting(runtime_, min_reported_start);
+        co_await waiting;
+        if (runtime_.is_starting && !runtime_.is_stopping()) {
+            runtime_.warn(fmt::format(
+                "this node is still starting after {} s, because {}. Until then it is not ready, "
+                "and its stored workflows, reminders and posts wait. Call `cluster.ready()` where "
+                "the program can serve",
+                min_reported_start.seconds(),
+                readiness_ == Readiness::declared
+                    ? "the program has not declared that it is ready"
+                    : "`main` has not reached `cluster.run()` or a server"));
+        }
+    }
+
+private:
+    Runtime& runtime_;
+    Readiness const readiness_;
+};
 
 } // namespace
 

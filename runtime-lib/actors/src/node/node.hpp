@@ -91,15 +91,10 @@ public:
     virtual std::vector<std::string> drain_problems() { return {}; }
 };
 
-class Runtime;
-
 class Interrupts;
 struct NameRegistry;
 class RootSupervisors;
 
-// Node owns the runtime and the modules of one node, and `ActorSystem` is its public interface. A
-// process may contain several nodes, each with its own seams. Call it from threads that do not
-// belong to it.
 class Node {
 public:
     /// Says whether modules may read environment variables, such as those that turn tracing on.

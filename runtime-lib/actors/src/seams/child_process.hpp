@@ -14,8 +14,6 @@
 
 namespace janus::detail {
 
-// Starts other programs. Everything here throws std::system_error if the system refuses.
-
 /// A pipe whose ends are closed unless they were released. End 0 reads, and end 1 writes.
 class ProcessPipe {
 public:

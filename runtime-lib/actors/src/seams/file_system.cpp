@@ -18,8 +18,11 @@
 
 #include "platform/platform.hpp"
 #include "seams/lock.hpp"
+#include "values/never_destroyed.hpp"
 
 namespace janus::detail {
+
+// -- the file system of the machine
 
 namespace {
 
@@ -63,18 +66,11 @@ struct ProtectedFiles {
     std::multiset<FileId> ids;
 };
 
-// The set is never destroyed, because a store may outlive `main`.
-ProtectedFiles& protected_files()
-{
-    static ProtectedFiles* const files = new ProtectedFiles;
-    return *files;
-}
-
 bool is_protected(std::string const& path)
 {
     FileId const id = FileId::of(path).value_or(FileId());
-    LockGuard const guard(protected_files().lock);
-    return id != FileId() && protected_files().ids.contains(id);
+    LockGuard const guard(never_destroyed<ProtectedFiles>().lock);
+    return id != FileId() && never_destroyed<ProtectedFiles>().ids.contains(id);
 }
 
 IoError protected_file_error(std::string const& path)
@@ -246,14 +242,14 @@ std::optional<FileId> FileId::of(std::string const& path)
 
 ProtectedFile::ProtectedFile(std::string const& path) : id_(FileId::of(path).value_or(FileId()))
 {
-    LockGuard const guard(protected_files().lock);
-    protected_files().ids.insert(id_);
+    LockGuard const guard(never_destroyed<ProtectedFiles>().lock);
+    never_destroyed<ProtectedFiles>().ids.insert(id_);
 }
 
 ProtectedFile::~ProtectedFile()
 {
-    LockGuard const guard(protected_files().lock);
-    protected_files().ids.extract(id_);
+    LockGuard const guard(never_destroyed<ProtectedFiles>().lock);
+    never_destroyed<ProtectedFiles>().ids.extract(id_);
 }
 
 FileSystem& machine_files() noexcept
@@ -261,6 +257,8 @@ FileSystem& machine_files() noexcept
     static RealFileSystem real;
     return real;
 }
+
+// -- the file system in memory
 
 namespace {
 

@@ -9,7 +9,7 @@
 
 namespace janus::detail {
 
-// Passes strings to C functions, which would silently ignore all that follows a NUL character.
+// -- names for C functions, which would silently ignore all that follows a NUL character
 
 inline bool has_nul(std::string_view text)
 {
@@ -23,6 +23,7 @@ inline char const* c_name(std::string const& name)
     return has_nul(name) ? "" : name.c_str();
 }
 
+// -- protected files
 // A process loses its POSIX locks on a file when it closes any descriptor of that file. A program
 // that merely reads its SQLite store would thus let another process delete the store's log.
 

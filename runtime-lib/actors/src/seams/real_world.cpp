@@ -86,7 +86,6 @@ std::string host_name()
 }
 
 // The seed of hash tables is random even in a simulation, because no result depends on the seed.
-
 SeededHasher SeededHasher::of_process() noexcept
 {
     // A generator has only 64 bits of entropy, so each word comes from a new one.

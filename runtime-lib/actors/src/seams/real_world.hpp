@@ -11,8 +11,6 @@
 
 namespace janus::detail {
 
-// The real clock and randomness. Any thread may use them.
-
 class RealClock final : public Clock {
 public:
     std::int64_t boot_nanoseconds() noexcept override;
@@ -37,14 +35,11 @@ private:
     std::atomic<std::uint64_t> state_;
 };
 
-// The CPU time of a thread, which does not advance while the operating system runs other threads.
-
-/// Returns the CPU time that the calling thread has used. It costs a system call.
+/// Returns the CPU time that the calling thread has used, which does not advance while the
+/// operating system runs other threads. It costs a system call.
 Duration thread_cpu_time() noexcept;
 /// Returns the CPU time that all threads of the process have used. It costs a system call.
 Duration process_cpu_time() noexcept;
-
-// Information about the machine on which a node runs. Any thread may call these functions.
 
 std::string host_name();
 

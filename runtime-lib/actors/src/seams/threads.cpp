@@ -93,6 +93,8 @@ private:
     std::optional<std::chrono::steady_clock::time_point> due_;
 };
 
+// -- event counts
+
 namespace {
 
 constexpr std::int64_t never = INT64_MAX;
@@ -167,6 +169,8 @@ void yield_thread() noexcept
 {
     sched_yield();
 }
+
+// -- threads
 
 void WorkerThreads::start(void (*run)(void*), void* argument)
 {
@@ -353,6 +357,8 @@ void WorkThread::loop()
         wakes_.sleep(seen);
     }
 }
+
+// -- the blocking pool
 
 namespace {
 

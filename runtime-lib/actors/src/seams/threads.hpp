@@ -21,8 +21,6 @@ namespace janus::detail {
 class Poller;
 class WakeTimer;
 
-// The threads of a real system, and the primitives with which they sleep and wake each other.
-
 // An event count. A waker first changes the condition and then calls `wake_one` or `wake_all`. A
 // sleeper reads the epoch, checks the condition, and then sleeps unless the epoch has changed.
 class EventCount {
@@ -200,9 +198,10 @@ private:
     std::thread thread_;
 };
 
-// The blocking pool runs functions that block their thread, such as file access, so that no worker
-// has to wait. Its threads start on demand, are never joined, and end with the process. Any thread
-// may submit work.
+// -- the blocking pool
+// It runs functions that block their thread, such as file access, so that no worker has to wait.
+// Its threads start on demand, are never joined, and end with the process. Any thread may submit
+// work.
 
 // Runs `work` on the pool. Up to `max_blocking_threads` functions run at a time, and the others
 // queue. Whenever the queue has not moved for half a second, the pool adds a thread. `work` must

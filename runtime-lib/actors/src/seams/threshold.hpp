@@ -36,10 +36,6 @@ private:
     Choice const outer_;
 };
 
-// A Threshold is a size or a count at which the runtime takes another path. Simulated programs are
-// too small to reach the real values, so a simulation draws lower ones from its seed. Each
-// component gathers its thresholds in one struct. A limit that the manual promises is not a
-// threshold.
 class Threshold {
 public:
     /// A lower value of a `pacing` threshold makes work take longer.
@@ -64,7 +60,6 @@ private:
 };
 
 // The thresholds of the component `core`, each with its real and its lowest value.
-
 struct CoreThresholds {
     /// An actor with fewer timers and other resources keeps those that have ended.
     static constexpr Threshold min_resources_to_sweep{8, 1};
