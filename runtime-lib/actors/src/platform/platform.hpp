@@ -24,11 +24,7 @@
 
 namespace janus::detail::platform {
 
-// Everything that the runtime needs of the operating system beyond POSIX. The folder `linux`
-// implements it with the calls of Linux, and the folder `posix` does as well as it can without
-// them. Any thread may call these functions. See docs/reference/platforms.md.
-
-// Threads
+// -- threads
 
 /// Sleeps while `word` is `seen`, until `wake` is called or `limit`, unless it is null, has passed.
 /// May return early.
@@ -52,14 +48,14 @@ struct AddressRange {
 /// Returns the addresses of the calling thread's stack, or an estimate if they are unknown.
 AddressRange stack_range() noexcept;
 
-// Clocks
+// -- clocks
 
 /// A monotonic clock that keeps running while the machine is suspended, if there is one.
 extern clockid_t const boot_clock;
 /// CLOCK_MONOTONIC, or a version of it that is cheaper to read and lags by at most 10 ms.
 extern clockid_t const coarse_clock;
 
-// Memory. These functions are advice, which the system may ignore.
+// -- memory. The first three functions are advice, which the system may ignore.
 
 /// Asks for huge pages behind a range that is aligned to them.
 void prefer_huge_pages(void* first, std::size_t size) noexcept;
@@ -68,7 +64,20 @@ void prefault(void* first, std::size_t size) noexcept;
 /// Returns whole pages to the system. They stay accessible, but may lose their content.
 void discard_pages(void* first, std::size_t size) noexcept;
 
-// Processes
+/// The memory of the process's container, or else of the machine.
+struct SystemMemory {
+    std::int64_t total_bytes = 0; ///< Excludes swap space.
+    /// What is unused or holds only cached files. It equals `total_bytes` if that is unknown.
+    std::int64_t available_bytes = 0;
+};
+
+/// Measures the memory by reading several files, which a test may put into the folder `root`.
+SystemMemory system_memory(std::string const& root = "");
+
+/// Asks `malloc` to return its free memory to the system.
+void release_free_memory() noexcept;
+
+// -- processes
 
 /// Opens a pipe whose ends are closed on `exec`. Returns false and sets `errno` if that fails.
 bool open_pipe(std::array<int, 2>& ends) noexcept;
@@ -87,7 +96,10 @@ std::string_view process_name() noexcept;
 /// Returns the bytes with which the linker has identified the executable, or none if unknown.
 std::string_view build_id() noexcept;
 
-// Files
+/// Returns false if the address is known to be outside the code of the program and its libraries.
+bool may_be_code(void const* address) noexcept;
+
+// -- files
 
 /// Returns when the content or the attributes of the file that `status` describes last changed.
 timespec change_time(struct stat const& status) noexcept;
@@ -100,6 +112,12 @@ bool sync_file(int file) noexcept;
 /// Does the same for the whole file system that holds the file.
 bool sync_file_system(int file) noexcept;
 
+/// Writes to a pipe or socket without blocking, although its descriptor lacks O_NONBLOCK.
+/// Returns how many bytes of `text` could be written at once. That is 0 after any error, if the
+/// system cannot do this, or if `earlier` is in use or has buffered output, which must come first.
+/// It raises no SIGPIPE.
+std::size_t write_immediately(int fd, std::string_view text, std::FILE* earlier) noexcept;
+
 /// Locks one byte of a file for this descriptor, until the file is closed or the process ends.
 /// Returns false if another descriptor, of this or another process, holds the lock.
 bool lock_byte(int file, std::int64_t offset);
@@ -111,7 +129,7 @@ bool is_byte_locked(int file, std::int64_t offset);
 /// The name under which `dlopen` finds PostgreSQL's client library.
 extern char const* const libpq_name;
 
-// TCP sockets. An option that the system lacks is left out.
+// -- TCP sockets. An option that the system lacks is left out.
 
 /// Ensures that `send` and `recv` with MSG_DONTWAIT do not block.
 void allow_nonblocking_calls(int socket) noexcept;
@@ -128,7 +146,7 @@ void reset_connection(int socket) noexcept;
 /// cancel the waits for the descriptor.
 void stop_listening(int socket) noexcept;
 
-// The machine
+// -- the machine
 
 /// Returns a string that is equal for processes that share a boot and a network namespace, or the
 /// empty string if that is unknown.
@@ -141,8 +159,7 @@ std::optional<std::set<std::string>> found_capabilities();
 /// Sends a state such as "READY=1" to systemd, if systemd has started this process and listens.
 void notify_service_manager(std::string_view state);
 
-// Finds out what another thread of this process is executing, and lowers its priority. Any thread
-// may call these functions.
+// -- what another thread of this process is executing, and its priority
 
 /// Identifies a thread. Unlike a `pthread_t`, it is safe to use after the thread has ended.
 struct SampledThread {
@@ -171,6 +188,7 @@ bool has_lowered_priority() noexcept;
 std::vector<void*> sample_stack(SampledThread thread, Duration timeout, void (*inspect)(void*),
                                 void* context);
 
+// -- timers
 // A timer for which one thread waits, and which other threads can set without waking that thread.
 // Linux provides it with timerfd. POSIX has nothing of the kind, so the fallback never opens one.
 
@@ -183,36 +201,9 @@ void set_timer(int timer, std::optional<Duration> delay) noexcept;
 /// Waits until the timer has expired. May return early.
 void wait_for_timer(int timer) noexcept;
 
-// How much memory this process can get. Any thread may call these functions.
-
-/// The memory of the process's container, or else of the machine.
-struct SystemMemory {
-    std::int64_t total_bytes = 0; ///< Excludes swap space.
-    /// What is unused or holds only cached files. It equals `total_bytes` if that is unknown.
-    std::int64_t available_bytes = 0;
-};
-
-/// Measures the memory by reading several files, which a test may put into the folder `root`.
-SystemMemory system_memory(std::string const& root = "");
-
-/// Asks `malloc` to return its free memory to the system.
-void release_free_memory() noexcept;
-
-// Tells the addresses of functions from those of variables.
-
-/// Returns false if the address is known to be outside the code of the program and its libraries.
-bool may_be_code(void const* address) noexcept;
-
-// Writes to a pipe or socket without blocking, although its descriptor lacks O_NONBLOCK.
-
-/// Returns how many bytes of `text` could be written at once. That is 0 after any error, if the
-/// system cannot do this, or if `earlier` is in use or has buffered output, which must come first.
-/// It raises no SIGPIPE. Any thread may call it.
-std::size_t write_immediately(int fd, std::string_view text, std::FILE* earlier) noexcept;
-
-// A set of sockets on which a thread can wait for input, at a cost that does not depend on the size
-// of the set. Linux provides it with epoll. POSIX has nothing of the kind, so the fallback never
-// opens a set. Any thread may call these functions.
+// -- sets of sockets
+// A thread can wait for input on a set, at a cost that does not depend on the size of the set.
+// Linux provides sets with epoll. POSIX has nothing of the kind, so the fallback never opens one.
 
 /// The two descriptors of a set, which its owner must close.
 struct SocketSet {

@@ -10,23 +10,19 @@
 
 namespace janus::detail::platform {
 
-// An asymmetric memory barrier for systems that lack `membarrier`, or whose sandbox forbids it.
-
-/// Implements `barrier_with` by running a signal handler on the other thread. Any thread.
+/// Implements `barrier_with` by running a signal handler on the other thread, for systems that lack
+/// `membarrier` or whose sandbox forbids it. Any thread may call it.
 bool signal_barrier(pthread_t other) noexcept;
 
-// Setting the socket options that are integers.
-
-/// Sets an option. A failure is ignored, because a connection works without any of them.
+/// Sets an integer option. A failure is ignored, because a connection works without any of them.
 inline void set_option(int socket, int level, int option, std::int64_t value) noexcept
 {
     int const narrow = static_cast<int>(value);
     ::setsockopt(socket, level, option, &narrow, sizeof narrow);
 }
 
-// POSIX has no call that returns the bounds of a running thread's stack.
-
-/// Returns the range of a stack that has the default size and begins at the caller's frame.
+/// Returns the range of a stack that has the default size and begins at the caller's frame. POSIX
+/// has no call that returns the bounds of a running thread's stack.
 inline AddressRange estimate_stack_range() noexcept
 {
     pthread_attr_t defaults;

@@ -14,9 +14,9 @@
 
 namespace janus::detail::platform {
 
-namespace {
+// -- the GNU build id among the ELF notes
 
-// Finds the GNU build id among the ELF notes of the executable.
+namespace {
 
 std::string_view build_id_in(std::string_view notes, std::size_t alignment)
 {
@@ -56,7 +56,7 @@ std::string_view build_id() noexcept
     return id;
 }
 
-// Tells code from data by the ELF segments and sections of the executable and its shared libraries.
+// -- code and data, which the ELF segments and sections tell apart
 
 template <class Entry>
 static bool read_elf_entry(int file, std::uint64_t table, std::size_t index, Entry& entry)

@@ -14,8 +14,6 @@
 
 namespace janus::detail::platform {
 
-// Files on Linux.
-
 timespec change_time(struct stat const& status) noexcept
 {
     return status.st_ctim;
@@ -64,7 +62,6 @@ char const* const libpq_name = "libpq.so.5";
 namespace {
 
 // RWF_NOWAIT works on sockets, and on pipes in recent kernels. Elsewhere the call fails.
-
 std::size_t write_without_sigpipe(int fd, std::string_view text)
 {
     sigset_t broken_pipe;

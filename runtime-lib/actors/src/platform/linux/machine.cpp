@@ -21,8 +21,6 @@ namespace janus::detail::platform {
 
 namespace {
 
-// Information about the machine on Linux, and notifications to systemd.
-
 std::string first_word_of(std::filesystem::path const& file)
 {
     std::string word;
@@ -81,9 +79,9 @@ void notify_service_manager(std::string_view state)
     ::close(socket);
 }
 
-namespace {
+// -- the memory of the machine, reduced to the limits of the process's cgroup and of its parents
 
-// The memory of the machine, reduced to the limits of the process's cgroup and of its parents.
+namespace {
 
 // Adds up the named entries of a file in which each line begins with a name and a number.
 std::optional<std::int64_t> sum_of_entries(std::string const& path,

@@ -26,8 +26,6 @@ namespace janus::detail::platform {
 
 namespace {
 
-// Threads, clocks, memory and child processes on Linux.
-
 // Registering happens before `main`, because it takes 10 to 20 ms once there is a second thread.
 bool const has_membarrier =
     ::syscall(SYS_membarrier, MEMBARRIER_CMD_REGISTER_PRIVATE_EXPEDITED, 0, 0) == 0;
@@ -149,7 +147,7 @@ std::optional<std::size_t> open_descriptor_count()
     return error ? std::nullopt : std::optional(count - 1);
 }
 
-// A timer on Linux, which is a timerfd.
+// -- timers, each of which is a timerfd
 
 // If the process was started without a standard stream, the timer must not take its place.
 std::optional<int> open_timer() noexcept

@@ -17,8 +17,6 @@
 
 namespace janus::detail::platform {
 
-// TCP sockets on Linux.
-
 void allow_nonblocking_calls(int) noexcept {} // Linux always honours MSG_DONTWAIT.
 
 void enable_keepalive(int socket, Duration idle, Duration interval) noexcept
@@ -53,9 +51,9 @@ void stop_listening(int socket) noexcept
     ::shutdown(socket, SHUT_RD);
 }
 
-namespace {
+// -- sets of sockets, each of which is an epoll instance with an eventfd among its members
 
-// A set of sockets on Linux, which is an epoll instance with an eventfd among its members.
+namespace {
 
 bool add_to_epoll(int epoll, int descriptor, std::uint32_t events) noexcept
 {

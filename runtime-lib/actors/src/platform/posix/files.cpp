@@ -5,8 +5,6 @@
 
 #include "platform/platform.hpp"
 
-// Files on systems other than Linux.
-
 #if defined(__APPLE__)
 #include <sys/mount.h>
 #endif
@@ -67,7 +65,6 @@ bool sync_file_system(int file) noexcept
 }
 
 // POSIX has no way to make a single write to a pipe non-blocking.
-
 std::size_t write_immediately(int, std::string_view, std::FILE*) noexcept
 {
     return 0;

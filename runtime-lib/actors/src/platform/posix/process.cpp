@@ -11,8 +11,6 @@
 
 namespace janus::detail::platform {
 
-// Clocks, memory, child processes and the machine with POSIX alone, which offers little of them.
-
 // On macOS this clock keeps running while the machine is suspended.
 clockid_t const boot_clock = CLOCK_MONOTONIC;
 clockid_t const coarse_clock = CLOCK_MONOTONIC;
@@ -99,8 +97,7 @@ std::string_view build_id() noexcept
 }
 
 // POSIX has no timer that a thread can wait for without a signal, so none is ever opened and the
-// other functions are never called.
-
+// other functions for timers are never called.
 std::optional<int> open_timer() noexcept
 {
     return std::nullopt;
@@ -111,7 +108,6 @@ void set_timer(int, std::optional<Duration>) noexcept {}
 void wait_for_timer(int) noexcept {}
 
 // POSIX knows no containers, and does not report how much memory is in use.
-
 SystemMemory system_memory(std::string const&)
 {
     std::int64_t const total = std::int64_t{::sysconf(_SC_PHYS_PAGES)} * ::sysconf(_SC_PAGESIZE);

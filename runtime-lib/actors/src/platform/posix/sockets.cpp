@@ -12,8 +12,6 @@ namespace janus::detail::platform {
 
 namespace {
 
-// TCP sockets with POSIX alone, and the options of macOS where they exist.
-
 // Closes a socket, but keeps its number in use, because other threads may still pass that number to
 // the system. Without a free descriptor for the substitute, the socket is only shut down.
 void replace_with_unconnected(int socket) noexcept
@@ -77,7 +75,6 @@ void stop_listening(int socket) noexcept
 }
 
 // POSIX has no sets of sockets, so no set is ever opened and the other functions are never called.
-
 std::optional<SocketSet> open_socket_set() noexcept
 {
     return std::nullopt;

@@ -14,8 +14,6 @@ namespace janus::detail::platform {
 
 namespace {
 
-// Threads with POSIX alone.
-
 struct Sleeper {
     void const* word;
     std::condition_variable woken{};
@@ -83,7 +81,6 @@ AddressRange stack_range() noexcept
 
 // POSIX cannot direct the signal of a CPU timer to one thread, and `pthread_kill` would make a
 // blocking call of the program fail with EINTR. This platform therefore takes no samples.
-
 SampledThread this_sampled_thread() noexcept
 {
     return {};
