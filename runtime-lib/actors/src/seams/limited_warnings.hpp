@@ -4,9 +4,8 @@
 
 #include <atomic>
 #include <cstdint>
+#include <string>
 #include <string_view>
-
-#include <fmt/format.h>
 
 #include <janus/seams.hpp>
 
@@ -24,7 +23,7 @@ public:
                 std::uint32_t const count = before - each_second;
                 log_.write(LogLevel::warning,
                            count == 1 ? "1 warning was suppressed"
-                                      : fmt::format("{} warnings were suppressed", count));
+                                      : std::to_string(count) + " warnings were suppressed");
             }
         }
         if (count_.fetch_add(1, std::memory_order_relaxed) < each_second) {
