@@ -1,3 +1,6 @@
+// Reads the command line of a built program: the options of the core and of its components, the
+// settings, and --help and --print-config.
+
 #include "program/command_line.hpp"
 
 #include <algorithm>

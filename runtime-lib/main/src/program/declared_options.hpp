@@ -18,8 +18,6 @@ class Option;
 
 namespace janus::detail {
 
-// Options whose value is a duration.
-
 /// Parses a duration such as `1500` (milliseconds), `1500ms`, `30s`, `5m`, `48h` or `7d`. Returns
 /// nothing for any other text, and for more than 50 years.
 std::optional<Duration> read_duration(std::string const& text);
@@ -31,19 +29,8 @@ std::string duration_text(Duration time);
 CLI::Option* add_duration(CLI::App& app, std::string const& name, Duration& target,
                           std::string const& help);
 
-} // namespace janus::detail
-
-namespace CLI {
-// Turns the options that components declare into those of CLI11.
-
-}
-
-namespace janus::detail {
-
 /// Adds the options in the order of their positions.
 void add_options(CLI::App& app, std::vector<OptionSpec> const& specs);
-
-// Finds the option that a misspelt name probably means.
 
 /// Returns a phrase such as "; did you mean 'store'?", or the empty string if none of the `known`
 /// names is within a few edits of `name`.

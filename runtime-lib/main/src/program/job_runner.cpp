@@ -57,6 +57,8 @@ std::unique_ptr<JobRunner> make_job_runner()
     return job_runner_factory != nullptr ? job_runner_factory() : nullptr;
 }
 
+// -- main
+
 namespace {
 
 // Prints the failure that ended main, in the format that the language reference specifies.
@@ -209,9 +211,7 @@ int run_main(int argc, char const* const* argv, std::string_view name,
     return exit_status(code);
 }
 
-} // namespace janus::detail
-
-namespace janus {
+// -- tests
 
 namespace {
 
@@ -220,22 +220,11 @@ struct ModuleTests {
     std::vector<TestCase> tests;
 };
 
-std::vector<ModuleTests>& registry()
+std::vector<ModuleTests>& test_modules()
 {
     static std::vector<ModuleTests> modules;
     return modules;
 }
-
-} // namespace
-
-RegisteredTests::RegisteredTests(unsigned number, std::initializer_list<TestCase> tests)
-{
-    registry().push_back({number, tests});
-}
-
-namespace detail {
-
-namespace {
 
 int run_all(std::vector<TestCase> const& tests, Options const& options, std::size_t filtered_out)
 {
@@ -277,7 +266,7 @@ std::vector<ProgramJob> jobs_of(std::vector<TestCase> const& tests, MainFunction
 
 std::vector<TestCase> registered_tests()
 {
-    std::vector<ModuleTests> modules = registry();
+    std::vector<ModuleTests> modules = test_modules();
     std::stable_sort(
         modules.begin(), modules.end(),
         [](ModuleTests const& a, ModuleTests const& b) { return a.number < b.number; });
@@ -305,7 +294,7 @@ std::optional<TestFailure> failure_of(std::function<void()> const& body, std::st
     } catch (std::bad_alloc const&) {
         return TestFailure{"out of memory", start};
     } catch (...) {
-        return TestFailure{"C++ exception " + detail::text_of_foreign_exception(), start};
+        return TestFailure{"C++ exception " + text_of_foreign_exception(), start};
     }
 }
 
@@ -343,7 +332,7 @@ std::optional<TestFailure> run_test(TestCase const& test, Options const& options
 
 int run_tests(int argc, char const* const* argv, std::string_view name, MainFunction const& main)
 {
-    detail::leave_signals_unblocked();
+    leave_signals_unblocked();
     std::string filter;
     std::unique_ptr<JobRunner> const runner = make_job_runner();
     SettingOptions settings(SettingOptions::Use::part_of_program);
@@ -377,6 +366,9 @@ int run_tests(int argc, char const* const* argv, std::string_view name, MainFunc
     return run_all(tests, options, all - tests.size());
 }
 
-} // namespace detail
+} // namespace janus::detail
 
-} // namespace janus
+janus::RegisteredTests::RegisteredTests(unsigned number, std::initializer_list<TestCase> tests)
+{
+    detail::test_modules().push_back({number, tests});
+}

@@ -58,7 +58,7 @@ void set_job_runner(std::unique_ptr<JobRunner> (*make)());
 /// Returns a new runner, or null if no linked component has one.
 std::unique_ptr<JobRunner> make_job_runner();
 
-// Helpers for running a single test, shared by the test runner and the simulator.
+// -- single tests, which the simulator runs too
 
 struct TestFailure {
     std::string text;

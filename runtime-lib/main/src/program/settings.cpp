@@ -26,7 +26,7 @@
 
 namespace janus::detail {
 
-// Describes a struct of settings, and converts between its fields and their scalars.
+// -- the fields of a struct of settings, and their scalars
 
 // The value of a setting, or one element of it. An enum is the position of its case, as an integer.
 using SettingScalar = std::variant<bool, i128, double, String, Duration>;
@@ -44,49 +44,36 @@ struct SettingType {
     std::vector<std::string_view> cases = {};
 };
 
-struct SettingField : DeclaredSetting {
-    explicit SettingField(DeclaredSetting const& declared);
-
-    SettingScalars get(void const* record) const;
-    void set(void* record, SettingScalars const& scalars) const;
-
-    SettingType type;
-};
-
-struct SettingsStruct {
-    void const* key = nullptr; // see `settings_key`
-    std::shared_ptr<void> (*make_defaults)() = nullptr;
-    std::vector<SettingField> fields;
-};
+using SettingKind = SettingType::Kind;
+using SettingCount = SettingType::Count;
 
 namespace {
 
-SettingType::Kind kind_of_setting(WireType const& type)
+SettingKind kind_of_setting(WireType const& type)
 {
-    using Kind = SettingType::Kind;
     switch (type.form) {
     case WireForm::boolean:
-        return Kind::boolean;
+        return SettingKind::boolean;
     case WireForm::integer:
-        return Kind::integer;
+        return SettingKind::integer;
     case WireForm::floating:
-        return type.size == sizeof(float) ? Kind::float32 : Kind::float64;
+        return type.size == sizeof(float) ? SettingKind::float32 : SettingKind::float64;
     case WireForm::duration:
-        return Kind::duration;
+        return SettingKind::duration;
     case WireForm::enumeration:
-        return Kind::enumeration;
+        return SettingKind::enumeration;
     default:
-        return Kind::string;
+        return SettingKind::string;
     }
 }
 
 SettingType type_of_setting(WireType const& whole)
 {
-    using Count = SettingType::Count;
     WireType const& scalar = whole.element != nullptr ? *whole.element : whole;
-    SettingType type{kind_of_setting(scalar), whole.form == WireForm::sequence ? Count::list
-                                              : whole.form == WireForm::option ? Count::optional
-                                                                               : Count::one};
+    SettingType type{kind_of_setting(scalar), whole.form == WireForm::sequence ? SettingCount::list
+                                              : whole.form == WireForm::option
+                                                  ? SettingCount::optional
+                                                  : SettingCount::one};
     if (scalar.form == WireForm::integer) {
         bool const is_signed = scalar.kind == WireKind::signed_number;
         type.max = (i128{1} << (8 * scalar.size - (is_signed ? 1 : 0))) - 1;
@@ -159,45 +146,54 @@ void store_setting(void* value, WireType const& type, SettingScalar const& scala
 
 } // namespace
 
-SettingField::SettingField(DeclaredSetting const& declared)
-    : DeclaredSetting(declared), type(type_of_setting(*declared.value_type))
-{}
+struct SettingField : DeclaredSetting {
+    explicit SettingField(DeclaredSetting const& declared)
+        : DeclaredSetting(declared), type(type_of_setting(*declared.value_type))
+    {}
 
-SettingScalars SettingField::get(void const* record) const
-{
-    void const* const value = static_cast<char const*>(record) + offset;
-    if (type.count == SettingType::Count::one) {
-        return {load_setting(value, *value_type)};
+    SettingScalars get(void const* record) const
+    {
+        void const* const value = static_cast<char const*>(record) + offset;
+        if (type.count == SettingCount::one) {
+            return {load_setting(value, *value_type)};
+        }
+        SettingScalars scalars;
+        visit_elements(value, *value_type, [&](void const* element) {
+            scalars.push_back(load_setting(element, *value_type->element));
+        });
+        return scalars;
     }
-    SettingScalars scalars;
-    visit_elements(value, *value_type, [&](void const* element) {
-        scalars.push_back(load_setting(element, *value_type->element));
-    });
-    return scalars;
-}
 
-void SettingField::set(void* record, SettingScalars const& scalars) const
-{
-    void* const value = static_cast<char*>(record) + offset;
-    if (type.count == SettingType::Count::one) {
-        return store_setting(value, *value_type, scalars.at(0));
+    void set(void* record, SettingScalars const& scalars) const
+    {
+        void* const value = static_cast<char*>(record) + offset;
+        if (type.count == SettingCount::one) {
+            return store_setting(value, *value_type, scalars.at(0));
+        }
+        make_default(value, *value_type, no_part);
+        for (SettingScalar const& scalar : scalars) {
+            make_and_fill(value, *value_type, 0, [&](void* element) {
+                store_setting(element, *value_type->element, scalar);
+            });
+        }
     }
-    make_default(value, *value_type, no_part);
-    for (SettingScalar const& scalar : scalars) {
-        make_and_fill(value, *value_type, 0,
-                      [&](void* element) { store_setting(element, *value_type->element, scalar); });
-    }
-}
 
-// The structs of settings that the program has declared before `main`.
+    SettingType type;
+};
 
-std::vector<SettingsStruct> const& declared_settings();
+struct SettingsStruct {
+    void const* key = nullptr; // see `settings_key`
+    std::shared_ptr<void> (*make_defaults)() = nullptr;
+    std::vector<SettingField> fields;
+};
+
+// -- the structs that the program has declared before `main`
 
 namespace {
 
-std::vector<SettingsStruct>& settings_registry()
+std::vector<SettingsStruct>& declared_settings()
 {
-    static auto& all = *new std::vector<SettingsStruct>; // written before `main`
+    static auto& all = *new std::vector<SettingsStruct>; // see values/never_destroyed.hpp
     return all;
 }
 
@@ -216,19 +212,14 @@ std::vector<std::string_view> required_settings_of(void const* key)
 
 } // namespace
 
-std::vector<SettingsStruct> const& declared_settings()
-{
-    return settings_registry();
-}
-
 void declare_settings(void const* key, std::shared_ptr<void> (*make_defaults)())
 {
-    settings_registry().push_back({key, make_defaults, {}});
+    declared_settings().push_back({key, make_defaults, {}});
 }
 
 void declare_setting(DeclaredSetting const& field)
 {
-    settings_registry().back().fields.emplace_back(field);
+    declared_settings().back().fields.emplace_back(field);
 }
 
 void const* find_settings(void const* key, std::source_location where)
@@ -253,23 +244,9 @@ void const* find_settings(void const* key, std::source_location where)
     return nullptr;
 }
 
-// Converts the values of settings from and to text.
-
-/// Returns the value that `text` spells, or nothing if it is not a value of the type.
-std::optional<SettingScalar> read_setting(SettingType const& type, std::string const& text);
-
-/// Returns what `read_setting` accepts, as in "a whole number from 0 to 255".
-std::string expected_setting(SettingType const& type);
-
-/// Returns the text that `read_setting` turns into the value.
-std::string setting_text(SettingType const& type, SettingScalar const& scalar);
-
-/// Returns the TOML value of a whole setting. A null is an empty string.
-std::string setting_toml(SettingType const& type, SettingScalars const& scalars);
+// -- values as text
 
 namespace {
-
-using SettingKind = SettingType::Kind;
 
 std::optional<i128> read_integer_setting(SettingType const& type, std::string const& text)
 {
@@ -314,18 +291,7 @@ template <class T> std::optional<SettingScalar> as_setting_scalar(std::optional<
     return SettingScalar(std::in_place_type<T>, *value);
 }
 
-std::string scalar_toml(SettingType const& type, SettingScalar const& scalar)
-{
-    std::string const text = setting_text(type, scalar);
-    bool const is_bare =
-        type.kind == SettingKind::integer
-            ? std::get<i128>(scalar) <= INT64_MAX // the limit of TOML
-            : std::holds_alternative<bool>(scalar) || std::holds_alternative<double>(scalar);
-    return is_bare ? text : toml_quoted(text);
-}
-
-} // namespace
-
+// Returns the value that `text` spells, or nothing if it is not a value of the type.
 std::optional<SettingScalar> read_setting(SettingType const& type, std::string const& text)
 {
     switch (type.kind) {
@@ -346,6 +312,7 @@ std::optional<SettingScalar> read_setting(SettingType const& type, std::string c
     return as_setting_scalar(is_utf8(text) ? std::optional(String(text)) : std::nullopt);
 }
 
+// Returns what `read_setting` accepts, as in "a whole number from 0 to 255".
 std::string expected_setting(SettingType const& type)
 {
     switch (type.kind) {
@@ -368,6 +335,7 @@ std::string expected_setting(SettingType const& type)
     return "a string in UTF-8";
 }
 
+// Returns the text that `read_setting` turns into the value.
 std::string setting_text(SettingType const& type, SettingScalar const& scalar)
 {
     switch (type.kind) {
@@ -390,25 +358,34 @@ std::string setting_text(SettingType const& type, SettingScalar const& scalar)
     return std::get<String>(scalar).to_std();
 }
 
+std::string scalar_toml(SettingType const& type, SettingScalar const& scalar)
+{
+    std::string const text = setting_text(type, scalar);
+    bool const is_bare =
+        type.kind == SettingKind::integer
+            ? std::get<i128>(scalar) <= INT64_MAX // the limit of TOML
+            : std::holds_alternative<bool>(scalar) || std::holds_alternative<double>(scalar);
+    return is_bare ? text : toml_quoted(text);
+}
+
+// Returns the TOML value of a whole setting. A null is an empty string.
 std::string setting_toml(SettingType const& type, SettingScalars const& scalars)
 {
     std::vector<std::string> values;
     for (SettingScalar const& scalar : scalars) {
         values.push_back(scalar_toml(type, scalar));
     }
-    if (type.count == SettingType::Count::list) {
+    if (type.count == SettingCount::list) {
         return fmt::format("[{}]", fmt::join(values, ", "));
     }
     return values.empty() ? toml_quoted("") : values.front();
 }
 
-namespace {
-
-using SettingCount = SettingType::Count;
+// -- options
 
 bool is_flag_setting(SettingType const& type)
 {
-    return type.kind == SettingType::Kind::boolean && type.count == SettingCount::one;
+    return type.kind == SettingKind::boolean && type.count == SettingCount::one;
 }
 
 // How a kind of setting appears in janus.toml and in --help.
@@ -420,18 +397,18 @@ struct SettingForm {
 SettingForm form_of_setting(SettingType const& type)
 {
     switch (type.kind) {
-    case SettingType::Kind::boolean:
+    case SettingKind::boolean:
         return {ConfigType::boolean, "BOOL"};
-    case SettingType::Kind::integer:
+    case SettingKind::integer:
         return {ConfigType::integer, "INT"};
-    case SettingType::Kind::float32:
-    case SettingType::Kind::float64:
+    case SettingKind::float32:
+    case SettingKind::float64:
         return {ConfigType::number, "NUMBER"};
-    case SettingType::Kind::duration:
+    case SettingKind::duration:
         return {ConfigType::duration, "TIME"};
-    case SettingType::Kind::enumeration:
+    case SettingKind::enumeration:
         return {ConfigType::string, fmt::format("{}", fmt::join(type.cases, "|"))};
-    case SettingType::Kind::string:
+    case SettingKind::string:
         break;
     }
     return {ConfigType::string, "TEXT"};
