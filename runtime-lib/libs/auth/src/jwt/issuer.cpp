@@ -18,19 +18,12 @@
 
 namespace janus::detail {
 
-// Downloads the public keys of a remote issuer.
+// -- the download of the public keys of a remote issuer
 
 struct KeySource {
-    /// Throws `BadSetup` if the URL or an algorithm is unusable.
-    void check() const;
-
     String issuer;
     JwtRemoteOptions options;
 };
-
-/// Yields the usable keys of the JWK Set, and ignores the others, as RFC 7517 asks. Throws
-/// `Unavailable`.
-Task<List<JwtKey>> download_keys(KeySource source);
 
 namespace {
 
@@ -135,10 +128,10 @@ JwtKey published_key(JsonValue const& jwk, List<String> const& algorithms)
     return key;
 }
 
-} // namespace
-
-void KeySource::check() const
+// Throws `BadSetup` if the URL or an algorithm is unusable.
+void check_key_source(KeySource const& source)
 {
+    auto const& [issuer, options] = source;
     if (!is_safe_for_keys(options.jwks.is_empty() ? issuer : options.jwks, true)) {
         refuse_setup(
             fmt::format("{} must be an https URL, or an http URL of localhost",
@@ -154,6 +147,8 @@ void KeySource::check() const
     }
 }
 
+// Yields the usable keys of the JWK Set, and ignores the others, as RFC 7517 asks. Throws
+// `Unavailable`.
 Task<List<JwtKey>> download_keys(KeySource source)
 {
     Deadline const deadline = deadline_in(key_download_ms);
@@ -186,13 +181,12 @@ Task<List<JwtKey>> download_keys(KeySource source)
     co_return keys;
 }
 
+} // namespace
+
+// -- the cache
 // Each node caches the keys of remote issuers. The cache is not part of the issuer's handle,
 // because a module-level handle outlives tests and seeds, and a handler may make a new one for each
 // request.
-
-/// Yields the token's `signature_problem` with the issuer's keys. The keys are fetched if they are
-/// too old or none of them fits. Throws `Unavailable`. Both arguments must outlive the task.
-Task<std::string> check_with_remote_keys(KeySource const& source, ReceivedToken const& token);
 
 namespace {
 
@@ -203,8 +197,6 @@ constexpr std::int64_t retry_with_keys_ms = 10'000;
 constexpr std::int64_t retry_without_keys_ms = 1'000;
 // While the issuer cannot be reached, its keys stay in use for this long after their time.
 constexpr std::int64_t stale_keys_ms = 3'600'000;
-
-} // namespace
 
 // The keys of one issuer. At most one caller downloads them at a time. Any actor may use the
 // object.
@@ -328,8 +320,6 @@ private:
     std::optional<Completion<Unit>> running_;
 };
 
-namespace {
-
 class KeyCaches {
 public:
     std::shared_ptr<CachedKeys> find_or_add(Runtime& runtime, KeySource const& source)
@@ -356,6 +346,29 @@ private:
     std::size_t next_sweep_ = 0;
 };
 
+// Yields the token's `signature_problem` with the issuer's keys. The keys are fetched if they are
+// too old or none of them fits. Throws `Unavailable`. Both arguments must outlive the task.
+Task<std::string> check_with_remote_keys(KeySource const& source, ReceivedToken const& token)
+{
+    Runtime& runtime = *current_cell().runtime;
+    std::shared_ptr<CachedKeys> const cache = runtime.get<KeyCaches>().find_or_add(runtime, source);
+    CachedKeys::Snapshot const before = cache->snapshot();
+    std::string problem = before.keys ? token.signature_problem(*before.keys) : "there are no keys";
+    if (problem.empty() && !before.is_due) {
+        co_return problem;
+    }
+    auto renewing = cache->renew(source, before.downloads);
+    co_await renewing;
+    CachedKeys::Snapshot const after = cache->snapshot();
+    if (after.keys && after.downloads != before.downloads) {
+        problem = token.signature_problem(*after.keys);
+    }
+    if (!problem.empty() && after.failure) { // The token may have a key that we could not fetch.
+        throw *after.failure;
+    }
+    co_return problem;
+}
+
 class JwtModule final : public NodeModule {
 public:
     explicit JwtModule(Node& node) : node_(node) {}
@@ -379,28 +392,7 @@ JANUS_COMPONENT(jwt)
     add_component({.name = "jwt", .level = 3, .make_module = &construct_module<JwtModule>});
 }
 
-Task<std::string> check_with_remote_keys(KeySource const& source, ReceivedToken const& token)
-{
-    Runtime& runtime = *current_cell().runtime;
-    std::shared_ptr<CachedKeys> const cache = runtime.get<KeyCaches>().find_or_add(runtime, source);
-    CachedKeys::Snapshot const before = cache->snapshot();
-    std::string problem = before.keys ? token.signature_problem(*before.keys) : "there are no keys";
-    if (problem.empty() && !before.is_due) {
-        co_return problem;
-    }
-    auto renewing = cache->renew(source, before.downloads);
-    co_await renewing;
-    CachedKeys::Snapshot const after = cache->snapshot();
-    if (after.keys && after.downloads != before.downloads) {
-        problem = token.signature_problem(*after.keys);
-    }
-    if (!problem.empty() && after.failure) { // The token may have a key that we could not fetch.
-        throw *after.failure;
-    }
-    co_return problem;
-}
-
-// Issuers, their claims and their errors.
+// -- issuers
 
 struct TokenIssuer {
     TokenRules rules;
@@ -610,7 +602,7 @@ try {
         detail::refuse_setup("the audience is empty; pass the issuer's name for this service");
     }
     detail::KeySource const source{name, options};
-    source.check();
+    detail::check_key_source(source);
     return JwtIssuer(std::make_shared<detail::TokenIssuer>(
         detail::TokenIssuer{{name, audience, options.kind, options.leeway}, source}));
 } catch (JwtError const& error) {

@@ -12,8 +12,7 @@
 
 namespace janus::detail {
 
-// The keys and algorithms of JSON Web Signatures (RFC 7518). Inside this component, functions throw
-// JwtError, and the public ones turn it into a result.
+// -- the keys and algorithms of JSON Web Signatures (RFC 7518)
 
 template <auto free> struct OpensslDeleter {
     template <class T> void operator()(T* object) const { free(object); }
@@ -79,13 +78,12 @@ std::shared_ptr<EVP_PKEY> key_from_parameters(OSSL_LIB_CTX* library, char const*
 /// Returns a number in big-endian order, padded to `bytes` unless that is 0.
 std::string big_endian(BIGNUM const& number, int bytes);
 
-// ECDSA and PSS put random numbers into a signature, which a simulation must derive from its seed.
+// -- signatures, in the form that they have in a token
 
 /// In a simulation, returns a separate instance of OpenSSL whose generator is `crypto_random`.
-/// Otherwise returns null, which selects the default instance.
+/// ECDSA and PSS put random numbers into a signature, which a simulation must derive from its seed.
+/// Outside a simulation, returns null, which selects the default instance.
 OSSL_LIB_CTX* library_for_signing();
-
-// Makes and checks signatures, in the form that they have in a token.
 
 /// Returns the signature, or an empty string if OpenSSL fails. ECDSA and PSS take their random
 /// numbers from `library`, which is null for OpenSSL's default.
@@ -93,7 +91,7 @@ std::string make_signature(TokenKey const& key, std::string_view text, OSSL_LIB_
 
 bool is_signed_by(TokenKey const& key, std::string_view text, std::string_view signature);
 
-// The checks of a token. Its errors quote nothing from the token, because they reach logs.
+// -- the checks of a token, whose errors quote nothing from it, because they reach logs
 
 /// What a token must say, apart from having a valid signature.
 struct TokenRules {

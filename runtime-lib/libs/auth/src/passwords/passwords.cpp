@@ -18,8 +18,6 @@
 
 namespace janus::detail {
 
-// The parts of an Argon2id hash, its text, and its computation.
-
 namespace {
 
 // malloc would keep a block of this size for each thread of the blocking pool that has ever hashed.
@@ -47,8 +45,7 @@ PasswordError bad_hash(std::string const& problem)
     return {PasswordError::BadHash{problem}};
 }
 
-} // namespace
-
+// The parts of an Argon2id hash, its text, and its computation.
 struct Argon2Hash {
     static constexpr std::int64_t min_memory_kib = 8; // for each lane
     // These limits keep a stored hash from taking all memory, or a thread for minutes.
@@ -144,8 +141,6 @@ struct Argon2Hash {
     Bytes salt;
     Bytes tag;
 };
-
-namespace {
 
 constexpr std::int64_t max_password_bytes = 4096; // limits the memory of the queue
 constexpr std::size_t max_hash_threads = 4;
