@@ -19,9 +19,9 @@
 
 #include "message/runtime.hpp"
 
-namespace janus {
+namespace janus::detail {
 
-namespace detail {
+// -- keys
 
 namespace {
 
@@ -304,55 +304,7 @@ JwtKey key_from_jwk(JsonValue const& jwk, JwtKeyOptions options)
     return key_from_pair(pair, is_private, options);
 }
 
-} // namespace detail
-
-detail::TokenKey const& JwtKey::material() const
-{
-    if (key_ == nullptr) {
-        panic("", "this jwt.Key is empty; create it with jwt.key or jwt.secret", {});
-    }
-    return *key_;
-}
-
-String JwtKey::id() const
-{
-    return material().id;
-}
-
-String JwtKey::algorithm() const
-{
-    return material().algorithm->name;
-}
-
-Result<JwtKey, JwtError> jwt_secret(TextOrBytes secret, JwtKeyOptions options)
-try {
-    return detail::key_from_secret(secret, options);
-} catch (JwtError const& error) {
-    return error;
-}
-
-Result<JwtKey, JwtError> jwt_key(String const& text, JwtKeyOptions options)
-try {
-    if (text.len() > detail::max_key_bytes) {
-        detail::refuse_setup("the text is too long to be a key");
-    }
-    auto const jwk = json_parse(text);
-    return jwk.is_ok() ? detail::key_from_jwk(*jwk, options) : detail::key_from_pem(text, options);
-} catch (JwtError const& error) {
-    return error;
-}
-
-String jwt_generate_key()
-{
-    // In PKCS #8, an Ed25519 key is this fixed prefix and 32 random bytes (RFC 8410).
-    Bytes const key = *hex_decode("302e020100300506032b657004220420") + crypto_random(32);
-    return fmt::format("-----BEGIN {0}-----\n{1}\n-----END {0}-----\n", "PRIVATE KEY",
-                       base64_encode(key).view());
-}
-
-} // namespace janus
-
-namespace janus::detail {
+// -- the instance of OpenSSL for simulations
 
 namespace {
 
@@ -433,6 +385,8 @@ OSSL_LIB_CTX* library_for_signing()
     static OSSL_LIB_CTX* const library = make_seeded_library(); // lasts as long as the process
     return library;
 }
+
+// -- signatures
 
 namespace {
 
@@ -548,6 +502,8 @@ bool is_signed_by(TokenKey const& key, std::string_view text, std::string_view s
     return context && EVP_DigestVerify(context.get(), unsigned_bytes(encoded), encoded.size(),
                                        unsigned_bytes(text), text.size()) == 1;
 }
+
+// -- the checks of a token
 
 namespace {
 
@@ -702,3 +658,51 @@ JwtClaims ReceivedToken::accept(TokenRules const& rules) const
 }
 
 } // namespace janus::detail
+
+namespace janus {
+
+detail::TokenKey const& JwtKey::material() const
+{
+    if (key_ == nullptr) {
+        panic("", "this jwt.Key is empty; create it with jwt.key or jwt.secret", {});
+    }
+    return *key_;
+}
+
+String JwtKey::id() const
+{
+    return material().id;
+}
+
+String JwtKey::algorithm() const
+{
+    return material().algorithm->name;
+}
+
+Result<JwtKey, JwtError> jwt_secret(TextOrBytes secret, JwtKeyOptions options)
+try {
+    return detail::key_from_secret(secret, options);
+} catch (JwtError const& error) {
+    return error;
+}
+
+Result<JwtKey, JwtError> jwt_key(String const& text, JwtKeyOptions options)
+try {
+    if (text.len() > detail::max_key_bytes) {
+        detail::refuse_setup("the text is too long to be a key");
+    }
+    auto const jwk = json_parse(text);
+    return jwk.is_ok() ? detail::key_from_jwk(*jwk, options) : detail::key_from_pem(text, options);
+} catch (JwtError const& error) {
+    return error;
+}
+
+String jwt_generate_key()
+{
+    // In PKCS #8, an Ed25519 key is this fixed prefix and 32 random bytes (RFC 8410).
+    Bytes const key = *hex_decode("302e020100300506032b657004220420") + crypto_random(32);
+    return fmt::format("-----BEGIN {0}-----\n{1}\n-----END {0}-----\n", "PRIVATE KEY",
+                       base64_encode(key).view());
+}
+
+} // namespace janus
