@@ -13,10 +13,11 @@
 #include "message/observation/simulation_observer.hpp"
 #include "message/runtime.hpp"
 #include "task/until.hpp"
+#include "values/never_destroyed.hpp"
 
-namespace janus {
+namespace janus::detail {
 
-namespace detail {
+// -- stand-ins
 
 namespace {
 
@@ -34,17 +35,11 @@ struct HttpStandIns {
     std::atomic<bool> was_used{false}; // saves all other programs the lock
 };
 
-HttpStandIns& http_stand_ins()
-{
-    static auto* const table = new HttpStandIns; // A node may outlive the static variables.
-    return *table;
-}
-
 void start_stand_in(String const& origin, HttpServer const& server, HttpHandler const& handler)
 {
     spawn_sharing_task([server, handler] { return server.serve(handler); });
     Runtime& runtime = *current_cell().runtime;
-    HttpStandIns& table = http_stand_ins();
+    HttpStandIns& table = never_destroyed<HttpStandIns>();
     LockGuard const guard(table.lock);
     table.newest_first.insert(
         table.newest_first.begin(),
@@ -56,7 +51,7 @@ void start_stand_in(String const& origin, HttpServer const& server, HttpHandler 
 
 Option<std::int64_t> stand_in_port(Runtime& runtime, Url const& url)
 {
-    HttpStandIns& table = http_stand_ins();
+    HttpStandIns& table = never_destroyed<HttpStandIns>();
     if (!table.was_used) {
         return none;
     }
@@ -73,7 +68,7 @@ Option<std::int64_t> stand_in_port(Runtime& runtime, Url const& url)
 
 bool is_stand_in_port(Runtime const& runtime, std::int64_t port)
 {
-    HttpStandIns& table = http_stand_ins();
+    HttpStandIns& table = never_destroyed<HttpStandIns>();
     LockGuard const guard(table.lock);
     return std::ranges::any_of(table.newest_first, [&](HttpStandIn const& one) {
         return one.owner == &runtime && one.port == port;
@@ -82,33 +77,13 @@ bool is_stand_in_port(Runtime const& runtime, std::int64_t port)
 
 void forget_stand_ins(Runtime const& runtime)
 {
-    HttpStandIns& table = http_stand_ins();
+    HttpStandIns& table = never_destroyed<HttpStandIns>();
     LockGuard const guard(table.lock);
     std::erase_if(table.newest_first,
                   [&](HttpStandIn const& one) { return one.owner == &runtime; });
 }
 
-} // namespace detail
-
-Task<> http_stand_in(String origin, HttpHandler handler, std::source_location where)
-{
-    String const url = origin.starts_with("ws") ? String("http") + origin.substring(2) : origin;
-    String const parsed = detail::parse_origin(url).unwrap_or("");
-    if (!parsed.starts_with("http://") && !parsed.starts_with("https://")) {
-        panic("", "http.stand_in needs an origin such as https://pay.example.com, without a path",
-              where);
-    }
-    auto listening = http_listen(0);
-    Result<HttpServer, NetError> const server = co_await listening;
-    if (server.is_error()) {
-        panic("", "http.stand_in cannot listen: " + server.error().message().to_std(), where);
-    }
-    detail::start_stand_in(parsed, *server, handler);
-}
-
-} // namespace janus
-
-namespace janus::detail {
+// -- one exchange
 
 ClientExchange::ClientExchange(String method, String const& url, HashMap<String, String> headers,
                                String const& tls)
@@ -315,6 +290,8 @@ bool ClientExchange::may_repeat() const
            has_token(String("GET,HEAD,OPTIONS,PUT,DELETE"), method_);
 }
 
+// -- buffered and streamed requests
+
 namespace {
 
 Task<HttpResponse> exchange_whole(ClientExchange& exchange, String body, bool may_reuse,
@@ -390,6 +367,22 @@ Task<Option<String>> next_part(ClientExchange& exchange)
 } // namespace janus::detail
 
 namespace janus {
+
+Task<> http_stand_in(String origin, HttpHandler handler, std::source_location where)
+{
+    String const url = origin.starts_with("ws") ? String("http") + origin.substring(2) : origin;
+    String const parsed = detail::parse_origin(url).unwrap_or("");
+    if (!parsed.starts_with("http://") && !parsed.starts_with("https://")) {
+        panic("", "http.stand_in needs an origin such as https://pay.example.com, without a path",
+              where);
+    }
+    auto listening = http_listen(0);
+    Result<HttpServer, NetError> const server = co_await listening;
+    if (server.is_error()) {
+        panic("", "http.stand_in cannot listen: " + server.error().message().to_std(), where);
+    }
+    detail::start_stand_in(parsed, *server, handler);
+}
 
 NetTask<HttpResponse> http_request(String method, String url, String body,
                                    HttpClientOptions options)

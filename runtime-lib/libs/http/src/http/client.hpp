@@ -14,18 +14,6 @@ namespace janus::detail {
 
 class Runtime;
 
-// A stand-in for an HTTP service is an ordinary server on a loopback port, to which clients connect
-// instead. Streams, WebSockets, timeouts and the simulator's faults therefore work as usual.
-
-/// Returns the port of the stand-in for the URL's origin, or null. A node sees its own stand-ins,
-/// and those of the other nodes of its simulation.
-Option<std::int64_t> stand_in_port(Runtime& runtime, Url const& url);
-/// Returns whether the node has started a stand-in on this port.
-bool is_stand_in_port(Runtime const& runtime, std::int64_t port);
-/// Removes the stand-ins that a node has started. Call it after the node's actors have ended, so
-/// that none of them reaches the real service.
-void forget_stand_ins(Runtime const& runtime);
-
 // ClientExchange sends one request and reads its response, and then returns the connection to the
 // pool. One task may use it at a time. Every step throws NetFailure when it fails.
 class ClientExchange {
@@ -72,7 +60,6 @@ private:
 };
 
 // A request of a client whose body is in memory, so that it can be sent again after a redirect.
-
 struct WholeRequest {
     String method;
     String url;
@@ -121,5 +108,20 @@ struct WholeRequest {
         body = String();
     }
 };
+
+// -- stand-ins
+// A stand-in for an HTTP service is an ordinary server on a loopback port, to which clients connect
+// instead. Streams, WebSockets, timeouts and the simulator's faults therefore work as usual.
+
+/// Returns the port of the stand-in for the URL's origin, or null. A node sees its own stand-ins,
+/// and those of the other nodes of its simulation.
+Option<std::int64_t> stand_in_port(Runtime& runtime, Url const& url);
+
+/// Returns whether the node has started a stand-in on this port.
+bool is_stand_in_port(Runtime const& runtime, std::int64_t port);
+
+/// Removes the stand-ins that a node has started. Call it after the node's actors have ended, so
+/// that none of them reaches the real service.
+void forget_stand_ins(Runtime const& runtime);
 
 } // namespace janus::detail

@@ -108,8 +108,6 @@ private:
     Option<Duration> retry_;
 };
 
-// The client for server-sent events.
-
 // One task may use a subscription at a time. That task may be cancelled at any wait, and the next
 // call continues without losing an event.
 class EventSubscription {

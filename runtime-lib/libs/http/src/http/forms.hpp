@@ -10,7 +10,7 @@
 
 namespace janus::detail {
 
-// The body of a form with the content type multipart/form-data (RFC 7578).
+// -- the body of a form with the content type multipart/form-data (RFC 7578)
 
 /// One field of a form.
 struct FormPart {

@@ -104,9 +104,9 @@ HttpResponse respond_to_exception(String const& method, String const& path)
     }
 }
 
-namespace {
+// -- handlers that wrap other handlers. CORS follows the Fetch standard.
 
-// Handlers that wrap other handlers. CORS follows the Fetch standard.
+namespace {
 
 using Handled = Result<HttpResponse, Error>;
 

@@ -6,8 +6,6 @@
 
 namespace janus::detail {
 
-// Logs the failure of a handler, and chooses the response to it.
-
 /// Logs the error that a handler has returned. The status is 503 for overload and for an outage,
 /// and otherwise 500.
 HttpResponse respond_to_error(String const& method, String const& path,

@@ -51,6 +51,37 @@ String take_value(std::string_view& rest)
     return value;
 }
 
+template <class Number> bool is_whole_number(std::string_view text, int base)
+{
+    Number number = 0;
+    auto const [end, error] = std::from_chars(text.data(), text.data() + text.size(), number, base);
+    return error == std::errc() && end == text.data() + text.size();
+}
+
+// The `reg-name` of RFC 3986, but without the comma, which results from merging two Host headers.
+bool is_host_name(std::string_view name)
+{
+    constexpr std::string_view punctuation = ".-_~!$&'()*+;=";
+    for (std::size_t at = 0; at < name.size(); ++at) {
+        char const one = name[at];
+        bool const is_plain = (one >= '0' && one <= '9') || (one >= 'a' && one <= 'z') ||
+                              (one >= 'A' && one <= 'Z') || punctuation.find(one) != name.npos;
+        if (!is_plain && !(one == '%' && at + 2 < name.size() &&
+                           is_whole_number<std::uint8_t>(name.substr(at + 1, 2), 16))) {
+            return false;
+        }
+    }
+    return !name.empty();
+}
+
+// The word of an unknown proxy is enough to refuse a page, but not to admit one.
+bool claims_tls(HttpRequest const& request)
+{
+    String const claims = request.header("x-forwarded-proto").unwrap_or("") +
+                          request.header("forwarded").unwrap_or("");
+    return claims.to_ascii_lowercase().contains("https");
+}
+
 } // namespace
 
 std::string_view trim_blanks(std::string_view text)
@@ -104,33 +135,6 @@ Option<String> find_parameter(HeaderParameters const& parameters, std::string_vi
     return none;
 }
 
-namespace {
-
-template <class Number> bool is_whole_number(std::string_view text, int base)
-{
-    Number number = 0;
-    auto const [end, error] = std::from_chars(text.data(), text.data() + text.size(), number, base);
-    return error == std::errc() && end == text.data() + text.size();
-}
-
-// The `reg-name` of RFC 3986, but without the comma, which results from merging two Host headers.
-bool is_host_name(std::string_view name)
-{
-    constexpr std::string_view punctuation = ".-_~!$&'()*+;=";
-    for (std::size_t at = 0; at < name.size(); ++at) {
-        char const one = name[at];
-        bool const is_plain = (one >= '0' && one <= '9') || (one >= 'a' && one <= 'z') ||
-                              (one >= 'A' && one <= 'Z') || punctuation.find(one) != name.npos;
-        if (!is_plain && !(one == '%' && at + 2 < name.size() &&
-                           is_whole_number<std::uint8_t>(name.substr(at + 1, 2), 16))) {
-            return false;
-        }
-    }
-    return !name.empty();
-}
-
-} // namespace
-
 std::optional<Authority> parse_authority(std::string_view text)
 {
     Authority parts{text, {}};
@@ -147,18 +151,6 @@ std::optional<Authority> parse_authority(std::string_view text)
     bool const is_ipv6 = parts.host.find(':') != text.npos && IpAddress::parse(parts.host);
     return is_ipv6 ? std::optional(parts) : std::nullopt;
 }
-
-namespace {
-
-// The word of an unknown proxy is enough to refuse a page, but not to admit one.
-bool claims_tls(HttpRequest const& request)
-{
-    String const claims = request.header("x-forwarded-proto").unwrap_or("") +
-                          request.header("forwarded").unwrap_or("");
-    return claims.to_ascii_lowercase().contains("https");
-}
-
-} // namespace
 
 std::string origin_of(Url const& url)
 {

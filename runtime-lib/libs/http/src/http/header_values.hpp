@@ -13,8 +13,7 @@
 
 namespace janus::detail {
 
-// The syntax that many header values share: lists with commas, and parameters with semicolons
-// (RFC 9110, section 5.6). These functions are pure and accept any bytes.
+// -- lists with commas, and parameters with semicolons (RFC 9110, section 5.6)
 
 /// Returns the text without the spaces and tabs at its ends.
 std::string_view trim_blanks(std::string_view text);
@@ -39,7 +38,7 @@ HeaderParameters parse_parameters(std::string_view text);
 /// Returns the value of the first parameter with this lower-case name, or null.
 Option<String> find_parameter(HeaderParameters const& parameters, std::string_view name);
 
-// The `host[:port]` of a Host header, a request target or an origin (RFC 9110, section 7.2).
+// -- the `host[:port]` of a Host header, a request target or an origin (RFC 9110, section 7.2)
 
 /// Views into the text that was parsed.
 struct Authority {
@@ -51,7 +50,7 @@ struct Authority {
 /// port is not a number up to 65535, or if the text has anything else, such as a user or a path.
 std::optional<Authority> parse_authority(std::string_view text);
 
-// The origin of a URL (RFC 6454).
+// -- the origin of a URL (RFC 6454)
 
 /// Returns the origin as a browser writes it: in lower case, and without a default port.
 std::string origin_of(Url const& url);

@@ -12,8 +12,6 @@ namespace janus {
 
 namespace {
 
-// Accessors of requests, and functions that build responses.
-
 class EventStream final : public detail::Framing {
 public:
     explicit EventStream(bool is_chunked) : is_chunked_(is_chunked) {}
@@ -117,9 +115,9 @@ HttpResponse http_events(NetAccept accept, NetSlow slow, std::int64_t outbox)
     return unbuffered(made);
 }
 
-namespace {
+// -- cookies (RFC 6265)
 
-// The cookies of requests and responses (RFC 6265).
+namespace {
 
 // Returns the name as it is if it is a token of RFC 9110, and percent-encoded otherwise.
 String cookie_name_for(String const& name)

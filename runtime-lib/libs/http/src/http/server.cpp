@@ -1,4 +1,5 @@
-// HttpServer listens, starts a task for each connection, and shuts down.
+// The HTTP server. HttpServer listens, and starts a task for each connection. That task repeatedly
+// reads a request, calls the handler and writes the response.
 
 #include <boost/beast/http/status.hpp>
 #include <fmt/format.h>
@@ -22,9 +23,6 @@
 #include "node/node.hpp"
 #include "task/shared_budget.hpp"
 
-// The task that serves one connection. It repeatedly reads a request, calls the handler and writes
-// the response.
-
 struct janus::HttpServer::State {
     std::shared_ptr<detail::Acceptor> const acceptor;
     HttpLimits const limits;
@@ -36,18 +34,14 @@ struct janus::HttpServer::State {
 
 namespace janus::detail {
 
+namespace {
+
 // The state of one call of `serve`.
 struct Serving {
     std::shared_ptr<HttpServer::State> const server;
     HttpHandler const handler;
     std::atomic<bool> is_over{false};
 };
-
-// If the task ends between two requests, or is destroyed before it starts, the connection returns
-// to the acceptor's queue.
-Task<> serve_connection(std::shared_ptr<Serving> serving, std::shared_ptr<Connection> connection);
-
-namespace {
 
 // The idle timeout is long, because few clients retry a request that races with the close.
 constexpr std::int64_t max_idle_ms = 300'000;
@@ -471,7 +465,9 @@ private:
     bool is_chunked_ = false; // whether the response is chunked
 };
 
-Task<> run_connection(std::unique_ptr<ServerConnection> connection)
+// If the task ends between two requests, or is destroyed before it starts, the connection returns
+// to the acceptor's queue.
+Task<> serve_connection(std::unique_ptr<ServerConnection> connection)
 {
     try {
         auto running = connection->run();
@@ -482,19 +478,13 @@ Task<> run_connection(std::unique_ptr<ServerConnection> connection)
 
 } // namespace
 
-Task<> serve_connection(std::shared_ptr<Serving> serving, std::shared_ptr<Connection> connection)
-{
-    return run_connection(
-        std::make_unique<ServerConnection>(std::move(serving), std::move(connection)));
-}
-
 } // namespace janus::detail
 
 namespace janus {
 
-namespace {
+// -- listening, serving and shutting down
 
-// HttpServer: listening, starting a task for each connection, and shutting down.
+namespace {
 
 Task<> finish(Nursery connection_tasks)
 {
@@ -548,8 +538,9 @@ Task<> serve_all(std::shared_ptr<HttpServer::State> server, HttpHandler handler,
             if (connection == nullptr) {
                 break;
             }
-            auto work = [task = detail::serve_connection(
-                             serving, std::move(connection))]() mutable { return std::move(task); };
+            auto task = detail::serve_connection(
+                std::make_unique<detail::ServerConnection>(serving, std::move(connection)));
+            auto work = [own = std::move(task)]() mutable { return std::move(own); };
             handling == Handling::in_parallel ? connection_tasks.spawn(std::move(work))
                                               : connection_tasks.spawn_sharing(std::move(work));
         }

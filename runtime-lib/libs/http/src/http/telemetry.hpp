@@ -18,7 +18,6 @@ namespace janus::detail {
 
 // The spans of HTTP requests, with the attributes of OpenTelemetry's semantic conventions. They
 // leave out the query, because it often holds credentials. Use them in an actor or a task.
-
 /// The span of one request on either side. It ends when it is destroyed.
 class HttpSpan {
 public:

@@ -19,6 +19,8 @@
 
 namespace janus::detail {
 
+// -- compression
+
 namespace {
 
 // The end of an empty block, which the sender removes from each message and the receiver adds.
@@ -172,6 +174,8 @@ std::optional<std::string> inflate_message(std::string_view payload, std::size_t
     }
     return std::nullopt;
 }
+
+// -- frames
 
 namespace {
 
@@ -356,9 +360,9 @@ std::unique_ptr<Framing> websocket_framing(WebSocketParameters parameters)
     return std::make_unique<WebSocketFrames>(parameters);
 }
 
-namespace {
+// -- the opening handshake (RFC 6455, section 4), for servers and clients
 
-// The opening handshake of a WebSocket (RFC 6455, section 4), for servers and clients.
+namespace {
 
 String websocket_accept_key(String const& key)
 {

@@ -9,8 +9,9 @@
 
 namespace janus::detail {
 
-// The WebSocket extension permessage-deflate (RFC 7692): its negotiation and its compression. No
-// message refers to an earlier one, so a connection keeps no state for it. The functions are pure.
+// -- the extension permessage-deflate (RFC 7692)
+// No message refers to an earlier one, so a connection keeps no state for the extension. The
+// functions are pure.
 
 /// The Sec-WebSocket-Extensions header of our client.
 inline constexpr std::string_view deflate_offer =
@@ -31,7 +32,7 @@ std::string deflate_message(std::string_view message);
 /// Stops early once the result is longer than `max_size` bytes.
 std::optional<std::string> inflate_message(std::string_view payload, std::size_t max_size);
 
-// The frames of WebSocket (RFC 6455).
+// -- frames
 
 // What the handshake has negotiated, and the size limit of a received message in bytes.
 struct WebSocketParameters {
