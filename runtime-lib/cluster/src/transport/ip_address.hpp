@@ -9,8 +9,6 @@
 
 namespace janus::detail {
 
-// IP addresses and ranges of them, as values.
-
 /// An IPv4 or IPv6 address. `10.0.0.1` and `::ffff:10.0.0.1` are the same address.
 class IpAddress {
 public:
@@ -48,8 +46,6 @@ private:
     IpAddress first_;
     unsigned bits_; // the length of the prefix in an IPv6 address
 };
-
-// Checks the options whose value is an address.
 
 /// Returns why `text` is not of the form HOST:PORT, or an empty string.
 std::string address_problem(std::string const& text);

@@ -12,9 +12,6 @@
 
 namespace janus::detail {
 
-// The real network: TCP with one background thread. Addresses have the form `host:port` or
-// `[::1]:port`. A write is sent on the caller's thread if the kernel's buffer has space.
-
 // Selects the timeouts. A cluster node that does not respond soon counts as failed, whereas other
 // hosts may be slow.
 enum class PeerKind : std::uint8_t { nodes, any_host };
@@ -32,7 +29,6 @@ bool is_loopback(std::string const& address);
 std::string reachable_address(std::string const& address);
 
 // A server or a member of a large cluster needs more sockets than a process may open by default.
-
 /// Raises the limit of open files as far as the system allows. The usual 1,024 only protects
 /// `select`, which we do not use.
 inline void raise_open_file_limit() noexcept

@@ -203,6 +203,8 @@ std::unique_ptr<Stream> secure(std::unique_ptr<Stream> plain, SSL* session,
     return std::make_unique<TlsStream>(std::move(made));
 }
 
+// -- the network of a cluster
+
 namespace {
 
 // The path of a SPIFFE id is one of these, followed by the cluster's name.

@@ -9,7 +9,7 @@ namespace janus::detail {
 
 class Certificates;
 
-// TLS over another Stream. Any thread may use it.
+// -- streams, which any thread may use
 
 // The links of a cluster use these callbacks. Either may be empty.
 struct TlsCallbacks {
@@ -25,6 +25,7 @@ std::unique_ptr<Stream> secure(std::unique_ptr<Stream> plain, SSL* session,
                                std::shared_ptr<Certificates> const& certificates,
                                TlsCallbacks callbacks = {});
 
+// -- the network of a cluster
 // Mutual TLS 1.3 over another Net. Both sides present a certificate that is signed by the folder's
 // authority and names `spiffe://DOMAIN/janus/CLUSTER`. The side that dials may instead name
 // `spiffe://DOMAIN/janus-client/CLUSTER`, which allows it to be only a client. The files are

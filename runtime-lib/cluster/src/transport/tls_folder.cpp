@@ -97,6 +97,8 @@ bool trusts_peer(SSL_CTX* context, SSL const* session)
     return is_trusted;
 }
 
+// -- folders
+
 namespace {
 
 struct IdentityFiles {

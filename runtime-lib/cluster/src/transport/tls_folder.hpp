@@ -16,7 +16,7 @@
 
 namespace janus::detail {
 
-// Reads and applies the certificates of an OpenSSL context. Any thread may call these functions.
+// -- the certificates of an OpenSSL context, on any thread
 
 /// Describes when a certificate is valid, in seconds since 1970.
 struct CertificateValidity {
@@ -36,8 +36,7 @@ bool trusts_less(SSL_CTX* next, SSL_CTX* former);
 /// expiry, because the peer may have renewed its certificate since the handshake.
 bool trusts_peer(SSL_CTX* context, SSL const* session);
 
-// A folder of certificates, as `tls:` of a socket and `--tls` of a cluster name one. Only this file
-// knows what the files in such a folder are called.
+// -- folders
 
 using TlsContext = std::shared_ptr<SSL_CTX>;
 using Warn = std::function<void(std::string line)>;

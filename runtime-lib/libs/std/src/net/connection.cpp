@@ -205,8 +205,6 @@ Task<> Connection::sent(std::int64_t timeout_ms)
 
 namespace janus {
 
-// Defines the codec of `NetError`.
-
 constinit ErrorCodec const type_info<NetError>::codec = error_codec<NetError>();
 
 } // namespace janus

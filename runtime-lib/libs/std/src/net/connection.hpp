@@ -1,5 +1,5 @@
 #pragma once
-// A connection as actors and tasks use it, which wait for the network without blocking a worker.
+// A connection as actors and tasks use it. They wait for the network without blocking a worker.
 
 #include <list>
 #include <map>
@@ -17,7 +17,7 @@
 
 namespace janus::detail {
 
-// Helpers with which an actor or a task waits for the network without blocking a worker.
+// -- waits and failures
 
 // Waits until an overfilled receiver has capacity again. Yields false at the deadline.
 inline auto until_capacity(Address full, Deadline deadline)
@@ -64,6 +64,8 @@ template <class T> NetTask<T> as_result(Task<T> step)
         co_return NetError{NetError::Failed{String(error.what()).replace("\n", ". ")}};
     }
 }
+
+// -- connections
 
 class Network;
 
@@ -177,7 +179,6 @@ private:
 
 // Many responses can share the memory of one string. HeldBodies charges that memory to only one of
 // their connections, and passes the charge on when that connection is done. It is thread-safe.
-
 class HeldBodies {
 public:
     /// Records that a connection is sending `body`. Both must outlive this object.

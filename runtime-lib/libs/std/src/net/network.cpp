@@ -15,6 +15,8 @@
 
 namespace janus::detail {
 
+// -- certificates
+
 namespace {
 
 TlsContext new_context()
@@ -84,6 +86,8 @@ SSL* session_with(Certificates& certificates, std::string const& host)
     return session;
 }
 
+// -- metrics
+
 namespace {
 
 MetricLabel http_method_label()
@@ -123,6 +127,8 @@ NetMetrics::NetMetrics(MetricFamily::Registry& registry)
                       "Messages on TCP sockets, WebSockets and event streams.",
                       {MetricLabel{"event", {"received", "sent", "dropped"}}})
 {}
+
+// -- the network of a node
 
 namespace {
 
@@ -345,6 +351,8 @@ void report_failure(std::string_view what, std::exception_ptr const& failure)
     current_cell().runtime->log().write(
         LogLevel::error, fmt::format("{} failed: {}", what, describe_failure(failure).text));
 }
+
+// -- listening ports
 
 std::shared_ptr<Acceptor> Acceptor::open(std::int64_t port, String const& address,
                                          String const& tls, std::int64_t max_connections)

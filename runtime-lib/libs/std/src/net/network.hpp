@@ -16,7 +16,7 @@
 
 namespace janus::detail {
 
-// What `tls: "folder"` means for a server and for a client. Any thread may call these functions.
+// -- what `tls: "folder"` means for a server and for a client, on any thread
 
 /// Returns the certificates of a server. If the folder has an authority for clients, each client
 /// must present a certificate of that authority. Throws ClusterError.
@@ -29,10 +29,9 @@ std::shared_ptr<Certificates> client_certificates(std::string const& folder, War
 /// does not accept `host` as a name to verify.
 SSL* session_with(Certificates& certificates, std::string const& host);
 
-// What the sockets of one node share: the Net, the listening ports, the limits and the metrics.
+// -- the network of a node
 
 // The metrics of HTTP and sockets. Any thread may use them.
-
 struct NetMetrics {
     explicit NetMetrics(MetricFamily::Registry& registry);
 

@@ -80,6 +80,8 @@ private:
     ReplySlotOf<void>* const slot_ = new ReplySlotOf<void>;
 };
 
+// The cell of a socket parses incoming bytes into events, no faster than the owner handles them,
+// and writes the outbox. It ends when the connection or the owner ends.
 class SocketBody final : public SignalBody {
 public:
     SocketBody(Cell& cell, std::shared_ptr<Connection> connection, std::shared_ptr<Outbox> outbox)
@@ -458,6 +460,8 @@ Task<NetSocket> open_socket(std::shared_ptr<Connection> connection,
     co_return NetSocket(outbox);
 }
 
+// -- sending, listening and connecting
+
 namespace {
 
 template <class F> void as_effect(std::shared_ptr<Outbox> const& outbox, F work)
@@ -471,8 +475,12 @@ template <class F> void as_effect(std::shared_ptr<Outbox> const& outbox, F work)
 
 void send_to(std::shared_ptr<Outbox> const& outbox, Outgoing const& message)
 {
-    if (current().effects == nullptr || outbox == nullptr) {
-        return outbox ? outbox->send(message) : void();
+    if (outbox == nullptr) {
+        return;
+    }
+    if (current().effects == nullptr) {
+        outbox->send(message);
+        return;
     }
     std::string framed; // Frame the message now, so that a panic reaches the sender.
     outbox->framing->write(framed, message);

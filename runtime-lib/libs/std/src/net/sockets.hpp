@@ -5,9 +5,6 @@
 
 namespace janus::detail {
 
-// The cell of a socket parses incoming bytes into events, no faster than the owner handles them,
-// and writes the outbox. It ends when the connection or the owner ends.
-
 // Turns the connection into a socket whose owner is the actor that `accept` returns. If `accept`
 // fails, closes the socket and throws the error.
 Task<NetSocket> open_socket(std::shared_ptr<Connection> connection,
