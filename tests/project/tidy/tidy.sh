@@ -454,7 +454,7 @@ check_shared_tools() {
     # The scheduler's naps are not retries.
     tool_users '/core/scheduler/' | find_in_code \
         "(min|clamp)[(]$delay [*] 2,|$delay [*]= 2;" 'a private backoff; use seams/backoff.hpp'
-    tool_users '/seams/process_start[.]cpp$' | find_in_code \
+    tool_users '/seams/processes[.]cpp$' | find_in_code \
         '(posix_spawnp?|popen|::exec[lv][pe]*) *[(]' 'use start_process to start a process'
 }
 

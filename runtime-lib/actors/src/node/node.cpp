@@ -36,7 +36,7 @@
 #include "scheduler/stack_guard.hpp"
 #include "seams/interrupts.hpp"
 #include "supervision/supervision_tree.hpp"
-#include "task/task_failures.hpp"
+#include "task/tasks.hpp"
 #include "task/until.hpp"
 
 namespace janus::detail {

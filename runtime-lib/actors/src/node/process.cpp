@@ -16,7 +16,7 @@
 #include "message/runtime.hpp"
 #include "observe/output.hpp"
 #include "seams/file_system.hpp"
-#include "task/task_failures.hpp"
+#include "task/tasks.hpp"
 
 namespace janus {
 

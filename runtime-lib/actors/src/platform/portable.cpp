@@ -6,7 +6,52 @@
 #include <mutex>
 #include <thread>
 
+#include <fcntl.h>
+#include <unistd.h>
+
+// Linux, macOS and POSIX.1-2024 have locks of the open file description. There is no fallback,
+// because a process loses its older POSIX locks when any code closes the same file.
+#if !defined(F_OFD_SETLK)
+#error "Janus needs locks of open file descriptions (F_OFD_SETLK) for the owners of an SQLite store"
+#endif
+
 namespace janus::detail::platform {
+
+// -- locks of files
+
+namespace {
+
+struct flock byte_range(short type, std::int64_t offset)
+{
+    struct flock range{};
+    range.l_type = type;
+    range.l_whence = SEEK_SET;
+    range.l_start = offset;
+    range.l_len = 1;
+    return range;
+}
+
+} // namespace
+
+bool lock_byte(int file, std::int64_t offset)
+{
+    struct flock range = byte_range(F_WRLCK, offset);
+    return ::fcntl(file, F_OFD_SETLK, &range) == 0;
+}
+
+void unlock_byte(int file, std::int64_t offset)
+{
+    struct flock range = byte_range(F_UNLCK, offset);
+    ::fcntl(file, F_OFD_SETLK, &range);
+}
+
+bool is_byte_locked(int file, std::int64_t offset)
+{
+    struct flock range = byte_range(F_WRLCK, offset);
+    return ::fcntl(file, F_OFD_GETLK, &range) != 0 || range.l_type != F_UNLCK;
+}
+
+// -- the barrier
 
 namespace {
 

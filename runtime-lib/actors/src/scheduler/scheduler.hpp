@@ -22,10 +22,10 @@
 
 #include "scheduler/turn_watch.hpp"
 #include "scheduler/worker.hpp"
-#include "seams/forked.hpp"
 #include "seams/limited_warnings.hpp"
 #include "seams/lock.hpp"
 #include "seams/node_clock.hpp"
+#include "seams/processes.hpp"
 #include "seams/real_world.hpp"
 #include "seams/threads.hpp"
 

@@ -16,7 +16,7 @@
 #include "message/delivery.hpp"
 #include "message/mailbox/backpressure.hpp"
 #include "message/runtime.hpp"
-#include "seams/child_process.hpp"
+#include "seams/processes.hpp"
 
 namespace janus {
 

@@ -20,9 +20,9 @@
 #include "platform/platform.hpp"
 #include "platform/portable.hpp"
 #include "seams/file_system.hpp"
-#include "seams/forked.hpp"
 #include "seams/lock.hpp"
 #include "seams/poller.hpp"
+#include "seams/processes.hpp"
 #include "seams/threads.hpp"
 
 // The application's macros are filtered out, unless they come with its copy of Boost.

@@ -21,7 +21,7 @@
 #include "message/observation/request_trace.hpp"
 #include "message/observation/simulation_observer.hpp"
 #include "message/runtime.hpp"
-#include "task/task_group.hpp"
+#include "task/tasks.hpp"
 
 namespace janus::detail {
 

@@ -24,7 +24,7 @@
 #include "program/command_line.hpp"
 #include "program/declared_options.hpp"
 #include "seams/interrupts.hpp"
-#include "task/task_failures.hpp"
+#include "task/tasks.hpp"
 #include "values/assertion.hpp"
 #include "values/error_text.hpp"
 

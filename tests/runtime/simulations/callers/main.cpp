@@ -5,7 +5,7 @@
 #include <filesystem>
 
 #include "callers.hpp"
-#include "seams/forked.hpp"
+#include "seams/processes.hpp"
 
 namespace {
 

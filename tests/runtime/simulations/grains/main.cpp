@@ -8,7 +8,7 @@
 
 #include "api/instrumentation.hpp"
 #include "commit/grain_bugs.hpp"
-#include "seams/forked.hpp"
+#include "seams/processes.hpp"
 #include "workflows/workflows.hpp"
 #include "workload.hpp"
 

@@ -6,7 +6,7 @@
 #include <janus/system.hpp>
 
 #include "../../core/actor/virtual_world.hpp"
-#include "seams/child_process.hpp"
+#include "seams/processes.hpp"
 
 using janus::IoError;
 using janus::detail::FileKind;

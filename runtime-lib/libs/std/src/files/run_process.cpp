@@ -13,7 +13,7 @@
 #include <unistd.h>
 
 #include "actor/pledge.hpp"
-#include "seams/child_process.hpp"
+#include "seams/processes.hpp"
 
 namespace janus {
 

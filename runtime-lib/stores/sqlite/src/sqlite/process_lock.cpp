@@ -12,8 +12,8 @@
 #include <fmt/format.h>
 
 #include "platform/platform.hpp"
-#include "seams/forked.hpp"
 #include "seams/node_clock.hpp"
+#include "seams/processes.hpp"
 #include "seams/real_world.hpp"
 
 namespace janus::detail {

@@ -15,7 +15,7 @@
 
 #include "program/declared_options.hpp"
 #include "program/job_runner.hpp"
-#include "seams/forked.hpp"
+#include "seams/processes.hpp"
 #include "seams/thread_stack.hpp"
 #include "sim/faults/fault_plan.hpp"
 #include "sim/sim_history.hpp"

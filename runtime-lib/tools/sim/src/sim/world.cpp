@@ -10,7 +10,7 @@
 #include "roles/cluster_module.hpp"
 #include "sim/database/model_session.hpp"
 #include "sim/faults/handler_crashes.hpp"
-#include "task/task_failures.hpp"
+#include "task/tasks.hpp"
 
 namespace janus::detail {
 

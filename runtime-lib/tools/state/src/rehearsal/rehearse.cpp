@@ -26,7 +26,7 @@
 #include "codec/change_log.hpp"
 #include "codec/encoded_fields.hpp"
 #include "rehearsal.hpp"
-#include "seams/child_process.hpp"
+#include "seams/processes.hpp"
 #include "seams/real_world.hpp"
 #include "store/hashes.hpp"
 #include "store/store_engine.hpp"

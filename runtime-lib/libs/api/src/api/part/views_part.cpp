@@ -13,7 +13,7 @@
 #include "delivery/stored_message.hpp"
 #include "message/timer.hpp"
 #include "store/hashes.hpp"
-#include "task/task_group.hpp"
+#include "task/tasks.hpp"
 #include "turn/turn_runner.hpp"
 
 namespace janus::detail {

@@ -16,7 +16,7 @@
 #include <janus/string.hpp>
 
 #include "platform/platform.hpp"
-#include "seams/forked.hpp"
+#include "seams/processes.hpp"
 #include "values/assertion.hpp"
 
 namespace janus::detail {

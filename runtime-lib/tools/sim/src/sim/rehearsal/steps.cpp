@@ -19,7 +19,7 @@
 #include "message/runtime.hpp"
 #include "parts/keys/keyed_ask.hpp"
 #include "program/job_runner.hpp"
-#include "seams/forked.hpp"
+#include "seams/processes.hpp"
 #include "sim/rehearsal/successor.hpp"
 #include "sim/world.hpp"
 #include "store/hashes.hpp"
