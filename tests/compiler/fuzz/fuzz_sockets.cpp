@@ -6,8 +6,8 @@
 #include <janus/encoding.hpp>
 #include <janus/json_decode.hpp>
 
-#include "http/forms.hpp"
 #include "http/message_reader.hpp"
+#include "http/messages.hpp"
 #include "http/websocket.hpp"
 
 namespace {

@@ -1,6 +1,6 @@
 #pragma once
-// What surrounds the program's HTTP handlers: the response to their failures, and the handlers that
-// wrap other handlers.
+// The responses to the failures of the program's HTTP handlers. The source file also implements the
+// library's own handlers, which wrap other handlers or serve files.
 
 #include <janus/http.hpp>
 

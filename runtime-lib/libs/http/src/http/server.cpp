@@ -11,10 +11,10 @@
 
 #include "actor/cold_state.hpp"
 #include "http/client.hpp"
-#include "http/forms.hpp"
 #include "http/handlers.hpp"
 #include "http/message_reader.hpp"
 #include "http/message_writer.hpp"
+#include "http/messages.hpp"
 #include "http/telemetry.hpp"
 #include "http/trusted_proxies.hpp"
 #include "message/observation/simulation_observer.hpp"

@@ -1,5 +1,5 @@
 #pragma once
-// The query parameters, form fields and uploads of a request.
+// The parts of requests and responses that a handler uses: paths, cookies, forms and uploads.
 
 #include <string_view>
 #include <vector>
