@@ -25,6 +25,7 @@ namespace janus::detail {
 
 namespace {
 
+// The first algorithm for a type of key is its default.
 constexpr TokenAlgorithm all_token_algorithms[] = {
     {"HS256", "oct", "SHA256", 32},
     {"HS384", "oct", "SHA384", 48},
@@ -52,7 +53,7 @@ TokenAlgorithm const& choose_algorithm(std::string_view key_type, std::string_vi
                                        String const& name)
 {
     std::string choices;
-    for (TokenAlgorithm const& algorithm : token_algorithms()) {
+    for (TokenAlgorithm const& algorithm : all_token_algorithms) {
         if (algorithm.key_type == key_type && algorithm.curve == curve) {
             if (name.is_empty() || name.view() == algorithm.name) {
                 return algorithm;
@@ -244,11 +245,6 @@ bool is_for_signatures(JsonValue const& jwk)
 }
 
 } // namespace
-
-std::span<TokenAlgorithm const> token_algorithms()
-{
-    return all_token_algorithms;
-}
 
 TokenAlgorithm const* find_token_algorithm(std::string_view name)
 {

@@ -44,8 +44,6 @@ struct TokenAlgorithm {
     std::string_view curve = {};
 };
 
-/// Returns all algorithms. The first one for a type of key is its default.
-std::span<TokenAlgorithm const> token_algorithms();
 /// Returns the algorithm with exactly this name, or null.
 TokenAlgorithm const* find_token_algorithm(std::string_view name);
 
