@@ -104,7 +104,7 @@ void announce_stop(Address to)
         return;
     }
     bool const is_idle = (to.cell->inbox.load(std::memory_order_relaxed) & receiving) != 0;
-    Phase const phase = to.cell->phase.load(std::memory_order_relaxed);
+    Phase const phase = to.cell->current_phase();
     if (!is_idle && phase != Phase::down && phase != Phase::dead) {
         post_stop_notice(to, StopGrace::none);
     }
@@ -121,7 +121,7 @@ bool poll_stop_grace(Cell& cell, ColdState& cold_state) noexcept
 {
     StopGrace& stop_grace = *cold_state.stop_grace;
     Waiter const& waiter = *cell.waiter;
-    bool const is_stopping = cell.phase.load(std::memory_order_relaxed) == Phase::stopping;
+    bool const is_stopping = cell.current_phase() == Phase::stopping;
     bool const cleans_up = cold_state.shields > 0 || (is_stopping && cold_state.grain == nullptr);
     bool const is_working = waiter.waits_for == WaitsFor::work || waiter.waits_for == WaitsFor::io;
     if (is_working || cleans_up || waiter.ready(waiter)) {

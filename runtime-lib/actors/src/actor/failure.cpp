@@ -169,7 +169,7 @@ void remember_crash(Cell const& cell, FailureText const& failure, std::string co
 
 std::string handled_message(Cell const& cell)
 {
-    ActorKind const& kind = *cell.kind.load(std::memory_order_relaxed);
+    ActorKind const& kind = cell.actor_kind();
     std::uint8_t const number = message_number(cell);
     return kind.message_name == nullptr ? std::string() : kind.message_name(number);
 }
@@ -198,7 +198,7 @@ std::string_view name_of_stop_hook(Cell const& cell)
 
 void report_unfinished_stop(Cell& cell)
 {
-    bool const is_in_hook = cell.phase.load(std::memory_order_relaxed) == Phase::stopping;
+    bool const is_in_hook = cell.current_phase() == Phase::stopping;
     cell.runtime->warn(
         fmt::format("{}: {} has not finished within --shutdown ({} ms), and was ended",
                     is_in_hook ? name_of_stop_hook(cell) : "stop", own_name_for_log(cell),
@@ -208,8 +208,7 @@ void report_unfinished_stop(Cell& cell)
 void report_crash(Cell& cell, FailureText const& failure)
 {
     if (!failure.refused) {
-        cell.runtime->metrics.actor_crashes.increment(
-            actor_type_label(*cell.kind.load(std::memory_order_relaxed)));
+        cell.runtime->metrics.actor_crashes.increment(actor_type_label(cell.actor_kind()));
     }
     if (failure.reported) {
         return;
@@ -257,7 +256,7 @@ std::size_t describe_actor(char* buffer, std::size_t size) noexcept
     if (cell == nullptr) {
         append("no actor");
     } else {
-        std::string_view const name = shown_name(cell->kind.load(std::memory_order_relaxed)->name);
+        std::string_view const name = shown_name(cell->actor_kind().name);
         append(name.empty() ? "a task" : name);
         append(" <");
         at = std::to_chars(at, end, cell->number.load(std::memory_order_relaxed)).ptr;

@@ -37,16 +37,6 @@ namespace {
 AskError const actor_crashed{AskError::ActorCrashed{}};
 AskError const actor_dead{AskError::ActorDead{}};
 
-void set_phase(Cell& cell, Phase phase) noexcept
-{
-    cell.phase.store(phase, std::memory_order_relaxed);
-}
-
-Phase phase_of(Cell const& cell) noexcept
-{
-    return cell.phase.load(std::memory_order_relaxed);
-}
-
 void run_next(Cell& cell, Behaviour behaviour)
 {
     cell.root = behaviour.release();
@@ -58,18 +48,18 @@ void run_next(Cell& cell, Behaviour behaviour)
 Turn begin_running(Cell& cell)
 {
     // The cell's kind may have become known in this turn.
-    current().consumed.slack = cell.kind.load(std::memory_order_relaxed)->limits.slack;
+    current().consumed.slack = cell.actor_kind().limits.slack;
     try {
         run_next(cell, cell.body->run());
     } catch (...) {
         return crash(cell, std::current_exception());
     }
-    if (cell.kind.load(std::memory_order_relaxed)->limits.policy == MailboxPolicy::drop_oldest) {
+    if (cell.actor_kind().limits.policy == MailboxPolicy::drop_oldest) {
         trim(cell);
     }
     // A stop that came during on_start takes effect now.
     bool const stopped = cell.cold_state != nullptr && cell.cold_state->stop_requested;
-    set_phase(cell, stopped ? Phase::draining : Phase::running);
+    cell.set_phase(stopped ? Phase::draining : Phase::running);
     if (cell.cold_state != nullptr && cell.cold_state->supervisor.cell != nullptr) {
         post_signal_about(cell.cold_state->supervisor, Signal::Kind::started, address_of(cell));
     }
@@ -174,7 +164,7 @@ Cell& open_if_allowed(Runtime& runtime)
 
 Cell& reset_cell(Cell& cell, Phase phase)
 {
-    set_phase(cell, phase);
+    cell.set_phase(phase);
     cell.kind.store(&unknown_kind, std::memory_order_relaxed);
     cell.restart_due.store(0, std::memory_order_relaxed);
     cell.idleness.store(0, std::memory_order_relaxed);
@@ -283,7 +273,7 @@ Turn start_incarnation(Cell& cell)
     }
     try {
         if (SignalBody* const body = signal_body_of(cell)) {
-            set_phase(cell, Phase::running);
+            cell.set_phase(Phase::running);
             // This body waits only for signals. Its scheduled work is counted as pending instead.
             cell.idleness.store(in_background, std::memory_order_relaxed);
             return body->begin();
@@ -305,7 +295,7 @@ Turn root_ended(Cell& cell)
 {
     auto const root = Behaviour::Handle::from_address(cell.root.address());
     if (std::exception_ptr const failure = std::exchange(root.promise().failure, nullptr)) {
-        if (phase_of(cell) == Phase::stopping) {
+        if (cell.current_phase() == Phase::stopping) {
             report_failed_hook(cell, name_of_stop_hook(cell), failure);
         } else if (was_cancelled_by_stop(cell, failure)) {
             return end_cancelled_by_stop(cell);
@@ -313,14 +303,14 @@ Turn root_ended(Cell& cell)
             return crash(cell, failure);
         }
     }
-    if (phase_of(cell) == Phase::starting) {
+    if (cell.current_phase() == Phase::starting) {
         std::exchange(cell.root, {}).destroy();
         return begin_running(cell);
     }
     if (cell.cold_state != nullptr && !cell.cold_state->interrupted.empty()) {
         return resume_interrupted(cell);
     }
-    if (phase_of(cell) == Phase::stopping) {
+    if (cell.current_phase() == Phase::stopping) {
         ExitReason const reason = cell.cold_state->exit_reason;
         return end_incarnation(cell, reason);
     }
@@ -362,11 +352,11 @@ void stop_was_requested(Cell& cell, ExitReason const& reason) noexcept
 {
     ColdState& cold_state = cold_state_of(cell);
     cold_state.stop_requested = true;
-    if (phase_of(cell) != Phase::halting && phase_of(cell) != Phase::stopping) {
+    if (cell.current_phase() != Phase::halting && cell.current_phase() != Phase::stopping) {
         cold_state.exit_reason = cold_state.grain != nullptr ? as_own_failure(reason) : reason;
     }
-    if (phase_of(cell) == Phase::running) {
-        set_phase(cell, Phase::draining);
+    if (cell.current_phase() == Phase::running) {
+        cell.set_phase(Phase::draining);
     }
 }
 
@@ -377,7 +367,7 @@ void reopen(Cell& cell) noexcept
     if (ColdState& cold_state = cold_state_of(cell); !cold_state.stop_requested) {
         cold_state.exit_reason = ExitReason{};
     }
-    set_phase(cell, Phase::starting);
+    cell.set_phase(Phase::starting);
 }
 
 Turn begin_stop(Cell& cell)
@@ -386,7 +376,7 @@ Turn begin_stop(Cell& cell)
         complete_message(cell);
     }
     destroy_frames(cell);
-    set_phase(cell, Phase::stopping);
+    cell.set_phase(Phase::stopping);
     ExitReason const reason =
         cell.cold_state != nullptr ? cell.cold_state->exit_reason : ExitReason{};
     try {
@@ -484,7 +474,7 @@ void notify_of_lost_message(Cell& cell, std::uint64_t next_monitor)
 
 Turn end_incarnation(Cell& cell, ExitReason const& reason)
 {
-    Phase const phase = phase_of(cell);
+    Phase const phase = cell.current_phase();
     trace_actor(cell, TraceEvent::Kind::ended, &reason);
     // Close the inbox first, so that a caller whose ask fails now does not see the actor as alive.
     if (!comes_back(cell)) {
@@ -521,7 +511,7 @@ Turn end_incarnation(Cell& cell, ExitReason const& reason)
     if (cold_state->supervisor.cell == nullptr) {
         return dispose(cell, reason);
     }
-    set_phase(cell, Phase::down);
+    cell.set_phase(Phase::down);
     post_signal_about(cold_state->supervisor, Signal::Kind::exited, address_of(cell), 0, reason);
     return Turn::continues;
 }
@@ -531,7 +521,7 @@ Turn dispose(Cell& cell, ExitReason const& reason)
     if (cell.cold_state != nullptr) {
         notify_watchers(cell, reason);
     }
-    set_phase(cell, Phase::dead);
+    cell.set_phase(Phase::dead);
     Current& now = current();
     AskError const* const outer = std::exchange(now.drop_reason, &actor_dead);
     drain(cell);
@@ -546,7 +536,7 @@ Turn dispose(Cell& cell, ExitReason const& reason)
     if (Observer* const observer = cell.runtime->observer()) [[unlikely]] {
         observer->forget(cell);
     }
-    if (cell.owner.load(std::memory_order_relaxed) == Owner::grain) {
+    if (cell.current_owner() == Owner::grain) {
         cell.runtime->release_cell_later(cell);
     } else {
         cell.runtime->release_cell(cell);
@@ -561,7 +551,7 @@ void destroy_now(Cell& cell) noexcept
 
 void abandon(Cell& cell) noexcept
 {
-    if (phase_of(cell) == Phase::dead) {
+    if (cell.current_phase() == Phase::dead) {
         return;
     }
     cell.in_place = nullptr; // it may still be linked in a queue

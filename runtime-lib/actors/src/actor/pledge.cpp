@@ -30,7 +30,7 @@ void require(Pledge::Ability ability)
     if (cell->cold_state != nullptr && cell->cold_state->acts_for.cell != nullptr) {
         cell = cell->cold_state->acts_for.cell;
     }
-    if (cell->kind.load(std::memory_order_relaxed)->pledge.forbids(ability)) [[unlikely]] {
+    if (cell->actor_kind().pledge.forbids(ability)) [[unlikely]] {
         throw PledgeBroken("pledge", fmt::format("the actor pledged no_{}", names[ability]),
                            std::source_location());
     }

@@ -32,7 +32,7 @@ bool is_running(Phase phase) noexcept
 
 Turn stop_by_request(Cell& cell, Signal& signal)
 {
-    Phase const phase = cell.phase.load(std::memory_order_relaxed);
+    Phase const phase = cell.current_phase();
     if (!is_running(phase) && phase != Phase::draining && phase != Phase::inactive) {
         return Turn::continues;
     }
@@ -59,7 +59,7 @@ Turn stop_by_request(Cell& cell, Signal& signal)
 
 Turn halt(Cell& cell, Signal& signal)
 {
-    Phase const phase = cell.phase.load(std::memory_order_relaxed);
+    Phase const phase = cell.current_phase();
     if (phase == Phase::down) {
         return Turn::continues;
     }
@@ -68,7 +68,7 @@ Turn halt(Cell& cell, Signal& signal)
     }
     if (phase == Phase::starting || phase == Phase::running || phase == Phase::draining) {
         cold_state_of(cell).exit_reason = signal.reason;
-        cell.phase.store(Phase::halting, std::memory_order_relaxed);
+        cell.set_phase(Phase::halting);
         cell.messages_left.store(1, std::memory_order_relaxed);
         begin_stop_grace(cell, signal.due);
     }
@@ -83,7 +83,7 @@ Turn linked_exit(Cell& cell, Signal& signal)
         return Turn::continues;
     }
     // A child that waits for its restart has no incarnation to end.
-    if (cell.phase.load(std::memory_order_relaxed) == Phase::down) {
+    if (cell.current_phase() == Phase::down) {
         return Turn::continues;
     }
     if (cold_state.traps_exits) {
@@ -173,12 +173,12 @@ Turn handle_common_signal(Cell& cell, std::unique_ptr<Signal> signal)
         return halt(cell, *signal);
     case What::notify_stop:
         // An inactive grain has already stopped.
-        if (cell.phase.load(std::memory_order_relaxed) != Phase::inactive) {
+        if (cell.current_phase() != Phase::inactive) {
             begin_stop_grace(cell, signal->due);
         }
         break;
     case What::kill:
-        if (cell.phase.load(std::memory_order_relaxed) == Phase::down) {
+        if (cell.current_phase() == Phase::down) {
             return Turn::continues;
         }
         return end_incarnation(cell, signal->reason);
@@ -261,15 +261,14 @@ void stop_running(ExitReason reason)
 {
     Cell& cell = current_cell();
     bool const plain = cell.cold_state == nullptr && cell.queue == nullptr &&
-                       reason == ExitReason{} &&
-                       cell.phase.load(std::memory_order_relaxed) == Phase::running;
+                       reason == ExitReason{} && cell.current_phase() == Phase::running;
     auto word = reinterpret_cast<std::uintptr_t>(cell.in_place);
     if (plain && cell.inbox.compare_exchange_strong(word, closed, std::memory_order_acq_rel,
                                                     std::memory_order_relaxed)) {
         if (Envelope* const in_place = std::exchange(cell.in_place, nullptr)) {
             moved_out(*in_place);
         }
-        cell.phase.store(Phase::draining, std::memory_order_relaxed);
+        cell.set_phase(Phase::draining);
         return;
     }
     request_stop(own_address(), std::move(reason));

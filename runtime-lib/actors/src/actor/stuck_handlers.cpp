@@ -52,7 +52,7 @@ struct StuckPosition {
 void read_task_owner(void* owner)
 {
     Cell const* const cell = this_thread().cell;
-    if (cell != nullptr && cell->kind.load(std::memory_order_relaxed)->name.empty()) {
+    if (cell != nullptr && cell->actor_kind().name.empty()) {
         if (ColdState const* const cold_state = cell->cold_state) {
             *static_cast<Address*>(owner) = cold_state->acts_for;
         }
@@ -104,7 +104,7 @@ void report_waiting_function(Cell& cell, Duration age)
 // could then neither migrate nor deactivate.
 bool handler_holds_up_others(Cell const& cell)
 {
-    Owner const owner = cell.owner.load(std::memory_order_relaxed);
+    Owner const owner = cell.current_owner();
     bool const has_mail =
         cell.queue != nullptr || cell.inbox.load(std::memory_order_relaxed) > inbox_tags;
     return owner == Owner::grain ||
@@ -167,7 +167,7 @@ void scan_for_blocked_handlers(Runtime& runtime)
     auto const check = make_call(&report_if_blocked);
     runtime.for_each_cell([&](Cell& cell) {
         if ((cell.inbox.load(std::memory_order_relaxed) & waiting) != 0 &&
-            cell.owner.load(std::memory_order_relaxed) != Owner::peer &&
+            cell.current_owner() != Owner::peer &&
             messages_of(level_seen_from_outside(cell)) != 0) {
             post_call(address_of(cell), check);
         }
@@ -178,7 +178,7 @@ void report_stuck_turn(StuckTurn const& turn)
 {
     auto const& cell = static_cast<Cell const&>(turn.runnable);
     Address const actor = address_of(cell);
-    std::string_view const type = cell.kind.load(std::memory_order_relaxed)->name;
+    std::string_view const type = cell.actor_kind().name;
     bool const wants_position = ++pending_stuck_reports <= max_reports_with_samples &&
                                 (turn.is_repeated || !turn.worker.scheduler->is_main(cell));
     run_on_backtrace_thread([=, activity = activity_text(cell, turn.age)] {

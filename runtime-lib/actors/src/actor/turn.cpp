@@ -204,7 +204,7 @@ std::optional<Turn> settle_grain(Cell& cell, ColdState& cold_state)
 // Returns whether `@reductions` applies, in which case a turn is never extended.
 bool has_own_limit(Cell const& cell) noexcept
 {
-    return cell.kind.load(std::memory_order_relaxed)->has_own_iteration_limit ||
+    return cell.actor_kind().has_own_iteration_limit ||
            (cell.cold_state != nullptr && cell.cold_state->iterations != 0);
 }
 
@@ -233,7 +233,7 @@ Turn yield_turn(Cell& cell)
         requeue(cell);
         return Turn::over;
     }
-    Phase const phase = cell.phase.load(std::memory_order_relaxed);
+    Phase const phase = cell.current_phase();
     if (cell.cold_state != nullptr && (phase == Phase::draining || phase == Phase::stopping) &&
         cell.cold_state->stop_limit.fired.load(std::memory_order_acquire)) [[unlikely]] {
         report_unfinished_stop(cell);
@@ -310,7 +310,7 @@ Turn wait_step(Cell& cell)
     if (waiter.yields) [[unlikely]] {
         return yield_turn(cell);
     }
-    Phase const phase = cell.phase.load(std::memory_order_relaxed);
+    Phase const phase = cell.current_phase();
     if (waiter.asks && cell.request != 0 && is_request_abandoned(cell)) [[unlikely]] {
         return interrupt_wait(cell);
     }
@@ -395,7 +395,7 @@ Turn step_inactive(Cell& cell, Activation& grain)
     if (cell.next) {
         return resume(cell);
     }
-    Phase const phase = cell.phase.load(std::memory_order_relaxed);
+    Phase const phase = cell.current_phase();
     if (phase == Phase::starting) {
         return start_incarnation(cell);
     }
@@ -416,7 +416,7 @@ Turn step_inactive(Cell& cell, Activation& grain)
 {
     while (cell.cold_state == nullptr && cell.waiter != nullptr && cell.waiter->ready == nullptr &&
            cell.signal_list.load(std::memory_order_acquire) == nullptr &&
-           cell.phase.load(std::memory_order_relaxed) == Phase::running) {
+           cell.current_phase() == Phase::running) {
         auto& waiter = static_cast<MessageWaiter&>(*cell.waiter);
         Envelope* taken = nullptr;
         if (cell.queue == nullptr) {
@@ -505,12 +505,12 @@ void run_turn(Cell& cell, TurnLimits limits) noexcept
     }
     now.cell = &cell;
     cell.in_place = nullptr;
-    ActorKind const& kind = *cell.kind.load(std::memory_order_relaxed);
+    ActorKind const& kind = cell.actor_kind();
     now.consumed = Consumption{0, kind.limits.slack};
     now.sent_to_few = 0;
     std::uint16_t iterations = kind.iterations;
     // A halting actor finishes its current message but takes no further message.
-    bool single = cell.phase.load(std::memory_order_relaxed) == Phase::halting;
+    bool single = cell.current_phase() == Phase::halting;
     if (cell.cold_state != nullptr) [[unlikely]] {
         if (cell.cold_state->iterations != 0) {
             iterations = cell.cold_state->iterations;
@@ -564,7 +564,7 @@ namespace {
 
 bool is_running(Cell const& cell) noexcept
 {
-    Phase const phase = cell.phase.load(std::memory_order_relaxed);
+    Phase const phase = cell.current_phase();
     return phase == Phase::running || phase == Phase::draining;
 }
 

@@ -15,7 +15,7 @@ TurnTimer::Timing::Timing(TurnTimer& timer, Cell const& cell, std::uint32_t weig
 {
     if (timer.runtime_.metrics.actor_turn_duration.is_enabled()) {
         timer_ = &timer;
-        type_ = actor_type_label(*cell.kind.load(std::memory_order_relaxed));
+        type_ = actor_type_label(cell.actor_kind());
     }
     timer.begin(weight); // the search for stuck handlers needs the gap even without metrics
 }

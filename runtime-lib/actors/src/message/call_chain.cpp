@@ -26,7 +26,7 @@ namespace {
 
 std::string actor_text(Cell const& cell)
 {
-    std::string_view const name = shown_name(cell.kind.load(std::memory_order_relaxed)->name);
+    std::string_view const name = shown_name(cell.actor_kind().name);
     return fmt::format("{} <{}>", name.empty() ? "actor" : name,
                        cell.number.load(std::memory_order_relaxed));
 }
@@ -85,8 +85,8 @@ ReplySlot const* post_served_by(ReplySlot const* request) noexcept
 // There are only as many such asks as there are running handlers of posts.
 bool may_exceed_limit(Cell const& cell, Envelope const& envelope) noexcept
 {
-    return cell.owner.load(std::memory_order_relaxed) == Owner::grain && is_ask(envelope) &&
-           cell.kind.load(std::memory_order_relaxed)->limits.policy == MailboxPolicy::suspend &&
+    return cell.current_owner() == Owner::grain && is_ask(envelope) &&
+           cell.actor_kind().limits.policy == MailboxPolicy::suspend &&
            post_served_by(request_slot(envelope.slot)) != nullptr;
 }
 
@@ -127,9 +127,9 @@ void report_crossing_asks(ReplySlot const& request)
 
 bool is_reentrant(Cell const& cell, Envelope& envelope) noexcept
 {
-    auto const messages = cell.kind.load(std::memory_order_relaxed)->reentrant;
+    auto const messages = cell.actor_kind().reentrant;
     // The state of a starting or stopping actor is incomplete.
-    if (messages.empty() || cell.phase.load(std::memory_order_relaxed) != Phase::running) {
+    if (messages.empty() || cell.current_phase() != Phase::running) {
         return false;
     }
     std::string_view const type = envelope.operations->type_name;

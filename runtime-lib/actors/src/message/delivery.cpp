@@ -244,7 +244,7 @@ enum class FastPath : std::uint8_t { not_taken, delivered, delivered_to_few, del
         return FastPath::not_taken;
     }
     envelope->generation = to.generation;
-    MailboxLimits const& limits = cell.kind.load(std::memory_order_relaxed)->limits;
+    MailboxLimits const& limits = cell.actor_kind().limits;
     std::uintptr_t word = cell.inbox.load(std::memory_order_acquire);
     Level const level = level_with(word, *envelope);
     Level const total = level + cell.backlog.load(std::memory_order_relaxed);
@@ -289,8 +289,7 @@ Delivery predict_strict(Address to, Envelope const& envelope, EffectBuffer& effe
     if (to.cell == nullptr || (!to.is_grain() && !is_alive(to))) {
         return Delivery::dead;
     }
-    bool const evicts_oldest =
-        to.cell->kind.load(std::memory_order_relaxed)->limits.policy == MailboxPolicy::drop_oldest;
+    bool const evicts_oldest = to.cell->actor_kind().limits.policy == MailboxPolicy::drop_oldest;
     return evicts_oldest || has_capacity(to, effects.held_for(to) + level_of(envelope)) ||
                    is_exposed_request(*to.cell, envelope) || may_exceed_limit(*to.cell, envelope)
                ? Delivery::delivered
@@ -437,7 +436,7 @@ bool ends_loop(Cell* sender, Address& full) noexcept
     }
     bool const is_current = to.cell->generation.load(std::memory_order_acquire) == to.generation;
     if (Cell const* const cell = is_current ? to.cell : present_address(to).cell) {
-        MailboxPolicy const policy = cell->kind.load(std::memory_order_relaxed)->limits.policy;
+        MailboxPolicy const policy = cell->actor_kind().limits.policy;
         if (policy == MailboxPolicy::reject || policy == MailboxPolicy::drop_new) {
             add_admitted_mark(*envelope);
         }
@@ -529,8 +528,7 @@ void post_request(Address to, Envelope* envelope, ReplySlot& slot) noexcept
         begin_ask_span(*slot.waiter->runtime, *envelope, slot);
     }
     Cell const* const cell = to.cell;
-    if (cell != nullptr && cell->phase.load(std::memory_order_relaxed) == Phase::down)
-        [[unlikely]] {
+    if (cell != nullptr && cell->current_phase() == Phase::down) [[unlikely]] {
         std::int64_t const restart = cell->restart_due.load(std::memory_order_relaxed);
         // A child that ended while it waited for its restart still shows when that was due.
         if (restart > slot.deadline && is_alive(to) &&

@@ -33,14 +33,13 @@ protected:
 // Returns whether the address belongs to a peer, which forwards to another node.
 inline bool is_elsewhere(Address actor) noexcept
 {
-    return actor.cell != nullptr &&
-           actor.cell->owner.load(std::memory_order_relaxed) == Owner::peer;
+    return actor.cell != nullptr && actor.cell->current_owner() == Owner::peer;
 }
 
 // Returns whether the node of a remote actor has been lost.
 inline bool is_node_lost(Address actor) noexcept
 {
-    return actor.cell->phase.load(std::memory_order_relaxed) > Phase::running;
+    return actor.cell->current_phase() > Phase::running;
 }
 
 inline ExitReason node_lost()

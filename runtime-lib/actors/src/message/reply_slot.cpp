@@ -161,7 +161,7 @@ std::int64_t request_deadline(Cell const& cell, Duration timeout) noexcept
 {
     std::int64_t const own = cell.runtime->instant_after(timeout);
     // A starting actor serves all future callers, so the first caller's deadline does not apply.
-    if (cell.request == 0 || cell.phase.load(std::memory_order_relaxed) == Phase::starting) {
+    if (cell.request == 0 || cell.current_phase() == Phase::starting) {
         return own;
     }
     ReplySlot const* const outer = served_request(cell);

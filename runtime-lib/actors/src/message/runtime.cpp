@@ -147,16 +147,14 @@ void Runtime::report_stuck_turn(StuckTurn const& turn)
 bool Runtime::is_main(Runnable const& runnable) const noexcept
 {
     auto const& cell = static_cast<Cell const&>(runnable);
-    return cell.owner.load(std::memory_order_relaxed) == Owner::function &&
-           !cell.kind.load(std::memory_order_relaxed)->name.empty();
+    return cell.current_owner() == Owner::function && !cell.actor_kind().name.empty();
 }
 
 bool Runtime::is_alike(Runnable const& a, Runnable const& b) const noexcept
 {
     auto const code_of = [](Runnable const& runnable) {
         auto const& cell = static_cast<Cell const&>(runnable);
-        return std::pair(cell.kind.load(std::memory_order_relaxed),
-                         cell.owner.load(std::memory_order_relaxed));
+        return std::pair(cell.kind.load(std::memory_order_relaxed), cell.current_owner());
     };
     return code_of(a) == code_of(b);
 }
@@ -437,7 +435,7 @@ bool Runtime::no_cell_is_busy() noexcept
 {
     LockGuard guard(cells_lock_);
     return std::none_of(cells_.begin(), cells_.end(), [](Cell* cell) {
-        Phase const phase = cell->phase.load(std::memory_order_relaxed);
+        Phase const phase = cell->current_phase();
         if (phase == Phase::dead || phase == Phase::down ||
             (cell->idleness.load(std::memory_order_relaxed) & in_background) != 0) {
             return false;

@@ -67,7 +67,7 @@ std::unique_ptr<Signal> new_reached(Cell const& watcher)
 bool may_have_messages(Address actor) noexcept
 {
     Cell const* const cell = actor.cell;
-    return cell != nullptr && cell->kind.load(std::memory_order_relaxed)->protocols != nullptr &&
+    return cell != nullptr && cell->actor_kind().protocols != nullptr &&
            (cell->inbox.load(std::memory_order_acquire) & receiving) == 0;
 }
 

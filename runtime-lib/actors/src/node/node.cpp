@@ -70,8 +70,7 @@ bool awaits_owner(RootSupervisors::Root const& root, Runtime& runtime)
 {
     Address const owner = root.owner;
     return owner.cell != nullptr && !owner.is_grain() && is_alive(owner) &&
-           owner.cell->phase.load(std::memory_order_relaxed) != Phase::dead &&
-           !runtime.is_stuck(*owner.cell);
+           owner.cell->current_phase() != Phase::dead && !runtime.is_stuck(*owner.cell);
 }
 
 // Returns the live ones, newest first. An actor whose turn is stuck could not be stopped.
@@ -87,9 +86,8 @@ std::vector<Unowned> find_unowned(Runtime& runtime)
     }
     std::vector<Unowned> all;
     runtime.for_each_cell([&](Cell& cell) {
-        Owner const owner = cell.owner.load(std::memory_order_relaxed);
-        if (!left_out.contains(&cell) &&
-            cell.phase.load(std::memory_order_relaxed) != Phase::dead &&
+        Owner const owner = cell.current_owner();
+        if (!left_out.contains(&cell) && cell.current_phase() != Phase::dead &&
             (owner == Owner::none || owner == Owner::function) && !runtime.is_stuck(cell)) {
             ActorKind const* const kind = cell.kind.load(std::memory_order_relaxed);
             std::string_view const type = kind != nullptr ? kind->name : "";
@@ -124,7 +122,7 @@ Duration time_left(Runtime& runtime, Step step, Duration start, Duration time)
 Task<bool> stop_together(std::span<Unowned const> actors, std::function<Duration()> time_left)
 {
     for (auto const& [actor, type] : actors) {
-        if (actor.cell->owner.load(std::memory_order_relaxed) == Owner::function) {
+        if (actor.cell->current_owner() == Owner::function) {
             request_kill(actor);
         } else {
             request_stop(actor, ExitReason{ExitReason::shutdown{}});
@@ -182,8 +180,7 @@ void hurry_grains(Runtime& runtime, Duration time)
 {
     std::int64_t const limit = runtime.elapsed_milliseconds() + time.millis();
     runtime.for_each_cell([limit](Cell& cell) {
-        if (cell.owner.load(std::memory_order_relaxed) == Owner::grain &&
-            cell.phase.load(std::memory_order_relaxed) != Phase::inactive) {
+        if (cell.current_owner() == Owner::grain && cell.current_phase() != Phase::inactive) {
             post_stop_notice(address_of(cell), limit);
         }
     });
@@ -196,12 +193,12 @@ void report_unfinished(Runtime& runtime, std::initializer_list<Owner> owners)
     std::uint64_t messages = 0;
     std::string names;
     runtime.for_each_cell([&](Cell& cell) {
-        Phase const phase = cell.phase.load(std::memory_order_relaxed);
+        Phase const phase = cell.current_phase();
         ActorKind const* const kind = cell.kind.load(std::memory_order_relaxed);
         // Only the program's own actors have protocols.
         if (phase != Phase::dead && phase != Phase::down && phase != Phase::inactive &&
             kind != nullptr && kind->protocols != nullptr &&
-            std::ranges::count(owners, cell.owner.load(std::memory_order_relaxed)) != 0) {
+            std::ranges::count(owners, cell.current_owner()) != 0) {
             messages += messages_of(level_seen_from_outside(cell));
             if (++count <= max_named_actors) {
                 names += (names.empty() ? "" : ", ") + name_for_log(address_of(cell));

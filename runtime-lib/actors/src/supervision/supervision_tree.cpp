@@ -172,8 +172,7 @@ void RootSupervisors::add(Root root, Address starter)
 {
     Address const supervisor = root.address;
     // A host starts supervisors in functions that return, so the program owns those of a function.
-    bool const is_program = !starter.is_grain() &&
-                            starter.cell->owner.load(std::memory_order_relaxed) == Owner::function;
+    bool const is_program = !starter.is_grain() && starter.cell->current_owner() == Owner::function;
     root.owner = is_program ? Address{} : starter;
     auto const is_orphaned = std::make_shared<bool>(false);
     {
@@ -240,8 +239,7 @@ void RootSupervisors::crash_owner(Address supervisor)
     auto signal = std::make_unique<Signal>(Signal::Kind::crash);
     signal->work = make_call([is_orphaned = entry.is_orphaned](Cell& cell) {
         // An owner that runs its last hook is about to end anyway, and must not lose that work.
-        if (!*is_orphaned && cell.body != nullptr &&
-            cell.phase.load(std::memory_order_relaxed) != Phase::stopping) {
+        if (!*is_orphaned && cell.body != nullptr && cell.current_phase() != Phase::stopping) {
             throw_supervisor_failed();
         }
     });
@@ -294,7 +292,7 @@ public:
     {
         for (RootSupervisors::Root const& root : runtime_.get<RootSupervisors>().alive()) {
             text_ += fmt::format("supervisor {} <{}> {}\n", shown_name(root.name),
-                                 root.address.number, state_of(phase_of(root.address)));
+                                 root.address.number, state_of(root.address.cell->current_phase()));
             listed_.insert(root.address.number);
             children(*root.table, 1);
         }
@@ -303,11 +301,6 @@ public:
     }
 
 private:
-    static Phase phase_of(Address actor)
-    {
-        return actor.cell->phase.load(std::memory_order_relaxed);
-    }
-
     void children(SupervisionTable const& table, std::size_t depth)
     {
         for (SupervisionTable::ChildView const& child : table.views()) {
@@ -363,9 +356,9 @@ private:
     {
         std::map<std::uint32_t, Cell const*> found;
         runtime_.for_each_cell([&](Cell& cell) {
-            Owner const owner = cell.owner.load(std::memory_order_relaxed);
+            Owner const owner = cell.current_owner();
             std::uint32_t const number = cell.number.load(std::memory_order_relaxed);
-            Phase const phase = cell.phase.load(std::memory_order_relaxed);
+            Phase const phase = cell.current_phase();
             // Only in a cluster can a child be missing from the tables of this node's supervisors.
             bool const may_be_missing = owner != Owner::supervisor || runtime_.nodes != nullptr;
             if (may_be_missing && phase != Phase::dead && !listed_.contains(number)) {
@@ -378,15 +371,14 @@ private:
                 text_ += fmt::format("and {} more\n", found.size() - max_unsupervised_lines);
                 return;
             }
-            bool const is_grain = cell->owner.load(std::memory_order_relaxed) == Owner::grain;
+            bool const is_grain = cell->current_owner() == Owner::grain;
             Address const actor = address_of(*cell);
-            std::string const name =
-                actor.is_grain()
-                    ? name_for_log(actor)
-                    : std::string(shown_name(cell->kind.load(std::memory_order_relaxed)->name));
+            std::string const name = actor.is_grain()
+                                         ? name_for_log(actor)
+                                         : std::string(shown_name(cell->actor_kind().name));
             text_ +=
                 fmt::format("{}{} <{}> {}", is_grain ? "grain " : "", name.empty() ? "task" : name,
-                            number, state_of(cell->phase.load(std::memory_order_relaxed)));
+                            number, state_of(cell->current_phase()));
             mailbox_and_counts(*cell, number);
             text_ += '\n';
         }

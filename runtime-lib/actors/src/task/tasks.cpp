@@ -389,7 +389,7 @@ public:
         state.store(is_awaited ? open : answered, std::memory_order_relaxed);
         // A loose task of a starting actor serves all future callers, and not only the first.
         if (parent != nullptr && parent->trace != nullptr &&
-            (is_awaited || spawner.phase.load(std::memory_order_relaxed) != Phase::starting)) {
+            (is_awaited || spawner.current_phase() != Phase::starting)) {
             trace = continue_trace(*parent);
         }
     }
@@ -565,7 +565,7 @@ Address start_task(Behaviour behaviour, std::shared_ptr<TaskRecord> record,
     cell.idleness.store(in_background, std::memory_order_relaxed);
     cell.owner.store(Owner::function, std::memory_order_relaxed);
     // A function such as `main` cannot be asked, so it needs a link only if it is part of a chain.
-    if (spawner.request != 0 || spawner.owner.load(std::memory_order_relaxed) != Owner::function) {
+    if (spawner.request != 0 || spawner.current_owner() != Owner::function) {
         record->link_ = new TaskLink(spawner, record->group_->is_nursery());
     }
     inherit(cell, spawner, record->link_, shares);

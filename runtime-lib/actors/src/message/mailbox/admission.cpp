@@ -159,9 +159,7 @@ std::string OverloadReport::delay_text(std::string_view where, Duration delay, D
 
 ExposedRequests* exposed_requests_of(Cell const& cell) noexcept
 {
-    return cell.owner.load(std::memory_order_relaxed) == Owner::grain
-               ? cell.runtime->find<ExposedRequests>()
-               : nullptr;
+    return cell.current_owner() == Owner::grain ? cell.runtime->find<ExposedRequests>() : nullptr;
 }
 
 bool is_exposed_request(Cell const& receiver, Envelope const& message) noexcept
@@ -231,7 +229,7 @@ std::optional<AskError> MailboxAdmission::judge(Address to, Envelope& ask)
         return std::nullopt;
     }
     Level const level = level_of_mailbox(*to.cell) + one_message;
-    ActorKind const& kind = *to.cell->kind.load(std::memory_order_relaxed);
+    ActorKind const& kind = to.cell->actor_kind();
     // A mailbox that drops its oldest messages prefers the new ask to those ahead of it.
     bool const evicts =
         kind.limits.policy == MailboxPolicy::drop_oldest && !is_exposed_request(*to.cell, ask);

@@ -30,7 +30,7 @@ bool is_waited_for(Cell const& cell) noexcept
 // Waking all senders for one free place would be wasteful, and the same sender would always win.
 bool is_half_empty(Cell const& cell) noexcept
 {
-    MailboxLimits const& limits = cell.kind.load(std::memory_order_relaxed)->limits;
+    MailboxLimits const& limits = cell.actor_kind().limits;
     auto const is_low = [&limits](Level level) {
         return messages_of(level) <= limits.messages / 2 && weight_of(level) <= limits.weight / 2;
     };
@@ -51,9 +51,8 @@ Address if_full(Address to) noexcept
     if (to.is_grain() && to.cell->generation.load(std::memory_order_acquire) != to.generation) {
         to = present_address(to);
     }
-    bool const is_full =
-        to.cell != nullptr && !has_capacity(to) &&
-        to.cell->kind.load(std::memory_order_relaxed)->limits.policy == MailboxPolicy::suspend;
+    bool const is_full = to.cell != nullptr && !has_capacity(to) &&
+                         to.cell->actor_kind().limits.policy == MailboxPolicy::suspend;
     return is_full ? to : Address{};
 }
 
@@ -234,7 +233,7 @@ Address awaited_after_send(Address to, Delivery outcome) noexcept
     if (grain == nullptr) {
         return {};
     }
-    Phase const phase = grain->phase.load(std::memory_order_relaxed);
+    Phase const phase = grain->current_phase();
     return phase == Phase::inactive || phase == Phase::starting ? address_of(*store) : Address{};
 }
 
@@ -257,8 +256,7 @@ void note_request(Cell& cell) noexcept
 
 void release_senders(Cell& target) noexcept
 {
-    if (target.phase.load(std::memory_order_relaxed) == Phase::dead ||
-        has_capacity(address_of(target))) {
+    if (target.current_phase() == Phase::dead || has_capacity(address_of(target))) {
         target.runtime->release_waiting_senders(target);
     }
 }
@@ -276,7 +274,7 @@ void Sending::await_suspend(std::coroutine_handle<> caller, std::source_location
     if (!detail::is_buffer_of_grain(detail::current().effects)) {
         pause.yields = false;
         pause.cancellable = true;
-        pause.is_at_send = sender.owner.load(std::memory_order_relaxed) != detail::Owner::function;
+        pause.is_at_send = sender.current_owner() != detail::Owner::function;
     }
     detail::suspend(sender, caller, late_, pause);
 }

@@ -91,7 +91,7 @@ bool may_overfill(MailboxLimits const& limits, Level level) noexcept
 
 Delivery keep_newest(Cell& cell, Envelope* envelope) noexcept
 {
-    MailboxLimits const& limits = cell.kind.load(std::memory_order_relaxed)->limits;
+    MailboxLimits const& limits = cell.actor_kind().limits;
     Overflow dropped;
     {
         Markers& all = never_destroyed<Markers>();
@@ -123,7 +123,7 @@ Delivery keep_newest(Cell& cell, Envelope* envelope) noexcept
 
 void trim(Cell& cell) noexcept
 {
-    MailboxLimits const& limits = cell.kind.load(std::memory_order_relaxed)->limits;
+    MailboxLimits const& limits = cell.actor_kind().limits;
     cell.backpressure.exchange(false, std::memory_order_acq_rel);
     absorb(cell);
     settle_consumed(cell);

@@ -136,7 +136,7 @@ template <bool is_long> Envelope* reverse(Cell& cell, Envelope* top, Envelope* i
         if (envelope->operations == &stop_marker) [[unlikely]] {
             begin_draining(cell, envelope);
             // A grain outlives its activation, so its mailbox stays open.
-            if (cell.owner.load(std::memory_order_relaxed) != Owner::grain) {
+            if (cell.current_owner() != Owner::grain) {
                 close_after(cell, std::exchange(first, nullptr));
                 taken = 0;
                 near_its_end = nullptr;
@@ -216,8 +216,8 @@ void absorb_early(Cell& cell) noexcept
     };
     // `near_end` is that many envelopes before the end, so in a shorter queue it has been freed.
     // Grains and `drop_oldest` mailboxes manage their queues differently.
-    if (cell.owner.load(std::memory_order_relaxed) == Owner::grain ||
-        cell.kind.load(std::memory_order_relaxed)->limits.policy == MailboxPolicy::drop_oldest ||
+    if (cell.current_owner() == Owner::grain ||
+        cell.actor_kind().limits.policy == MailboxPolicy::drop_oldest ||
         newest(cell.inbox.load(std::memory_order_relaxed)) == nullptr ||
         further_on(cell.queue) == nullptr) {
         return;
@@ -240,8 +240,7 @@ void absorb_early(Cell& cell) noexcept
 
 bool refill(Cell& cell) noexcept
 {
-    if (cell.kind.load(std::memory_order_relaxed)->limits.policy == MailboxPolicy::drop_oldest)
-        [[unlikely]] {
+    if (cell.actor_kind().limits.policy == MailboxPolicy::drop_oldest) [[unlikely]] {
         trim(cell);
     } else {
         absorb(cell);

@@ -30,7 +30,7 @@ inline Envelope* near_end(Cell const& cell) noexcept
 }
 inline void set_near_end(Cell& cell, Envelope* envelope) noexcept
 {
-    if (cell.phase.load(std::memory_order_relaxed) != Phase::down) {
+    if (cell.current_phase() != Phase::down) {
         cell.restart_due.store(-reinterpret_cast<std::intptr_t>(envelope),
                                std::memory_order_relaxed);
     }
@@ -52,8 +52,7 @@ template <class F> ReplySlot* find_waiting_request(Cell const& cell, F matches)
     };
     ReplySlot* const found = find(cell.queue, nullptr);
     // Other senders remove envelopes from the inbox of a mailbox that drops its oldest messages.
-    bool const owns_inbox =
-        cell.kind.load(std::memory_order_relaxed)->limits.policy != MailboxPolicy::drop_oldest;
+    bool const owns_inbox = cell.actor_kind().limits.policy != MailboxPolicy::drop_oldest;
     return found == nullptr && owns_inbox ? find(newest(cell.inbox.load()), cell.in_place) : found;
 }
 

@@ -135,7 +135,7 @@ void describe_messaging(Span& span, std::string_view operation, std::string_view
 
 std::string_view class_in_span(Cell const& cell)
 {
-    return shown_name(cell.kind.load(std::memory_order_relaxed)->name);
+    return shown_name(cell.actor_kind().name);
 }
 
 // Returns the handler's span, which is now the current span of the cell.

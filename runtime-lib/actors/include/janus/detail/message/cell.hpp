@@ -109,6 +109,12 @@ struct alignas(64) CellFront {
     std::atomic<std::int64_t> restart_due{0};
     Body* body = nullptr;
     ColdState* cold_state = nullptr;
+
+    // These accesses are relaxed, so another thread may see an outdated value.
+    Phase current_phase() const noexcept { return phase.load(std::memory_order_relaxed); }
+    void set_phase(Phase next) noexcept { phase.store(next, std::memory_order_relaxed); }
+    Owner current_owner() const noexcept { return owner.load(std::memory_order_relaxed); }
+    ActorKind const& actor_kind() const noexcept { return *kind.load(std::memory_order_relaxed); }
 };
 
 struct Cell : CellFront, Runnable {
