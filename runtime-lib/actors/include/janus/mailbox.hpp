@@ -50,7 +50,7 @@ inline bool has_message(Cell& cell) noexcept
 
 // Both functions finish the current message and return the next one, like `take_envelope`. They
 // return null if the coroutine must suspend first. `begin_next` may leave the message in the inbox
-// while it is handled; see message/mailbox/in_place.hpp.
+// while it is handled; see message/mailbox/receiving.hpp.
 Envelope* begin_receive(Cell& cell) noexcept;
 Envelope* begin_next(Cell& cell) noexcept;
 

@@ -46,7 +46,7 @@ struct Envelope {
     PayloadOperations const* operations;
     // The request's slot, which the envelope co-owns, or 0. Bit 0 means that the mailbox sends the
     // reply (an acknowledgement), and that the envelope counts as a sending copy. Bit 1 means that
-    // the receiver is waiting for this request's outcome; see actor/interleaved.hpp. While the
+    // the receiver is waiting for this request's outcome; see actor/turn.hpp. While the
     // message is handled in place, the field holds an InPlace value instead.
     std::uintptr_t slot = 0;
     Level level; // of the inbox up to this envelope; accessed atomically, see `inbox_level`
