@@ -13,8 +13,8 @@
 namespace janus::detail {
 
 // A Scope is an open nursery as seen by the cell that opened it. A cell's scopes form a stack,
-// innermost first, which only the cell's own turn touches.
-// Cancelling a scope cancels both its tasks and its block.
+// innermost first, which only the cell's own turn touches. Cancelling a scope cancels both its
+// tasks and its block.
 class Scope : public Cancellable {
 public:
     virtual ~Scope() = default;

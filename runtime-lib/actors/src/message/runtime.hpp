@@ -162,9 +162,6 @@ void record_exemplars() noexcept;
 
 // -- the runtime
 
-// Runtime holds what all cells of one node share. `ActorSystem` is its public interface. Higher
-// layers attach objects to it, so that they can be reached from any cell. Any thread may use a
-// member unless it says otherwise.
 class Runtime final : public Scheduler {
 public:
     struct Settings : Scheduler::Settings {

@@ -14,8 +14,6 @@ namespace janus::detail {
 
 class Call;
 
-// A Signal is a system message to a cell, such as a stop, a kill or a monitor notification. Signals
-// have their own unbounded queue, which the turn checks before every message.
 struct Signal : Pooled {
     enum class Kind : std::uint8_t {
         start,         // from the supervisor: make a new incarnation

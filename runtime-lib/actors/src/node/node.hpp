@@ -62,7 +62,7 @@ enum class NodeStage : std::uint8_t {
     main,
 };
 
-// NodeModule is the part that a component adds to each node.
+/// NodeModule is the part that a component adds to each node.
 /// A node calls its modules on the thread that starts or stops it. A module is constructed before
 /// the node's runtime, and is destroyed after the runtime and the modules of higher components.
 class NodeModule {

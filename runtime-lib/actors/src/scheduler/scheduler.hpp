@@ -36,9 +36,6 @@ class Poller;
 /// Tells a forked child, on standard error, that it cannot use its parent's system.
 void report_inherited_system() noexcept;
 
-// Scheduler owns a node's workers, run queues and timers. It runs Runnables without knowing about
-// actors; the derived class defines what a turn does. Any thread may use a member unless it says
-// otherwise.
 class Scheduler {
 public:
     struct Settings {

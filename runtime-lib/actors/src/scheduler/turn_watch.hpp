@@ -100,10 +100,6 @@ struct StuckTurn {
     bool is_repeated; ///< The turn has been reported before.
 };
 
-// TurnWatch samples the running turns from its own thread, so that workers need not read a clock. A
-// turn that has lasted 200 µs ends at its next message or loop iteration. After a millisecond the
-// worker's queue is handed to the other workers, after half a second a spare worker replaces the
-// stuck one, and after a second the turn is logged. See docs/internals/scheduler.md.
 class TurnWatch {
 public:
     struct Limits {

@@ -39,8 +39,8 @@ struct SpanData {
     std::string error = {}; ///< The name of the error, or empty if the operation has succeeded.
 };
 
-// A Span records one operation of a sampled trace, in OpenTelemetry's data model. It never holds
-// the content of a message. One thread may use a span at a time.
+/// A Span records one operation of a sampled trace, in OpenTelemetry's data model. It never holds
+/// the content of a message. One thread may use a span at a time.
 /// A span that is not sampled, or has ended, is empty. All methods then do nothing.
 class Span {
 public:

@@ -49,6 +49,8 @@ std::int64_t restart_delay(Backoff const& backoff, std::int64_t n, Random& rando
 // Returns how long a child must run before its count of consecutive restarts is reset.
 std::int64_t reset_after(Backoff const& backoff, std::int64_t last_delay);
 
+// -- the loss of a node
+
 /// The time within which all members learn of an eviction, and report the exits that it causes.
 inline constexpr Duration node_loss_spread = seconds(2);
 

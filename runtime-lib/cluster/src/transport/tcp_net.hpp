@@ -28,9 +28,8 @@ bool is_loopback(std::string const& address);
 // by the local address of the default route. Throws ClusterError if there is neither.
 std::string reachable_address(std::string const& address);
 
-// A server or a member of a large cluster needs more sockets than a process may open by default.
-/// Raises the limit of open files as far as the system allows. The usual 1,024 only protects
-/// `select`, which we do not use.
+/// Raises the limit of open files as far as the system allows, because a server or a member of a
+/// large cluster needs many sockets. The usual 1,024 only protects `select`, which we do not use.
 inline void raise_open_file_limit() noexcept
 {
     if (rlimit files{}; ::getrlimit(RLIMIT_NOFILE, &files) == 0) {

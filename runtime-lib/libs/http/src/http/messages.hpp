@@ -10,7 +10,7 @@
 
 namespace janus::detail {
 
-// -- the body of a form with the content type multipart/form-data (RFC 7578)
+// -- forms, which may have the content type multipart/form-data (RFC 7578)
 
 /// One field of a form.
 struct FormPart {

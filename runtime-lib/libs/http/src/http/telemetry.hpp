@@ -16,9 +16,9 @@
 
 namespace janus::detail {
 
-// The spans of HTTP requests, with the attributes of OpenTelemetry's semantic conventions. They
-// leave out the query, because it often holds credentials. Use them in an actor or a task.
-/// The span of one request on either side. It ends when it is destroyed.
+/// The span of one request on either side, with the attributes of OpenTelemetry's semantic
+/// conventions. It leaves out the query, because that often holds credentials. It ends when it is
+/// destroyed. Use it in an actor or a task.
 class HttpSpan {
 public:
     HttpSpan() = default;
