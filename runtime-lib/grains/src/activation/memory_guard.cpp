@@ -96,15 +96,16 @@ void MemoryGuard::update_admission(std::int64_t used_bytes, Duration now)
     std::int64_t const deactivations = deactivations_.load();
     if (std::exchange(polled_deactivations_, deactivations) != deactivations ||
         before == Admission::open) {
-        refuses_from_ = now + max_wait_for_memory;
+        last_progress_at_ = now;
     }
-    bool const is_stalled = unfinished_deactivations_.load() > 0 &&
-                            now >= refuses_from_ - max_wait_for_memory + max_deactivation_stall;
+    bool const is_stalled =
+        unfinished_deactivations_.load() > 0 && now >= last_progress_at_ + max_deactivation_stall;
     std::int64_t const max_bytes = percent_of_limit(is_stalled ? reserve_percent : full_percent);
     bool const is_full = used_bytes >= max_bytes && !host_.is_stopping();
-    Admission const after = !is_full              ? Admission::open
-                            : now < refuses_from_ ? Admission::waiting
-                                                  : Admission::refusing;
+    bool const may_wait = now < last_progress_at_ + max_wait_for_memory;
+    Admission const after = !is_full   ? Admission::open
+                            : may_wait ? Admission::waiting
+                                       : Admission::refusing;
     if (after == before) {
         return;
     }

@@ -68,7 +68,7 @@ private:
     std::optional<Round> round_;
     Duration next_round_at_;
     Duration short_until_;
-    Duration refuses_from_;
+    Duration last_progress_at_; // the last poll that saw a new deactivation, or open admission
     Duration next_warning_at_;
     std::int64_t polled_deactivations_ = 0; // `deactivations_` at the last poll
 };
