@@ -1,9 +1,8 @@
-// The signatures of the C functions that janusc declares itself.
+// Checks the signatures of the C functions that janusc declares itself.
 
 #include "semantics/analyse/passes.hpp"
 
 #include "semantics/program/report.hpp"
-#include "semantics/program/view.hpp"
 
 #include <fmt/ranges.h>
 

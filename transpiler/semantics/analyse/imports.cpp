@@ -141,7 +141,7 @@ std::set<Function const*> functions_used_as_values(Program& program)
 }
 
 /// Returns whether this run of `janusc` translates the module or one of its siblings.
-bool is_ours(Module const* module)
+bool is_translated_here(Module const* module)
 {
     return module->to_emit ||
            (module->siblings && std::ranges::any_of(*module->siblings, &Module::to_emit));
@@ -173,7 +173,7 @@ private:
             module_ = entity.module;
             function_ = owner_as<Function>(&entity);
             // A default method is translated only as a method of each impl.
-            if (!module_ || is_ours(module_) ||
+            if (!module_ || is_translated_here(module_) ||
                 (function_ &&
                  (function_->kind == FunctionKind::closure || is_trait_method(*function_)))) {
                 continue;
@@ -385,10 +385,10 @@ private:
 std::vector<Module const*> outermost_imports(Program const& program)
 {
     std::vector<Module const*> found;
-    std::ranges::remove_copy_if(program.modules, std::back_inserter(found), is_ours);
+    std::ranges::remove_copy_if(program.modules, std::back_inserter(found), is_translated_here);
     for (Module const* const module : program.modules) {
         for (Module const* const import : module->imports) {
-            if (!is_ours(module)) {
+            if (!is_translated_here(module)) {
                 std::erase(found, import);
             }
         }

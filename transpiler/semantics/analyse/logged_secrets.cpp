@@ -1,3 +1,4 @@
+// Finds the expressions that name a secret, and masks them wherever they would be printed.
 
 #include "semantics/analyse/logged_secrets.hpp"
 
@@ -85,16 +86,13 @@ bool shows_secret(Expr const* value)
     }
 }
 
-/// Marks every local that a pattern binds as secret.
-class SecretBindings final : public Visitor {
-public:
-    void bind(Local& local) override { local.is_secret = true; }
-};
-
+/// Marks every local that the pattern binds as secret. The pattern may be null.
 void bind_to_secret(Pattern* pattern)
 {
     if (pattern) {
-        SecretBindings().visit(pattern);
+        for (Local* const local : locals_bound_by(*pattern)) {
+            local->is_secret = true;
+        }
     }
 }
 

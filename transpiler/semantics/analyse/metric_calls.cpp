@@ -179,41 +179,28 @@ std::optional<Diagnostic> find_wrong_label_count(Call const& update)
                                                fmt::join(placeholders, ", ")));
 }
 
-class MetricCallChecker final : public Visitor {
-public:
-    explicit MetricCallChecker(Diagnostics& diagnostics) : diagnostics_(diagnostics) {}
+} // namespace
 
-    using Visitor::visit;
-    void visit(Expr*& slot) override
-    {
-        if (slot->kind == ExprKind::call) {
-            check(as<Call>(*slot));
-        }
-        for_each_child(*slot, *this);
-    }
-
+std::vector<MetricName> check_metric_calls(Owner owner, Diagnostics& diagnostics)
+{
     std::vector<MetricName> declared;
-
-private:
-    void check(Call const& call)
-    {
-        if (!call.function || call.arguments.size() != call.function->parameters.size()) {
-            return;
+    auto const report = [&](std::optional<Diagnostic> problem) {
+        if (problem) {
+            diagnostics.add(*std::move(problem));
         }
-        if (as_metric_declaration(&call)) {
-            check_declaration(call);
-        } else if (call.function->kind == FunctionKind::builtin &&
-                   is_metric_type(call.function->owner)) {
-            report(find_wrong_label_count(call));
-        }
-    }
-
+    };
     // The arguments are the name, the help text, the labels, and the buckets of a histogram.
-    void check_declaration(Call const& call)
-    {
+    auto const check_declaration = [&](Call const& call) {
         if (auto const name = known_string(call.arguments[0])) {
-            check_name(*name, is_library_type(call.type, {"MetricCounter"}),
-                       call.arguments[0]->span);
+            bool const is_counter = is_library_type(call.type, {"MetricCounter"});
+            std::string_view const family =
+                is_counter && name->ends_with("_total") ? name->substr(0, name->rfind('_')) : *name;
+            Span const span = call.arguments[0]->span;
+            if (auto problem = find_bad_metric_name(*name, family, is_counter, span)) {
+                report(std::move(problem));
+            } else {
+                declared.push_back({family, span});
+            }
         }
         if (known_string(call.arguments[1]) == "") {
             report(diagnostic(Code::P0010, call.arguments[1]->span, "a metric needs a help text")
@@ -225,37 +212,21 @@ private:
         if (call.arguments.size() > 3) {
             report(find_bad_bucket(known_elements(call.arguments[3]).value_or(NodeList<Expr*>())));
         }
-    }
-
-    void check_name(std::string_view name, bool is_counter, Span span)
-    {
-        std::string_view family = name;
-        if (is_counter && name.ends_with("_total")) {
-            family = name.substr(0, name.rfind('_'));
+    };
+    for_each_expression(owner, [&](Expr const& node) {
+        Call const* const call = node.kind == ExprKind::call ? &as<Call>(node) : nullptr;
+        if (!call || !call->function ||
+            call->arguments.size() != call->function->parameters.size()) {
+            return;
         }
-        if (auto problem = find_bad_metric_name(name, family, is_counter, span)) {
-            return report(std::move(problem));
+        if (as_metric_declaration(call)) {
+            check_declaration(*call);
+        } else if (call->function->kind == FunctionKind::builtin &&
+                   is_metric_type(call->function->owner)) {
+            report(find_wrong_label_count(*call));
         }
-        declared.push_back({family, span});
-    }
-
-    void report(std::optional<Diagnostic> problem)
-    {
-        if (problem) {
-            diagnostics_.add(*std::move(problem));
-        }
-    }
-
-    Diagnostics& diagnostics_;
-};
-
-} // namespace
-
-std::vector<MetricName> check_metric_calls(Owner owner, Diagnostics& diagnostics)
-{
-    MetricCallChecker checker(diagnostics);
-    for_each_root(owner, checker);
-    return std::move(checker.declared);
+    });
+    return declared;
 }
 
 void check_metric_names(std::vector<MetricName> const& names, Diagnostics& diagnostics)

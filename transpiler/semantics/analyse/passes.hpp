@@ -1,4 +1,5 @@
-//! Declares the passes of this folder. Each heading names the file that explains them.
+//! Declares the passes over imports, types, metrics, C functions and unused values. Each heading
+//! names the file that explains them.
 #pragma once
 
 #include "semantics/environment/environment.hpp"
@@ -10,8 +11,8 @@ namespace janus::semantics {
 
 // -- c_functions.cpp
 
-/// Reports (S2032) each parameter and result of such a function whose type C does not have,
-/// and each annotation that does not fit its type.
+/// Checks the C functions that janusc declares itself. Reports S2032 for each parameter and result
+/// whose type C does not have, and for each annotation that does not fit its type.
 void check_c_functions(Program const& program, diagnostics::Diagnostics& diagnostics);
 
 // -- imports.cpp

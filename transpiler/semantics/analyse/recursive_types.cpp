@@ -5,6 +5,8 @@
 #include "semantics/program/components.hpp"
 #include "semantics/program/report.hpp"
 
+#include <numeric>
+
 namespace janus::semantics {
 
 // -- recursive types
@@ -17,7 +19,7 @@ namespace janus::semantics {
 namespace {
 
 /// A struct or an enum in the containment graph.
-struct Node {
+struct TypeNode {
     Entity* entity = nullptr;
     Variants* variants = nullptr; // null for a struct
     std::vector<TypeParameter> const* generics = nullptr;
@@ -30,7 +32,17 @@ class Containment {
 public:
     Containment(Program& program, Diagnostics& diagnostics) : diagnostics_(diagnostics)
     {
-        add_nodes(program);
+        for (Struct& structure : program.structs) {
+            if (!structure.builtin) {
+                indices_[&structure] = nodes_.size();
+                nodes_.push_back(
+                    {&structure, nullptr, &structure.generics, declared_fields(structure)});
+            }
+        }
+        for (Variants& variants : program.variants) {
+            indices_[&variants] = nodes_.size();
+            nodes_.push_back({&variants, &variants, &variants.generics, declared_fields(variants)});
+        }
     }
 
     void run()
@@ -64,37 +76,44 @@ public:
     }
 
 private:
-    void add_nodes(Program& program)
-    {
-        auto add = [this](Node node) {
-            indices_[node.entity] = nodes_.size();
-            nodes_.push_back(std::move(node));
-        };
-        for (Struct& structure : program.structs) {
-            if (structure.builtin) {
-                continue;
-            }
-            Node node{&structure, nullptr, &structure.generics, {}};
-            for (Field& field : structure.fields) {
-                node.fields.push_back(&field);
-            }
-            add(std::move(node));
-        }
-        for (Variants& variants : program.variants) {
-            Node node{&variants, &variants, &variants.generics, {}};
-            for (Case& case_ : variants.cases) {
-                for (Field& field : case_.fields) {
-                    node.fields.push_back(&field);
-                }
-            }
-            add(std::move(node));
-        }
-    }
-
     /// Calls `found` for every node, and `parameter` for every type parameter, that a value of
     /// `type` contains directly and by value.
     template <class Found, class Parameter>
-    void contents(TypeRef type, Found const& found, Parameter const& parameter) const;
+    void contents(TypeRef type, Found const& found, Parameter const& parameter) const
+    {
+        switch (type->kind) {
+        case TypeKind::parameter:
+            parameter(type);
+            return;
+        case TypeKind::option:
+        case TypeKind::result:
+        case TypeKind::tuple:
+        case TypeKind::array:
+        case TypeKind::unique:
+            for (TypeRef held : held_types(type)) {
+                contents(held, found, parameter);
+            }
+            return;
+        case TypeKind::structure:
+        case TypeKind::variants:
+            break;
+        default:
+            return;
+        }
+        Entity const* entity = type->kind == TypeKind::structure
+                                   ? static_cast<Entity const*>(type->structure)
+                                   : type->variants;
+        auto index = indices_.find(entity);
+        if (index == indices_.end()) { // The prelude's containers store their elements elsewhere.
+            return;
+        }
+        found(index->second);
+        for (std::size_t i = 0; i < type->arguments.size(); ++i) {
+            if (held_.contains({index->second, i})) {
+                contents(type->arguments[i], found, parameter);
+            }
+        }
+    }
 
     std::set<std::size_t> contents(TypeRef type) const
     {
@@ -103,16 +122,20 @@ private:
         return nodes;
     }
 
+    std::vector<std::size_t> all_nodes() const
+    {
+        std::vector<std::size_t> all(nodes_.size());
+        std::iota(all.begin(), all.end(), std::size_t{0});
+        return all;
+    }
+
     /// Fills in `held_` by a fixed point. `struct Pair[A, B] { a: A, rest: [B] }` contains an `A`
     /// by value, but no `B`. Whenever the result for a type grows, the types that mention it are
     /// redone.
     void find_held_parameters()
     {
         std::vector<std::set<std::size_t>> const users = this->users();
-        std::vector<std::size_t> open;
-        for (std::size_t i = 0; i < nodes_.size(); ++i) {
-            open.push_back(i);
-        }
+        std::vector<std::size_t> open = all_nodes();
         while (!open.empty()) {
             std::size_t const node = open.back();
             open.pop_back();
@@ -163,11 +186,8 @@ private:
     /// Groups the types that contain each other by value. Boxed fields do not count.
     void find_components()
     {
-        std::vector<std::size_t> all;
-        for (std::size_t i = 0; i < nodes_.size(); ++i) {
-            all.push_back(i);
-        }
-        for (Node& node : nodes_) {
+        std::vector<std::size_t> const all = all_nodes();
+        for (TypeNode& node : nodes_) {
             node.component = 0;
         }
         members_.assign(1, all);
@@ -184,7 +204,7 @@ private:
         }
         Edges edges(among.size());
         for (std::size_t at = 0; at < among.size(); ++at) {
-            Node& node = nodes_[among[at]];
+            TypeNode& node = nodes_[among[at]];
             node.contains_itself = false;
             for (Field const* field : node.fields) {
                 if (!field->type || field->boxed) {
@@ -242,7 +262,7 @@ private:
     /// Boxes the fields of the node that lead back to it. Returns whether it has boxed any.
     bool box(std::size_t index)
     {
-        Node& node = nodes_[index];
+        TypeNode& node = nodes_[index];
         bool changed = false;
         for (Field* field : node.fields) {
             if (!leads_back(*field, index)) {
@@ -260,7 +280,7 @@ private:
 
     void report(std::size_t index)
     {
-        Node const& node = nodes_[index];
+        TypeNode const& node = nodes_[index];
         auto field = std::ranges::find_if(
             node.fields, [&](Field const* each) { return leads_back(*each, index); });
         Span span = field == node.fields.end() ? node.entity->span : (*field)->span;
@@ -278,14 +298,14 @@ private:
     void report_modules(std::vector<std::size_t> const& members)
     {
         for (std::size_t at = 0; at < members.size(); ++at) {
-            Node const& node = nodes_[members[at]];
+            TypeNode const& node = nodes_[members[at]];
             auto const other = std::find_if(
                 members.begin() + static_cast<std::ptrdiff_t>(at) + 1, members.end(),
                 [&](std::size_t far) { return nodes_[far].entity->module != node.entity->module; });
             if (other == members.end()) {
                 continue;
             }
-            Node const& far = nodes_[*other];
+            TypeNode const& far = nodes_[*other];
             diagnostics_.add(
                 diagnostic(Code::S4003, node.entity->span,
                            "`{}` and `{}` contain each other by value, but are in different files",
@@ -296,49 +316,12 @@ private:
     }
 
     Diagnostics& diagnostics_;
-    std::vector<Node> nodes_;
+    std::vector<TypeNode> nodes_;
     std::map<Entity const*, std::size_t> indices_;
     std::vector<std::vector<std::size_t>> members_; // the nodes of each component
     /// The type parameters that a type contains by value, as pairs of node and parameter position.
     std::set<std::pair<std::size_t, std::size_t>> held_;
 };
-
-template <class Found, class Parameter>
-void Containment::contents(TypeRef type, Found const& found, Parameter const& parameter) const
-{
-    switch (type->kind) {
-    case TypeKind::parameter:
-        parameter(type);
-        return;
-    case TypeKind::option:
-    case TypeKind::result:
-    case TypeKind::tuple:
-    case TypeKind::array:
-    case TypeKind::unique:
-        for (TypeRef held : held_types(type)) {
-            contents(held, found, parameter);
-        }
-        return;
-    case TypeKind::structure:
-    case TypeKind::variants:
-        break;
-    default:
-        return;
-    }
-    Entity const* entity = type->kind == TypeKind::structure
-                               ? static_cast<Entity const*>(type->structure)
-                               : type->variants;
-    auto index = indices_.find(entity);
-    if (index == indices_.end()) { // The prelude's containers store their elements elsewhere.
-        return;
-    }
-    found(index->second);
-    for (std::size_t i = 0; i < type->arguments.size(); ++i) {
-        if (held_.contains({index->second, i})) {
-            contents(type->arguments[i], found, parameter);
-        }
-    }
-}
 
 } // namespace
 
@@ -354,7 +337,7 @@ void find_recursive_types(Program& program, Diagnostics& diagnostics)
 namespace {
 
 /// An edge of the graph: a type parameter is used in the argument for the parameter `to`.
-struct Flow {
+struct ParameterUse {
     std::uint64_t to = 0;
     bool grows = false;
     Span place;
@@ -362,48 +345,21 @@ struct Flow {
 
 /// A graph whose nodes are type parameters and whose edges are uses of generic functions and types.
 /// Instantiation never ends if a cycle contains an edge that `grows`.
-class Flows final : public Visitor {
+class ParameterGraph {
 public:
-    using Visitor::visit;
-
-    void visit(Expr*& slot) override
+    void add_call(Call const& call)
     {
-        if (slot->kind == ExprKind::call) {
-            auto const& call = as<Call>(*slot);
-            for (std::size_t at = 0;
-                 at < call.type_arguments.size() && at < call.function->generics.size(); ++at) {
-                add(call.type_arguments[at], call.function->generics[at].type->number, slot->span);
-            }
-        }
-        for_each_child(*slot, *this);
-    }
-
-    /// Adds an edge to `to` from every type parameter that occurs in `type`.
-    void add(TypeRef type, std::uint64_t to, Span place)
-    {
-        std::set<std::uint64_t> inside;
-        collect(type, inside);
-        for (std::uint64_t const from : inside) {
-            flows_[from].push_back({to, type->kind != TypeKind::parameter, place});
+        for (std::size_t at = 0;
+             at < call.type_arguments.size() && at < call.function->generics.size(); ++at) {
+            add(call.type_arguments[at], call.function->generics[at].type->number, call.span);
         }
     }
 
-    /// Adds the edges for all generic types that the type of a field mentions.
-    void uses(TypeRef type, Span place)
+    void add_fields(std::vector<Field*> const& fields)
     {
-        Struct const* const structure =
-            type->kind == TypeKind::structure ? type->structure : nullptr;
-        Variants const* const variants =
-            type->kind == TypeKind::variants ? type->variants : nullptr;
-        auto const& generics = structure  ? structure->generics
-                               : variants ? variants->generics
-                                          : none_;
-        for (std::size_t at = 0; at < type->arguments.size(); ++at) {
-            if (at < generics.size() && generics[at].type) {
-                add(type->arguments[at], generics[at].type->number, place);
-            }
-            if (type->arguments[at]) {
-                uses(type->arguments[at], place);
+        for (Field const* const field : fields) {
+            if (field->type) {
+                add_type(field->type, field->span);
             }
         }
     }
@@ -411,12 +367,11 @@ public:
     void report(Diagnostics& diagnostics) const
     {
         std::set<std::uint32_t> reported;
-        for (auto const& [from, flows] : flows_) {
-            for (Flow const& flow : flows) {
-                if (flow.grows && leads(flow.to, from) &&
-                    reported.insert(flow.place.begin).second) {
+        for (auto const& [from, uses] : edges_) {
+            for (ParameterUse const& use : uses) {
+                if (use.grows && leads(use.to, from) && reported.insert(use.place.begin).second) {
                     diagnostics.add(
-                        diagnostic(Code::S2002, flow.place,
+                        diagnostic(Code::S2002, use.place,
                                    "this instantiates itself with ever larger type arguments")
                             .suggest("use the same type arguments at each level of the recursion"));
                 }
@@ -425,16 +380,27 @@ public:
     }
 
 private:
-    static void collect(TypeRef type, std::set<std::uint64_t>& inside)
+    /// Adds an edge to `to` from every type parameter that occurs in `type`.
+    void add(TypeRef type, std::uint64_t to, Span place)
     {
-        if (!type) {
-            return;
+        std::vector<TypeRef> inside;
+        collect_parameters(type, inside);
+        for (TypeRef const from : inside) {
+            edges_[from->number].push_back({to, type->kind != TypeKind::parameter, place});
         }
-        if (type->kind == TypeKind::parameter) {
-            inside.insert(type->number);
-        }
-        for (TypeRef argument : type->arguments) {
-            collect(argument, inside);
+    }
+
+    /// Adds the edges for all generic types that the type of a field mentions.
+    void add_type(TypeRef type, Span place)
+    {
+        auto const* const generics = type->structure  ? &type->structure->generics
+                                     : type->variants ? &type->variants->generics
+                                                      : nullptr;
+        for (std::size_t at = 0; at < type->arguments.size(); ++at) {
+            if (generics && at < generics->size() && (*generics)[at].type) {
+                add(type->arguments[at], (*generics)[at].type->number, place);
+            }
+            add_type(type->arguments[at], place);
         }
     }
 
@@ -448,53 +414,44 @@ private:
             if (next == to) {
                 return true;
             }
-            auto const found = flows_.find(next);
-            if (!seen.insert(next).second || found == flows_.end()) {
+            auto const found = edges_.find(next);
+            if (!seen.insert(next).second || found == edges_.end()) {
                 continue;
             }
-            for (Flow const& flow : found->second) {
-                open.push_back(flow.to);
+            for (ParameterUse const& use : found->second) {
+                open.push_back(use.to);
             }
         }
         return false;
     }
 
-    std::map<std::uint64_t, std::vector<Flow>> flows_;
-    std::vector<TypeParameter> const none_;
+    std::map<std::uint64_t, std::vector<ParameterUse>> edges_;
 };
-
-template <class Fields> void add_fields(Fields const& fields, Flows& flows)
-{
-    for (Field const& field : fields) {
-        if (field.type) {
-            flows.uses(field.type, field.span);
-        }
-    }
-}
 
 } // namespace
 
 void reject_growing_types(Program& program, Diagnostics& diagnostics)
 {
-    Flows flows;
-    for (Struct const& structure : program.structs) {
-        if (!structure.builtin && !structure.generics.empty()) {
-            add_fields(structure.fields, flows);
-        }
-    }
-    for (Variants const& variants : program.variants) {
-        if (!variants.builtin && !variants.generics.empty()) {
-            for (Case const& one : variants.cases) {
-                add_fields(one.fields, flows);
+    ParameterGraph graph;
+    auto const add_types = [&](auto& types) {
+        for (auto& type : types) {
+            if (!type.builtin && !type.generics.empty()) {
+                graph.add_fields(declared_fields(type));
             }
         }
-    }
+    };
+    add_types(program.structs);
+    add_types(program.variants);
     for (Function& function : program.functions) {
         if (!function.generics.empty() && function.body && function.kind != FunctionKind::closure) {
-            flows.visit_function(function);
+            for_each_expression(&function, [&](Expr const& node) {
+                if (node.kind == ExprKind::call) {
+                    graph.add_call(as<Call>(node));
+                }
+            });
         }
     }
-    flows.report(diagnostics);
+    graph.report(diagnostics);
 }
 
 } // namespace janus::semantics

@@ -98,8 +98,7 @@ static bool is_password_verdict(Expr const& value)
 static bool is_wanted_for_effect(ReachedNode reached)
 {
     Expr const& node = *reached.node;
-    Function const* const function =
-        node.kind == ExprKind::call ? as<Call>(node).function : named_function(node);
+    Function const* const function = called_or_named_function(node);
     // The missing statements of a broken function, or another impl of a trait, may have an effect.
     // So may the callbacks of an iterator.
     return (function && (function->is_broken || function->implements)) ||
@@ -165,7 +164,7 @@ void warn_of_unused_values(Environment& environment)
 }
 
 // -- unread results
-// These results are put into a variable and never looked at.
+// Finds the results that are stored in a variable and never read.
 
 namespace {
 

@@ -1,3 +1,4 @@
+// Finds the methods that change `self` only for some type arguments, and rewrites their calls.
 
 #include "semantics/generics/changing_calls.hpp"
 
@@ -122,13 +123,6 @@ public:
         : calls_(calls), environment_(calls.environment_), definition_(definition)
     {}
 
-    void visit_initial(Expr*& value)
-    {
-        if (value) {
-            visit(value);
-        }
-    }
-
 private:
     void visit_call(Expr*& slot) override
     {
@@ -212,61 +206,6 @@ ChangingCalls::ChangingCalls(Environment& environment) : environment_(environmen
     rewrite_calls();
 }
 
-void ChangingCalls::mark_methods()
-{
-    Program& program = environment_.program;
-    for (Function& method : program.functions) {
-        if (candidates_.contains(&method) && !is_trait_method(method)) {
-            method.mutates_self = changes(method, method.owner, nullptr);
-        }
-    }
-    for (Trait& trait : program.traits) {
-        for (Function* const method : trait.methods) {
-            if (!candidates_.contains(method)) {
-                continue;
-            }
-            Function& form = program.functions.emplace_back(*method);
-            form.mutates_self = true;
-            form.body = nullptr;
-            form.defaults.assign(form.defaults.size(), nullptr);
-            method->changing_form = &form;
-        }
-    }
-}
-
-void ChangingCalls::rewrite_calls()
-{
-    Program& program = environment_.program;
-    for (Function& function : program.functions) {
-        if (function.kind != FunctionKind::closure && !is_trait_method(function)) {
-            Rewriter{*this, function}.visit_function(function);
-        }
-    }
-    for (Actor& actor : program.actors) {
-        Rewriter rewriter{*this, actor};
-        for_each_root(actor, rewriter);
-    }
-    for (Supervisor& supervisor : program.supervisors) {
-        Rewriter rewriter{*this, supervisor};
-        for_each_root(supervisor, rewriter);
-    }
-    for (Global& global : program.globals) {
-        Rewriter{*this, global}.visit_initial(global.initial);
-    }
-    for (Struct& structure : program.structs) {
-        for (Field& field : structure.fields) {
-            Rewriter{*this, structure}.visit_initial(field.initial);
-        }
-    }
-    for (Variants& variants : program.variants) {
-        for (Case& one : variants.cases) {
-            for (Field& field : one.fields) {
-                Rewriter{*this, variants}.visit_initial(field.initial);
-            }
-        }
-    }
-}
-
 void ChangingCalls::find_self_calls(Function& method)
 {
     if (method.kind != FunctionKind::method || !method.body || method.mutates_self ||
@@ -320,6 +259,52 @@ void ChangingCalls::find_candidates()
             open.push_back(caller->second);
         }
     }
+}
+
+void ChangingCalls::mark_methods()
+{
+    Program& program = environment_.program;
+    for (Function& method : program.functions) {
+        if (candidates_.contains(&method) && !is_trait_method(method)) {
+            method.mutates_self = changes(method, method.owner, nullptr);
+        }
+    }
+    for (Trait& trait : program.traits) {
+        for (Function* const method : trait.methods) {
+            if (!candidates_.contains(method)) {
+                continue;
+            }
+            Function& form = program.functions.emplace_back(*method);
+            form.mutates_self = true;
+            form.body = nullptr;
+            form.defaults.assign(form.defaults.size(), nullptr);
+            method->changing_form = &form;
+        }
+    }
+}
+
+void ChangingCalls::rewrite_calls()
+{
+    Program& program = environment_.program;
+    auto const rewrite = [this](Owner owner) {
+        Rewriter rewriter{*this, entity_of(owner)};
+        for_each_root(owner, rewriter);
+    };
+    auto const rewrite_all = [&](auto& entities) {
+        for (auto& entity : entities) {
+            rewrite(&entity);
+        }
+    };
+    for (Function& function : program.functions) {
+        if (function.kind != FunctionKind::closure && !is_trait_method(function)) {
+            rewrite(&function);
+        }
+    }
+    rewrite_all(program.actors);
+    rewrite_all(program.supervisors);
+    rewrite_all(program.globals);
+    rewrite_all(program.structs);
+    rewrite_all(program.variants);
 }
 
 bool ChangingCalls::changes(Function const& method, TypeRef receiver, TypeRef trait) const

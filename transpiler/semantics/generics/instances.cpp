@@ -17,12 +17,12 @@ namespace janus::semantics {
 // This is the one place that decides whether types meet a requirement, for plain code and for
 // instances of generic code alike. Used by one thread.
 
+namespace {
+
 struct RequirementOutcome {
     std::optional<Diagnostic> problem;     // at the span of the requirement; null if it is met
     std::vector<Requirement> consequences; // further requirements that meeting this one brings
 };
-
-namespace {
 
 bool names_anonymous_struct(TypeRef type)
 {
@@ -380,12 +380,9 @@ private:
     Span span_;
 };
 
-} // namespace
-
 /// Checks what can be told from the types alone, without following calls. A type parameter is
 /// assumed to meet every requirement.
-static std::optional<Diagnostic> check_types(Environment& environment,
-                                             Requirement const& requirement)
+std::optional<Diagnostic> check_types(Environment& environment, Requirement const& requirement)
 {
     return std::visit(TypeRules{environment, requirement.types[0], requirement.span},
                       requirement.need);
@@ -393,8 +390,8 @@ static std::optional<Diagnostic> check_types(Environment& environment,
 
 /// Checks a requirement whose types have no type parameters, and finds the impls that it uses.
 /// A `need::Instance` is always met; the caller checks the requirements of that instance.
-static RequirementOutcome check_requirement(Environment& environment, ChangingCalls const& changing,
-                                            Requirement const& requirement)
+RequirementOutcome check_requirement(Environment& environment, ChangingCalls const& changing,
+                                     Requirement const& requirement)
 {
     if (std::optional<Diagnostic> problem = check_types(environment, requirement)) {
         return {std::move(problem), {}};
@@ -405,8 +402,6 @@ static RequirementOutcome check_requirement(Environment& environment, ChangingCa
 }
 
 // -- instances
-
-namespace {
 
 /// A definition that instantiates itself to this depth is assumed to grow without end.
 constexpr std::size_t max_recursive_instances = 64;

@@ -1,3 +1,5 @@
+// Finds the requirements of the definitions in a checked program. This is the one list of the
+// constructs that need something of a type.
 
 #include "semantics/generics/requirements.hpp"
 
@@ -9,34 +11,23 @@ namespace janus::semantics {
 
 namespace {
 
-std::vector<TypeRef> types_of(std::vector<TypeParameter> const& generics)
-{
-    std::vector<TypeRef> types;
-    for (TypeParameter const& parameter : generics) {
-        types.push_back(parameter.type);
-    }
-    return types;
-}
-
 /// Returns what a library function requires of its first type argument beyond its declared bounds.
 std::optional<Need> need_of_library(LibraryRole role)
 {
-    if (role == LibraryRole::makes_zero_values) {
+    switch (role) {
+    case LibraryRole::makes_zero_values:
         return need::ZeroValue{};
-    }
-    if (role == LibraryRole::decodes_json) {
+    case LibraryRole::decodes_json:
         return need::JsonDecodable{};
-    }
-    if (role == LibraryRole::encodes_json) {
+    case LibraryRole::encodes_json:
         return need::JsonEncodable{};
-    }
-    if (role == LibraryRole::converts_sql_value) {
+    case LibraryRole::converts_sql_value:
         return need::SqlValue{};
-    }
-    if (role == LibraryRole::converts_sql_rows) {
+    case LibraryRole::converts_sql_rows:
         return need::SqlRow{};
+    default:
+        return std::nullopt;
     }
-    return std::nullopt;
 }
 
 /// Collects the requirements of one definition.
@@ -111,8 +102,7 @@ public:
             } else if (actor.grain && is_session_field(field)) {
                 require(need::Storable{.is_session = true}, {field.type}, field.span);
             }
-            // A `Reply` in a grain's state needs no initial value, because it starts out
-            // disconnected.
+            // A `Reply` in a grain's state starts out disconnected, and needs no initial value.
             bool const is_reply =
                 field.type && field.type->structure == environment_.builtins.reply;
             if (!field.initial && !(actor.grain && is_reply)) {
@@ -373,7 +363,7 @@ static std::vector<TypeRef> parameters_of(Function const& function)
 {
     std::vector<TypeRef> parameters;
     if (function.actor) {
-        parameters = types_of(function.actor->generics);
+        parameters = types_of_parameters(function.actor->generics);
     }
     collect_parameters(function.owner, parameters);
     for (TypeParameter const& parameter : function.generics) {
@@ -385,13 +375,7 @@ static std::vector<TypeRef> parameters_of(Function const& function)
 Requirement instance_of(Function const& function, TypeRef owner, std::span<TypeRef const> own,
                         Span span)
 {
-    Substitution arguments;
-    if (function.owner && owner) {
-        bind_parameters(function.owner, owner, arguments);
-    }
-    for (std::size_t at = 0; at < own.size() && at < function.generics.size(); ++at) {
-        arguments[function.generics[at].type->number] = own[at];
-    }
+    Substitution const arguments = substitution_for(function, owner, own);
     // Inside an actor, the actor's type parameters stand for themselves.
     std::vector<TypeRef> types = parameters_of(function);
     for (TypeRef& type : types) {
@@ -413,11 +397,11 @@ std::optional<Definition> collect_requirements(Environment& environment, Owner o
         }
         parameters = parameters_of(*function);
     } else if (Struct const* const structure = owner_as<Struct>(owner)) {
-        parameters = types_of(structure->generics);
+        parameters = types_of_parameters(structure->generics);
     } else if (Variants const* const variants = owner_as<Variants>(owner)) {
-        parameters = types_of(variants->generics);
+        parameters = types_of_parameters(variants->generics);
     } else if (Actor const* const actor = owner_as<Actor>(owner)) {
-        parameters = types_of(actor->generics);
+        parameters = types_of_parameters(actor->generics);
     }
     if (!entity_of(owner).module && parameters.empty()) {
         return std::nullopt;

@@ -11,7 +11,7 @@
 
 namespace janus::semantics {
 
-/// Unless a need says otherwise, it is about one type.
+/// Each need is about one type, unless its comment names more.
 namespace need {
 
 struct ZeroValue {
@@ -65,7 +65,7 @@ struct TraitObject {};
 struct TraitMethod {
     Function const* method = nullptr;
 };
-/// A generic definition is used with these types, in the order of `parameters_of`.
+/// A generic definition is used with these types, in the order of `Definition::parameters`.
 struct Instance {
     Entity const* generic = nullptr;
 };
@@ -97,10 +97,6 @@ struct Definition {
     std::vector<TypeRef> parameters;
     std::vector<Requirement> requirements;
 };
-
-// -- collecting requirements
-// Finds the requirements of the definitions in a checked program. This is the one list of the
-// constructs that need something of a type.
 
 /// Returns the requirements of a declaration. Returns nothing for a method of a trait, and for a
 /// declaration of the prelude that is not generic. `dropped` includes the values that it drops.

@@ -1,3 +1,4 @@
+// Looks up the records of an index by position.
 
 #include "semantics/index/file_index.hpp"
 

@@ -23,8 +23,10 @@ namespace janus::semantics {
 // -- the checks after inference
 // These checks only read the code, and report to the environment.
 
-/// Checks that `main` has no parameters, and returns either an exit code or nothing.
-static void check_main(Environment& environment, Function const& main)
+namespace {
+
+/// Checks that `main` has no parameters, and that it returns an exit code or nothing.
+void check_main(Environment& environment, Function const& main)
 {
     if (!main.parameters.empty()) {
         environment.report(diagnostic(Code::S2001, main.span, "`main` takes no parameters")
@@ -44,8 +46,8 @@ static void check_main(Environment& environment, Function const& main)
     }
 }
 
-/// Call the three functions in the order of their declarations. The last two need the results of
-/// inference.
+/// Runs the checks of whole declarations. Call `check_types`, `check_generics` and `check_flow` in
+/// this order. The last two need the results of inference.
 class FinalChecks {
 public:
     explicit FinalChecks(Environment& environment) : environment_(environment)
@@ -212,9 +214,7 @@ private:
     Definitions definitions_;
 };
 
-// -- the order of the passes
-
-namespace {
+// -- follow-on errors
 
 /// Finds the spans around a position by binary search, because a file may have thousands of both
 /// errors and broken bodies. The spans may overlap.
@@ -260,7 +260,7 @@ private:
     std::vector<Entry> entries_;
 };
 
-/// Says whether a diagnostic can be trusted in a body from which statements have been removed.
+/// Describes whether a diagnostic can be trusted in a body from which statements have been removed.
 enum class Reliability : std::uint8_t { always, unless_broken };
 
 /// Recognises the diagnostics that only follow from another error.
@@ -316,6 +316,8 @@ private:
 
 } // namespace
 
+// -- the order of the passes
+
 Analysis::Analysis(std::vector<ModuleInput> const& inputs, AnalyzeOptions options,
                    Diagnostics& diagnostics)
     : options_(std::move(options)), program_(std::make_unique<Program>()),
@@ -339,7 +341,7 @@ Analysis::Analysis(std::vector<ModuleInput> const& inputs, AnalyzeOptions option
     }
     for (std::size_t module = 0; module < inputs.size(); ++module) {
         warn_of_unused_imports(environment_, inputs[module], environment_.scopes[module]);
-        report_contested_names(environment_, inputs, module);
+        report_ambiguous_names(environment_, inputs, module);
     }
     report(recorder_.take(), Reliability::always);
 

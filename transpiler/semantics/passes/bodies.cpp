@@ -49,7 +49,7 @@ public:
         }
         --depth_;
         note(slot->type);
-        if (is_root && slot->kind != ExprKind::block && takes_error(slot->span)) {
+        if (is_root && slot->kind != ExprKind::block && take_error(slot->span)) {
             slot = placeholder(slot->span);
         }
     }
@@ -75,7 +75,7 @@ private:
     }
 
     /// Returns whether the code that was just visited has an error, and forgets that error.
-    bool takes_error(Span span)
+    bool take_error(Span span)
     {
         auto const first = errors_.lower_bound({span.file, span.begin});
         auto const last = errors_.upper_bound({span.file, span.end});
@@ -97,14 +97,14 @@ private:
         std::size_t kept = 0;
         for (Stmt* statement : block.statements) {
             visit(statement);
-            if (!takes_error(statement->span) || keeps_variable(*statement)) {
+            if (!take_error(statement->span) || try_keep_variable(*statement)) {
                 block.statements[kept++] = statement;
             }
         }
         block.statements = block.statements.first(kept);
         if (block.value) {
             visit(block.value);
-            if (takes_error(block.value->span)) {
+            if (take_error(block.value->span)) {
                 block.value = placeholder(block.value->span);
             }
         }
@@ -113,7 +113,7 @@ private:
 
     /// Replaces the value of a `let`, so that its variable stays declared. Returns false for any
     /// other statement.
-    bool keeps_variable(Stmt& statement)
+    bool try_keep_variable(Stmt& statement)
     {
         Local* const local = statement.kind == StmtKind::let ? as<Let>(statement).local : nullptr;
         if (local) {
@@ -191,10 +191,8 @@ bool has_syntax_errors(Environment const& environment)
     });
 }
 
-} // namespace
-
 /// Prunes all bodies and all initial values. It removes nothing from a program without errors.
-static void prune_program(Environment& environment)
+void prune_program(Environment& environment)
 {
     // Finding uses may add bodies, which have no code.
     for (std::size_t at = 0; at < environment.bodies.size(); ++at) {
@@ -223,8 +221,8 @@ static void prune_program(Environment& environment)
 
 // -- bodies
 
-static CheckedBody& add_function_body(Environment& environment, Function& function,
-                                      ModuleScope& scope, Span code)
+CheckedBody& add_function_body(Environment& environment, Function& function, ModuleScope& scope,
+                               Span code)
 {
     CheckedBody& body = add_body(environment, scope, code);
     body.function = &function;
@@ -232,7 +230,7 @@ static CheckedBody& add_function_body(Environment& environment, Function& functi
     return body;
 }
 
-static void check_script(Environment& environment, Declarations const& declarations)
+void check_script(Environment& environment, Declarations const& declarations)
 {
     Function& main = *declarations.script_main;
     ModuleScope& scope = *declarations.script_scope;
@@ -245,6 +243,8 @@ static void check_script(Environment& environment, Declarations const& declarati
     checker.script_body(main, declarations.script);
     checker.finish();
 }
+
+} // namespace
 
 void check_all_bodies(Environment& environment, Declarations const& declarations)
 {

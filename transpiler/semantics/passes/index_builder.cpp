@@ -1,3 +1,4 @@
+// Merges the records of all bodies in a file, adds the declarations, and sorts the result.
 
 #include "semantics/passes/index_builder.hpp"
 
@@ -34,13 +35,6 @@ template <class Record, class Key> void keep_last(std::vector<Record>& records, 
     records.erase(records.begin(), first.base());
 }
 
-std::vector<TypeRef> own_type_arguments(std::vector<TypeParameter> const& generics)
-{
-    std::vector<TypeRef> types;
-    std::ranges::transform(generics, std::back_inserter(types), &TypeParameter::type);
-    return types;
-}
-
 class IndexBuilder {
 public:
     IndexBuilder(ModuleScope const& scope, source::SourceFile const& file) : file_(file)
@@ -75,11 +69,11 @@ public:
         define_all(program.structs, [&](Struct& one) {
             for (std::size_t at = 0; !one.is_row && !one.implied && at < one.fields.size(); ++at) {
                 define(one.fields[at],
-                       program.types.structure(&one, own_type_arguments(one.generics)));
+                       program.types.structure(&one, types_of_parameters(one.generics)));
             }
         });
         define_all(program.variants, [&](Variants& one) {
-            TypeRef const type = program.types.variants(&one, own_type_arguments(one.generics));
+            TypeRef const type = program.types.variants(&one, types_of_parameters(one.generics));
             for (Case const& case_ : one.cases) {
                 define(case_, type);
                 for (Field const& field : case_.fields) {

@@ -11,9 +11,106 @@
 
 namespace janus::semantics {
 
-// -- modules
-
 namespace {
+
+// -- ambiguous names
+// A module may import one name from several modules. The first import must not simply win, because
+// a change of that module could then redirect a name, even that of a grain.
+
+/// A declaration that an import makes visible without a qualifier.
+struct ImportedName {
+    Symbol symbol;
+    ast::Import const* import;
+};
+
+using AmbiguousNames = std::map<std::string_view, std::vector<ImportedName>>;
+
+void add_imported_names(AmbiguousNames& ambiguous, ModuleScope const& from,
+                        ast::Import const& import)
+{
+    auto const add = [&](std::string_view name) {
+        if (Symbol const symbol = from.find_own(name); symbol.visible || !from.uses_visibility) {
+            ambiguous[name].push_back({symbol, &import});
+        }
+    };
+    for (auto const& [name, symbol] : from.names) {
+        add(name);
+    }
+    for (auto const& [name, overloads] : from.functions) {
+        if (!from.names.contains(name)) {
+            add(name);
+        }
+    }
+}
+
+AmbiguousNames find_ambiguous_names(Environment const& environment,
+                                    std::vector<ModuleInput> const& inputs, std::size_t module)
+{
+    AmbiguousNames ambiguous;
+    std::vector<ResolvedImport> const& imports = inputs[module].imports;
+    if (imports.size() < 2) {
+        return ambiguous;
+    }
+    std::vector<ModuleScope*> const& open = environment.scopes[module].open_imports;
+    std::set<std::size_t> seen;
+    std::set<std::string_view> chosen;
+    for (ResolvedImport const& import : imports) {
+        auto const target = static_cast<std::size_t>(import.module);
+        if (import.module >= 0 && std::ranges::count(open, &environment.scopes[target]) != 0 &&
+            seen.insert(target).second) {
+            add_imported_names(ambiguous, environment.scopes[target], *import.syntax);
+        }
+        for (ast::Name const& name : import.syntax->names) {
+            chosen.insert(name.text);
+        }
+    }
+    std::erase_if(ambiguous, [&](auto const& entry) {
+        ImportedName const& first = entry.second.front();
+        return chosen.contains(entry.first) ||
+               std::ranges::all_of(entry.second, [&](ImportedName const& other) {
+                   return other.import == first.import ||
+                          (first.symbol.module && other.symbol.module == first.symbol.module);
+               });
+    });
+    return ambiguous;
+}
+
+/// Returns whether the name can be settled without an error. The checker also looks up the names of
+/// methods and of new variables, which are often those of functions and modules.
+bool has_only_functions_and_modules(std::vector<ImportedName> const& imported)
+{
+    return std::ranges::all_of(imported, [](ImportedName const& one) {
+        return one.symbol.kind == SymbolKind::functions || one.symbol.kind == SymbolKind::module;
+    });
+}
+
+/// Adds each ambiguous name to `ModuleScope::selected`, where its uses are recorded. Functions
+/// become one set of overloads, which a scope without a name owns. All names must have been
+/// declared.
+void select_ambiguous_names(Environment& environment, std::vector<ModuleInput> const& inputs,
+                            std::size_t module)
+{
+    AmbiguousNames const ambiguous = find_ambiguous_names(environment, inputs, module);
+    if (ambiguous.empty()) {
+        return;
+    }
+    ModuleScope& merged = environment.scopes.emplace_back();
+    merged.module = environment.scopes[module].module;
+    for (auto const& [name, imported] : ambiguous) {
+        for (ImportedName const& one : imported) {
+            if (one.symbol.kind == SymbolKind::functions) {
+                std::ranges::copy(*one.symbol.functions,
+                                  std::back_inserter(merged.functions[name]));
+            }
+        }
+        // A name that only modules have gets an empty symbol, and so is unknown.
+        environment.scopes[module].selected[name] = has_only_functions_and_modules(imported)
+                                                        ? merged.find_own(name)
+                                                        : imported.front().symbol;
+    }
+}
+
+// -- modules
 
 /// Returns the scope that an import names, or null if it names C++ code or was not found.
 ModuleScope* imported_scope(Environment& environment, ResolvedImport const& import)
@@ -58,7 +155,7 @@ public:
         }
         for (std::size_t at = 0; at < inputs_.size(); ++at) {
             select_names(environment_.scopes[at], inputs_[at]);
-            select_contested_names(environment_, inputs_, at);
+            select_ambiguous_names(environment_, inputs_, at);
         }
         index_siblings();
         resolve_signatures(environment_, declarations_);
@@ -116,8 +213,7 @@ private:
             record_name(environment_, last.span, target);
             record_name(environment_, syntax.alias.span, target);
             if (!syntax.names.empty()) {
-                continue; // `select_names` imports these once all modules have declared their
-                          // names.
+                continue; // `select_names` imports these once all names have been declared.
             }
             Symbol symbol;
             symbol.kind = SymbolKind::module;
@@ -141,8 +237,7 @@ private:
         }
     }
 
-    /// Imports the names of `use m.{a, b}`. If `m` exports any name, only exported names are
-    /// allowed.
+    /// Imports the names of `use m.{a, b}`. If `m` exports any name, they must be exported.
     void select(ModuleScope& scope, ast::Import const& import, ModuleScope& target)
     {
         for (ast::Name const& name : import.names) {
@@ -305,116 +400,21 @@ void warn_of_unused_imports(Environment& environment, ModuleInput const& input,
     }
 }
 
-// -- contested names
-
-namespace {
-
-/// A declaration that an import makes visible without a qualifier.
-struct Contender {
-    Symbol symbol;
-    ast::Import const* import;
-};
-
-using Contests = std::map<std::string_view, std::vector<Contender>>;
-
-void add_contenders(Contests& contests, ModuleScope const& from, ast::Import const& import)
-{
-    auto const add = [&](std::string_view name) {
-        if (Symbol const symbol = from.find_own(name); symbol.visible || !from.uses_visibility) {
-            contests[name].push_back({symbol, &import});
-        }
-    };
-    for (auto const& [name, symbol] : from.names) {
-        add(name);
-    }
-    for (auto const& [name, overloads] : from.functions) {
-        if (!from.names.contains(name)) {
-            add(name);
-        }
-    }
-}
-
-Contests find_contests(Environment const& environment, std::vector<ModuleInput> const& inputs,
-                       std::size_t module)
-{
-    Contests contests;
-    std::vector<ResolvedImport> const& imports = inputs[module].imports;
-    if (imports.size() < 2) {
-        return contests;
-    }
-    std::vector<ModuleScope*> const& open = environment.scopes[module].open_imports;
-    std::set<std::size_t> seen;
-    std::set<std::string_view> chosen;
-    for (ResolvedImport const& import : imports) {
-        auto const target = static_cast<std::size_t>(import.module);
-        if (import.module >= 0 && std::ranges::count(open, &environment.scopes[target]) != 0 &&
-            seen.insert(target).second) {
-            add_contenders(contests, environment.scopes[target], *import.syntax);
-        }
-        for (ast::Name const& name : import.syntax->names) {
-            chosen.insert(name.text);
-        }
-    }
-    std::erase_if(contests, [&](auto const& entry) {
-        Contender const& first = entry.second.front();
-        return chosen.contains(entry.first) ||
-               std::ranges::all_of(entry.second, [&](Contender const& other) {
-                   return other.import == first.import ||
-                          (first.symbol.module && other.symbol.module == first.symbol.module);
-               });
-    });
-    return contests;
-}
-
-/// Returns whether the name can be settled without an error. The checker also looks up the names of
-/// methods and of new variables, which are often those of functions and modules.
-bool has_only_functions_and_modules(std::vector<Contender> const& contenders)
-{
-    return std::ranges::all_of(contenders, [](Contender const& one) {
-        return one.symbol.kind == SymbolKind::functions || one.symbol.kind == SymbolKind::module;
-    });
-}
-
-} // namespace
-
-void select_contested_names(Environment& environment, std::vector<ModuleInput> const& inputs,
-                            std::size_t module)
-{
-    Contests const contests = find_contests(environment, inputs, module);
-    if (contests.empty()) {
-        return;
-    }
-    ModuleScope& merged = environment.scopes.emplace_back();
-    merged.module = environment.scopes[module].module;
-    for (auto const& [name, contenders] : contests) {
-        for (Contender const& one : contenders) {
-            if (one.symbol.kind == SymbolKind::functions) {
-                std::ranges::copy(*one.symbol.functions,
-                                  std::back_inserter(merged.functions[name]));
-            }
-        }
-        // A name that only modules have gets an empty symbol, and so is unknown.
-        environment.scopes[module].selected[name] = has_only_functions_and_modules(contenders)
-                                                        ? merged.find_own(name)
-                                                        : contenders.front().symbol;
-    }
-}
-
-void report_contested_names(Environment& environment, std::vector<ModuleInput> const& inputs,
+void report_ambiguous_names(Environment& environment, std::vector<ModuleInput> const& inputs,
                             std::size_t module)
 {
     auto const& selected = environment.scopes[module].selected;
     auto const& used = environment.scopes[module].used_imports;
-    for (auto const& [name, contenders] : find_contests(environment, inputs, module)) {
+    for (auto const& [name, imported] : find_ambiguous_names(environment, inputs, module)) {
         auto const found = selected.find(name);
         if (found == selected.end() || !used.contains(&found->second) ||
-            has_only_functions_and_modules(contenders)) {
+            has_only_functions_and_modules(imported)) {
             continue;
         }
         auto problem = diagnostic(
-            Code::S0008, contenders.back().import->span,
+            Code::S0008, imported.back().import->span,
             "this file uses `{}`, which is ambiguous because several imports declare it", name);
-        for (Contender const& one : contenders) {
+        for (ImportedName const& one : imported) {
             problem.at(one.symbol.span, "declared here");
         }
         environment.report(std::move(problem).suggest(fmt::format(

@@ -1,3 +1,4 @@
+// Computes the paths of places, and combines the summaries of code.
 
 #include "semantics/program/access.hpp"
 
@@ -6,6 +7,11 @@
 #include <algorithm>
 
 namespace janus::semantics {
+
+std::string_view Path::variable_name() const
+{
+    return local ? local->name : global ? global->name : "a list";
+}
 
 bool Path::has(PathStep::Kind kind, std::size_t from) const
 {
@@ -79,7 +85,7 @@ std::optional<Path> path_of(Expr const& place)
         return std::nullopt;
     }
     std::optional<Path> path = path_of(*whole);
-    // The elements of a slice that a call returned belong to some list all the same.
+    // Even if a call has returned the slice, its elements belong to some list.
     if (!path && whole->type->kind == TypeKind::slice) {
         path = Path{nullptr, nullptr, whole->type, {}};
     }

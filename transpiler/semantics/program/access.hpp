@@ -91,6 +91,8 @@ struct Path {
     TypeRef type = nullptr; ///< Type of the variable.
     std::vector<PathStep> steps;
 
+    /// Returns the name of the variable for a message.
+    std::string_view variable_name() const;
     /// Returns the type of the part that the first `count` steps lead to.
     TypeRef type_after(std::size_t count) const { return count ? steps[count - 1].type : type; }
     /// Returns whether a step at position `from` or later is of this kind.

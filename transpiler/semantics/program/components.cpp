@@ -1,3 +1,4 @@
+// Tarjan's algorithm, with an explicit stack so that long chains cannot overflow the call stack.
 
 #include "semantics/program/components.hpp"
 
@@ -9,19 +10,18 @@ namespace janus::semantics {
 
 namespace {
 
-constexpr std::size_t none = std::numeric_limits<std::size_t>::max();
+constexpr std::size_t unnumbered = std::numeric_limits<std::size_t>::max();
 
-/// Tarjan's algorithm, with an explicit stack so that long chains cannot overflow the call stack.
-class Search {
+class ComponentSearch {
 public:
-    explicit Search(Edges const& edges)
-        : component(edges.size(), none), edges_(edges), order_(edges.size(), none),
-          lowest_(edges.size(), none)
+    explicit ComponentSearch(Edges const& edges)
+        : component(edges.size(), unnumbered), edges_(edges), order_(edges.size(), unnumbered),
+          lowest_(edges.size(), unnumbered)
     {}
 
     void from(std::size_t start)
     {
-        if (order_[start] != none) {
+        if (order_[start] != unnumbered) {
             return;
         }
         enter(start);
@@ -32,9 +32,9 @@ public:
                 continue;
             }
             std::size_t const target = edges_[node][next++];
-            if (order_[target] == none) {
+            if (order_[target] == unnumbered) {
                 enter(target);
-            } else if (component[target] == none) {
+            } else if (component[target] == unnumbered) {
                 lowest_[node] = std::min(lowest_[node], order_[target]);
             }
         }
@@ -66,7 +66,7 @@ private:
         if (lowest_[node] != order_[node]) {
             return;
         }
-        std::size_t member = none;
+        std::size_t member = unnumbered;
         while (member != node) {
             member = open_.back();
             open_.pop_back();
@@ -88,7 +88,7 @@ private:
 
 std::vector<std::size_t> components(Edges const& edges)
 {
-    Search search{edges};
+    ComponentSearch search{edges};
     for (std::size_t node = 0; node < edges.size(); ++node) {
         search.from(node);
     }

@@ -1,9 +1,9 @@
+// Classifies the types and the parameters of foreign functions.
 
 #include "semantics/program/foreign.hpp"
 
 #include "semantics/program/program.hpp"
 #include "semantics/program/value_parts.hpp"
-#include "semantics/program/view.hpp"
 
 #include <cctype>
 

@@ -1,4 +1,4 @@
-//! What the declarations of foreign functions say beyond their types. These functions are pure.
+//! The annotations of foreign functions, and how their values cross to C. These functions are pure.
 #pragma once
 
 #include "semantics/program/type.hpp"
@@ -16,8 +16,7 @@ namespace janus::semantics {
 
 struct Function;
 
-/// The annotations of a handle type, of a C function's parameter, or of the function for its
-/// result.
+/// The annotations of a handle type, or of a parameter or the result of a C function.
 struct CMarks {
     /// What the function does with an argument.
     enum class Use : std::uint8_t { used, consumed, kept, invalidates };

@@ -1,3 +1,4 @@
+// Unifies types, and replaces inference variables with their bindings.
 
 #include "semantics/program/inference.hpp"
 
@@ -31,15 +32,9 @@ bool Inference::occurs(TypeRef variable, TypeRef type) const
     if (type == variable) {
         return true;
     }
-    if (!type->open) {
-        return false;
-    }
-    for (TypeRef argument : type->arguments) {
-        if (occurs(variable, argument)) {
-            return true;
-        }
-    }
-    return false;
+    return type->open && std::ranges::any_of(type->arguments, [&](TypeRef argument) {
+               return occurs(variable, argument);
+           });
 }
 
 void Inference::bind(TypeRef variable, TypeRef type)

@@ -1,3 +1,4 @@
+// Checks numbers against the ranges of types, and parses the formats of interpolated values.
 
 #include "semantics/program/literal_rules.hpp"
 

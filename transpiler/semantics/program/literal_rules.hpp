@@ -9,9 +9,6 @@
 
 namespace janus::semantics {
 
-// -- ranges
-// Checks integer literals and the numbers of enums against the range of a type.
-
 /// Returns false if `type` is an integer type or `char` whose range does not include the literal.
 bool literal_fits(Integer const& literal, TypeRef type);
 
@@ -19,11 +16,9 @@ bool literal_fits(Integer const& literal, TypeRef type);
 /// number of each case. The numbers of a C++ enum are unknown, and are checked at run time.
 bool becomes_number(TypeRef from, TypeRef to);
 
-// -- formats
-// Validates the format after the `:` in an interpolated string. The syntax is that of the
-// runtime's `janus::format_text`: `[fill][<|>|^][0][width][.digits][letter]`.
-
-/// Returns an error message if the format is invalid for the type, and an empty string otherwise.
+/// Returns an error message if the format after the `:` in an interpolated string is invalid for
+/// the type, and an empty string otherwise. The syntax is that of the runtime's
+/// `janus::format_text`: `[fill][<|>|^][0][width][.digits][letter]`.
 std::string format_error(std::string_view format, TypeRef type);
 
 } // namespace janus::semantics

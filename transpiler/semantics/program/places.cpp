@@ -1,3 +1,4 @@
+// Follows places to their variables, and classifies the arguments of calls.
 
 #include "semantics/program/places.hpp"
 
@@ -117,6 +118,11 @@ Function const* named_function(Expr const& value)
     default:
         return nullptr;
     }
+}
+
+Function const* called_or_named_function(Expr const& node)
+{
+    return node.kind == ExprKind::call ? as<Call>(node).function : named_function(node);
 }
 
 bool takes_callback(Function const& function, std::size_t parameter)

@@ -1,3 +1,4 @@
+// Collects the calls of `post`, and finds out which grains an expression refers to.
 
 #include "semantics/program/posts.hpp"
 
@@ -20,9 +21,8 @@ public:
         }
         if (slot->kind == ExprKind::call) {
             follow(as<Call>(*slot));
-        } else if (slot->kind == ExprKind::intrinsic && !callers_.empty() &&
-                   !callers_.back()->actor &&
-                   as<IntrinsicCall>(*slot).intrinsic == Intrinsic::post) {
+        } else if (as_intrinsic(*slot, Intrinsic::post) && !callers_.empty() &&
+                   !callers_.back()->actor) {
             found.push_back({&as<IntrinsicCall>(*slot), type_arguments_});
         }
         for_each_child(*slot, *this);
@@ -31,31 +31,16 @@ public:
     std::vector<HelperPost> found;
 
 private:
-    Substitution bound_by(Call const& call) const
-    {
-        Substitution bound;
-        Function const& callee = *call.function;
-        if (callee.owner && (call.static_owner || !call.arguments.empty())) {
-            bind_parameters(callee.owner,
-                            call.static_owner ? call.static_owner : call.arguments[0]->type, bound);
-        }
-        for (std::size_t at = 0; at < std::min(call.type_arguments.size(), callee.generics.size());
-             ++at) {
-            bound[callee.generics[at].type->number] = call.type_arguments[at];
-        }
-        for (auto& [parameter, type] : bound) {
-            type = substitute(types_, type, type_arguments_);
-        }
-        return bound;
-    }
-
     void follow(Call const& call)
     {
         Function* const callee = call.function;
         if (!callee->body || std::ranges::count(callers_, callee) != 0) {
             return;
         }
-        Substitution bound = bound_by(call);
+        Substitution bound = substitution_for(call);
+        for (auto& [parameter, type] : bound) {
+            type = substitute(types_, type, type_arguments_);
+        }
         if (std::ranges::count(visited_[callee], bound) != 0) {
             return;
         }

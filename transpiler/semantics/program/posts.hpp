@@ -1,4 +1,4 @@
-//! Finds the durable messages that a grain posts.
+//! Finds the durable messages that a grain posts, and the grains that may receive them.
 #pragma once
 
 #include "diagnostics/diagnostics.hpp"

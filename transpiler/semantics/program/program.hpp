@@ -25,77 +25,7 @@
 
 namespace janus::semantics {
 
-/// Marks the library functions for which the compiler has a special rule.
-enum class LibraryRole : std::uint8_t {
-    none,
-    serves_http,       ///< Its handler runs in parallel if it shares nothing.
-    wraps_handler,     ///< Keeps its function arguments. Its result shares only what they share.
-    serves_api,        ///< Takes the names of grains, and keeps its function argument.
-    checks_password,   ///< Its `bool` must be used, even though the call has effects.
-    runs_on_node,      ///< Its function argument runs on another node.
-    installs_stand_in, ///< Its second argument replaces its first, a foreign function.
-    makes_zero_values, ///< Its first type argument needs a zero value.
-    decodes_json,      ///< Its first type argument must be readable from JSON.
-    encodes_json,      ///< Its first type argument must be writable as JSON.
-    iterates,          ///< Returns an iterator over its argument, and so can begin a fused chain.
-    step,              ///< Only a workflow can call it; see semantics/workflow.
-
-    calls_in_background, ///< Calls its second argument later, but not as a handler of its actor.
-    converts_sql_value,  ///< Its first type argument must be a parameter of SQL.
-    converts_sql_rows,   ///< Its first type argument must be a row of SQL.
-};
-
-enum class MailboxPolicy : std::uint8_t { suspend, reject, drop_new, drop_oldest, unbounded };
-struct MailboxOptions {
-    std::optional<std::int64_t> capacity;
-    std::optional<std::int64_t> bytes;
-    std::optional<MailboxPolicy> policy;
-};
-
-enum class Persist : std::uint8_t { turn, interval, never };
-
-/// Says when two activations of a grain may compute different values for its stored fields.
-enum class StateVariation : std::uint8_t {
-    none,
-    upgraded, // only if an earlier version of the program has written the row
-    initial,  // also if there is no row
-};
-
-/// What can recurse, and so must check the stack; see analyse/effects/recursion.cpp.
-struct Recursion {
-    /// The bodies of functions and the defaults of fields, with the place that a panic names.
-    std::unordered_map<Expr const*, Span> bodies;
-    std::unordered_set<Expr const*> calls;   ///< The calls that can lead back to their caller.
-    std::unordered_set<Field const*> fields; ///< The fields that can hold their owner's type.
-};
-
-// -- exposure
-// What `@expose` makes reachable for clients outside the program. Plain values.
-
-struct Arm;
-struct Case;
-
-/// A case of a grain's protocol that `@expose` names.
-struct ExposedCase {
-    Case const* message = nullptr;
-    TypeRef protocol = nullptr; ///< The type that declares the case, with its type arguments.
-    source::Span span;          ///< The name in the annotation.
-    bool is_view = false;       ///< Listed under `views`, and not under `calls`.
-};
-
-/// Returns whether the type is the prelude's `Caller`.
-bool is_caller(TypeRef type);
-
-/// Returns whether the type is a struct whose literals and patterns a program may write.
-bool has_literals(TypeRef type);
-
-/// Returns the arms that a message of this case may reach, in the order in which they are tried.
-std::vector<Arm const*> arms_reached_by(Actor const& actor, Case const& message);
-
-/// Returns whether a message that is exposed as a view may reach the arm.
-bool serves_view(Actor const& actor, Arm const& arm);
-
-// -- entities
+// -- entities and declared types
 
 struct Module;
 
@@ -111,7 +41,7 @@ struct Entity {
     std::string_view prefix = {}; // the namespaces and functions around it, such as "shop.cart."
 };
 
-/// Says whether a state field may be stored and shared. In a grain, `none` means durable.
+/// Decides whether a state field may be stored and shared. In a grain, `none` means durable.
 enum class MemoryTag : std::uint8_t {
     none,
     local_exclusive,
@@ -139,6 +69,13 @@ struct TypeParameter {
     std::string_view name;
     TypeRef type = nullptr; // the type that stands for this parameter; its kind is `parameter`
 };
+
+/// Returns the types that stand for the type parameters.
+std::vector<TypeRef> types_of_parameters(std::vector<TypeParameter> const& generics);
+
+/// Maps each type parameter to the argument at its position, as far as there are arguments.
+Substitution substitution_for(std::vector<TypeParameter> const& generics,
+                              std::span<TypeRef const> arguments);
 
 struct Struct : Entity {
     std::vector<TypeParameter> generics;
@@ -199,6 +136,66 @@ struct ExternType : Entity {
     bool is_handle() const { return !marks.written.empty(); }
 };
 
+inline bool is_flags(TypeRef type)
+{
+    return type->kind == TypeKind::variants && type->variants->kind == VariantsKind::flags;
+}
+
+/// Returns whether the type is a `HashMap` or a `SortedMap`.
+inline bool is_map(TypeRef type)
+{
+    return type->kind == TypeKind::structure && type->structure->builtin &&
+           (type->structure->name == "HashMap" || type->structure->name == "SortedMap");
+}
+
+/// Returns whether the type is an `Iter`, whose adapters run their functions later.
+inline bool is_iterator(TypeRef type)
+{
+    return type->kind == TypeKind::structure && type->structure->builtin &&
+           type->structure->name == "Iter";
+}
+
+/// Returns whether the type is the prelude's `Caller`.
+bool is_caller(TypeRef type);
+
+/// Returns whether the type is a struct whose literals and patterns a program may write.
+bool has_literals(TypeRef type);
+
+/// An anonymous struct such as `{ id: i64, name: String }` belongs to no module. A program has one
+/// generic struct for each list of field names, and the types of the fields are its arguments. Two
+/// modules therefore agree on the type without knowing of each other, as they do for a tuple.
+inline bool is_anonymous(Struct const& structure)
+{
+    return structure.implied && !structure.module;
+}
+
+inline bool is_anonymous_struct(TypeRef type)
+{
+    return type->kind == TypeKind::structure && is_anonymous(*type->structure);
+}
+
+// -- functions and module-level variables
+
+/// Marks the library functions for which the compiler has a special rule.
+enum class LibraryRole : std::uint8_t {
+    none,
+    serves_http,       ///< Its handler runs in parallel if it shares nothing.
+    wraps_handler,     ///< Keeps its function arguments. Its result shares only what they share.
+    serves_api,        ///< Takes the names of grains, and keeps its function argument.
+    checks_password,   ///< Its `bool` must be used, even though the call has effects.
+    runs_on_node,      ///< Its function argument runs on another node.
+    installs_stand_in, ///< Its second argument replaces its first, a foreign function.
+    makes_zero_values, ///< Its first type argument needs a zero value.
+    decodes_json,      ///< Its first type argument must be readable from JSON.
+    encodes_json,      ///< Its first type argument must be writable as JSON.
+    iterates,          ///< Returns an iterator over its argument, and so can begin a fused chain.
+    step,              ///< Only a workflow can call it; see semantics/workflow.
+
+    calls_in_background, ///< Calls its second argument later, but not as a handler of its actor.
+    converts_sql_value,  ///< Its first type argument must be a parameter of SQL.
+    converts_sql_rows,   ///< Its first type argument must be a row of SQL.
+};
+
 enum class FunctionKind : std::uint8_t { free, method, actor_method, extern_, builtin, closure };
 /// A place at which a function waits.
 struct WaitCause {
@@ -231,7 +228,6 @@ struct Function : Entity {
     bool error_matters = true;         // ignoring its error causes W0008
     bool property = false;             // a built-in that may be called without parentheses
     bool yields = false;               // a built-in that a function of the program may shadow
-    bool uses_variables = false;       // uses module-level variables, directly or through calls
     bool named = false;                // is called or used as a value somewhere
     bool task_body = false;            // the body of a `spawn do`; an escaping error fails the task
     bool is_step_effect = false;       // the closure of a `step.run`, which runs as a task
@@ -253,36 +249,23 @@ struct Function : Entity {
     /// What the C++ code of an extern or built-in function does.
     EffectSet declared_effects = {EffectKind::unknown};
     LibraryRole role = LibraryRole::none;
-    /// The parameters that a built-in takes in a struct of options; see `@options` in prelude.hpp.
+    /// The parameters that a built-in takes in a struct of options; see `@options` in prelude.cpp.
     std::string_view cpp_options;
     /// The name from `@was`, under which a workflow stores its variables; otherwise empty.
     std::string_view stored_as;
     std::shared_ptr<ForeignFunction> foreign; ///< Null unless `kind` is `extern_`.
 };
 
+/// Returns the type arguments of one use of the function. `owner` is the type of `self` in that
+/// use, or null, and `own` has the arguments for `Function::generics`.
+Substitution substitution_for(Function const& function, TypeRef owner,
+                              std::span<TypeRef const> own);
+Substitution substitution_for(Call const& call);
+
 /// Returns whether C++ code implements the function.
 inline bool is_native(Function const& function)
 {
     return function.kind == FunctionKind::builtin || function.kind == FunctionKind::extern_;
-}
-
-inline bool is_flags(TypeRef type)
-{
-    return type->kind == TypeKind::variants && type->variants->kind == VariantsKind::flags;
-}
-
-/// Returns whether the type is a `HashMap` or a `SortedMap`.
-inline bool is_map(TypeRef type)
-{
-    return type->kind == TypeKind::structure && type->structure->builtin &&
-           (type->structure->name == "HashMap" || type->structure->name == "SortedMap");
-}
-
-/// Returns whether the type is an `Iter`, whose adapters run their functions later.
-inline bool is_iterator(TypeRef type)
-{
-    return type->kind == TypeKind::structure && type->structure->builtin &&
-           type->structure->name == "Iter";
 }
 
 /// Returns whether a trait declares the function, so that `Self` selects the body that runs.
@@ -312,6 +295,24 @@ struct Global : Entity {
     bool mutable_ = false;
     bool deferred = false;     // a script's variable, initialised by the `Let` that names it
     bool is_on_demand = false; // another initialiser may use it early, and then initialises it
+};
+
+// -- actors and grains
+
+enum class MailboxPolicy : std::uint8_t { suspend, reject, drop_new, drop_oldest, unbounded };
+struct MailboxOptions {
+    std::optional<std::int64_t> capacity;
+    std::optional<std::int64_t> bytes;
+    std::optional<MailboxPolicy> policy;
+};
+
+enum class Persist : std::uint8_t { turn, interval, never };
+
+/// Describes when two activations of a grain may compute different values for its stored fields.
+enum class StateVariation : std::uint8_t {
+    none,
+    upgraded, // only if an earlier version of the program has written the row
+    initial,  // also if there is no row
 };
 
 struct Hook {
@@ -387,6 +388,14 @@ struct ExposedField {
     std::uint32_t stored_as = 0; // see `janus::ViewColumn::stored_as`
 };
 
+/// A case of a grain's protocol that `@expose` names.
+struct ExposedCase {
+    Case const* message = nullptr;
+    TypeRef protocol = nullptr; ///< The type that declares the case, with its type arguments.
+    source::Span span;          ///< The name in the annotation.
+    bool is_view = false;       ///< Listed under `views`, and not under `calls`.
+};
+
 struct WorkflowSteps;
 struct Workflow {
     TypeRef protocol = nullptr; ///< The instance of `Workflow[In, Out]`.
@@ -442,12 +451,23 @@ struct Actor : Entity {
     {
         return std::ranges::count(hooks, wanted, &Hook::kind) != 0;
     }
+
+    /// Returns the state field that the local stands for, or null if it is any other local.
+    [[nodiscard]] Field const* field_of(Local const* local) const;
 };
+
+/// Returns the arms that a message of this case may reach, in the order in which they are tried.
+std::vector<Arm const*> arms_reached_by(Actor const& actor, Case const& message);
+
+/// Returns whether a message that is exposed as a view may reach the arm.
+bool serves_view(Actor const& actor, Arm const& arm);
+
+// -- supervisors
 
 enum class Strategy : std::uint8_t { one_for_one, one_for_all, rest_for_one };
 enum class RestartPolicy : std::uint8_t { permanent, transient, temporary };
 enum class AutoShutdown : std::uint8_t { never, any_significant, all_significant };
-/// Says on which node an actor starts. At most one member is set, and neither for a local actor.
+/// The node on which an actor starts. At most one member is set, and neither for a local actor.
 struct NodeChoice {
     std::string_view word; // "any" or "other"
     Expr* name = nullptr;  // a string that names the node
@@ -484,6 +504,8 @@ struct Supervisor : Entity {
     std::vector<ChildSpec> children;
     std::vector<Function*> functions; // functions that its options and arguments may call
 };
+
+// -- modules and the program
 
 struct Test {
     std::string_view title;
@@ -534,6 +556,9 @@ struct Module {
     bool entry = false;       // the program begins here
 };
 
+/// Returns whether the function is `main` or a test, and so runs without a call that names it.
+bool is_main_or_test(Function const& function);
+
 /// Returns the imports of the module and its siblings. Its generated header includes their headers.
 std::vector<Module*> imports_and_siblings(Module const& module);
 
@@ -547,6 +572,14 @@ struct GenericInstance {
     std::vector<TypeRef> arguments;
 };
 
+/// What can recurse, and so must check the stack; see analyse/effects/recursion.cpp.
+struct Recursion {
+    /// The bodies of functions and the defaults of fields, with the place that a panic names.
+    std::unordered_map<Expr const*, Span> bodies;
+    std::unordered_set<Expr const*> calls;   ///< The calls that can lead back to their caller.
+    std::unordered_set<Field const*> fields; ///< The fields that can hold their owner's type.
+};
+
 struct Program {
     std::unique_ptr<syntax::Arena> arena; // owns expressions, statements, patterns
     TypeTable types;
@@ -554,8 +587,8 @@ struct Program {
     std::vector<Module*> siblings; // see `Module::siblings`
     /// The types that each type parameter of a function or an actor is instantiated with.
     std::unordered_multimap<TypeRef, TypeRef> type_arguments;
-    std::vector<GenericInstance>
-        instances; ///< Has each instance once for each module that uses it.
+    /// Has each instance once for each module that uses it.
+    std::vector<GenericInstance> instances;
     Recursion recursion;
     // These containers own the entities. They are deques, so that pointers to entities stay valid.
     std::deque<Module> module_storage;
@@ -583,20 +616,5 @@ struct Program {
     /// Otherwise see analyse/effects/node_effects.hpp.
     bool is_whole = false;
 };
-
-// -- anonymous structs
-// An anonymous struct such as `{ id: i64, name: String }` belongs to no module. A program has one
-// generic struct for each list of field names, and the types of the fields are its arguments. Two
-// modules therefore agree on the type without knowing of each other, as they do for a tuple.
-
-inline bool is_anonymous(Struct const& structure)
-{
-    return structure.implied && !structure.module;
-}
-
-inline bool is_anonymous_struct(TypeRef type)
-{
-    return type->kind == TypeKind::structure && is_anonymous(*type->structure);
-}
 
 } // namespace janus::semantics

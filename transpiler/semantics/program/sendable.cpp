@@ -21,9 +21,9 @@ std::string rejection(TypeRef type, std::string_view reason)
     return fmt::format("`{}` {}", to_string(type), reason);
 }
 
-class Check {
+class SendabilityCheck {
 public:
-    explicit Check(bool storable) : storable_(storable) {}
+    explicit SendabilityCheck(bool storable) : storable_(storable) {}
 
     Reason of(TypeRef type)
     {
@@ -123,7 +123,23 @@ private:
         return std::nullopt;
     }
 
-    template <class Fields> Reason of_fields(Fields const& fields, std::string const& owner);
+    template <class Fields> Reason of_fields(Fields const& fields, std::string const& owner)
+    {
+        for (Field const& field : fields) {
+            if (field.transient || !field.type) {
+                continue;
+            }
+            if (Reason reason = of(field.type)) {
+                bool positional =
+                    field.name.empty() || (field.name[0] >= '0' && field.name[0] <= '9');
+                if (positional) {
+                    return fmt::format("in `{}`: {}", owner, *reason);
+                }
+                return fmt::format("field `{}` of `{}`: {}", field.name, owner, *reason);
+            }
+        }
+        return std::nullopt;
+    }
 
     /// Returns false if the entity was visited before, which ends the search in a recursive type.
     bool enter(void const* entity)
@@ -138,23 +154,6 @@ private:
     bool storable_;
     std::vector<void const*> entered_;
 };
-
-template <class Fields> Reason Check::of_fields(Fields const& fields, std::string const& owner)
-{
-    for (Field const& field : fields) {
-        if (field.transient || !field.type) {
-            continue;
-        }
-        if (Reason reason = of(field.type)) {
-            bool positional = field.name.empty() || (field.name[0] >= '0' && field.name[0] <= '9');
-            if (positional) {
-                return fmt::format("in `{}`: {}", owner, *reason);
-            }
-            return fmt::format("field `{}` of `{}`: {}", field.name, owner, *reason);
-        }
-    }
-    return std::nullopt;
-}
 
 } // namespace
 
@@ -215,12 +214,12 @@ bool is_local_object(TypeRef type)
 
 std::optional<std::string> why_not_sendable(TypeRef type)
 {
-    return Check{false}.of(type);
+    return SendabilityCheck{false}.of(type);
 }
 
 std::optional<std::string> why_not_storable(TypeRef type)
 {
-    return Check{true}.of(type);
+    return SendabilityCheck{true}.of(type);
 }
 
 std::optional<std::string> why_not_encodable(TypeTable& types, TypeRef type)
@@ -274,7 +273,7 @@ std::optional<std::string> why_not_grain_key(TypeTable& types, TypeRef type)
 
 static PartVerdict reject_for_json(TypeRef type, std::string_view reason)
 {
-    return RejectPart{fmt::format("`{}` {}", to_string(type), reason)};
+    return RejectPart{rejection(type, reason)};
 }
 
 static bool is_named_field(Field const* field)
@@ -388,7 +387,7 @@ static std::string sql_column_problem(TypeRef type)
 
 std::optional<std::string> why_not_sql_value(TypeRef type)
 {
-    TypeRef const present = type->kind == TypeKind::option ? type->arguments[0] : type;
+    TypeRef const present = without_option(type);
     TypeRef const column = is_library_type(present, {"List"}) ? present->arguments[0] : type;
     if (column->kind == TypeKind::result) {
         return "it may be an error; handle the error first, with `?`, `catch` or `match`";

@@ -10,8 +10,7 @@
 namespace janus::semantics {
 
 // -- messages and state
-// Decides which types may be sent in a message or stored by a grain. A message is moved or deeply
-// copied, so none of its parts may refer back to the sender. These functions are pure.
+// A message is moved or deeply copied, so none of its parts may refer back to the sender.
 
 /// Returns whether `type` is a function, or a C++ type without `@serializable`. A field of such a
 /// type has no encoding, and is left out of the text and the JSON of its struct.
@@ -42,8 +41,8 @@ std::optional<std::string> why_error_stays_local(Variants const& error);
 std::optional<std::string> why_not_grain_key(TypeTable& types, TypeRef type);
 
 // -- JSON
-// Which types can be written as JSON, and which of those can be read back. The rules match
-// <janus/json.hpp> and <janus/json_decode.hpp>. A type parameter is assumed to be supported.
+// The rules match <janus/json.hpp> and <janus/json_decode.hpp>. A type parameter is assumed to be
+// supported.
 
 /// Returns null if values of `type` can be written as JSON, and otherwise the reason.
 std::optional<std::string> why_not_json_encodable(TypeTable& types, TypeRef type);
@@ -53,7 +52,7 @@ std::optional<std::string> why_not_json_encodable(TypeTable& types, TypeRef type
 std::optional<std::string> why_not_json_decodable(TypeTable& types, TypeRef type);
 
 // -- SQL
-// Decides which types can be parameters and rows of SQL. The rules match janus/detail/sql.
+// The rules match janus/detail/sql.
 
 /// Returns why a statement cannot take the type as a parameter, or nothing if it can.
 std::optional<std::string> why_not_sql_value(TypeRef type);

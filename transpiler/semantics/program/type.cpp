@@ -1,3 +1,4 @@
+// Classifies and formats types, interns them, and substitutes their type parameters.
 
 #include "semantics/program/type.hpp"
 
@@ -7,69 +8,79 @@
 
 namespace janus::semantics {
 
+// -- properties
+
+bool is_integer(TypeRef type)
+{
+    return type->kind <= TypeKind::usize;
+}
+
+bool is_signed_integer(TypeRef type)
+{
+    return type->kind <= TypeKind::i128 || type->kind == TypeKind::isize;
+}
+
+bool is_float(TypeRef type)
+{
+    return type->kind == TypeKind::f32 || type->kind == TypeKind::f64;
+}
+
+int integer_bits(TypeRef type)
+{
+    switch (type->kind) {
+    case TypeKind::i8:
+    case TypeKind::u8:
+        return 8;
+    case TypeKind::i16:
+    case TypeKind::u16:
+        return 16;
+    case TypeKind::i32:
+    case TypeKind::u32:
+        return 32;
+    case TypeKind::i64:
+    case TypeKind::u64:
+    case TypeKind::isize:
+    case TypeKind::usize:
+        return 64;
+    case TypeKind::i128:
+    case TypeKind::u128:
+        return 128;
+    default:
+        return 0;
+    }
+}
+
+static bool implies_numeric(TypeRef bound)
+{
+    Trait const& trait = *bound->trait;
+    return (!trait.module && trait.name == "Numeric") ||
+           std::ranges::any_of(trait.supertraits, implies_numeric);
+}
+
+bool is_any_number(TypeRef type)
+{
+    return type->kind == TypeKind::parameter && std::ranges::any_of(type->bounds, implies_numeric);
+}
+
+std::span<TypeRef const> held_types(TypeRef type)
+{
+    return type->kind == TypeKind::unique ? type->arguments.first(1) : type->arguments;
+}
+
+// -- formatting
+
 namespace {
-
-void mix(std::size_t& hash, std::size_t value)
-{
-    hash = (hash ^ value) * 0x9E3779B97F4A7C15;
-    hash ^= hash >> 32;
-}
-
-template <class T> std::size_t address(T const* pointer)
-{
-    return reinterpret_cast<std::uintptr_t>(pointer);
-}
-
-/// Returns whether `number` alone identifies the type. Its name and bounds are not unique.
-bool is_numbered(Type const& type)
-{
-    return type.kind == TypeKind::parameter;
-}
 
 std::string_view scalar_name(TypeKind kind)
 {
-    switch (kind) {
-    case TypeKind::i8:
-        return "i8";
-    case TypeKind::i16:
-        return "i16";
-    case TypeKind::i32:
-        return "i32";
-    case TypeKind::i64:
-        return "i64";
-    case TypeKind::i128:
-        return "i128";
-    case TypeKind::u8:
-        return "u8";
-    case TypeKind::u16:
-        return "u16";
-    case TypeKind::u32:
-        return "u32";
-    case TypeKind::u64:
-        return "u64";
-    case TypeKind::u128:
-        return "u128";
-    case TypeKind::isize:
-        return "isize";
-    case TypeKind::usize:
-        return "usize";
-    case TypeKind::f32:
-        return "f32";
-    case TypeKind::f64:
-        return "f64";
-    case TypeKind::boolean:
-        return "bool";
-    case TypeKind::character:
-        return "char";
-    case TypeKind::void_:
-        return "void";
-    case TypeKind::never:
-        return "never";
-    case TypeKind::open_error:
-        return "Error";
-    default:
-        return "_"; // variables, and what could not be checked
+    constexpr std::string_view names[] = {"i8",  "i16", "i32",  "i64",  "i128",  "u8",
+                                          "u16", "u32", "u64",  "u128", "isize", "usize",
+                                          "f32", "f64", "bool", "char", "void",  "never"};
+    static_assert(std::size(names) == static_cast<std::size_t>(TypeKind::never) + 1);
+    if (kind <= TypeKind::never) {
+        return names[static_cast<std::size_t>(kind)];
     }
+    return kind == TypeKind::open_error ? "Error" : "_"; // a variable, or erroneous code
 }
 
 /// Formats the types with the separator between them.
@@ -121,6 +132,16 @@ std::string reference_text(Type const& type)
     return (type.flag ? "&mut " : "&") + enclosed(inner, true);
 }
 
+std::string anonymous_struct_text(TypeRef type)
+{
+    std::string fields;
+    for (std::size_t at = 0; at < type->arguments.size(); ++at) {
+        fields += fmt::format("{} {}: {}", at == 0 ? "" : ",", type->structure->fields[at].name,
+                              to_string(type->arguments[at]));
+    }
+    return fmt::format("{{{} }}", fields);
+}
+
 std::string composite_text(Type const& type)
 {
     switch (type.kind) {
@@ -151,56 +172,6 @@ std::string composite_text(Type const& type)
 }
 
 } // namespace
-
-bool is_integer(TypeRef type)
-{
-    return type->kind <= TypeKind::usize;
-}
-
-bool is_signed_integer(TypeRef type)
-{
-    return type->kind <= TypeKind::i128 || type->kind == TypeKind::isize;
-}
-
-bool is_float(TypeRef type)
-{
-    return type->kind == TypeKind::f32 || type->kind == TypeKind::f64;
-}
-
-int integer_bits(TypeRef type)
-{
-    switch (type->kind) {
-    case TypeKind::i8:
-    case TypeKind::u8:
-        return 8;
-    case TypeKind::i16:
-    case TypeKind::u16:
-        return 16;
-    case TypeKind::i32:
-    case TypeKind::u32:
-        return 32;
-    case TypeKind::i64:
-    case TypeKind::u64:
-    case TypeKind::isize:
-    case TypeKind::usize:
-        return 64;
-    case TypeKind::i128:
-    case TypeKind::u128:
-        return 128;
-    default:
-        return 0;
-    }
-}
-
-static std::string anonymous_struct_text(TypeRef type)
-{
-    std::string fields;
-    for (std::size_t at = 0; at < type->arguments.size(); ++at) {
-        fields += fmt::format("{} {}: {}", at == 0 ? "" : ",", type->structure->fields[at].name,
-                              to_string(type->arguments[at]));
-    }
-    return fmt::format("{{{} }}", fields);
-}
 
 std::string to_string(TypeRef type)
 {
@@ -235,22 +206,28 @@ std::string trait_name(TypeRef trait)
     return with_arguments(trait->trait->name, trait->arguments);
 }
 
-static bool implies_numeric(TypeRef bound)
+// -- the table
+
+namespace {
+
+void mix(std::size_t& hash, std::size_t value)
 {
-    Trait const& trait = *bound->trait;
-    return (!trait.module && trait.name == "Numeric") ||
-           std::ranges::any_of(trait.supertraits, implies_numeric);
+    hash = (hash ^ value) * 0x9E3779B97F4A7C15;
+    hash ^= hash >> 32;
 }
 
-bool is_any_number(TypeRef type)
+template <class T> std::size_t address(T const* pointer)
 {
-    return type->kind == TypeKind::parameter && std::ranges::any_of(type->bounds, implies_numeric);
+    return reinterpret_cast<std::uintptr_t>(pointer);
 }
 
-std::span<TypeRef const> held_types(TypeRef type)
+/// Returns whether `number` alone identifies the type. Its name and bounds are not unique.
+bool is_numbered(Type const& type)
 {
-    return type->kind == TypeKind::unique ? type->arguments.first(1) : type->arguments;
+    return type.kind == TypeKind::parameter;
 }
+
+} // namespace
 
 std::size_t TypeTable::Hash::operator()(Type const* type) const
 {
@@ -282,21 +259,11 @@ bool TypeTable::Same::operator()(Type const* left, Type const* right) const
 
 TypeTable::TypeTable()
 {
-    constexpr TypeKind other_scalars[] = {
-        TypeKind::f32,   TypeKind::f64,   TypeKind::boolean,    TypeKind::character,
-        TypeKind::void_, TypeKind::never, TypeKind::open_error, TypeKind::error,
-    };
-    auto add = [this](TypeKind kind) {
-        Type type;
-        type.kind = kind;
-        scalars_[static_cast<std::size_t>(kind)] = intern(type);
-    };
-    for (auto kind = TypeKind::i8; kind <= TypeKind::usize;
-         kind = static_cast<TypeKind>(static_cast<int>(kind) + 1)) {
-        add(kind);
+    for (std::size_t at = 0; at <= static_cast<std::size_t>(TypeKind::never); ++at) {
+        scalars_[at] = intern({.kind = static_cast<TypeKind>(at)});
     }
-    for (TypeKind kind : other_scalars) {
-        add(kind);
+    for (TypeKind const kind : {TypeKind::open_error, TypeKind::error}) {
+        scalars_[static_cast<std::size_t>(kind)] = intern({.kind = kind});
     }
 }
 
@@ -322,79 +289,51 @@ TypeRef TypeTable::intern(Type const& type)
 
 TypeRef TypeTable::structure(Struct* structure, std::vector<TypeRef> arguments)
 {
-    Type type;
-    type.kind = TypeKind::structure;
-    type.structure = structure;
-    type.arguments = arguments;
-    return intern(type);
+    return intern({.kind = TypeKind::structure, .arguments = arguments, .structure = structure});
 }
 
 TypeRef TypeTable::variants(Variants* variants, std::vector<TypeRef> arguments)
 {
-    Type type;
-    type.kind = TypeKind::variants;
-    type.variants = variants;
-    type.arguments = arguments;
-    return intern(type);
+    return intern({.kind = TypeKind::variants, .arguments = arguments, .variants = variants});
 }
 
 TypeRef TypeTable::composite(TypeKind kind, std::vector<TypeRef> arguments, bool flag)
 {
-    Type type;
-    type.kind = kind;
     if (kind == TypeKind::one_of) { // Sort, so that `A | B` and `B | A` are the same type.
         std::sort(arguments.begin(), arguments.end(),
                   [](TypeRef left, TypeRef right) { return to_string(left) < to_string(right); });
     }
-    type.arguments = arguments;
-    type.flag = flag;
-    return intern(type);
+    return intern({.kind = kind, .arguments = arguments, .flag = flag});
 }
 
 TypeRef TypeTable::array(TypeRef element, std::uint64_t length)
 {
-    Type type;
-    type.kind = TypeKind::array;
-    type.arguments = {&element, 1};
-    type.number = length;
-    return intern(type);
+    return intern({.kind = TypeKind::array, .arguments = {&element, 1}, .number = length});
 }
 
 TypeRef TypeTable::dyn(Trait* trait, std::vector<TypeRef> arguments)
 {
-    Type type;
-    type.kind = TypeKind::dyn;
-    type.trait = trait;
-    type.arguments = arguments;
-    return intern(type);
+    return intern({.kind = TypeKind::dyn, .arguments = arguments, .trait = trait});
 }
 
 TypeRef TypeTable::supervisor_ref(Supervisor* supervisor)
 {
-    Type type;
-    type.kind = TypeKind::supervisor_ref;
-    type.supervisor = supervisor;
-    return intern(type);
+    return intern({.kind = TypeKind::supervisor_ref, .supervisor = supervisor});
 }
 
 TypeRef TypeTable::extern_type(ExternType* extern_type)
 {
-    Type type;
-    type.kind = TypeKind::extern_type;
-    type.extern_type = extern_type;
-    return intern(type);
+    return intern({.kind = TypeKind::extern_type, .extern_type = extern_type});
 }
 
 TypeRef TypeTable::parameter(std::string_view name, std::uint64_t identity,
                              std::vector<TypeRef> bounds, bool implicit)
 {
-    Type type;
-    type.kind = TypeKind::parameter;
-    type.flag = implicit;
-    type.name = name;
-    type.number = identity;
-    type.bounds = bounds;
-    return intern(type);
+    return intern({.kind = TypeKind::parameter,
+                   .name = name,
+                   .number = identity,
+                   .flag = implicit,
+                   .bounds = bounds});
 }
 
 void TypeTable::add_bounds(TypeRef parameter, std::vector<TypeRef> bounds)
@@ -409,20 +348,13 @@ void TypeTable::add_bounds(TypeRef parameter, std::vector<TypeRef> bounds)
 TypeRef TypeTable::unique(std::string_view name, std::uint64_t identity,
                           std::vector<TypeRef> arguments)
 {
-    Type type;
-    type.kind = TypeKind::unique;
-    type.name = name;
-    type.number = identity;
-    type.arguments = arguments;
-    return intern(type);
+    return intern(
+        {.kind = TypeKind::unique, .arguments = arguments, .name = name, .number = identity});
 }
 
 TypeRef TypeTable::variable(std::uint64_t identity)
 {
-    Type type;
-    type.kind = TypeKind::variable;
-    type.number = identity;
-    return intern(type);
+    return intern({.kind = TypeKind::variable, .number = identity});
 }
 
 // -- substitution
@@ -461,11 +393,7 @@ TypeRef rebuild_arguments(TypeTable& types, TypeRef type,
 
 Substitution trait_arguments(TypeRef trait)
 {
-    Substitution arguments;
-    for (std::size_t at = 0; at < trait->arguments.size(); ++at) {
-        arguments[trait->trait->generics[at].type->number] = trait->arguments[at];
-    }
-    return arguments;
+    return substitution_for(trait->trait->generics, trait->arguments);
 }
 
 TypeRef substitute(TypeTable& types, TypeRef type, Substitution const& substitution)

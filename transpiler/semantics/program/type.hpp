@@ -24,7 +24,7 @@ struct Supervisor;
 struct ExternType;
 
 enum class TypeKind : std::uint8_t {
-    // Scalar types. `is_integer` and `is_signed_integer` depend on this order.
+    // Scalar types. `is_integer`, `is_signed_integer` and `to_string` depend on this order.
     i8,
     i16,
     i32,
@@ -74,16 +74,16 @@ struct Type {
     TypeKind kind{};
     /// The type arguments. A result has its value and its error, and a function has its parameters
     /// followed by its result.
-    std::span<Type const* const> arguments;
+    std::span<Type const* const> arguments = {};
     Struct* structure = nullptr;
     Variants* variants = nullptr;
     Trait* trait = nullptr; // dyn
     Supervisor* supervisor = nullptr;
     ExternType* extern_type = nullptr;
-    std::string_view name;               // parameter, unique
-    std::uint64_t number = 0;            // array: length; parameter, variable, unique: identity
-    bool flag = false;                   // function: suspends; reference: mut; parameter: implicit
-    std::span<Type const* const> bounds; // parameter: traits, of kind dyn
+    std::string_view name = {}; // parameter, unique
+    std::uint64_t number = 0;   // array: length; parameter, variable, unique: identity
+    bool flag = false;          // function: suspends; reference: mut; parameter: implicit
+    std::span<Type const* const> bounds = {}; // parameter: traits, of kind dyn
     bool open = false; // contains a variable or a type parameter; set by `TypeTable`
 };
 
@@ -108,6 +108,11 @@ inline bool borrows(TypeRef function, std::size_t parameter)
 {
     return function->kind == TypeKind::function && parameter + 1 < function->arguments.size() &&
            function->arguments[parameter]->kind == TypeKind::reference;
+}
+/// Returns `T` for `?T`, and any other type unchanged.
+inline TypeRef without_option(TypeRef type)
+{
+    return type->kind == TypeKind::option ? type->arguments[0] : type;
 }
 /// Returns the type arguments that a value holds. For a `unique` type, that is only the wrapped
 /// type.

@@ -49,11 +49,7 @@ public:
 private:
     template <class Declared> Reason search_declared(TypeRef type, Declared const& declared)
     {
-        Substitution arguments;
-        for (std::size_t at = 0; at < type->arguments.size() && at < declared.generics.size();
-             ++at) {
-            arguments[declared.generics[at].type->number] = type->arguments[at];
-        }
+        Substitution const arguments = substitution_for(declared.generics, type->arguments);
         is_growing_ = ++nesting_[&declared] > max_self_nesting;
         Reason reason = search_members(declared, arguments);
         --nesting_[&declared];

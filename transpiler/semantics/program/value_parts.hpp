@@ -11,8 +11,8 @@
 namespace janus::semantics {
 
 // -- parts
-// The parts that a value of a type is made of, with the type arguments of generic types filled in.
-// Rules that must hold for a whole value, such as having a zero value, search these parts.
+// Rules that must hold for a whole value, such as having a zero value, search its parts. The type
+// arguments of generic types are filled in.
 
 /// A value or one of its parts.
 struct ValuePart {

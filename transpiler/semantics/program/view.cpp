@@ -1,3 +1,4 @@
+// Derives the columns of a grain from its key, its exposed fields and its schema migrations.
 
 #include "semantics/program/view.hpp"
 
@@ -25,11 +26,6 @@ static std::string_view column_type_of(TypeRef declared)
         return "text";
     }
     return is_library_type(type, {"Timestamp"}) ? "timestamp" : opaque_column;
-}
-
-TypeRef without_option(TypeRef type)
-{
-    return type->kind == TypeKind::option ? type->arguments[0] : type;
 }
 
 bool is_column_type(TypeRef type)

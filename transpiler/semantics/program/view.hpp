@@ -17,9 +17,6 @@ struct ViewColumn {
     std::uint32_t stored_as = 0;
 };
 
-/// Returns `T` for `?T`, and any other type unchanged.
-TypeRef without_option(TypeRef type);
-
 /// Returns whether a field of this type may have `@index` or `@column`.
 bool is_column_type(TypeRef type);
 

@@ -27,16 +27,6 @@ static void bound(Local* local, Visitor& visitor)
     }
 }
 
-static void match_children(Match& node, Visitor& visitor)
-{
-    child(node.value, visitor);
-    for (MatchArm& arm : node.arms) {
-        child(arm.pattern, visitor);
-        child(arm.guard, visitor);
-        child(arm.body, visitor);
-    }
-}
-
 void Visitor::visit(Expr*& slot)
 {
     for_each_child(*slot, *this);
@@ -63,6 +53,16 @@ void Visitor::visit_function(Function& function)
         child(value, *this);
     }
     child(function.body, *this);
+}
+
+static void match_children(Match& node, Visitor& visitor)
+{
+    child(node.value, visitor);
+    for (MatchArm& arm : node.arms) {
+        child(arm.pattern, visitor);
+        child(arm.guard, visitor);
+        child(arm.body, visitor);
+    }
 }
 
 static void let_children(NodeList<Let*> lets, Visitor& visitor)
@@ -309,15 +309,54 @@ void for_each_child(Pattern& node, Visitor& visitor)
     case PatternKind::bits:
         for (BitsPart& part : as<BitsPattern>(node).parts) {
             bound(part.local, visitor);
-            if (part.constant) {
-                visitor.visit(part.constant);
-            }
+            child(part.constant, visitor);
         }
         bound(as<BitsPattern>(node).rest, visitor);
         break;
     case PatternKind::wildcard:
     case PatternKind::none:
         break;
+    }
+}
+
+// -- roots
+
+std::vector<Field*> declared_fields(Struct& structure)
+{
+    std::vector<Field*> fields;
+    for (Field& field : structure.fields) {
+        fields.push_back(&field);
+    }
+    return fields;
+}
+
+std::vector<Field*> declared_fields(Variants& variants)
+{
+    std::vector<Field*> fields;
+    for (Case& one : variants.cases) {
+        for (Field& field : one.fields) {
+            fields.push_back(&field);
+        }
+    }
+    return fields;
+}
+
+std::vector<Field*> declared_fields(Program& program)
+{
+    std::vector<Field*> fields;
+    for (Struct& structure : program.structs) {
+        std::ranges::copy(declared_fields(structure), std::back_inserter(fields));
+    }
+    for (Variants& variants : program.variants) {
+        std::ranges::copy(declared_fields(variants), std::back_inserter(fields));
+    }
+    return fields;
+}
+
+static void visit_defaults(std::vector<Field*> const& fields, Visitor& visitor)
+{
+    for (Field* const field : fields) {
+        child(field->initial, visitor);
     }
 }
 
@@ -363,18 +402,7 @@ void for_each_root(Supervisor& supervisor, Visitor& visitor)
 
 void for_each_root(Program& program, Visitor& visitor)
 {
-    for (Struct& structure : program.structs) {
-        for (Field& field : structure.fields) {
-            child(field.initial, visitor);
-        }
-    }
-    for (Variants& variants : program.variants) {
-        for (Case& case_ : variants.cases) {
-            for (Field& field : case_.fields) {
-                child(field.initial, visitor);
-            }
-        }
-    }
+    visit_defaults(declared_fields(program), visitor);
     for (Global& global : program.globals) {
         child(global.initial, visitor);
     }
@@ -391,61 +419,7 @@ void for_each_root(Program& program, Visitor& visitor)
     }
 }
 
-bool any_node(Expr& root, bool (*test_expression)(Expr&), bool (*test_statement)(Stmt&))
-{
-    struct Finder final : Visitor {
-        using Visitor::visit;
-        void visit(Expr*& slot) override
-        {
-            found = found || (passes_expression && passes_expression(*slot));
-            if (!found && slot->kind != ExprKind::closure) {
-                for_each_child(*slot, *this);
-            }
-        }
-        void visit(Stmt*& slot) override
-        {
-            found = found || (passes_statement && passes_statement(*slot));
-            if (!found) {
-                for_each_child(*slot, *this);
-            }
-        }
-        bool (*passes_expression)(Expr&) = nullptr;
-        bool (*passes_statement)(Stmt&) = nullptr;
-        bool found = false;
-    } finder;
-    finder.passes_expression = test_expression;
-    finder.passes_statement = test_statement;
-    Expr* slot = &root;
-    finder.visit(slot);
-    return finder.found;
-}
-
-std::vector<Local*> locals_bound_by(Pattern& pattern)
-{
-    struct Collector final : Visitor {
-        void bind(Local& local) override { locals.push_back(&local); }
-        std::vector<Local*> locals;
-    } collector;
-    for_each_child(pattern, collector);
-    return std::move(collector.locals);
-}
-
-bool leaves(Expr& expression)
-{
-    return any_node(expression, [](Expr& node) {
-        return node.kind == ExprKind::return_ || node.kind == ExprKind::propagate ||
-               node.kind == ExprKind::break_ || node.kind == ExprKind::continue_;
-    });
-}
-
 // -- selections
-
-template <class Fields> static void visit_defaults(Fields& fields, Visitor& visitor)
-{
-    for (Field& field : fields) {
-        child(field.initial, visitor);
-    }
-}
 
 std::vector<Function*> Selection::selected_functions() const
 {
@@ -502,11 +476,9 @@ void for_each_root(Owner owner, Visitor& visitor)
     } else if (auto* const global = owner_as<Global>(owner)) {
         child(global->initial, visitor);
     } else if (auto* const structure = owner_as<Struct>(owner)) {
-        visit_defaults(structure->fields, visitor);
+        visit_defaults(declared_fields(*structure), visitor);
     } else {
-        for (Case& one : owner_as<Variants>(owner)->cases) {
-            visit_defaults(one.fields, visitor);
-        }
+        visit_defaults(declared_fields(*owner_as<Variants>(owner)), visitor);
     }
 }
 
@@ -545,6 +517,53 @@ void for_each_expression(Program& program, ExprAction const& action)
 {
     ActionVisitor visitor{action};
     for_each_root(program, visitor);
+}
+
+bool any_node(Expr& root, bool (*test_expression)(Expr&), bool (*test_statement)(Stmt&))
+{
+    struct Finder final : Visitor {
+        using Visitor::visit;
+        void visit(Expr*& slot) override
+        {
+            found = found || (passes_expression && passes_expression(*slot));
+            if (!found && slot->kind != ExprKind::closure) {
+                for_each_child(*slot, *this);
+            }
+        }
+        void visit(Stmt*& slot) override
+        {
+            found = found || (passes_statement && passes_statement(*slot));
+            if (!found) {
+                for_each_child(*slot, *this);
+            }
+        }
+        bool (*passes_expression)(Expr&) = nullptr;
+        bool (*passes_statement)(Stmt&) = nullptr;
+        bool found = false;
+    } finder;
+    finder.passes_expression = test_expression;
+    finder.passes_statement = test_statement;
+    Expr* slot = &root;
+    finder.visit(slot);
+    return finder.found;
+}
+
+std::vector<Local*> locals_bound_by(Pattern& pattern)
+{
+    struct Collector final : Visitor {
+        void bind(Local& local) override { locals.push_back(&local); }
+        std::vector<Local*> locals;
+    } collector;
+    for_each_child(pattern, collector);
+    return std::move(collector.locals);
+}
+
+bool leaves(Expr& expression)
+{
+    return any_node(expression, [](Expr& node) {
+        return node.kind == ExprKind::return_ || node.kind == ExprKind::propagate ||
+               node.kind == ExprKind::break_ || node.kind == ExprKind::continue_;
+    });
 }
 
 } // namespace janus::semantics

@@ -34,6 +34,11 @@ void for_each_child(Expr& node, Visitor& visitor);
 void for_each_child(Stmt& node, Visitor& visitor);
 void for_each_child(Pattern& node, Visitor& visitor);
 
+/// Returns the fields of a struct, of all cases of a type, or of all such types of the program.
+std::vector<Field*> declared_fields(Struct& structure);
+std::vector<Field*> declared_fields(Variants& variants);
+std::vector<Field*> declared_fields(Program& program);
+
 /// Visits each top-level expression and pattern of the program once: function bodies, defaults,
 /// initialisers, hooks, arms, and the options and arguments of supervisors. Closures are reached
 /// through the expressions that create them.
@@ -42,16 +47,6 @@ void for_each_root(Program& program, Visitor& visitor);
 /// Visits the top-level expressions and patterns of one actor or one supervisor.
 void for_each_root(Actor& actor, Visitor& visitor);
 void for_each_root(Supervisor& supervisor, Visitor& visitor);
-
-/// Returns whether `root` or a node below it passes the test for its kind of node. A null test
-/// passes nothing. The search does not enter closures.
-bool any_node(Expr& root, bool (*test_expression)(Expr&), bool (*test_statement)(Stmt&) = nullptr);
-
-/// Returns the locals that the pattern declares.
-std::vector<Local*> locals_bound_by(Pattern& pattern);
-
-/// Returns whether the expression contains `return`, `?`, `break` or `continue` outside closures.
-bool leaves(Expr& expression);
 
 // -- selections
 // Names parts of a checked program, so that a pass can visit only those. Plain values.
@@ -94,6 +89,13 @@ template <class T> T* owner_as(Owner owner)
     return found ? *found : nullptr;
 }
 
+/// Returns the owner if it is an actor, the actor of which it is a function, or else null.
+inline Actor* enclosing_actor(Owner owner)
+{
+    Function const* const function = owner_as<Function>(owner);
+    return function ? function->actor : owner_as<Actor>(owner);
+}
+
 /// Visits the top-level expressions and patterns, as `for_each_root` does for a program.
 void for_each_root(Handler handler, Visitor& visitor);
 void for_each_root(Selection const& selection, Visitor& visitor);
@@ -108,6 +110,16 @@ using ExprAction = std::function<void(Expr&)>;
 void for_each_expression(Expr& root, ExprAction const& action);
 void for_each_expression(Owner owner, ExprAction const& action);
 void for_each_expression(Program& program, ExprAction const& action);
+
+/// Returns whether `root` or a node below it passes the test for its kind of node. A null test
+/// passes nothing. The search does not enter closures.
+bool any_node(Expr& root, bool (*test_expression)(Expr&), bool (*test_statement)(Stmt&) = nullptr);
+
+/// Returns the locals that the pattern declares.
+std::vector<Local*> locals_bound_by(Pattern& pattern);
+
+/// Returns whether the expression contains `return`, `?`, `break` or `continue` outside closures.
+bool leaves(Expr& expression);
 
 /// Returns the node if it is a call of this intrinsic, and null otherwise.
 inline IntrinsicCall const* as_intrinsic(Expr const& node, Intrinsic which)

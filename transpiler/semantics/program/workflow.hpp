@@ -2,6 +2,9 @@
 //! variables appear under their stored names. Plain values.
 #pragma once
 
+#include "semantics/program/type.hpp"
+#include "source/span.hpp"
+
 #include <cctype>
 #include <cstdint>
 #include <map>
@@ -9,10 +12,9 @@
 #include <string>
 #include <vector>
 
-#include "semantics/program/type.hpp"
-#include "source/span.hpp"
-
 namespace janus::semantics {
+
+struct Case;
 
 using StoredNames = std::vector<std::string>;
 
@@ -20,7 +22,7 @@ using StoredNames = std::vector<std::string>;
 struct WorkflowVariables {
     StoredNames needs = {};    ///< An instance cannot continue without these.
     StoredNames optional = {}; ///< These options are null if an instance has never set them.
-    StoredNames optional_in_loop = {}; ///< The same for options that are declared repeatedly.
+    StoredNames optional_in_loop = {}; ///< Like `optional`, but declared repeatedly.
     StoredNames unused = {};           ///< No later code reads these.
 };
 
@@ -57,8 +59,6 @@ struct WorkflowStep {
     std::vector<bool> is_before = {}, is_in_step = {}, is_after = {};
     std::set<std::string_view> fields = {}; ///< The fields that the step or later code uses.
 };
-
-struct Case;
 
 /// A state of the machine that has an arm in `janus_resume`.
 struct WorkflowPosition {

@@ -1,3 +1,4 @@
+// Translates the code of a machine, or of a function that it calls, into a code graph.
 
 #include "semantics/workflow/code_graph.hpp"
 
@@ -14,7 +15,7 @@ namespace janus::semantics::workflow {
 
 namespace {
 
-bool around_or_root(Expr const& node)
+bool is_place_or_variable(Expr const& node)
 {
     return around(node) || node.kind == ExprKind::local || node.kind == ExprKind::global;
 }
@@ -98,7 +99,7 @@ private:
         Paths breaks = {};
     };
 
-    // -- Variables
+    // -- variables
 
     Term const* local_value(Local const& local)
     {
@@ -112,7 +113,7 @@ private:
         if (auto const lent = lent_.find(&local); lent != lent_.end()) {
             return value(*lent->second);
         }
-        Field const* const field = variables_.field_of(local);
+        Field const* const field = context_.grain.field_of(&local);
         if (!field) {
             return out_.read(variables_.of(local));
         }
@@ -208,7 +209,7 @@ private:
         return out_.write(digest_of("borrow"), {borrowed}, written);
     }
 
-    // -- Expressions
+    // -- expressions
 
     /// Handles a node that evaluates each of its operands once.
     Term const* operation(Expr& node)
@@ -259,16 +260,17 @@ private:
             alias != machine_.alias_sources.end()) {
             out_.note_source(alias->second);
         }
-        Term const* const made = node.is_matched_in_place && around_or_root(node) ? borrow(node)
+        Term const* const made = node.is_matched_in_place && is_place_or_variable(node)
+                                     ? borrow(node)
                                  : entries_.contains(&node) ? enter(*entries_.at(&node))
-                                                            : unnoted_value(node);
+                                                            : value_by_kind(node);
         if (is_never(node.type)) {
             out_.stop();
         }
         return has_value(node.type) ? made : out_.unit();
     }
 
-    Term const* unnoted_value(Expr& node)
+    Term const* value_by_kind(Expr& node)
     {
         switch (node.kind) {
         case ExprKind::local:
@@ -480,8 +482,7 @@ private:
         std::ranges::for_each(found.errors, [&](Path const& path) { handle(out_.resume(path)); });
     }
 
-    /// Returns the paths on which a result or an option has a value, and those on which it has
-    /// none.
+    /// Returns the paths on which a result or an option has a value, and those without one.
     Outcomes unwrap(Expr& node)
     {
         Outcomes found;
@@ -534,7 +535,7 @@ private:
         return out_.join(found.values);
     }
 
-    // -- Functions
+    // -- functions
 
     void return_(Expr* result)
     {
@@ -650,7 +651,7 @@ private:
         return out_.result_of(out_.act(label_of(node)));
     }
 
-    // -- Steps
+    // -- steps
 
     Term const* enter(Step const& step)
     {
@@ -685,7 +686,7 @@ private:
         });
     }
 
-    // -- Statements
+    // -- statements
 
     void statement(Stmt& node)
     {
@@ -778,8 +779,8 @@ private:
     std::unordered_map<Expr const*, Step const*> entries_;
     std::unordered_map<Stmt const*, LoopEnds*> loops_;
     Caller* caller_ = nullptr;      // null in the code of the machine itself
-    std::size_t open_defers_ = 0;   // of those without steps
-    std::vector<bool> is_errdefer_; // for each of those
+    std::size_t open_defers_ = 0;   // counts the open `defer`s without steps
+    std::vector<bool> is_errdefer_; // has a flag for each of these `defer`s
 };
 
 } // namespace

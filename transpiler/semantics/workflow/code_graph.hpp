@@ -1,16 +1,17 @@
-//! A control-flow graph in which code has lost all that does not affect its behaviour: names,
-//! layout, blocks, the boundaries of small functions, and the order of computations without
-//! effects. Nodes are what must happen in order, and terms are the values that nodes use.
+//! A control-flow graph of a workflow's code that omits everything that does not affect its
+//! behaviour: names, layout, blocks, the boundaries of small functions, and the order of
+//! computations without effects. Nodes are what must happen in order, and terms are the values that
+//! nodes use.
 #pragma once
+
+#include "semantics/workflow/code_labels.hpp"
+#include "semantics/workflow/machine.hpp"
 
 #include <deque>
 #include <optional>
 #include <set>
 #include <unordered_map>
 #include <vector>
-
-#include "semantics/workflow/code_labels.hpp"
-#include "semantics/workflow/machine.hpp"
 
 namespace janus::semantics::workflow {
 
@@ -26,7 +27,7 @@ struct GraphVariable {
 struct Term {
     enum class Kind : std::uint8_t {
         operation, ///< A function of `parts` that has no effect.
-        set,       ///< The same, but the order and the repetitions of `parts` do not matter.
+        set,       ///< An operation in which the order and repetitions of `parts` do not matter.
         result,    ///< What `node` has yielded when it ran last.
         read,      ///< The value that `variable` had at `node`.
         place,     ///< `variable` itself, which the node that has this term may change.
@@ -91,6 +92,7 @@ struct CalledCodeSummary {
     std::set<std::string_view> fields = {};
 };
 
+/// Builds the graphs of one workflow, and caches what they have in common.
 class GraphContext {
 public:
     using Summarise = std::function<CalledCodeSummary(CalledCode)>;

@@ -1,12 +1,13 @@
+// Hashes the parts of the code graph before, in and after each step.
 
 #include "semantics/workflow/code_hashes.hpp"
-
-#include <cassert>
 
 #include "semantics/analyse/effects/accesses.hpp"
 #include "semantics/workflow/code_graph.hpp"
 #include "semantics/workflow/code_labels.hpp"
 #include "semantics/workflow/variables.hpp"
+
+#include <cassert>
 
 namespace janus::semantics::workflow {
 
@@ -15,7 +16,7 @@ namespace {
 using NodeSet = std::vector<bool>; // by `GraphNode::number`
 using GraphNodes = std::span<GraphNode const* const>;
 
-/// Says whether the deferred blocks and the closures of effects count as part of the code.
+/// Decides whether the deferred blocks and the closures of effects count as part of the code.
 struct Inclusion {
     /// Returns whether a block runs, or nothing if that depends on whether it has been registered.
     std::function<std::optional<bool>(Deferred const&)> runs;
@@ -81,14 +82,14 @@ public:
           numbers_(graph.nodes.size()), values_(graph.terms.size())
     {}
 
-    /// Says that the part begins with the values that an instance has stored at the state.
+    /// Records that the part begins with the values that an instance has stored at the state.
     void begin_with(State const& state)
     {
         for (Variable const* const variable : stored_variables(state)) {
             inputs_[graph_.of_machine.at(variable)] = digest_of(variable->stored_name);
         }
     }
-    /// Says that the variables of the state are stored at this node.
+    /// Records that the variables of the state are stored at this node.
     void store_at(GraphNode const* node, State const& state) { outputs_[node] = &state; }
 
     Digest run()
@@ -373,7 +374,8 @@ public:
     }
 
 private:
-    /// An instance that has lacked a block is not a whole run of this version, whatever this hash.
+    /// The hash assumes that each current block has been registered. An instance that lacks one is
+    /// not a whole run of this version in any case.
     void hash_code_before()
     {
         Inclusion const current{[](Deferred const& block) { return !block.statement->is_retired; }};
@@ -448,10 +450,8 @@ void describe_handlers(Actor const& grain, WorkflowSteps& described)
     auto const add = [&](std::string_view handler, Expr& body) {
         std::set<std::string_view>& fields = described.handlers[handler];
         for (Local const* const local : written_locals(accesses_of(body))) {
-            auto const found = std::ranges::find(grain.state_locals, local);
-            if (found != grain.state_locals.end()) {
-                fields.insert(stored_name_of(
-                    grain.state[static_cast<std::size_t>(found - grain.state_locals.begin())]));
+            if (Field const* const field = grain.field_of(local)) {
+                fields.insert(stored_name_of(*field));
             }
         }
     };

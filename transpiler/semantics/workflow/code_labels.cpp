@@ -1,13 +1,14 @@
+// Computes the label of each kind of node and pattern, and which declarations it depends on.
 
 #include "semantics/workflow/code_labels.hpp"
-
-#include <array>
-#include <bit>
 
 #include "semantics/analyse/effects/node_effects.hpp"
 #include "semantics/program/text/dump.hpp"
 #include "semantics/program/value_parts.hpp"
 #include "semantics/workflow/nodes.hpp"
+
+#include <array>
+#include <bit>
 
 namespace janus::semantics::workflow {
 
@@ -19,8 +20,7 @@ static Digest label_of_type(TypeRef type)
         return digest_of("error",
                          error.module ? stored_name_of_error(error) : std::string(error.name));
     }
-    // Two protocols of one grain may have cases with the same name. The oldest name survives
-    // `@was`.
+    // Two protocols of one grain may have equally named cases. The oldest name survives `@was`.
     if (type->variants && type->variants->kind == VariantsKind::message) {
         return digest_of("message", wire_names_of(*type->variants).back());
     }
@@ -98,7 +98,8 @@ static bool is_sequence_in_given_order(TypeRef type)
            is_library_type(type, {"List", "Deque"});
 }
 
-/// Returns whether the call is known to pass the values in a list or an option on without a look.
+/// Returns whether the call is known to pass the values in a list or an option on without reading
+/// them.
 static bool only_moves_values(Call const& call)
 {
     static constexpr std::string_view methods[] = {
@@ -125,8 +126,7 @@ static Insight insight_of_callee(Function const& callee)
     if (callee.role == LibraryRole::step || callee.cpp_name.starts_with("janus::workflow_")) {
         return Insight::none;
     }
-    bool const is_generic = !callee.generics.empty() || (callee.owner && callee.owner->open);
-    return callee.body && !is_generic ? Insight::none : Insight::everything;
+    return callee.body && !is_generic_function(callee) ? Insight::none : Insight::everything;
 }
 
 static Insight insight_of_conversion(Conversion conversion)
@@ -366,7 +366,7 @@ Digest label_of_widening(TypeRef from, TypeRef to)
     return digest_of(name_of(Conversion::error_widen), label_of_type(from), label_of_type(to));
 }
 
-// This switch has no `default` either.
+// This switch has no `default`, so that the compiler reports a new kind of pattern.
 Digest label_of(Pattern const* pattern, std::vector<Expr*>& values, std::vector<Local*>& locals)
 {
     if (!pattern || pattern->kind == PatternKind::wildcard) {

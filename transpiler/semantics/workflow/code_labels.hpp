@@ -48,14 +48,20 @@ template <class... Parts> constexpr Digest digest_of(Parts const&... parts)
 
 // -- labels
 
-/// Says how much of the declarations of its values' types an operation may depend on. Each level
-/// includes the ones before it.
+/// Describes how much of the declarations of its values' types an operation may depend on. Each
+/// level includes the ones before it.
 enum class Insight : std::uint8_t {
     none,      ///< It only moves values, or runs code that is hashed by itself.
     impls,     ///< It may call their impls, as `==` does.
     text,      ///< It also writes or reads the names of fields and cases.
     everything ///< It may also depend on their order, their numbers and their defaults.
 };
+
+/// Returns whether the function or its owner has type parameters.
+inline bool is_generic_function(Function const& function)
+{
+    return !function.generics.empty() || (function.owner && function.owner->open);
+}
 
 Insight insight_of(Expr const& node);
 /// Returns the insight of a `for` into a collection of this type, which decides the order.
@@ -65,7 +71,7 @@ std::vector<TypeRef> touched_types(Expr const& node);
 /// Extends a label with what an operation can tell about the types and their parts.
 Digest with_declarations(Digest label, std::vector<TypeRef> const& types, Insight insight);
 
-/// The label of a call says nothing about the Janus code that it runs.
+/// Returns the label of the node. That of a call does not cover the Janus code that it runs.
 Digest label_of(Expr const& node);
 
 /// Returns the label of the zero value of a type, apart from the defaults of its fields.

@@ -100,6 +100,20 @@ Term const* GraphWriter::join(Paths const& paths)
     return held ? read(held) : unit();
 }
 
+Term const* GraphWriter::join_result(Outcomes outcomes, TypeRef type)
+{
+    if (type->kind != TypeKind::result) {
+        return join(outcomes.values);
+    }
+    for (Path& path : outcomes.values) {
+        path.value = operation(digest_of("ok"), {path.value});
+    }
+    for (Path const& path : outcomes.errors) {
+        outcomes.values.push_back({path.end, operation(digest_of("fail"), {path.value})});
+    }
+    return join(outcomes.values);
+}
+
 Term const* GraphWriter::operation(Digest label, Terms parts, Term::Kind kind)
 {
     return add(Term{kind, label, std::move(parts)});
@@ -155,20 +169,6 @@ Term const* GraphWriter::detour(GraphNode* origin, std::function<void()> const& 
     return result_of(origin);
 }
 
-Term const* GraphWriter::join_result(Outcomes outcomes, TypeRef type)
-{
-    if (type->kind != TypeKind::result) {
-        return join(outcomes.values);
-    }
-    for (Path& path : outcomes.values) {
-        path.value = operation(digest_of("ok"), {path.value});
-    }
-    for (Path const& path : outcomes.errors) {
-        outcomes.values.push_back({path.end, operation(digest_of("fail"), {path.value})});
-    }
-    return join(outcomes.values);
-}
-
 void GraphWriter::note_source(Span span)
 {
     if (!span.empty()) {
@@ -205,14 +205,6 @@ void GraphVariables::declare(Local const* local, Term const* first)
     }
 }
 
-Field const* GraphVariables::field_of(Local const& local) const
-{
-    auto const& locals = grain_.state_locals;
-    auto const found = std::ranges::find(locals, &local);
-    return found == locals.end() ? nullptr
-                                 : &grain_.state[static_cast<std::size_t>(found - locals.begin())];
-}
-
 GraphVariable* GraphVariables::add_named(Digest name)
 {
     return &out_.graph.variables.emplace_back(GraphVariable{name, true});
@@ -220,7 +212,7 @@ GraphVariable* GraphVariables::add_named(Digest name)
 
 GraphVariable* GraphVariables::of(Local const& local)
 {
-    if (Field const* const field = field_of(local)) {
+    if (Field const* const field = grain_.field_of(&local)) {
         out_.current()->fields.insert(stored_name_of(*field));
         return add_named(digest_of("field", stored_name_of(*field)));
     }
@@ -232,11 +224,6 @@ GraphVariable* GraphVariables::of(Local const& local)
 
 /// A larger function, counted with all that it calls, is hashed once instead of at each call.
 constexpr std::size_t max_inlined_nodes = 400;
-
-static bool is_generic_function(Function const& function)
-{
-    return !function.generics.empty() || (function.owner && function.owner->open);
-}
 
 Local const* root_of_path(Expr const& path)
 {
@@ -322,10 +309,7 @@ void GraphCalls::add_implicit_code(std::vector<TypeRef> const& types, bool runs_
                 }
             }
         }
-        for (Expr* const initial : !runs_defaults    ? std::vector<Expr*>()
-                                   : part->structure ? field_defaults_of(*part->structure)
-                                   : part->variants  ? field_defaults_of(*part->variants)
-                                                     : std::vector<Expr*>()) {
+        for (Expr* const initial : runs_defaults ? field_defaults_of(part) : std::vector<Expr*>()) {
             terms.push_back(add({initial}));
         }
         return false;

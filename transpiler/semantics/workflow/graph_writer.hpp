@@ -6,7 +6,7 @@
 namespace janus::semantics::workflow {
 
 // -- nodes and terms
-// Appends nodes and terms to a code graph, at a position that moves along as it does so.
+// Appends nodes and terms to a code graph. Each new node becomes the current position.
 
 class GraphWriter {
 public:
@@ -28,7 +28,6 @@ public:
 
     /// Creates a node that nothing leads to yet.
     GraphNode* add_mark() { return add(GraphNode{}); }
-    GraphNode* add(GraphNode node);
     /// Makes the node the next successor of the current one, and moves there.
     GraphNode* append(GraphNode node);
     GraphNode* act(Digest label, Terms operands = {});
@@ -45,7 +44,7 @@ public:
     Term const* resume(Path path);
     /// Continues where all of these paths meet, and returns the value of the one that was taken.
     Term const* join(Paths const& paths);
-    /// Does the same for the ways in which a function with this type of result returns.
+    /// Works like `join` for the paths on which a function with this type of result returns.
     Term const* join_result(Outcomes outcomes, TypeRef type);
     /// Adds the first successor of `test` to `yes`, and the second to `no`.
     void fork(GraphNode* test, Paths& yes, Paths& no);
@@ -68,6 +67,7 @@ public:
     CodeGraph graph;
 
 private:
+    GraphNode* add(GraphNode node);
     Term const* add(Term term);
 
     GraphNode* current_ = nullptr;
@@ -96,8 +96,6 @@ public:
     {
         return stored_.contains(&local) || locals_.contains(&local);
     }
-    /// Returns null unless the local is a field of the grain.
-    [[nodiscard]] Field const* field_of(Local const& local) const;
 
 private:
     GraphVariable* add_local(Local const& local);

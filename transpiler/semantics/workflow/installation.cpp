@@ -15,8 +15,10 @@ namespace janus::semantics::workflow {
 // The frame is the struct in which a workflow stores its variables. It is flat, so that each
 // collection in it has a journal and is not written again at every step.
 
+namespace {
+
 /// Returns whether a default calls a function, which a blank value must not do.
-template <class Fields> static bool has_computed_default(Fields const& fields)
+template <class Fields> bool has_computed_default(Fields const& fields)
 {
     return std::ranges::any_of(fields, [](Field const& field) {
         return field.initial && any_node(*field.initial, [](Expr& node) {
@@ -28,7 +30,7 @@ template <class Fields> static bool has_computed_default(Fields const& fields)
 
 /// Returns whether a member of this type can be reset and encoded while its variable is out of
 /// scope. Any other member is an option, in which collections have no journals.
-static bool has_blank_value(TypeTable& types, TypeRef type)
+bool has_blank_value(TypeTable& types, TypeRef type)
 {
     return !find_rejected_part(types, type, [](ValuePart part) -> PartVerdict {
         Variants const* const variants = part.type->variants;
@@ -49,7 +51,7 @@ static bool has_blank_value(TypeTable& types, TypeRef type)
 }
 
 /// Returns whether the statement is the generated block that ends a state, which needs no braces.
-static bool is_transition(Stmt const& statement)
+bool is_transition(Stmt const& statement)
 {
     Expr const* const value = statement.kind == StmtKind::expression && statement.span.empty()
                                   ? as<ExprStmt>(statement).value
@@ -240,8 +242,6 @@ private:
 };
 
 // -- the grain
-
-namespace {
 
 class Installer {
 public:
@@ -444,7 +444,7 @@ private:
     Actor& grain_;
     StoredFrame frame_;
     std::vector<State const*> positions_;
-    std::ptrdiff_t entries_ = 0; // so many of the positions can begin a segment
+    std::ptrdiff_t entries_ = 0; // the number of positions that can begin a segment
     Local* position_ = nullptr;
 };
 

@@ -1,3 +1,4 @@
+// Appends code to the states of a machine, and routes each exit through the deferred blocks.
 
 #include "semantics/workflow/machine.hpp"
 

@@ -1,5 +1,5 @@
-//! The state machine of one workflow. Its code still uses locals, and has an empty block in the
-//! place of each transition.
+//! The state machine of one workflow, and `Flow`, which appends code to its states. That code still
+//! uses locals, and has an empty block in the place of each transition.
 #pragma once
 
 #include "semantics/program/workflow.hpp"
@@ -109,8 +109,8 @@ struct Exit {
 /// A place in the code of a state.
 struct Point {
     State const* state = nullptr;
-    std::size_t transitions = 0; ///< So many of the state's transitions come before it.
-    std::size_t failures = 0;    ///< So many of `Machine::failures` come before it.
+    std::size_t transitions = 0; ///< The number of the state's transitions before it.
+    std::size_t failures = 0;    ///< The number of `Machine::failures` before it.
 };
 
 /// A `defer` or `errdefer` that contains steps.
@@ -163,14 +163,14 @@ struct Machine {
 /// The code of `on_run`, of an inlined function or closure, or of a deferred block.
 struct Routine {
     std::string step_prefix = {};     ///< The enclosing `step.scope`s, as in "return trip/".
-    std::string shown_prefix = {};    ///< The same without regard to `@was`.
+    std::string shown_prefix = {};    ///< `step_prefix` without regard to `@was`.
     std::string variable_prefix = {}; ///< For example "return trip/book.".
     std::string name = {};            ///< Begins the names of the three variables below.
     Function const* function = nullptr;
     TypeRef result = nullptr;  ///< Null for a deferred block, which cannot return.
     Variable* value = nullptr; ///< Null if it returns no value.
     Variable* error = nullptr; ///< Null if it cannot fail, or if an error makes it `Stuck`.
-    Variable* exit = nullptr;  ///< Says how to continue after a `defer`.
+    Variable* exit = nullptr;  ///< Holds how to continue after a `defer`.
     /// The `error` of the outermost routine to which `?` passes this routine's errors.
     Variable const* final_error = nullptr;
     bool shares_error = false; ///< `error` is the caller's, and an error leaves the caller too.

@@ -46,9 +46,8 @@ bool makes_reference(Expr const& node)
         Conversion const how = as<Convert>(node).conversion;
         return how == Conversion::grain_ref || how == Conversion::narrow_ref;
     }
-    return node.kind == ExprKind::intrinsic &&
-           (as<IntrinsicCall>(node).intrinsic == Intrinsic::grain_reference ||
-            as<IntrinsicCall>(node).intrinsic == Intrinsic::self_ref);
+    return as_intrinsic(node, Intrinsic::grain_reference) ||
+           as_intrinsic(node, Intrinsic::self_ref);
 }
 
 std::vector<Expr**> operands_of(Expr& node)
@@ -125,23 +124,9 @@ std::string name_of_unnamed_loop(For const& loop, std::size_t depth)
 
 bool needs_coroutine(Expr* code)
 {
-    struct Finder final : Visitor {
-        using Visitor::visit;
-        void visit(Expr*& slot) override
-        {
-            found = found || waits(*slot);
-            for_each_child(*slot, *this);
-        }
-        void visit(Stmt*& slot) override
-        {
-            found = found || effects_of_node(*slot).waits;
-            for_each_child(*slot, *this);
-        }
-        void visit_function(Function&) override {}
-        bool found = false;
-    } finder;
-    finder.visit(code);
-    return finder.found;
+    return any_node(
+        *code, [](Expr& node) { return waits(node); },
+        [](Stmt& node) { return effects_of_node(node).waits; });
 }
 
 Local* Nodes::constant(std::string_view name, TypeRef of, Span span)
@@ -567,8 +552,7 @@ Expr* detach_effect(Nodes& nodes, Expr* effect, Statements& before)
         using Visitor::visit;
         void visit(Expr*& slot) override
         {
-            if (slot->kind == ExprKind::intrinsic &&
-                as<IntrinsicCall>(*slot).intrinsic == Intrinsic::self_ref) {
+            if (as_intrinsic(*slot, Intrinsic::self_ref)) {
                 slot = copy(slot);
             }
             for_each_child(*slot, *this);

@@ -10,6 +10,8 @@
 
 namespace janus::semantics::workflow {
 
+// -- creating and searching
+
 using Statements = std::vector<Stmt*>;
 
 inline bool is_never(TypeRef type)
@@ -37,7 +39,8 @@ bool makes_reference(Expr const& node);
 
 /// Returns the direct operands of the node, without those that are null.
 std::vector<Expr**> operands_of(Expr& node);
-/// Returns the same in the order of evaluation, which for named arguments is that of the source.
+/// Returns the operands in the order of evaluation, which for named arguments is that of the
+/// source.
 std::vector<Expr**> operands_in_order(Expr& node);
 
 /// Returns the first use of each local that the code does not declare itself.
@@ -53,6 +56,7 @@ Expr const* borrowed_by(For const& loop);
 /// checker has replaced that variable. That is its depth and what it borrows.
 std::string name_of_unnamed_loop(For const& loop, std::size_t depth);
 
+/// Creates typed nodes, locals and functions.
 class Nodes {
 public:
     /// The new nodes live as long as the three containers.

@@ -24,14 +24,6 @@ bool is_run_hook(CheckedBody const& body)
            body.handler->actor->hooks[body.handler->position].kind == ast::HookKind::on_run;
 }
 
-/// Returns whether the function can run without a call that names it.
-bool is_entry_point(Function const& function)
-{
-    Module const* const module = function.module;
-    return module && (&function == module->main ||
-                      std::ranges::count(module->tests, &function, &Test::function) != 0);
-}
-
 class PlaceChecker final : public Visitor {
 public:
     enum class Place : std::uint8_t { workflow, closure, outside };
@@ -198,7 +190,7 @@ void StepUsers::check_places() const
                     .suggest("put the steps into a plain function, and call the method inside "
                              "`step.run`"));
         } else if (function && function->body) {
-            (is_entry_point(*function) ? outside : inside).visit(function->body);
+            (is_main_or_test(*function) ? outside : inside).visit(function->body);
         }
     }
     // An initial value belongs to whichever body has needed it first, so all of them are visited.
@@ -305,13 +297,9 @@ bool is_resource(TypeTable& types, TypeRef type)
 /// Returns whether a `let` field holds data that two activations may compute differently.
 bool may_change_on_activation(Environment& environment, Actor const& grain, Local const& local)
 {
-    auto const found = std::ranges::find(grain.state_locals, &local);
-    if (found == grain.state_locals.end()) {
-        return false;
-    }
-    Field const& field = grain.state[static_cast<std::size_t>(found - grain.state_locals.begin())];
-    return field.transient && !is_resource(environment.types, field.type) &&
-           !has_repeatable_initial_value(environment.program, grain, field);
+    Field const* const field = grain.field_of(&local);
+    return field && field->transient && !is_resource(environment.types, field->type) &&
+           find_variation(environment.program, grain, *field);
 }
 
 /// Finds the calls and operations that need the grain itself.
@@ -322,8 +310,7 @@ public:
     using Visitor::visit;
     void visit(Expr*& slot) override
     {
-        Function const* const callee =
-            slot->kind == ExprKind::call ? as<Call>(*slot).function : named_function(*slot);
+        Function const* const callee = called_or_named_function(*slot);
         if (callee && callee->kind == FunctionKind::actor_method) {
             problems_.push_back(
                 diagnostic(Code::S7006, slot->span,
@@ -420,13 +407,10 @@ void check_segment_node(Program const& program, Expr& node, Problems& problems)
     if (!waits(node)) {
         return;
     }
-    auto const is = [&](Intrinsic which) {
-        return node.kind == ExprKind::intrinsic && as<IntrinsicCall>(node).intrinsic == which;
-    };
-    if (is(Intrinsic::ask)) {
+    if (as_intrinsic(node, Intrinsic::ask)) {
         problems.push_back(
             wait_outside_step(node.span, "`ask`", "step.ask(\"name\", grain, message)?"));
-    } else if (is(Intrinsic::receive_message)) {
+    } else if (as_intrinsic(node, Intrinsic::receive_message)) {
         problems.push_back(
             wait_outside_step(node.span, "`receive`", "step.until(\"name\", || field != null)?"));
     } else {

@@ -58,7 +58,7 @@ void check_effect(Environment& environment, Actor const& grain, Expr* effect, Pr
 /// Checks the body of the condition of `step.until`.
 void check_condition(Program const& program, Expr* condition, Problems& problems);
 
-/// Checks a place that `&mut` lends to code with steps. `is_matched` says that a pattern or a loop
+/// Checks a place that `&mut` lends to code with steps. `is_matched` is true if a pattern or a loop
 /// looks into it.
 void check_borrow(Expr const& place, bool is_matched, Problems& problems);
 

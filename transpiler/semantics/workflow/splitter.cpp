@@ -66,8 +66,7 @@ bool Splitter::refuse_steps(Expr* code, std::string_view place)
         machine_.problems.push_back(
             diagnostic(Code::S7003, step->span, "a step cannot be in a nursery")
                 .suggest("put the nursery inside one `step.run`, or start child workflows and "
-                         "`step.join` "
-                         "them"));
+                         "`step.join` them"));
     } else if (step) {
         machine_.problems.push_back(
             diagnostic(Code::S7003, step->span, "a step cannot be {}", place)
@@ -108,10 +107,9 @@ Expr* Splitter::split_operand(Expr* value)
         return nodes_.read(nodes_.constant("", value->type));
     }
     // The message is evaluated only if the condition is false.
-    if (value->kind == ExprKind::intrinsic &&
-        as<IntrinsicCall>(*value).intrinsic == Intrinsic::assert_ &&
-        as<IntrinsicCall>(*value).arguments.size() > 1 &&
-        refuse_steps(as<IntrinsicCall>(*value).arguments[1], "in the message of an `assert`")) {
+    if (IntrinsicCall const* const check = as_intrinsic(*value, Intrinsic::assert_);
+        check && check->arguments.size() > 1 &&
+        refuse_steps(check->arguments[1], "in the message of an `assert`")) {
         return nodes_.unit();
     }
     if (Expr** const leading = leading_operand(*value)) {

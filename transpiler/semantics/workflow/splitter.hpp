@@ -62,7 +62,7 @@ public:
 private:
     struct Discard {};
     struct Return {};
-    /// Says what becomes of the value of an expression.
+    /// Describes what becomes of the value of an expression.
     using Destination = std::variant<Discard, Return, Local*>;
 
     /// Appends the code up to the last step of `value`, and returns the rest, which has no step.
@@ -78,7 +78,6 @@ private:
     void split_block(Block& block, Destination to);
     void split_statement(Stmt& statement);
     void bind(Local* local, Expr* value);
-    [[nodiscard]] std::string name_of_progress(For const& loop, std::string_view role) const;
     void bind(Pattern* pattern, Expr* value);
     void bind(Pattern* pattern, Cloner& matched);
     void split_branch(MatchArm& branch, Destination to, State* join);
@@ -90,12 +89,11 @@ private:
                     std::function<void(Loop const&)> const& advance);
     void split_while(While& loop);
     void split_for(For& loop);
+    [[nodiscard]] std::string name_of_progress(For const& loop, std::string_view role) const;
     Local* add_loop_variable(For const& loop, std::string_view role, Expr* value);
     Expr* as_list(For const& loop);
-    void split_defer(Defer& statement);
-    void register_deferred(Deferred& deferred, std::size_t first_step, If& test);
 
-    /// With `is_propagated`, it also applies a `?` to the result of the call.
+    /// With `is_propagated`, these also apply a `?` to the result of the call.
     Expr* split_call(Call& call, bool is_propagated);
     Expr* split_step(Call& call, bool is_propagated);
     /// Returns whether a step of this kind evaluates its arguments again at the current place.
@@ -112,6 +110,8 @@ private:
     Expr* inline_body(Routine routine, Expr* body, std::vector<Local*> const& parameters,
                       bool is_propagated);
     void split_routine(Routine& routine, Expr* body, std::vector<Local*> const& parameters);
+    void split_defer(Defer& statement);
+    void register_deferred(Deferred& deferred, std::size_t first_step, If& test);
 
     Machine& machine_;
     Nodes& nodes_;

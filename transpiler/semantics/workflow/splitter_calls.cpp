@@ -1,16 +1,15 @@
 // Splits the code that is a routine or a step: the hook, deferred blocks, and calls.
 
+#include "semantics/workflow/splitter.hpp"
+
 #include "semantics/analyse/logged_secrets.hpp"
 #include "semantics/program/places.hpp"
-#include "semantics/program/walk.hpp"
-#include "semantics/workflow/nodes.hpp"
-#include "semantics/workflow/rules.hpp"
-#include "semantics/workflow/splitter.hpp"
+#include "semantics/program/report.hpp"
 #include "semantics/workflow/variables.hpp"
 
-#include "semantics/program/report.hpp"
-
 namespace janus::semantics::workflow {
+
+// -- the hook and inlined functions
 
 /// Nested scopes can double the code at each level, and the result is one C++ function.
 constexpr std::size_t max_states = 10'000;
@@ -29,48 +28,6 @@ static bool is_fixed_place(Expr const& place)
     Expr const* const whole = whole_of(place);
     return whole ? is_fixed_place(*whole)
                  : place.kind == ExprKind::local || place.kind == ExprKind::global;
-}
-
-static Substitution type_arguments_of(Call const& call)
-{
-    Substitution types;
-    if (TypeRef const owner = call.function->owner) {
-        bind_parameters(owner, call.static_owner ? call.static_owner : call.arguments[0]->type,
-                        types);
-    }
-    for (std::size_t at = 0; at < call.type_arguments.size(); ++at) {
-        types[call.function->generics[at].type->number] = call.type_arguments[at];
-    }
-    return types;
-}
-
-/// Names the arguments that `defer f(…)` has evaluated after the parameters of `f`, so that another
-/// version cannot mistake one for another.
-static void name_deferred_arguments(Flow& flow, Defer const& statement, Call const& call)
-{
-    std::size_t const count = std::min(call.arguments.size(), call.function->parameters.size());
-    for (std::size_t at = 0; at < count; ++at) {
-        std::string name = fmt::format("{}{}.argument.{}", flow.routine().step_prefix,
-                                       call.function->name, call.function->parameters[at]->name);
-        std::vector<LocalRef*> const used = free_locals(call.arguments[at]);
-        for (Variable* const variable : flow.enclosing<Variable*>()) {
-            if (std::ranges::count(statement.evaluated, variable->local, &Let::local) != 0 &&
-                std::ranges::count(used, variable->local, &LocalRef::local) != 0) {
-                variable->stored_name = variable->name = name;
-                name += ".index"; // A borrowed place may have several.
-            }
-        }
-    }
-}
-
-/// The checker has turned a `timeout` into milliseconds.
-static Expr* as_duration(Nodes& nodes, Expr* time)
-{
-    auto const* const call = time->kind == ExprKind::call ? &as<Call>(*time) : nullptr;
-    bool const is_converted =
-        call && call->function->name == "millis" && call->function->owner &&
-        call->function->owner->structure == nodes.environment.builtins.duration;
-    return is_converted ? call->arguments[0] : nodes.call("Duration.millis", {time});
 }
 
 void Splitter::split_hook(Actor const& grain, Hook const& hook)
@@ -172,7 +129,7 @@ Expr* Splitter::inline_function(Call& call, bool is_propagated)
                    : nullptr;
     }
     check_receiver(call, machine_.problems);
-    Cloner cloner(nodes_, type_arguments_of(call));
+    Cloner cloner(nodes_, substitution_for(call));
     std::vector<Local*> parameters;
     std::vector<Expr*> const whole_call{&call};
     note_captures(machine_, function.body);
@@ -218,6 +175,27 @@ Expr* Splitter::inline_function(Call& call, bool is_propagated)
                         is_part_of_hook ? caller.step_prefix : name + ".", name, &function,
                         call.type},
                        cloner.copy(function.body), parameters, is_propagated);
+}
+
+// -- deferred blocks
+
+/// Names the arguments that `defer f(…)` has evaluated after the parameters of `f`, so that another
+/// version cannot mistake one for another.
+static void name_deferred_arguments(Flow& flow, Defer const& statement, Call const& call)
+{
+    std::size_t const count = std::min(call.arguments.size(), call.function->parameters.size());
+    for (std::size_t at = 0; at < count; ++at) {
+        std::string name = fmt::format("{}{}.argument.{}", flow.routine().step_prefix,
+                                       call.function->name, call.function->parameters[at]->name);
+        std::vector<LocalRef*> const used = free_locals(call.arguments[at]);
+        for (Variable* const variable : flow.enclosing<Variable*>()) {
+            if (std::ranges::count(statement.evaluated, variable->local, &Let::local) != 0 &&
+                std::ranges::count(used, variable->local, &LocalRef::local) != 0) {
+                variable->stored_name = variable->name = name;
+                name += ".index"; // A borrowed place may have several.
+            }
+        }
+    }
 }
 
 void Splitter::split_defer(Defer& statement)
@@ -324,6 +302,8 @@ void Splitter::register_deferred(Deferred& deferred, std::size_t first_step, If&
     deferred.after->name = "end of " + deferred.entry->name;
     flow_.defer(deferred);
 }
+
+// -- steps
 
 Expr* Splitter::split_call(Call& call, bool is_propagated)
 {
@@ -443,6 +423,16 @@ Expr* Splitter::split_step(Call& call, bool is_propagated)
     return take_outcome(call, is_propagated);
 }
 
+/// The checker has turned a `timeout` into milliseconds.
+static Expr* as_duration(Nodes& nodes, Expr* time)
+{
+    auto const* const call = time->kind == ExprKind::call ? &as<Call>(*time) : nullptr;
+    bool const is_converted =
+        call && call->function->name == "millis" && call->function->owner &&
+        call->function->owner->structure == nodes.environment.builtins.duration;
+    return is_converted ? call->arguments[0] : nodes.call("Duration.millis", {time});
+}
+
 Expr* Splitter::enter_step(Call& call, Step const& step)
 {
     std::vector<Expr*> arguments{nodes_.text(step.shown_name)};
@@ -472,10 +462,7 @@ Expr* Splitter::enter_step(Call& call, Step const& step)
 /// Appends the copies that the closure of `step.run` captures, and returns that closure.
 Expr* Splitter::effect_of(Call& call)
 {
-    Expr* named = call.arguments[1];
-    while (named->kind == ExprKind::convert) {
-        named = as<Convert>(*named).operand;
-    }
+    Expr* const named = without_conversions(call.arguments[1]);
     if (named->kind == ExprKind::function_reference &&
         as<FunctionRef>(*named).function->kind == FunctionKind::free) {
         return named;

@@ -1,4 +1,5 @@
-//! Decides which variables of a workflow are stored, and where they live.
+//! Replaces the aliases of a workflow, decides which of its other variables are stored, and
+//! describes what each step needs.
 #pragma once
 
 #include "semantics/workflow/machine.hpp"
@@ -32,7 +33,6 @@ Expr const& resolve_alias(Machine const& machine, Expr const& value);
 void replace_aliases(Machine& machine, Nodes& nodes);
 
 // -- stored variables
-// Decides where the variables of a machine live, and which of them each state needs.
 
 /// Sets `State::is_reached`, `State::live` and `Variable::home`, and reports the variables that
 /// cannot be stored.

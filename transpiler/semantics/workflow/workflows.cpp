@@ -109,7 +109,7 @@ void check_step_helpers(Environment& environment)
     }
     bool has_posting_helper = false;
     for (CheckedBody const& body : environment.bodies) {
-        if (!is_posting_helper(body)) {
+        if (!body.found.posts || !body.function || body.actor()) {
             continue;
         }
         has_posting_helper = true;

@@ -18,12 +18,6 @@ void check_workflows(Environment& environment);
 /// Rewrites the workflows of a program without errors. No step remains in it afterwards.
 void translate_workflows(Environment& environment);
 
-/// Returns whether the body is that of a function that posts, and that is outside any grain.
-inline bool is_posting_helper(CheckedBody const& body)
-{
-    return body.found.posts && body.function && !body.actor();
-}
-
 /// Reports `@was` and `post` in the functions that have no steps, and the messages that a generic
 /// function cannot post for a workflow.
 void check_step_helpers(Environment& environment);

@@ -18,11 +18,6 @@ namespace janus::semantics {
 
 namespace {
 
-std::string_view variable_name(Path const& path)
-{
-    return path.local ? path.local->name : path.global ? path.global->name : "a list";
-}
-
 class ExclusivityCheck final : public Visitor {
 public:
     ExclusivityCheck(Program const& program, Diagnostics& diagnostics)
@@ -62,7 +57,7 @@ private:
                 diagnostics_.add(
                     diagnostic(Code::S3010, call.span,
                                "`{}` is changing `{}`, and so does the function it calls",
-                               callee->name, variable_name(path))
+                               callee->name, path.variable_name())
                         .suggest("make one change after the other"));
             }
             return;
@@ -80,7 +75,7 @@ private:
             diagnostics_.add(
                 diagnostic(Code::W0020, argument.span,
                            "the call reads `{}` while this part of it is borrowed",
-                           variable_name(path))
+                           path.variable_name())
                     .note("such a read may not see what the call has written to this part")
                     .suggest("pass the position or key, and let the function use the variable"));
         }
@@ -126,7 +121,7 @@ void check_built_in_impl(Program const& program, Function const& method, Diagnos
         return diagnostics.add(
             diagnostic(Code::S3012, method.span,
                        "`{}` may change `{}`, which holds values of the type `{}`", method.name,
-                       variable_name(path), to_string(method.owner))
+                       path.variable_name(), to_string(method.owner))
                 .note("a collection calls this method while it is searched or rearranged"));
     }
 }
@@ -150,10 +145,10 @@ void check_exclusivity(Program const& program, Owner owner, Diagnostics& diagnos
 namespace {
 
 /// Returns whether two places, or two indexes, are certainly the same.
-bool is_written_alike(Expr const& a, Expr const& b)
+bool is_same_place(Expr const& a, Expr const& b)
 {
     if (a.kind != b.kind ||
-        (whole_of(a) && !(whole_of(b) && is_written_alike(*whole_of(a), *whole_of(b))))) {
+        (whole_of(a) && !(whole_of(b) && is_same_place(*whole_of(a), *whole_of(b))))) {
         return false;
     }
     switch (a.kind) {
@@ -171,7 +166,7 @@ bool is_written_alike(Expr const& a, Expr const& b)
     case ExprKind::tuple_element:
         return as<TupleElement>(a).index == as<TupleElement>(b).index;
     case ExprKind::index:
-        return is_written_alike(*as<Index>(a).index, *as<Index>(b).index);
+        return is_same_place(*as<Index>(a).index, *as<Index>(b).index);
     default:
         return whole_of(a) != nullptr;
     }
@@ -185,7 +180,7 @@ bool is_lost_with(Expr const& place, Expr const& whole)
         can_vanish = can_vanish || part->kind == ExprKind::call ||
                      (part->kind == ExprKind::field && as<FieldAccess>(*part).case_) ||
                      (part->kind == ExprKind::index && outer->type->kind != TypeKind::array);
-        if (is_written_alike(*outer, whole)) {
+        if (is_same_place(*outer, whole)) {
             return can_vanish;
         }
     }
@@ -205,7 +200,7 @@ public:
         if (slot->is_matched_in_place) { // The new names refer to the new value.
             has_subject_ = true;
             std::erase_if(replaced_, [&](Expr const* target) {
-                return is_written_alike(variable_of(*target), variable_of(*slot));
+                return is_same_place(variable_of(*target), variable_of(*slot));
             });
         }
         if (slot->kind == ExprKind::if_) {
@@ -220,7 +215,7 @@ public:
             visit_alternatives(parts);
         } else if (slot->kind == ExprKind::closure || slot->kind == ExprKind::select ||
                    slot->type->kind == TypeKind::never) {
-            visit_apart(*slot);
+            visit_isolated(*slot);
         } else {
             for_each_child(*slot, *this);
         }
@@ -228,7 +223,7 @@ public:
     void visit(Stmt*& slot) override
     {
         if (slot->kind == StmtKind::defer) {
-            return visit_apart(*slot);
+            return visit_isolated(*slot);
         }
         if (slot->kind == StmtKind::for_ && as<For>(*slot).iterable->is_matched_in_place) {
             replaced_.clear(); // The head of a loop over an array does not name the array.
@@ -241,7 +236,7 @@ public:
 
 private:
     /// Visits code whose assignments do not count for the code after it.
-    template <class Node> void visit_apart(Node& code)
+    template <class Node> void visit_isolated(Node& code)
     {
         std::vector<Expr const*> const before = replaced_;
         for_each_child(code, *this);

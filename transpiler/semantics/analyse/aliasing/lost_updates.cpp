@@ -13,12 +13,56 @@ namespace janus::semantics {
 
 // -- changes
 
+void Changes::add(ChangedPlace const& place, WaitingUpdate const& update)
+{
+    std::uint64_t const origin = (std::uint64_t{update.span.file} << 32) | update.span.begin;
+    waiting.emplace(std::pair{place, origin}, update);
+}
+
+void Changes::merge(Changes other)
+{
+    places.merge(other.places);
+    waiting.merge(other.waiting);
+}
+
 namespace {
+
+/// Returns the variable of a place, with the fields that precede its first other step.
+ChangedPlace changed_place(Expr const& place)
+{
+    ChangedPlace made;
+    Expr const& root = changed_root(place);
+    if (root.kind == ExprKind::local) {
+        made.local = as<LocalRef>(root).local;
+    } else if (root.kind == ExprKind::global) {
+        made.global = as<GlobalRef>(root).global;
+    } else {
+        return made;
+    }
+    for (Expr const* part = &place; part != &root; part = around(*part)) {
+        if (part->kind == ExprKind::field) {
+            made.fields.push_back(as<FieldAccess>(*part).field);
+        } else {
+            made.fields.clear();
+        }
+    }
+    std::reverse(made.fields.begin(), made.fields.end());
+    return made;
+}
+
+/// Returns whether the places are equal, or one is a part of the other.
+bool overlap(ChangedPlace const& a, ChangedPlace const& b)
+{
+    std::size_t const common = std::min(a.fields.size(), b.fields.size());
+    return a.local == b.local && a.global == b.global &&
+           std::equal(a.fields.begin(), a.fields.begin() + static_cast<std::ptrdiff_t>(common),
+                      b.fields.begin());
+}
 
 /// Finds out whether evaluating some code reads a place and waits afterwards.
 class ReadThenWait final : public Visitor {
 public:
-    /// `is_read` says that the place has already been read when the code begins.
+    /// `is_read` is true if the place has already been read when the code begins.
     ReadThenWait(ChangedPlace const& place, bool is_read) : place_(place), is_read_(is_read) {}
 
     using Visitor::visit;
@@ -102,116 +146,88 @@ ChangedPlace seen_by_caller(ChangedPlace place, Call const& call)
     return whole;
 }
 
-} // namespace
+/// Collects what a piece of code changes, its closures and tasks included.
+class ChangeCollector : public Visitor {
+public:
+    explicit ChangeCollector(FunctionChanges const& functions) : functions_(functions) {}
 
-ChangedPlace changed_place(Expr const& place)
-{
-    ChangedPlace made;
-    Expr const& root = changed_root(place);
-    if (root.kind == ExprKind::local) {
-        made.local = as<LocalRef>(root).local;
-    } else if (root.kind == ExprKind::global) {
-        made.global = as<GlobalRef>(root).global;
-    } else {
-        return made;
-    }
-    for (Expr const* part = &place; part != &root; part = around(*part)) {
-        if (part->kind == ExprKind::field) {
-            made.fields.push_back(as<FieldAccess>(*part).field);
-        } else {
-            made.fields.clear();
+    using Visitor::visit;
+    void visit(Expr*& slot) override
+    {
+        Function* const nested =
+            slot->kind == ExprKind::local ? as<LocalRef>(*slot).local->function : nullptr;
+        if (nested && nested->body && nested_.insert(nested).second) {
+            visit_function(*nested);
+        }
+        for_each_child(*slot, *this);
+        if (slot->kind == ExprKind::call) {
+            add_call(as<Call>(*slot));
         }
     }
-    std::reverse(made.fields.begin(), made.fields.end());
-    return made;
-}
 
-bool overlap(ChangedPlace const& a, ChangedPlace const& b)
-{
-    std::size_t const common = std::min(a.fields.size(), b.fields.size());
-    return a.local == b.local && a.global == b.global &&
-           std::equal(a.fields.begin(), a.fields.begin() + static_cast<std::ptrdiff_t>(common),
-                      b.fields.begin());
-}
+    void visit(Stmt*& slot) override
+    {
+        for_each_child(*slot, *this);
+        if (slot->kind != StmtKind::assign) {
+            return;
+        }
+        auto& assign = as<Assign>(*slot);
+        ChangedPlace const place = changed_place(*assign.target);
+        if (!place) {
+            return;
+        }
+        found.places.insert(place);
+        if (waits_between(assign, place)) {
+            found.add(place, {assign.span, assign.target,
+                              assign.compound ? std::optional(assign.op) : std::nullopt});
+        }
+    }
 
-void Changes::add(ChangedPlace const& place, WaitingUpdate const& update)
-{
-    std::uint64_t const origin = (std::uint64_t{update.span.file} << 32) | update.span.begin;
-    waiting.emplace(std::pair{place, origin}, update);
-}
+    Changes found;
+    std::set<Function const*> called;
 
-void Changes::merge(Changes other)
-{
-    places.merge(other.places);
-    waiting.merge(other.waiting);
-}
+protected:
+    FunctionChanges const& functions_;
 
-void ChangeCollector::call(Call& call)
-{
-    if (auto const known = functions_.find(call.function); known != functions_.end()) {
-        called.insert(call.function);
-        for (ChangedPlace const& place : known->second.places) {
-            if (ChangedPlace const outside = seen_by_caller(place, call)) {
-                found.places.insert(outside);
+private:
+    void add_call(Call& call)
+    {
+        if (auto const known = functions_.find(call.function); known != functions_.end()) {
+            called.insert(call.function);
+            for (ChangedPlace const& place : known->second.places) {
+                if (ChangedPlace const outside = seen_by_caller(place, call)) {
+                    found.places.insert(outside);
+                }
             }
-        }
-        for (auto const& [where, update] : known->second.waiting) {
-            if (ChangedPlace const outside = seen_by_caller(where.first, call)) {
-                found.add(outside, update);
+            for (auto const& [where, update] : known->second.waiting) {
+                if (ChangedPlace const outside = seen_by_caller(where.first, call)) {
+                    found.add(outside, update);
+                }
             }
+            return;
         }
-        return;
+        if (!call.function->mutates_self || call.arguments.empty()) {
+            return;
+        }
+        ChangedPlace const place = changed_place(*call.arguments[0]);
+        if (!place) {
+            return;
+        }
+        found.places.insert(place);
+        ReadThenWait order{place, false};
+        for (Expr*& argument : call.arguments.subspan(1)) {
+            order.visit(argument);
+        }
+        if (order.found) {
+            found.add(place, {call.span, call.arguments[0], std::nullopt});
+        }
     }
-    if (!call.function->mutates_self || call.arguments.empty()) {
-        return;
-    }
-    ChangedPlace const place = changed_place(*call.arguments[0]);
-    if (!place) {
-        return;
-    }
-    found.places.insert(place);
-    ReadThenWait order{place, false};
-    for (Expr*& argument : call.arguments.subspan(1)) {
-        order.visit(argument);
-    }
-    if (order.found) {
-        found.add(place, {call.span, call.arguments[0], std::nullopt});
-    }
-}
 
-void ChangeCollector::visit(Expr*& slot)
-{
-    Function* const nested =
-        slot->kind == ExprKind::local ? as<LocalRef>(*slot).local->function : nullptr;
-    if (nested && nested->body && nested_.insert(nested).second) {
-        visit_function(*nested);
-    }
-    for_each_child(*slot, *this);
-    if (slot->kind == ExprKind::call) {
-        call(as<Call>(*slot));
-    }
-}
-
-void ChangeCollector::visit(Stmt*& slot)
-{
-    for_each_child(*slot, *this);
-    if (slot->kind != StmtKind::assign) {
-        return;
-    }
-    auto& assign = as<Assign>(*slot);
-    ChangedPlace const place = changed_place(*assign.target);
-    if (!place) {
-        return;
-    }
-    found.places.insert(place);
-    if (waits_between(assign, place)) {
-        found.add(place, {assign.span, assign.target,
-                          assign.compound ? std::optional(assign.op) : std::nullopt});
-    }
-}
+    std::set<Function const*> nested_; // nested functions that were already visited
+};
 
 /// Returns the changes without those to the function's own local variables.
-static Changes outside(Changes const& all)
+Changes without_own_locals(Changes const& all)
 {
     auto const is_outside = [](ChangedPlace const& place) {
         Local const* const local = place.local;
@@ -225,6 +241,8 @@ static Changes outside(Changes const& all)
                  [&](auto const& entry) { return is_outside(entry.first.first); });
     return kept;
 }
+
+} // namespace
 
 FunctionChanges find_function_changes(Program& program)
 {
@@ -246,7 +264,7 @@ FunctionChanges find_function_changes(Program& program)
         for (Function const* callee : collector.called) {
             callers[callee].insert(function);
         }
-        Changes now = outside(collector.found);
+        Changes now = without_own_locals(collector.found);
         Changes& before = known[function];
         bool const grows = now.places.size() != before.places.size() ||
                            now.waiting.size() != before.waiting.size();
@@ -284,7 +302,7 @@ struct ConcurrentCode {
 class TaskCollector final : public ChangeCollector {
 public:
     TaskCollector(FunctionChanges const& functions, bool in_nursery)
-        : ChangeCollector(functions), functions_(functions), in_nursery_(in_nursery)
+        : ChangeCollector(functions), in_nursery_(in_nursery)
     {}
 
     using ChangeCollector::visit;
@@ -341,7 +359,6 @@ private:
         branches_.push_back({&closure, std::move(task.found), loop_depth_ > 0, fresh_});
     }
 
-    FunctionChanges const& functions_;
     bool in_nursery_;
     int inner_nurseries_ = 0;
     int loop_depth_ = 0;
@@ -398,14 +415,14 @@ public:
     void visit(Expr*& slot) override
     {
         if (slot->kind == ExprKind::nursery) {
-            look_at(as<NurseryBlock>(*slot).body, true);
+            check_tasks(as<NurseryBlock>(*slot).body, true);
         }
         for_each_child(*slot, *this);
     }
     void visit_function(Function& function) override
     {
         if (function.body) {
-            look_at(function.body, false);
+            check_tasks(function.body, false);
         }
         Visitor::visit_function(function);
     }
@@ -479,7 +496,7 @@ public:
     Changes of_globals;
 
 private:
-    void look_at(Expr*& code, bool in_nursery)
+    void check_tasks(Expr*& code, bool in_nursery)
     {
         TaskCollector collector{functions_, in_nursery};
         collector.visit(code);

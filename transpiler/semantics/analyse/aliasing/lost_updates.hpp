@@ -1,4 +1,7 @@
-//! Detects lost updates, in which code reads a place, waits, and then writes a result back.
+//! Detects lost updates, in which code reads a place, waits, and then writes a result back. `total
+//! += f()` reads `total` before `f` waits, so it overwrites what another task, another actor or a
+//! `@reentrant` arm writes meanwhile. The suspension analysis must have run. Not thread-safe for
+//! one program.
 #pragma once
 
 #include "diagnostics/diagnostics.hpp"
@@ -12,11 +15,6 @@
 
 namespace janus::semantics {
 
-// -- changes
-// Collects the changes that code makes to variables, and the updates that read a place, wait, and
-// then write a result back. The suspension analysis must have run. Not thread-safe for one
-// program.
-
 /// A variable, or a part of it that is reached through fields.
 struct ChangedPlace {
     Local* local = nullptr;
@@ -27,14 +25,8 @@ struct ChangedPlace {
     friend auto operator<=>(ChangedPlace const&, ChangedPlace const&) = default;
 };
 
-/// Returns the variable of a place, with the fields that precede its first other step.
-ChangedPlace changed_place(Expr const& place);
-
-/// Returns whether the places are equal, or one is a part of the other.
-bool overlap(ChangedPlace const& a, ChangedPlace const& b);
-
-/// An update that waits between reading and writing its place, such as `total += f()`, `x = x +
-/// f()` or `names.push(names.len() + f())`.
+/// An update that waits between reading and writing its place, such as `total += f()`,
+/// `x = x + f()` or `names.push(names.len() + f())`.
 struct WaitingUpdate {
     Span span;
     Expr const* place = nullptr;
@@ -55,30 +47,7 @@ struct Changes {
 using FunctionChanges = std::map<Function const*, Changes>;
 FunctionChanges find_function_changes(Program& program);
 
-/// Collects what a piece of code changes, its closures and tasks included.
-class ChangeCollector : public Visitor {
-public:
-    explicit ChangeCollector(FunctionChanges const& functions) : functions_(functions) {}
-
-    using Visitor::visit;
-    void visit(Expr*& slot) override;
-    void visit(Stmt*& slot) override;
-
-    Changes found;
-    std::set<Function const*> called;
-
-private:
-    void call(Call& call);
-
-    FunctionChanges const& functions_;
-    std::set<Function const*> nested_; // nested functions that were already visited
-};
-
-// -- warnings
-// `total += f()` reads `total` before `f` waits, so it overwrites what another task, another actor
-// or a `@reentrant` arm writes meanwhile.
-
-/// Reports W0015 for each such update that can be seen in `owner` alone. Call it once captures and
+/// Reports W0015 for each lost update that can be seen in `owner` alone. Call it once captures and
 /// suspension are known. Returns the module-level variables that the owner changes if it is an
 /// actor, and its updates of such variables in any case.
 Changes warn_of_lost_updates(FunctionChanges const& functions, Owner owner,

@@ -14,10 +14,10 @@ namespace janus::semantics {
 // Follows the views of an actor's `let` fields through variables and calls, so that a write
 // through such a view can be rejected. Not thread-safe.
 
+namespace {
+
 /// Maps each variable that may hold a view of a `let` field to that field.
 using FieldViews = std::unordered_map<Local const*, Local const*>;
-
-namespace {
 
 class FieldViewSearch final : public Visitor {
 public:
@@ -54,11 +54,9 @@ private:
     std::unordered_set<Function const*> entered_;
 };
 
-} // namespace
-
 /// Returns a `let` field of which the value may be or hold a view, or null. The result of a call
 /// counts as holding the views that the call was given.
-static Local const* viewed_field(Expr const& value, FieldViews const& known)
+Local const* viewed_field(Expr const& value, FieldViews const& known)
 {
     FieldViewSearch search{known};
     auto* root = const_cast<Expr*>(&value);
@@ -67,7 +65,7 @@ static Local const* viewed_field(Expr const& value, FieldViews const& known)
 }
 
 /// Records the view that a `let`, a `var` or an assignment puts into a variable, if there is one.
-static void note_field_view(Stmt const& statement, FieldViews& known)
+void note_field_view(Stmt const& statement, FieldViews& known)
 {
     auto const note = [&](Local const* holder, Expr const* value) {
         if (Local const* const field = holder && value ? viewed_field(*value, known) : nullptr) {
@@ -82,10 +80,8 @@ static void note_field_view(Stmt const& statement, FieldViews& known)
 }
 
 // -- lost writes
-// Reports every write that would go into a copy of the place that the programmer meant. Not thread-
-// safe for one program.
-
-namespace {
+// Reports every write that would go into a copy of the place that the programmer meant. Not
+// thread-safe for one program.
 
 /// Returns a place that the argument copies into a trait object, although it is passed and not
 /// stored: in a branch of an `if` or `match`, or in an option. Null if there is none.
@@ -503,9 +499,7 @@ private:
 
 void reject_lost_writes(Owner owner, Diagnostics& diagnostics)
 {
-    Function const* const function = owner_as<Function>(owner);
-    Actor const* const actor = function ? function->actor : owner_as<Actor>(owner);
-    LostWriteFinder finder{diagnostics, actor};
+    LostWriteFinder finder{diagnostics, enclosing_actor(owner)};
     for_each_root(owner, finder);
     finder.report_unread();
 }

@@ -1,3 +1,4 @@
+// Compares the paths of accesses with the path of a place, step by step.
 
 #include "semantics/analyse/aliasing/overlap.hpp"
 

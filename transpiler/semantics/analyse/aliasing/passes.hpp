@@ -15,14 +15,16 @@ namespace janus::semantics {
 /// `find_indirect_accesses` to have run.
 void check_exclusivity(Program const& program, Owner owner, diagnostics::Diagnostics& diagnostics);
 
-/// Reports S6001 where an assignment in the same function replaces the value. Any other replacement
-/// is found at run time, when the name is looked up.
+/// Reports S6001 for a name from a `&mut` pattern that is used after an assignment in the same
+/// function has replaced the matched value. Any other replacement is found at run time, when the
+/// name is looked up.
 void reject_replaced_subjects(Owner owner, diagnostics::Diagnostics& diagnostics);
 
 // -- lost_writes.cpp
 
-/// Reports such writes as S0004, however they are made: by assignment, by a method, or through a
-/// `&mut`, slice or `&dyn` argument. Call it once accesses and captures are known.
+/// Reports S0004 for each write that would go into a copy, whether it is made by assignment, by a
+/// method, or through a `&mut`, slice or `&dyn` argument. Call it once accesses and captures are
+/// known.
 void reject_lost_writes(Owner owner, diagnostics::Diagnostics& diagnostics);
 
 // -- shared_variables.cpp
@@ -31,8 +33,8 @@ void reject_lost_writes(Owner owner, diagnostics::Diagnostics& diagnostics);
 /// `let` that may lead to something changeable.
 bool is_shared_variable(Program& program, Global const& global);
 
-/// Sets these flags. Call it once captures are known. Reports S3002 if the `identify` of an
-/// `http.api` is confined.
+/// Sets `Actor::shares_variables`, `SpawnTask::shares`, `Call::in_parallel` and `confined`. Call it
+/// once captures are known. Reports S3002 if the `identify` of an `http.api` is confined.
 void find_shared_variables(Program& program, diagnostics::Diagnostics& diagnostics);
 
 // -- stored_objects.cpp
@@ -68,7 +70,7 @@ void warn_of_shared_globals(Program& program, std::vector<Expr*> const& tasks,
 /// `name`. For example, "send" matches both `send` and `try_send`.
 bool is_runtime_method(Function const& function, std::string_view type, std::string_view name);
 
-/// Reports S3002 wherever such state is sent, returned or copied.
+/// Reports S3002 wherever state with the tag `Local.Exclusive` is sent, returned or copied.
 void check_sent_values(Owner owner, diagnostics::Diagnostics& diagnostics);
 
 } // namespace janus::semantics

@@ -4,7 +4,6 @@
 //   through calls. Such actors run on the strand of `main`.
 // - `SpawnTask::shares` marks a task that uses such a variable, or a `var`, the state, a view or a
 //   function value of its spawner. Such a task runs on the strand of its spawner.
-// - `Function::uses_variables` marks a function that uses a module-level variable.
 // - `confined` marks a function value that may be stored and that uses any of these. It may only
 //   be called where it was created.
 
@@ -42,9 +41,9 @@ bool may_alias_variables(Program& program, TypeRef type)
 
 /// Finds out whether the initialiser of a module-level `let` may create views, or closures with
 /// captures, or takes them from another variable.
-class MadeByCode final : public Visitor {
+class InitialAliasSearch final : public Visitor {
 public:
-    explicit MadeByCode(Program& program) : program_(program) {}
+    explicit InitialAliasSearch(Program& program) : program_(program) {}
 
     void add(Global const& global)
     {
@@ -78,9 +77,9 @@ private:
     std::set<Global const*> seen_;
 };
 
-/// Builds the call graph and finds the users of shared variables. A node of the graph, a `Piece`,
-/// is the address of a function or an actor. The address of a module stands for the impls of `Eq`,
-/// `Ord`, `Hash` and `Display` that it sees, a type parameter for those of its arguments, and
+/// Builds the call graph and finds the users of shared variables. A `Node` of the graph is the
+/// address of a function or an actor. The address of a module stands for the impls of `Eq`, `Ord`,
+/// `Hash` and `Display` that it sees, a type parameter for those of its arguments, and
 /// `Program::of_impls` for all of them.
 class SharedVariables final : public Visitor {
 public:
@@ -88,19 +87,20 @@ public:
 
     void run()
     {
-        find_globals();
-        collect();
-        spread();
-        decide();
+        for (Global& global : program_.globals) {
+            if (is_shared_variable(program_, global)) {
+                globals_.insert(&global);
+            }
+        }
+        build_graph();
+        propagate_to_callers();
+        set_flags();
     }
 
     /// Reports each `identify` that is confined, because a WebSocket calls it on any thread.
     void check_identify_functions(Diagnostics& diagnostics) const
     {
-        for (Expr const* value : identify_functions_) {
-            while (value->kind == ExprKind::convert) {
-                value = as<Convert>(*value).operand;
-            }
+        for (Expr const* const value : identify_functions_) {
             if ((value->kind == ExprKind::closure && as<Closure>(*value).confined) ||
                 (value->kind == ExprKind::function_reference && as<FunctionRef>(*value).confined)) {
                 diagnostics.add(
@@ -118,7 +118,7 @@ public:
     {
         Accesses const own = effects_of_node(*slot);
         if (own.calls_impls) {
-            link(module_ ? Piece{module_} : &program_.of_impls);
+            link(module_ ? Node{module_} : &program_.of_impls);
         }
         if (own.calls_generic_impls) {
             link_generic_operands(*slot);
@@ -172,24 +172,15 @@ public:
         if (here_) {
             link(&function);
         }
-        Piece const outer = std::exchange(here_, &function);
+        Node const outer = std::exchange(here_, &function);
         Visitor::visit_function(function);
         here_ = outer;
     }
 
 private:
-    using Piece = void const*;
+    using Node = void const*;
 
-    void find_globals()
-    {
-        for (Global& global : program_.globals) {
-            if (is_shared_variable(program_, global)) {
-                globals_.insert(&global);
-            }
-        }
-    }
-
-    void collect()
+    void build_graph()
     {
         for (Function& function : program_.functions) {
             if (function.kind != FunctionKind::closure) {
@@ -237,29 +228,26 @@ private:
         }
     }
 
-    void spread()
+    void propagate_to_callers()
     {
         std::sort(calls_.begin(), calls_.end());
         while (!worklist_.empty()) {
-            Piece const user = worklist_.back();
+            Node const user = worklist_.back();
             worklist_.pop_back();
             if (!users_.insert(user).second) {
                 continue;
             }
-            auto caller = std::lower_bound(calls_.begin(), calls_.end(), std::pair{user, Piece()});
+            auto caller = std::lower_bound(calls_.begin(), calls_.end(), std::pair{user, Node()});
             for (; caller != calls_.end() && caller->first == user; ++caller) {
                 worklist_.push_back(caller->second);
             }
         }
     }
 
-    void decide()
+    void set_flags()
     {
         for (Actor& actor : program_.actors) {
             actor.shares_variables = users_.contains(&actor);
-        }
-        for (Function& function : program_.functions) {
-            function.uses_variables = users_.contains(&function);
         }
         std::unordered_set<Expr const*> tasks;
         for (SpawnTask* task : tasks_) {
@@ -287,7 +275,7 @@ private:
         }
     }
 
-    void link(Piece callee) { calls_.emplace_back(callee, here_); }
+    void link(Node callee) { calls_.emplace_back(callee, here_); }
 
     void link_generic_operands(Expr& node)
     {
@@ -302,7 +290,7 @@ private:
         while (!open.empty()) {
             TypeRef const type = open.back();
             open.pop_back();
-            link(type->kind == TypeKind::open_error ? Piece{&program_.of_impls} : type);
+            link(type->kind == TypeKind::open_error ? Node{&program_.of_impls} : type);
             open.insert(open.end(), type->arguments.begin(), type->arguments.end());
         }
     }
@@ -332,10 +320,7 @@ private:
     void visit_all_defaults(TypeRef type)
     {
         any_part(type, [this](TypeRef part) {
-            if (part->structure || part->variants) {
-                visit_defaults(part->structure ? field_defaults_of(*part->structure)
-                                               : field_defaults_of(*part->variants));
-            }
+            visit_defaults(field_defaults_of(part));
             auto const [first, end] = program_.type_arguments.equal_range(part);
             std::for_each(first, end, [this](auto const& use) { visit_all_defaults(use.second); });
             return false;
@@ -358,14 +343,11 @@ private:
             servers_.push_back(&call);
         }
         if (call.function->role == LibraryRole::serves_api) {
-            identify_functions_.push_back(call.arguments[2]);
+            identify_functions_.push_back(without_conversions(call.arguments[2]));
         }
         if (call.function->role == LibraryRole::installs_stand_in) {
             // The callers of the foreign function use the variables that its stand-in uses.
-            Expr const* value = call.arguments[1];
-            while (value->kind == ExprKind::convert) {
-                value = as<Convert>(*value).operand;
-            }
+            Expr const* const value = without_conversions(call.arguments[1]);
             stand_ins_.insert(value);
             calls_.emplace_back(named_function(*value), named_function(*call.arguments[0]));
         }
@@ -414,10 +396,10 @@ private:
 
     Program& program_;
     std::unordered_set<Global const*> globals_;
-    std::vector<std::pair<Piece, Piece>> calls_; // callee, caller
-    std::vector<Piece> worklist_;                // users whose callers have not been marked yet
-    // Pieces that use a shared module-level variable, directly or not.
-    std::unordered_set<Piece> users_;
+    std::vector<std::pair<Node, Node>> calls_; // callee, caller
+    std::vector<Node> worklist_;               // users whose callers have not been marked yet
+    // Nodes that use a shared module-level variable, directly or not.
+    std::unordered_set<Node> users_;
     std::vector<Closure*> closures_;
     std::vector<SpawnTask*> tasks_;
     std::vector<Call*> servers_;
@@ -425,9 +407,9 @@ private:
     std::vector<FunctionRef*> references_;        // references to functions that may be stored
     std::unordered_set<Expr const*> borrowed_;
     std::unordered_set<Expr const*> stand_ins_; // They run wherever their function is called.
-    // Default values already visited, for each piece.
-    std::set<std::pair<Piece, Expr const*>> defaults_;
-    Piece here_ = nullptr;
+    // Default values already visited, for each node.
+    std::set<std::pair<Node, Expr const*>> defaults_;
+    Node here_ = nullptr;
     Module const* module_ = nullptr; // the module of `here_`
 };
 
@@ -435,9 +417,9 @@ private:
 
 bool is_shared_variable(Program& program, Global const& global)
 {
-    MadeByCode made{program};
-    made.add(global);
-    return global.mutable_ || made.found || (global.type && shares_storage(program, global.type));
+    InitialAliasSearch search{program};
+    search.add(global);
+    return global.mutable_ || search.found || (global.type && shares_storage(program, global.type));
 }
 
 void find_shared_variables(Program& program, Diagnostics& diagnostics)

@@ -77,23 +77,20 @@ public:
 
     void visit(Expr*& slot) override
     {
-        if (slot->kind == ExprKind::spawn_task &&
-            as<SpawnTask>(*slot).closure->kind == ExprKind::closure) {
-            check(as<Closure>(*as<SpawnTask>(*slot).closure));
-        }
         if (slot->kind == ExprKind::spawn_task) {
-            tasks.push_back(as<SpawnTask>(*slot).closure);
-        }
-        if (slot->kind == ExprKind::intrinsic) {
-            sent(as<IntrinsicCall>(*slot));
-        }
-        if (slot->kind == ExprKind::call) {
-            refuse_part_of_option(as<Call>(*slot));
-            check_function_for_node(as<Call>(*slot));
-        }
-        if (slot->kind == ExprKind::call &&
-            is_runtime_method(*as<Call>(*slot).function, "Reply", "send")) {
-            SentFunctions{*this}.visit(as<Call>(*slot).arguments[1]);
+            Expr* const task = tasks.emplace_back(as<SpawnTask>(*slot).closure);
+            if (task->kind == ExprKind::closure) {
+                check_task(as<Closure>(*task));
+            }
+        } else if (slot->kind == ExprKind::intrinsic) {
+            check_message(as<IntrinsicCall>(*slot));
+        } else if (slot->kind == ExprKind::call) {
+            auto& call = as<Call>(*slot);
+            refuse_part_of_option(call);
+            check_function_for_node(call);
+            if (is_runtime_method(*call.function, "Reply", "send")) {
+                SentFunctions{*this}.visit(call.arguments[1]);
+            }
         }
         for_each_child(*slot, *this);
     }
@@ -143,10 +140,7 @@ private:
         if (call.function->role != LibraryRole::runs_on_node && !is_stand_in) {
             return;
         }
-        Expr* action = call.arguments[1];
-        while (action->kind == ExprKind::convert) {
-            action = as<Convert>(*action).operand;
-        }
+        Expr const* const action = without_conversions(call.arguments[1]);
         if (action->kind == ExprKind::closure) {
             refuse_shared(as<Closure>(*action), action->span);
             refuse_local_references(as<Closure>(*action));
@@ -182,7 +176,7 @@ private:
     }
 
     /// Checks the closures in a message, because their captures travel to another thread with them.
-    void sent(IntrinsicCall& call)
+    void check_message(IntrinsicCall& call)
     {
         switch (call.intrinsic) {
         case Intrinsic::send:
@@ -258,38 +252,27 @@ private:
     }
 
     /// Reports a task that waits for a captured `Reply`, because a reply wakes only its creator.
-    class CapturedReplyCheck final : public Visitor {
-    public:
-        CapturedReplyCheck(Closure const& task, Diagnostics& diagnostics)
-            : captures_(task.captures), diagnostics_(diagnostics)
-        {}
-
-        using Visitor::visit;
-        void visit(Expr*& slot) override
-        {
-            bool const waits = slot->kind == ExprKind::call &&
-                               is_runtime_method(*as<Call>(*slot).function, "Reply", "wait");
+    void refuse_captured_replies(Closure const& task)
+    {
+        for_each_expression(*task.function->body, [&](Expr const& node) {
+            bool const waits = node.kind == ExprKind::call &&
+                               is_runtime_method(*as<Call>(node).function, "Reply", "wait");
             Local const* const reply =
-                waits ? changed_local(*as<Call>(*slot).arguments[0]) : nullptr;
-            if (reply && std::ranges::find(captures_, reply) != captures_.end()) {
+                waits ? changed_local(*as<Call>(node).arguments[0]) : nullptr;
+            if (reply && std::ranges::count(task.captures, reply) != 0) {
                 diagnostics_.add(
-                    diagnostic(Code::S3002, slot->span,
+                    diagnostic(Code::S3002, node.span,
                                "only the task that created a `Reply` can wait for it")
                         .at(reply->span, "created here, outside the task")
                         .suggest(
                             "create the `Reply` in the task, or wait for it outside the task"));
             }
-            for_each_child(*slot, *this);
-        }
+        });
+    }
 
-    private:
-        NodeList<Local*> captures_;
-        Diagnostics& diagnostics_;
-    };
-
-    void check(Closure& closure)
+    void check_task(Closure const& closure)
     {
-        CapturedReplyCheck{closure, diagnostics_}.visit(closure.function->body);
+        refuse_captured_replies(closure);
         for (Local const* local : closure.captures) {
             if (!local->shared_cell || local->name.empty() || !warned_.insert(local).second) {
                 continue;
@@ -407,9 +390,9 @@ using Locals = std::unordered_set<Local const*>;
 
 /// Finds an exclusive field that becomes part of a value. A field that is only used to compute the
 /// value does not count.
-class WholeField final : public Visitor {
+class ExclusiveFieldSearch final : public Visitor {
 public:
-    explicit WholeField(Locals const& exclusive) : exclusive_(exclusive) {}
+    explicit ExclusiveFieldSearch(Locals const& exclusive) : exclusive_(exclusive) {}
 
     using Visitor::visit;
     void visit(Expr*& slot) override
@@ -457,9 +440,9 @@ private:
     Locals const& exclusive_;
 };
 
-class SentValues final : public Visitor {
+class ExclusiveStateCheck final : public Visitor {
 public:
-    SentValues(Actor const& actor, Diagnostics& diagnostics) : diagnostics_(diagnostics)
+    ExclusiveStateCheck(Actor const& actor, Diagnostics& diagnostics) : diagnostics_(diagnostics)
     {
         for (std::size_t at = 0; at < actor.state.size(); ++at) {
             if (actor.state[at].tag == MemoryTag::local_exclusive) {
@@ -484,10 +467,10 @@ public:
     void visit(Expr*& slot) override
     {
         if (slot->kind == ExprKind::intrinsic) {
-            intrinsic(as<IntrinsicCall>(*slot));
+            check_intrinsic(as<IntrinsicCall>(*slot));
         }
         if (slot->kind == ExprKind::call) {
-            call(as<Call>(*slot));
+            check_call(as<Call>(*slot));
         }
         if (slot->kind == ExprKind::return_ && as<Jump>(*slot).value) {
             reject_escape(as<Jump>(*slot).value, "returned");
@@ -506,7 +489,7 @@ public:
     }
 
 private:
-    void intrinsic(IntrinsicCall& call)
+    void check_intrinsic(IntrinsicCall& call)
     {
         switch (call.intrinsic) {
         case Intrinsic::grain_reference:
@@ -532,7 +515,7 @@ private:
         }
     }
 
-    void call(Call& call)
+    void check_call(Call& call)
     {
         Function const& function = *call.function;
         bool const sends = is_runtime_method(function, "Reply", "send") ||
@@ -549,7 +532,7 @@ private:
     /// and booleans are reported only if `numbers` is set, because they may be copied but not sent.
     void reject_escape(Expr* value, std::string_view what, bool numbers = false)
     {
-        WholeField search{exclusive_};
+        ExclusiveFieldSearch search{exclusive_};
         search.visit(value);
         if (!search.found) {
             return;
@@ -575,9 +558,8 @@ private:
 
 void check_sent_values(Owner owner, Diagnostics& diagnostics)
 {
-    Function const* const function = owner_as<Function>(owner);
-    if (Actor const* const actor = function ? function->actor : owner_as<Actor>(owner)) {
-        SentValues{*actor, diagnostics}.run(owner);
+    if (Actor const* const actor = enclosing_actor(owner)) {
+        ExclusiveStateCheck{*actor, diagnostics}.run(owner);
     }
 }
 

@@ -64,7 +64,7 @@ public:
         if (!values_) {
             values_.emplace();
             for_each_expression(program, [&](Expr const& node) {
-                if (node.kind == ExprKind::closure || node.kind == ExprKind::function_reference) {
+                if (is_function_literal(node)) {
                     values_->push_back(&node);
                 }
             });
@@ -469,10 +469,6 @@ struct ViewSite {
     Expr const* parent = nullptr;      // the innermost expression around the view
     std::vector<BlockPosition> around; // the outermost block first
 
-    std::string_view variable() const
-    {
-        return path.local ? path.local->name : path.global ? path.global->name : "a list";
-    }
     /// Returns the variable of the `let` whose whole value is the view, or null.
     Local* bound_local() const
     {
@@ -592,8 +588,7 @@ public:
     using Visitor::visit;
     void visit(Expr*& slot) override
     {
-        if (Function const* const named =
-                slot->kind == ExprKind::call ? as<Call>(*slot).function : named_function(*slot)) {
+        if (Function const* const named = called_or_named_function(*slot)) {
             is_found_ = is_found_ || (named->kind == FunctionKind::builtin && named->mutates_self &&
                                       may_contain(slot->type, list_));
             for (Function const* const function : bodies_behind(program_, *named)) {
@@ -664,8 +659,8 @@ private:
 
     ViewExtent extent_of(ViewSite const& site, ViewFlow const& flow) const
     {
-        std::unordered_map<Block const*, bool>
-            lasts_to_end; // for each block that declares a holder
+        // Has an entry for each block that declares a holder.
+        std::unordered_map<Block const*, bool> lasts_to_end;
         for (Local const* const holder : flow.holders) {
             if (auto const binding = found_.bindings.find(holder);
                 binding != found_.bindings.end()) {
@@ -744,8 +739,8 @@ private:
                                   : Hazard{"may lose elements", "a removed element would see"};
             diagnostics_.add(
                 diagnostic(Code::S3011, site.view->span,
-                           "`{}` {} while {} refers to an element of it", site.variable(), event,
-                           bound ? fmt::format("`{}`", bound->name) : "a stored value")
+                           "`{}` {} while {} refers to an element of it", site.path.variable_name(),
+                           event, bound ? fmt::format("`{}`", bound->name) : "a stored value")
                     .note(fmt::format("{} what is written through the slice", reason))
                     .suggest(
                         "borrow the element with `&mut`, or put the slice into an inner block"));
@@ -760,11 +755,10 @@ private:
             : site.path.local->kind == LocalKind::state
                 ? "the grain would not store what is written through the slice later"
                 : "the borrowed list may be part of a collection or a grain, which would not "
-                  "notice "
-                  "later writes through the slice";
-        auto problem = diagnostic(Code::S3011, site.view->span,
-                                  "this slice {} `{}` may outlive the code that makes it",
-                                  is_element ? "into an element of" : "of", site.variable());
+                  "notice later writes through the slice";
+        auto problem = diagnostic(
+            Code::S3011, site.view->span, "this slice {} `{}` may outlive the code that makes it",
+            is_element ? "into an element of" : "of", site.path.variable_name());
         if (Span const where = flow.escapes_at ? *flow.escapes_at : *flow.returned_at;
             where != site.view->span) {
             problem.at(where,
@@ -811,8 +805,7 @@ private:
 
 void check_stored_views(Program& program, Owner owner, Diagnostics& diagnostics)
 {
-    Function const* const function = owner_as<Function>(owner);
-    Actor const* const actor = function ? function->actor : owner_as<Actor>(owner);
+    Actor const* const actor = enclosing_actor(owner);
     BodiesWithViews bodies;
     for_each_root(owner, bodies);
     for (Expr* const body : bodies.found) {

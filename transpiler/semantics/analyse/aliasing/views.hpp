@@ -1,4 +1,8 @@
 //! Follows the views of lists, such as slices, and checks those that are stored.
+//!
+//! The escape analysis follows one view through the code that makes it and through all functions
+//! that it may be passed to. It ignores the order of statements, and treats a value with the view
+//! in any of its parts like the view itself. Not thread-safe for one program.
 #pragma once
 
 #include "diagnostics/diagnostics.hpp"
@@ -9,11 +13,6 @@
 #include <vector>
 
 namespace janus::semantics {
-
-// -- escape analysis
-// An escape analysis for views. It follows one view through the code that makes it and through all
-// functions that it may be passed to. It ignores the order of statements, and treats a value with
-// the view in any of its parts like the view itself. Not thread-safe for one program.
 
 /// Where a view may end up, as seen from one function or handler.
 struct ViewFlow {
@@ -33,9 +32,9 @@ ViewFlow trace_view(Program& program, Expr& body, Expr const& view);
 /// Returns the functions that a call of `function` may run, which differ for a method of a trait.
 std::vector<Function const*> bodies_behind(Program const& program, Function const& function);
 
-/// Reports the views that break this rule (S3011), unless lowering can make them safe. For those it
-/// sets `Expr::is_viewed_as_copy` or `Local::is_disturbed`. Needs `find_indirect_accesses` to have
-/// run.
+/// Reports S3011 for each view that could write into memory which another value or thread shares,
+/// unless lowering can make the view safe. For such a view it sets `Expr::is_viewed_as_copy` or
+/// `Local::is_disturbed`. Needs `find_indirect_accesses` to have run.
 void check_stored_views(Program& program, Owner owner, diagnostics::Diagnostics& diagnostics);
 
 } // namespace janus::semantics

@@ -39,7 +39,7 @@ Function const* known_callee(Expr const& call)
 }
 
 /// Records accesses, also under the other names that the same storage is known by.
-class Recorder {
+class AccessRecorder {
 public:
     void add(Path const& path, Access::Kind kind)
     {
@@ -150,7 +150,12 @@ private:
     {
         Function const* const callee = known_callee(call);
         if (!callee && call.kind == ExprKind::call) {
-            return add_library_call(as<Call>(call));
+            for (std::size_t at = 0; at < arguments_of(call).size(); ++at) {
+                if (takes_callback(*as<Call>(call).function, at)) {
+                    add_callback(*arguments_of(call)[at]);
+                }
+            }
+            return;
         }
         if (callee) {
             found.add(accesses_beyond_parameters(*callee));
@@ -159,15 +164,6 @@ private:
         for (Expr const* argument : arguments_of(call)) {
             if ((!callee || callee->accesses.calls_values) && named_function(*argument)) {
                 add_callback(*argument);
-            }
-        }
-    }
-
-    void add_library_call(Call const& call)
-    {
-        for (std::size_t at = 0; at < call.arguments.size(); ++at) {
-            if (takes_callback(*call.function, at)) {
-                add_callback(*call.arguments[at]);
             }
         }
     }
@@ -213,7 +209,7 @@ public:
     }
     void bind(Local& local) override { bound.insert(&local); }
 
-    Recorder recorder;
+    AccessRecorder recorder;
     std::unordered_set<Local const*> bound;
 
 private:
@@ -279,8 +275,7 @@ private:
     }
 
     /// Making a closure may copy the `self` that it uses. Its body runs later, but what it does to
-    /// a
-    /// `&mut` parameter happens before the function that makes it returns.
+    /// a `&mut` parameter happens before the function that makes it returns.
     void visit_closure(Closure const& closure)
     {
         Accesses const later = accesses_beyond_parameters(*closure.function);
@@ -314,7 +309,7 @@ Path shortened(Path path)
     }
     bool const loses_view = path.has(PathStep::Kind::view, length);
     path.steps.resize(length);
-    // The path must still say that it leaves the variable's own storage.
+    // The path must still show that it leaves the variable's own storage.
     if (loses_view && !path.has(PathStep::Kind::view)) {
         path.steps.push_back({PathStep::Kind::view, path.type_after(length)});
     }
@@ -341,21 +336,21 @@ Accesses accesses_of(Stmt& code)
 
 Accesses accesses_during(Expr const& operation, Expr const* except)
 {
-    Recorder recorder;
+    AccessRecorder recorder;
     recorder.add_operation(operation, except);
     return std::move(recorder.found);
 }
 
 Accesses accesses_through(Expr const& call, Expr const& argument)
 {
-    Recorder recorder;
+    AccessRecorder recorder;
     recorder.add_argument(call, argument);
     return std::move(recorder.found);
 }
 
 Accesses accesses_during(Assign const& assignment)
 {
-    Recorder recorder;
+    AccessRecorder recorder;
     recorder.add_assignment(assignment);
     return std::move(recorder.found);
 }
@@ -443,12 +438,11 @@ public:
     using Visitor::visit;
     void visit(Expr*& slot) override
     {
-        Function const* const named =
-            slot->kind == ExprKind::call ? as<Call>(*slot).function : named_function(*slot);
+        Function const* const named = called_or_named_function(*slot);
         if (named && current_) {
             dependents[named].push_back(current_);
         }
-        if (slot->kind == ExprKind::closure || slot->kind == ExprKind::function_reference) {
+        if (is_function_literal(*slot)) {
             values.emplace_back(slot->type, named);
         }
         if (slot->kind == ExprKind::call_value) {
@@ -528,7 +522,7 @@ Implementations link_trait_methods(Selection const& selection, DependencyFinder&
     Implementations found;
     for (Function* const selected : selection.selected_functions()) {
         Function& method = *selected;
-        if (!method.owner || method.owner->kind != TypeKind::parameter) {
+        if (!is_trait_method(method)) {
             continue;
         }
         method.accesses.add(accesses_of_unseen_impl(program, method));
@@ -643,9 +637,7 @@ public:
                 }
             }
         }
-        bool const makes_value =
-            slot->kind == ExprKind::closure || slot->kind == ExprKind::function_reference;
-        if (makes_value && !only_for_library_.contains(slot)) {
+        if (is_function_literal(*slot) && !only_for_library_.contains(slot)) {
             add(*named_function(*slot), slot->kind == ExprKind::closure &&
                                             as<Closure>(*slot).self_capture != SelfCapture::copy);
         }

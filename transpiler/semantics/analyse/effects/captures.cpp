@@ -98,8 +98,7 @@ public:
         }
     }
 
-    /// A function is kept if a kept closure uses it, or if it is passed to a parameter that is
-    /// kept.
+    /// A function is kept if a kept closure uses it, or if it is passed to a kept parameter.
     void find_kept()
     {
         for (bool more = true; more;) {
@@ -107,7 +106,7 @@ public:
             for (auto const& [argument, parameter] : passed_) {
                 more = (is_kept(parameter) && kept_.insert(argument).second) || more;
             }
-            for (auto made = made_.rbegin(); made != made_.rend(); ++made) {
+            for (auto made = created_.rbegin(); made != created_.rend(); ++made) {
                 Closure& closure = *made->closure;
                 if (closure.kept || made->borrowed || (made->holder && !is_kept(made->holder))) {
                     continue;
@@ -124,7 +123,7 @@ public:
     /// gets a copy unless the method changes `self`, so that HTTP handlers can run in parallel.
     void borrow_self()
     {
-        for (Made const& made : made_) {
+        for (CreatedClosure const& made : created_) {
             auto const& captures = made.closure->captures;
             auto const self =
                 std::ranges::find_if(captures, [](Local const* local) { return local->self; });
@@ -152,7 +151,7 @@ public:
     void refuse_kept_references()
     {
         std::unordered_set<Local const*> reported;
-        for (Made const& made : made_) {
+        for (CreatedClosure const& made : created_) {
             for (Local const* local : made.closure->captures) {
                 if (local->reference && (made.closure->kept || local->stands_for) &&
                     reported.insert(local).second) {
@@ -176,7 +175,7 @@ private:
         Local const* itself = nullptr; // the local of a nested function
         bool changes_self = false;
     };
-    struct Made {
+    struct CreatedClosure {
         Closure* closure = nullptr;
         Local const* holder = nullptr; // the local or parameter that holds the closure, if known
         bool borrowed = false;         // passed to a library function that does not keep it
@@ -235,11 +234,9 @@ private:
         frames_.push_back({{}, holder && holder->function ? holder : nullptr});
         visit_function(*closure.function);
         closure.captures = program_.arena->list(frames_.back().captures);
-        made_.push_back({&closure, holder, borrowed, frames_.back().changes_self});
+        created_.push_back({&closure, holder, borrowed, frames_.back().changes_self});
         frames_.pop_back();
     }
-
-    void visit_call(Call& call);
 
     void change(Local* local)
     {
@@ -272,7 +269,7 @@ private:
     std::unordered_set<Local const*> changed_;
     Local const* holder_ = nullptr; // the local that the closure visited next goes into
     bool borrowed_ = false;         // the closure visited next is an argument of the library
-    std::vector<Made> made_;
+    std::vector<CreatedClosure> created_;
     std::unordered_set<Expr const*> run_by_other_actors_;
     std::unordered_set<Local const*> kept_; // locals that are used other than by calling them
     std::vector<std::pair<Local const*, Local const*>> passed_; // an argument and its parameter
@@ -454,10 +451,11 @@ public:
                 lasting.push_back(holder);
             }
         }
-        return keep_alive(std::move(lasting), closure);
+        return keeps_alive(std::move(lasting), closure);
     }
 
-    bool keep_alive(std::vector<Holder> open, Closure const* closure)
+    /// Returns whether one of the holders may hold the closure, directly or through other holders.
+    bool keeps_alive(std::vector<Holder> open, Closure const* closure)
     {
         std::set<Holder> reached;
         while (!open.empty()) {
@@ -537,8 +535,7 @@ private:
 void check_closure_cycles(Owner owner, Diagnostics& diagnostics)
 {
     std::vector<Closure const*> closures;
-    // The shared variables in which a closure could be stored, each with a closure that captures
-    // it.
+    // The shared variables that could store a closure, each with a closure that captures it.
     std::vector<std::pair<Closure const*, Local*>> captured;
     for_each_expression(owner, [&](Expr const& node) {
         if (node.kind == ExprKind::closure) {
@@ -557,7 +554,7 @@ void check_closure_cycles(Owner owner, Diagnostics& diagnostics)
     for_each_root(owner, flow);
     std::set<Local const*> reported;
     for (auto const& [closure, local] : captured) {
-        if (!flow.keep_alive({local}, closure)) {
+        if (!flow.keeps_alive({local}, closure)) {
             continue;
         }
         local->is_emptied = true;

@@ -7,6 +7,7 @@
 
 #include "semantics/analyse/aliasing/passes.hpp"
 #include "semantics/environment/traits.hpp"
+#include "semantics/program/places.hpp"
 #include "semantics/program/report.hpp"
 #include "semantics/program/text/schema.hpp"
 #include "semantics/program/value_parts.hpp"
@@ -128,10 +129,7 @@ private:
             report(&field, span, fmt::format("the default of `{}` {}", field.name, problem),
                    "remove the default, and pass the value where the field is set");
         };
-        Expr const* value = field.initial;
-        while (value->kind == ExprKind::convert) {
-            value = as<Convert>(*value).operand;
-        }
+        Expr const* const value = without_conversions(field.initial);
         if (value->type->kind == TypeKind::never) {
             return reject(value->span, "always panics");
         }

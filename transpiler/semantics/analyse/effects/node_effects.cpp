@@ -489,10 +489,8 @@ private:
         } else if (node.kind == ExprKind::global) {
             note_variable(as<GlobalRef>(node).global->initial, node.type);
         } else if (node.kind == ExprKind::local && search_.actor) {
-            for (std::size_t at = 0; at < search_.actor->state_locals.size(); ++at) {
-                if (search_.actor->state_locals[at] == as<LocalRef>(node).local) {
-                    note_variable(search_.actor->state[at].initial, node.type);
-                }
+            if (Field const* const field = search_.actor->field_of(as<LocalRef>(node).local)) {
+                note_variable(field->initial, node.type);
             }
         }
     }
@@ -511,11 +509,7 @@ private:
         }
         if (so_far_.effects.has({EffectKind::runs_defaults})) {
             for (TypeRef const type : types_) {
-                if (type->structure) {
-                    enqueue(field_defaults_of(*type->structure));
-                } else if (type->variants) {
-                    enqueue(field_defaults_of(*type->variants));
-                }
+                enqueue(field_defaults_of(type));
             }
         }
     }
@@ -588,23 +582,22 @@ std::vector<Expr*> field_defaults_of(Program const& program)
         add_field_defaults(type.fields, found);
     }
     for (Variants const& type : program.variants) {
-        std::ranges::copy(field_defaults_of(type), std::back_inserter(found));
+        for (Case const& one : type.cases) {
+            add_field_defaults(one.fields, found);
+        }
     }
     return found;
 }
 
-std::vector<Expr*> field_defaults_of(Struct const& type)
+std::vector<Expr*> field_defaults_of(TypeRef type)
 {
     std::vector<Expr*> found;
-    add_field_defaults(type.fields, found);
-    return found;
-}
-
-std::vector<Expr*> field_defaults_of(Variants const& type)
-{
-    std::vector<Expr*> found;
-    for (Case const& one : type.cases) {
-        add_field_defaults(one.fields, found);
+    if (type->structure) {
+        add_field_defaults(type->structure->fields, found);
+    } else if (type->variants) {
+        for (Case const& one : type->variants->cases) {
+            add_field_defaults(one.fields, found);
+        }
     }
     return found;
 }

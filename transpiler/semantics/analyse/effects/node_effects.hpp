@@ -1,5 +1,5 @@
-//! The effects of single nodes, and the search for a node with some effect in the code that an
-//! expression runs.
+//! The effects of single nodes, the search for a node with some effect in the code that an
+//! expression runs, and what to expect of the code that a translation cannot see.
 #pragma once
 
 #include "semantics/program/program.hpp"
@@ -34,7 +34,7 @@ bool reads_only_length(Function const& function);
 // search yields a place for a diagnostic, and it considers only the function values and impls that
 // the expression can get hold of.
 
-/// Says how far a search goes. Each level includes the ones before it.
+/// Decides how far a search goes. Each level includes the ones before it.
 enum class Reach : std::uint8_t {
     /// The functions that calls name, and the callbacks that the library runs at once.
     named_calls,
@@ -74,17 +74,14 @@ std::optional<ReachedNode> find_in_initial_value(CodeSearch search, Field const&
 /// in the zero value of `type`.
 std::vector<Expr*> initialising_code(Expr* initial, TypeRef type);
 
-/// Returns the defaults of the fields of all types, of a struct, or of all cases.
+/// Returns the defaults of the fields of all types, or of one struct or type with cases.
 std::vector<Expr*> field_defaults_of(Program const& program);
-std::vector<Expr*> field_defaults_of(Struct const& type);
-std::vector<Expr*> field_defaults_of(Variants const& type);
+std::vector<Expr*> field_defaults_of(TypeRef type);
 
 // -- unseen code
-// Says what a translation must expect of Janus code that it cannot see. Unless the program is
-// whole, its importers may add impls, function values and type arguments. Analyses ask here
-// instead of treating an empty list of those as a proof. The few things that unseen code is
-// assumed not to do are verified by each importer; see analyse/imports.cpp. Pure; any
-// thread.
+// Unless the program is whole, its importers may add impls, function values and type arguments.
+// Analyses ask here instead of treating an empty list of those as a proof. The few things that
+// unseen code is assumed not to do are verified by each importer; see analyse/imports.cpp.
 
 /// Returns whether the code may call a function value, an impl or a field's default that the
 /// program does not contain. Such a call has the effect `unknown`.

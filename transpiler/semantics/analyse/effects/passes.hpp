@@ -10,14 +10,16 @@ namespace janus::semantics {
 
 // -- captures.cpp
 
-/// Runs the pass. Reports S6001 for a closure that may outlive a `&mut` reference that it uses.
+/// Sets `Closure::captures`, `Closure::kept` and `Local::shared_cell`. Reports S6001 for a closure
+/// that may outlive a `&mut` reference that it uses.
 void find_captures(Selection const& selection, diagnostics::Diagnostics& diagnostics);
 
 /// Returns whether argument `at` is a callback that the library does not keep after the call.
 bool is_borrowed(Call const& call, std::size_t at);
 
-/// Sets `Local::is_emptied` if the closure cannot be called after the variable's block has ended,
-/// and otherwise reports S6001. Needs `find_captures` to have run.
+/// Finds the closures that are stored in a variable which they capture. Sets `Local::is_emptied`,
+/// and reports S6001 if the closure can be called after the variable's block has ended. Needs
+/// `find_captures` to have run.
 void check_closure_cycles(Owner owner, diagnostics::Diagnostics& diagnostics);
 
 // -- decoded_types.cpp
@@ -26,11 +28,12 @@ void check_closure_cycles(Owner owner, diagnostics::Diagnostics& diagnostics);
 /// that only the strand of `main` may use or that `main` initialises. Otherwise it returns "".
 std::string use_of_variable(Program& program, ReachedNode reached);
 
-/// Reports P0010 if that code uses such a variable, or if a default has an effect. Call it after
-/// the workflows have been translated, because their variables then belong to their state.
+/// Reports P0010 if code that a decoder runs uses such a variable, or if the default of a decoded
+/// field has an effect.
 void check_decoded_types(Program& program, diagnostics::Diagnostics& diagnostics);
 
-/// Does the same for stored variables and the results of steps, which `translate_workflows` finds.
+/// Repeats `check_decoded_types` for the stored variables of workflows and the results of their
+/// steps. Call it after `translate_workflows`, which finds those.
 void check_decoded_types_of_workflows(Program& program, diagnostics::Diagnostics& diagnostics);
 
 // -- global_order.cpp
@@ -74,7 +77,8 @@ void find_refusals(Program& program);
 
 class WaitingVariants;
 
-/// Runs the pass. If `variants` is null, no calls are redirected.
+/// Sets the `suspends` flags, and reports S0012 for a wait in code that cannot be suspended. If
+/// `variants` is null, no calls are redirected.
 void infer_suspension(Program& program, diagnostics::Diagnostics& diagnostics,
                       WaitingVariants* variants = nullptr);
 

@@ -27,15 +27,15 @@ public:
     {
         std::size_t const target = number_of(to);
         std::size_t const source = number_of(from);
-        edges_[source].push_back(target);
+        edges[source].push_back(target);
     }
 
     std::unordered_set<Node> nodes_on_cycles() const
     {
-        std::vector<std::size_t> const component = components(edges_);
+        std::vector<std::size_t> const component = components(edges);
         std::unordered_set<Node> found;
         for (auto const& [node, number] : numbers_) {
-            for (std::size_t const target : edges_[number]) {
+            for (std::size_t const target : edges[number]) {
                 if (component[target] == component[number]) {
                     found.insert(node);
                 }
@@ -44,18 +44,17 @@ public:
         return found;
     }
 
-    Edges take_edges() { return std::move(edges_); }
-
     std::size_t number_of(Node node)
     {
         std::size_t const number = numbers_.try_emplace(node, numbers_.size()).first->second;
-        edges_.resize(numbers_.size());
+        edges.resize(numbers_.size());
         return number;
     }
 
+    Edges edges;
+
 private:
     std::unordered_map<Node, std::size_t> numbers_;
-    Edges edges_;
 };
 
 /// A node that stands for a set of other nodes, and has an edge to each of them.
@@ -70,15 +69,13 @@ Entity const* declaration_of_type(TypeRef type)
 template <class Use> void for_each_declared_field(Program& program, Use use)
 {
     for (Struct& structure : program.structs) {
-        for (Field& field : structure.fields) {
-            use(structure, field);
+        for (Field* const field : declared_fields(structure)) {
+            use(structure, *field);
         }
     }
     for (Variants& variants : program.variants) {
-        for (Case& one : variants.cases) {
-            for (Field& field : one.fields) {
-                use(variants, field);
-            }
+        for (Field* const field : declared_fields(variants)) {
+            use(variants, *field);
         }
     }
 }
@@ -139,7 +136,7 @@ public:
         }
     }
 
-    CallGraph take() { return {graph_.take_edges(), std::move(bodies_)}; }
+    CallGraph take() { return {std::move(graph_.edges), std::move(bodies_)}; }
 
 private:
     using Node = AddressGraph::Node;
@@ -460,8 +457,7 @@ public:
         return bytes;
     }
 
-    /// Checks the type and its arguments, because the elements of a list pass through the stack
-    /// too.
+    /// Checks the type and its arguments, because the elements of a list also use the stack.
     void check(TypeRef type, Span place)
     {
         if (type && checked_.insert(type).second) {
@@ -511,10 +507,7 @@ private:
     {
         auto const& generics =
             owner->structure ? owner->structure->generics : owner->variants->generics;
-        Substitution arguments;
-        for (std::size_t at = 0; at < generics.size() && at < owner->arguments.size(); ++at) {
-            arguments[generics[at].type->number] = owner->arguments[at];
-        }
+        Substitution const arguments = substitution_for(generics, owner->arguments);
         ByteCount bytes = 0;
         for (Field const& field : fields) {
             bytes = with_member(
@@ -629,18 +622,8 @@ private:
 
 void check_declared_sizes(Program& program, ValueSizes& sizes)
 {
-    auto const check_fields = [&](auto const& fields) {
-        for (Field const& field : fields) {
-            sizes.check(field.type, field.span);
-        }
-    };
-    for (Struct const& declared : program.structs) {
-        check_fields(declared.fields);
-    }
-    for (Variants const& declared : program.variants) {
-        for (Case const& one : declared.cases) {
-            check_fields(one.fields);
-        }
+    for (Field const* const field : declared_fields(program)) {
+        sizes.check(field->type, field->span);
     }
     for (Global const& global : program.globals) {
         sizes.check(global.type, global.span);

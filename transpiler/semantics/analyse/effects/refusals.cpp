@@ -1,8 +1,9 @@
 // Finds the replies whose `AskError` may keep saying "not executed". The runtime makes every other
 // error of a handler say that the request may have had an effect, so a missed reply is harmless.
 //
-// A reply is a refusal if it ends its arm, and if nothing on the way to it has an effect. The one
-// exception is the `ask` whose error it passes on, because that error speaks for the `ask`.
+// A reply is a refusal if it ends its arm, and if nothing before it has an effect. The one
+// exception is the `ask` whose error it passes on, because that error tells whether the `ask` has
+// run.
 
 #include "semantics/analyse/effects/passes.hpp"
 
@@ -38,8 +39,8 @@ Local const* error_bound_by(Pattern const& pattern)
 
 class RefusalFinder {
 public:
-    /// Describes the way from the start of an arm to a piece of its code.
-    struct Way {
+    /// Describes the control flow from the start of an arm to a piece of its code.
+    struct Position {
         bool ends_arm = true; ///< Nothing runs after the code.
         /// The local with the result or the error of the only `ask` so far, if there was one.
         Local const* outcome = nullptr;
@@ -58,44 +59,43 @@ public:
                                         EffectKind::names_grain});
     }
 
-    void search(Expr* code, Way way) const
+    void search(Expr* code, Position position) const
     {
         if (code == nullptr) {
             return;
         }
-        if (code->kind == ExprKind::call && way.ends_arm) {
-            as<Call>(*code).is_refusal = is_refusal(as<Call>(*code), way);
+        if (code->kind == ExprKind::call && position.ends_arm) {
+            as<Call>(*code).is_refusal = is_refusal(as<Call>(*code), position);
         } else if (code->kind == ExprKind::return_) {
-            search(as<Jump>(*code).value, {true, way.outcome});
+            search(as<Jump>(*code).value, {true, position.outcome});
         } else if (code->kind == ExprKind::block) {
-            search_block(as<Block>(*code), way);
+            search_block(as<Block>(*code), position);
         } else if (code->kind == ExprKind::match) {
-            search_match(as<Match>(*code), way);
+            search_match(as<Match>(*code), position);
         } else if (code->kind == ExprKind::if_ && has_no_effect(as<If>(*code).condition)) {
-            search(as<If>(*code).then, way);
-            search(as<If>(*code).otherwise, way);
+            search(as<If>(*code).then, position);
+            search(as<If>(*code).otherwise, position);
         } else if (code->kind == ExprKind::catch_) {
             Catch const& caught = as<Catch>(*code);
-            if (caught.binding != nullptr && is_outcome(*caught.operand, way)) {
-                search(caught.handler, {way.ends_arm, caught.binding});
+            if (caught.binding != nullptr && is_outcome(*caught.operand, position)) {
+                search(caught.handler, {position.ends_arm, caught.binding});
             }
         }
     }
 
 private:
-    /// Returns whether the value is the first `ask` on the way, or a local with its outcome.
-    bool is_outcome(Expr& value, Way way) const
+    /// Returns whether the value is the first `ask` of the arm, or a local with its outcome.
+    bool is_outcome(Expr& value, Position position) const
     {
-        if (way.outcome != nullptr) {
-            return value.kind == ExprKind::local && as<LocalRef>(value).local == way.outcome;
+        if (position.outcome != nullptr) {
+            return value.kind == ExprKind::local && as<LocalRef>(value).local == position.outcome;
         }
-        return value.kind == ExprKind::intrinsic &&
-               as<IntrinsicCall>(value).intrinsic == Intrinsic::ask &&
+        return as_intrinsic(value, Intrinsic::ask) &&
                std::ranges::all_of(as<IntrinsicCall>(value).arguments,
                                    [this](Expr* argument) { return has_no_effect(argument); });
     }
 
-    bool is_refusal(Call const& call, Way way) const
+    bool is_refusal(Call const& call, Position position) const
     {
         Function const& callee = *call.function;
         if (callee.name != "send" || !callee.owner || !is_library_type(callee.owner, {"Reply"}) ||
@@ -107,41 +107,43 @@ private:
             value.type->kind == TypeKind::result ? value.type->arguments[1] : value.type;
         return error->kind == TypeKind::variants && error->variants->builtin &&
                error->variants->name == "AskError" &&
-               (is_outcome(value, way) || (way.outcome == nullptr && has_no_effect(&value)));
+               (is_outcome(value, position) ||
+                (position.outcome == nullptr && has_no_effect(&value)));
     }
 
-    void search_block(Block const& block, Way way) const
+    void search_block(Block const& block, Position position) const
     {
         for (Stmt* const statement : block.statements) {
             if (statement->kind == StmtKind::expression) {
                 bool const is_last = statement == block.statements.back() && !block.value;
-                search(as<ExprStmt>(*statement).value, {way.ends_arm && is_last, way.outcome});
+                search(as<ExprStmt>(*statement).value,
+                       {position.ends_arm && is_last, position.outcome});
             } else if (statement->kind == StmtKind::let) {
                 Let const& let = as<Let>(*statement);
-                if (let.local && let.value && is_outcome(*let.value, way)) {
-                    way.outcome = let.local;
+                if (let.local && let.value && is_outcome(*let.value, position)) {
+                    position.outcome = let.local;
                     continue;
                 }
-                search(let.value, {false, way.outcome});
+                search(let.value, {false, position.outcome});
             }
             if (!has_no_effect(statement)) {
                 return;
             }
         }
-        search(block.value, way);
+        search(block.value, position);
     }
 
-    void search_match(Match const& match, Way way) const
+    void search_match(Match const& match, Position position) const
     {
-        bool const matches_outcome = is_outcome(*match.value, way);
+        bool const matches_outcome = is_outcome(*match.value, position);
         for (MatchArm const& arm : match.arms) {
             if (!has_no_effect(arm.guard)) {
                 return;
             }
             if (Local const* const error = error_bound_by(*arm.pattern); error && matches_outcome) {
-                search(arm.body, {way.ends_arm, error});
+                search(arm.body, {position.ends_arm, error});
             } else if (has_no_effect(match.value)) {
-                search(arm.body, way);
+                search(arm.body, position);
             }
         }
     }

@@ -12,34 +12,43 @@ namespace janus::semantics {
 
 // -- queries
 
-static bool waits_as_intrinsic(IntrinsicCall const& call)
+/// Describes the operation for a message if it waits, and otherwise returns an empty string.
+static std::string_view waiting_intrinsic(IntrinsicCall const& call)
 {
     switch (call.intrinsic) {
     case Intrinsic::ask:
+        return "`ask`";
     case Intrinsic::query:
+        return "a query";
     case Intrinsic::start_supervisor:
+        return "starting a supervisor";
     case Intrinsic::spawn_remote:
+        return "a `spawn` that chooses a node";
     case Intrinsic::start_child:
     case Intrinsic::start_remote_child:
+        return "`start_child`";
     case Intrinsic::cluster_idle:
-    case Intrinsic::cluster_run:
-    case Intrinsic::await_task:
+        return "`cluster.idle`";
     case Intrinsic::receive_message:
-        return true;
+        return "`receive`";
+    case Intrinsic::cluster_run:
+        return "`cluster.run`";
+    case Intrinsic::await_task:
+        return "`await`";
     case Intrinsic::send:
-        return call.in_loop;
+        if (!call.in_loop) {
+            return "";
+        }
+        return call.text == "publish" ? "a `publish` inside a loop" : "a `send` inside a loop";
     default:
-        return false;
+        return "";
     }
 }
 
 bool receives(Stmt const& loop)
 {
-    if (loop.kind != StmtKind::for_) {
-        return false;
-    }
-    TypeRef const type = as<For>(loop).iterable->type;
-    return is_library_type(type, {"Channel"});
+    return loop.kind == StmtKind::for_ &&
+           is_library_type(as<For>(loop).iterable->type, {"Channel"});
 }
 
 bool waits(Expr const& expression)
@@ -53,7 +62,7 @@ bool waits(Expr const& expression)
     case ExprKind::select:
         return true;
     case ExprKind::intrinsic:
-        return waits_as_intrinsic(as<IntrinsicCall>(expression));
+        return !waiting_intrinsic(as<IntrinsicCall>(expression)).empty();
     default:
         return false;
     }
@@ -62,6 +71,8 @@ bool waits(Expr const& expression)
 // -- wait sites
 // The input of the suspension analysis: every unit of code, with the sites in it that wait or call
 // a function. Not thread-safe for one program.
+
+namespace {
 
 /// A place where code may suspend: an operation that always waits, a call, or a loop.
 struct WaitSite {
@@ -109,58 +120,18 @@ struct WaitSites {
 /// A loop nest with at most this many iterations is short enough to run without yielding.
 constexpr std::int64_t max_iterations_without_yield = 1000;
 
-static std::string_view waiting_intrinsic(IntrinsicCall const& call)
+std::optional<std::int64_t> literal_value(Expr const* bound)
 {
-    switch (call.intrinsic) {
-    case Intrinsic::ask:
-        return "`ask`";
-    case Intrinsic::query:
-        return "a query";
-    case Intrinsic::start_supervisor:
-        return "starting a supervisor";
-    case Intrinsic::spawn_remote:
-        return "a `spawn` that chooses a node";
-    case Intrinsic::start_child:
-    case Intrinsic::start_remote_child:
-        return "`start_child`";
-    case Intrinsic::cluster_idle:
-        return "`cluster.idle`";
-    case Intrinsic::receive_message:
-        return "`receive`";
-    case Intrinsic::cluster_run:
-        return "`cluster.run`";
-    case Intrinsic::await_task:
-        return "`await`";
-    case Intrinsic::send:
-        if (!call.in_loop) {
-            return "";
-        }
-        return call.text == "publish" ? "a `publish` inside a loop" : "a `send` inside a loop";
-    default:
-        return "";
-    }
-}
-
-static bool is_channel(TypeRef type)
-{
-    return type && type->kind == TypeKind::structure && type->structure->builtin &&
-           type->structure->name == "Channel";
-}
-
-static std::optional<std::int64_t> literal_value(Expr const* bound)
-{
-    while (bound && bound->kind == ExprKind::convert) {
-        bound = as<Convert>(*bound).operand;
-    }
+    bound = bound ? without_conversions(bound) : nullptr;
     if (!bound || bound->kind != ExprKind::integer) {
         return std::nullopt;
     }
     return static_cast<std::int64_t>(as<Integer>(*bound).low);
 }
 
-/// Returns the number of iterations of a loop such as `for i in 0..<10` or `for name in ["a",
-/// "b"]`. Returns nothing if the number is unknown or too large.
-static std::optional<std::int64_t> constant_trip_count(For const& loop)
+/// Returns the number of iterations of a loop over a literal range or list. Returns nothing if the
+/// number is unknown or too large.
+std::optional<std::int64_t> constant_trip_count(For const& loop)
 {
     Expr const& iterable = *loop.iterable;
     if (iterable.kind == ExprKind::list) {
@@ -181,12 +152,12 @@ static std::optional<std::int64_t> constant_trip_count(For const& loop)
 }
 
 /// Returns whether the parameter has a function type that is not `async`.
-static bool takes_plain_function(Local const* parameter)
+bool takes_plain_function(Local const* parameter)
 {
     return parameter->type && parameter->type->kind == TypeKind::function && !parameter->type->flag;
 }
 
-/// The walk that fills in `WaitSites`.
+/// Fills in `WaitSites`, and sets `in_loop` of sends. Reports nothing.
 class WaitSiteCollector : public Visitor {
 public:
     explicit WaitSiteCollector(WaitSites& sites) : sites_(sites) {}
@@ -252,7 +223,7 @@ public:
         case ExprKind::intrinsic: {
             for_each_child(node, *this);
             auto& call = as<IntrinsicCall>(node);
-            call.in_loop = call.intrinsic == Intrinsic::send && loops_ > 0;
+            call.in_loop = call.intrinsic == Intrinsic::send && current_.loops > 0;
             if (auto what = waiting_intrinsic(call); !what.empty()) {
                 add_site(call.span, std::string{what});
             }
@@ -274,9 +245,9 @@ public:
         case StmtKind::for_:
             return visit_for(as<For>(*slot));
         case StmtKind::defer:
-            ++deferred_;
+            ++current_.deferred;
             for_each_child(*slot, *this);
-            --deferred_;
+            --current_.deferred;
             return;
         default:
             return for_each_child(*slot, *this);
@@ -288,11 +259,12 @@ public:
     using Visitor::visit;
 
 private:
-    struct Region {
-        WaitUnit* unit;
-        int loops;
-        std::int64_t iterations;
-        int deferred;
+    /// The unit that is being visited, and what encloses the current node in that unit.
+    struct UnitState {
+        WaitUnit* unit = nullptr;
+        int loops = 0;
+        std::int64_t iterations = 1; // product of the trip counts of the enclosing short loops
+        int deferred = 0;            // number of enclosing `defer`s
     };
     /// How the parent expression uses a function value; see `FunctionValue`.
     struct Surroundings {
@@ -302,32 +274,15 @@ private:
         bool called = false;
     };
 
-    Region enter(WaitUnit unit)
-    {
-        Region outer{unit_, loops_, iterations_, deferred_};
-        unit_ = &sites_.units.emplace_back(std::move(unit));
-        loops_ = 0;
-        iterations_ = 1;
-        deferred_ = 0;
-        return outer;
-    }
-
-    void leave(Region outer)
-    {
-        unit_ = outer.unit;
-        loops_ = outer.loops;
-        iterations_ = outer.iterations;
-        deferred_ = outer.deferred;
-    }
-
     void collect_code(Expr*& body, WaitUnit unit)
     {
         if (!body) {
             return;
         }
-        Region outer = enter(std::move(unit));
+        UnitState const outer =
+            std::exchange(current_, UnitState{&sites_.units.emplace_back(std::move(unit))});
         visit(body);
-        leave(outer);
+        current_ = outer;
     }
 
     void collect_forbidden(Expr*& value, std::string_view place, std::string_view help)
@@ -366,17 +321,8 @@ private:
 
     void collect_initial_values(Program& program)
     {
-        for (Struct& structure : program.structs) {
-            for (Field& field : structure.fields) {
-                collect_forbidden(field.initial, "a default value", "set the field explicitly");
-            }
-        }
-        for (Variants& variants : program.variants) {
-            for (Case& case_ : variants.cases) {
-                for (Field& field : case_.fields) {
-                    collect_forbidden(field.initial, "a default value", "set the field explicitly");
-                }
-            }
+        for (Field* const field : declared_fields(program)) {
+            collect_forbidden(field->initial, "a default value", "set the field explicitly");
         }
         for (Global& global : program.globals) {
             collect_forbidden(global.initial, "a module-level initialiser", "compute it in `main`");
@@ -490,8 +436,8 @@ private:
 
     void add_site(Span span, std::string what, Function* callee = nullptr)
     {
-        if (unit_) {
-            unit_->sites.push_back({span, std::move(what), callee});
+        if (current_.unit) {
+            current_.unit->sites.push_back({span, std::move(what), callee});
         }
     }
 
@@ -559,17 +505,17 @@ private:
     void visit_for(For& loop)
     {
         visit(loop.iterable);
-        std::int64_t const outer = iterations_;
+        std::int64_t const outer = current_.iterations;
         std::int64_t const iterations =
             constant_trip_count(loop).value_or(max_iterations_without_yield + 1) * outer;
         bool const counted = iterations > max_iterations_without_yield;
-        iterations_ = counted ? 1 : iterations;
-        ++loops_;
+        current_.iterations = counted ? 1 : iterations;
+        ++current_.loops;
         visit(loop.pattern);
         visit(loop.body);
-        --loops_;
-        iterations_ = outer;
-        if (is_channel(loop.iterable->type)) {
+        --current_.loops;
+        current_.iterations = outer;
+        if (receives(loop)) {
             add_site(loop.iterable->span, "receiving from a channel");
         }
         if (counted) {
@@ -579,20 +525,19 @@ private:
 
     void visit_while(While& loop)
     {
-        ++loops_;
-        std::int64_t const outer = std::exchange(iterations_, 1);
+        ++current_.loops;
+        std::int64_t const outer = std::exchange(current_.iterations, 1);
         for_each_child(loop, *this);
-        iterations_ = outer;
-        --loops_;
+        current_.iterations = outer;
+        --current_.loops;
         add_yield_site(loop, loop.may_yield);
     }
 
-    /// Records a loop that may yield. Loops in a `defer` never yield, because it must run to its
-    /// end.
+    /// Records a loop that may yield. A `defer` must run to its end, so its loops never yield.
     void add_yield_site(Stmt const& loop, bool& may_yield)
     {
-        if (unit_ && unit_->may_yield && deferred_ == 0) {
-            unit_->sites.push_back({loop.span, "this loop", nullptr, &may_yield});
+        if (current_.unit && current_.unit->may_yield && current_.deferred == 0) {
+            current_.unit->sites.push_back({loop.span, "this loop", nullptr, &may_yield});
         }
     }
 
@@ -624,23 +569,12 @@ private:
     }
 
     WaitSites& sites_;
-    WaitUnit* unit_ = nullptr;
+    UnitState current_;
     Module* module_ = nullptr; // the module that is being visited
-    int loops_ = 0;
-    std::int64_t iterations_ = 1; // product of the trip counts of the enclosing short loops
-    int deferred_ = 0;            // number of enclosing `defer`s
-    Surroundings around_;         // applies to the expression that is visited next
+    Surroundings around_;      // applies to the expression that is visited next
     /// Maps a method to its declaration in the trait.
     std::map<Function const*, Function const*> trait_methods_;
 };
-
-/// Walks the program. Also sets `in_loop` of sends. Reports nothing.
-static WaitSites collect_wait_sites(Program& program)
-{
-    WaitSites sites;
-    WaitSiteCollector{sites}.collect(program);
-    return sites;
-}
 
 // -- the fixed point
 // Infers, over the whole program, which functions, hooks and arms suspend. Code suspends if it
@@ -657,8 +591,6 @@ static WaitSites collect_wait_sites(Program& program)
 //
 // Afterwards the type of a `FunctionRef`, of a closure and of a nested function's local is marked
 // as suspending exactly if a call of that value may suspend.
-
-namespace {
 
 bool is_waiting(Function const& function)
 {
@@ -708,8 +640,6 @@ bool is_used_as_plain(FunctionValue const& value)
     return !value.owner && !value.called && !value.conversion && !(type && type->flag);
 }
 
-namespace {
-
 /// Returns whether the argument suspends although its parameter has a plain function type.
 bool waits_unexpectedly(Call const& call, std::size_t at)
 {
@@ -723,11 +653,9 @@ bool waits_unexpectedly(Call const& call, std::size_t at)
                     : given.type && given.type->kind == TypeKind::function && given.type->flag;
 }
 
-} // namespace
-
-class Solver {
+class SuspensionSolver {
 public:
-    Solver(Program& program, WaitSites& sites, Diagnostics& diagnostics)
+    SuspensionSolver(Program& program, WaitSites& sites, Diagnostics& diagnostics)
         : program_(program), sites_(sites), diagnostics_(diagnostics)
     {}
 
@@ -908,7 +836,7 @@ private:
         propagate_to_callers();
         for (WaitUnit const& unit : sites_.units) {
             if (unit.cause && unit.suspends) {
-                count(unit);
+                mark_yield_points(unit);
             }
             if (unit.function) {
                 unit.function->only_yields = unit.function->can_yield && unit.function->suspends;
@@ -916,7 +844,7 @@ private:
         }
     }
 
-    void count(WaitUnit const& unit)
+    void mark_yield_points(WaitUnit const& unit)
     {
         for (WaitSite const& site : unit.sites) {
             if (site.may_yield) {
@@ -1075,8 +1003,9 @@ private:
 void infer_suspension(Program& program, Diagnostics& diagnostics, WaitingVariants* variants)
 {
     for (;;) {
-        WaitSites sites = collect_wait_sites(program);
-        Solver solver{program, sites, diagnostics};
+        WaitSites sites;
+        WaitSiteCollector{sites}.collect(program);
+        SuspensionSolver solver{program, sites, diagnostics};
         solver.solve();
         if (!variants || !solver.redirect(*variants)) {
             return solver.finish();

@@ -16,8 +16,8 @@ namespace janus::semantics {
 // Checks that each posted message can be stored, and that its sender and, where it is known, its
 // receiver store their state after every turn. Checks the same for an `ask` with a key.
 
-static std::optional<Diagnostic> find_unfit_grain(Actor const& grain, Span span,
-                                                  std::string_view action)
+static std::optional<Diagnostic> find_invalid_grain(Actor const& grain, Span span,
+                                                    std::string_view action)
 {
     if (grain.options.persist == Persist::turn && stores_something(grain)) {
         return std::nullopt;
@@ -29,15 +29,15 @@ static std::optional<Diagnostic> find_unfit_grain(Actor const& grain, Span span,
         .suggest(fmt::format("write `@persist(.turn)` before `grain {}`", grain.name));
 }
 
-static std::optional<Diagnostic> find_unfit_receiver(IntrinsicCall const& call,
-                                                     std::string_view action)
+static std::optional<Diagnostic> find_invalid_receiver(IntrinsicCall const& call,
+                                                       std::string_view action)
 {
     Actor const* const receiver = named_receiver(call);
-    return receiver ? find_unfit_grain(*receiver, call.arguments[0]->span, action) : std::nullopt;
+    return receiver ? find_invalid_grain(*receiver, call.arguments[0]->span, action) : std::nullopt;
 }
 
-static std::optional<Diagnostic> find_unfit_field(ConstructCase const& message,
-                                                  std::string_view action)
+static std::optional<Diagnostic> find_invalid_field(ConstructCase const& message,
+                                                    std::string_view action)
 {
     for (Expr const* const field : message.fields) {
         if (auto const reason = field ? why_not_storable(field->type) : std::nullopt) {
@@ -50,24 +50,23 @@ static std::optional<Diagnostic> find_unfit_field(ConstructCase const& message,
 }
 
 // The runtime checks a message whose case is not written in the call.
-static std::optional<Diagnostic> find_unfit_message(Expr const& message)
+static std::optional<Diagnostic> find_invalid_message(Expr const& message)
 {
     if (message.kind != ExprKind::construct_case) {
         return std::nullopt;
     }
     auto const& made = as<ConstructCase>(message);
-    char const* const hint = "to get a response, put a `GrainRef` into the message, and let the "
-                             "receiver post to it";
     if (made.case_->reply_field >= 0) {
         return diagnostic(Code::S3002, message.span, "a message with a `Reply` cannot be posted")
-            .suggest(hint);
+            .suggest("to get a response, put a `GrainRef` into the message, and let the receiver "
+                     "post to it");
     }
-    return find_unfit_field(made, "posted");
+    return find_invalid_field(made, "posted");
 }
 
-static std::optional<Diagnostic> find_unfit_call(IntrinsicCall const& ask)
+static std::optional<Diagnostic> find_invalid_call(IntrinsicCall const& ask)
 {
-    if (auto problem = find_unfit_receiver(ask, "be asked with a key")) {
+    if (auto problem = find_invalid_receiver(ask, "be asked with a key")) {
         return problem;
     }
     if (auto const reason = why_not_storable(ask.type->arguments[0])) {
@@ -75,14 +74,14 @@ static std::optional<Diagnostic> find_unfit_call(IntrinsicCall const& ask)
                           "this `ask` cannot have a key, because the reply cannot be stored")
             .note(*reason);
     }
-    return find_unfit_field(as<ConstructCase>(*ask.arguments[1]), "sent with a key");
+    return find_invalid_field(as<ConstructCase>(*ask.arguments[1]), "sent with a key");
 }
 
-static std::optional<Diagnostic> find_unfit_step(IntrinsicCall const& call)
+static std::optional<Diagnostic> find_invalid_step(IntrinsicCall const& call)
 {
-    auto problem = find_unfit_receiver(call, "receive a `step.ask`");
+    auto problem = find_invalid_receiver(call, "receive a `step.ask`");
     return problem ? problem
-                   : find_unfit_field(as<ConstructCase>(*call.arguments[1]), "sent by a step");
+                   : find_invalid_field(as<ConstructCase>(*call.arguments[1]), "sent by a step");
 }
 
 void check_posted_messages(Owner owner, Diagnostics& diagnostics)
@@ -90,8 +89,8 @@ void check_posted_messages(Owner owner, Diagnostics& diagnostics)
     for_each_expression(owner, [&](Expr const& node) {
         if (node.kind == ExprKind::intrinsic) {
             auto const& call = as<IntrinsicCall>(node);
-            if (auto problem = is_keyed_ask(call)      ? find_unfit_call(call)
-                               : is_durable_call(call) ? find_unfit_step(call)
+            if (auto problem = is_keyed_ask(call)      ? find_invalid_call(call)
+                               : is_durable_call(call) ? find_invalid_step(call)
                                                        : std::nullopt) {
                 diagnostics.add(*std::move(problem));
             }
@@ -110,9 +109,9 @@ void check_posted_messages(Owner owner, Diagnostics& diagnostics)
             continue;
         }
         std::optional<Diagnostic> problem =
-            actor ? find_unfit_grain(*actor, post->span, "post") : std::nullopt;
-        problem = problem ? problem : find_unfit_receiver(*post, "receive posts");
-        problem = problem ? problem : find_unfit_message(*post->arguments[1]);
+            actor ? find_invalid_grain(*actor, post->span, "post") : std::nullopt;
+        problem = problem ? problem : find_invalid_receiver(*post, "receive posts");
+        problem = problem ? problem : find_invalid_message(*post->arguments[1]);
         if (problem) {
             diagnostics.add(*std::move(problem));
         }
@@ -154,8 +153,7 @@ static bool starts_actor(Intrinsic intrinsic)
 
 void check_early_replies(Owner owner, Diagnostics& diagnostics)
 {
-    Function const* const function = owner_as<Function>(owner);
-    Actor const* const actor = function ? function->actor : owner_as<Actor>(owner);
+    Actor const* const actor = enclosing_actor(owner);
     if (actor == nullptr || !actor->grain || actor->options.persist != Persist::turn) {
         return;
     }
@@ -224,9 +222,9 @@ struct TurnEffects {
 using FunctionEffects = std::map<Function const*, TurnEffects>;
 
 /// Follows the control flow of one body.
-class FlowWalker final : public Visitor {
+class TurnWalker final : public Visitor {
 public:
-    FlowWalker(Actor const& grain, FunctionEffects& functions, int call_depth = 0)
+    TurnWalker(Actor const& grain, FunctionEffects& functions, int call_depth = 0)
         : grain_(grain), functions_(functions), call_depth_(call_depth)
     {}
 
@@ -379,7 +377,7 @@ private:
             auto const [entry, is_new] = functions_.try_emplace(&function);
             if (is_new) {
                 entry->second =
-                    FlowWalker(grain_, functions_, call_depth_ + 1).effects_of(function.body);
+                    TurnWalker(grain_, functions_, call_depth_ + 1).effects_of(function.body);
             }
             apply_effects(entry->second, call.span);
         }
@@ -467,18 +465,18 @@ public:
         FunctionEffects functions;
         for (Arm& arm : grain.arms) {
             if (IntrinsicCall const* const call = arm.body ? find_call(grain, arm) : nullptr) {
-                report(FlowWalker(grain, functions).effects_of(arm.body), call->span,
+                report(TurnWalker(grain, functions).effects_of(arm.body), call->span,
                        is_durable_call(*call) ? "this step must take effect exactly once"
                        : call->intrinsic == Intrinsic::post ? "the message is posted here"
                                                             : "the message gets a key here");
             } else if (ExposedCase const* const exposed = find_exposed_call(grain, arm)) {
-                report(FlowWalker(grain, functions).effects_of(arm.body), exposed->span,
+                report(TurnWalker(grain, functions).effects_of(arm.body), exposed->span,
                        "a client repeats this call until it gets a response");
             }
         }
         for (Hook& hook : grain.hooks) {
             if (hook.kind == ast::HookKind::on_returned) {
-                report(FlowWalker(grain, functions).effects_of(hook.body), hook.declaration,
+                report(TurnWalker(grain, functions).effects_of(hook.body), hook.declaration,
                        "this hook is retried after a crash");
             }
         }

@@ -64,9 +64,7 @@ void warn_of_missing_hooks(Actor& actor, Diagnostics& diagnostics)
 void check_outside_actors(Owner owner, Diagnostics& diagnostics)
 {
     Function* const function = owner_as<Function>(owner);
-    if (function && function->body &&
-        (function == function->module->main ||
-         std::ranges::count(function->module->tests, function, &Test::function) != 0)) {
+    if (function && function->body && is_main_or_test(*function)) {
         for_each_expression(*function->body, [&](Expr const& node) {
             Function const* called =
                 node.kind == ExprKind::call ? as<Call>(node).function : nullptr;

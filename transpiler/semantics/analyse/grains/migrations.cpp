@@ -1,5 +1,5 @@
-// Checks the code that runs when a stored row is upgraded: the steps of a schema migration, and the
-// initial values that fill in columns.
+// Checks and summarises the code that runs when a stored row is upgraded: the steps of a schema
+// migration, and the initial values that fill in columns.
 
 #include "semantics/analyse/grains/passes.hpp"
 
@@ -17,6 +17,17 @@ namespace janus::semantics {
 // Rejects the `migrate` steps that would be silently wrong. A migrated state is stored only with
 // its next change, so a step may run many times and must have no effect on actors. All steps run
 // on the newest fields, so a step must not use a field that a later one has yet to convert.
+
+/// Returns what the operation does to an actor, such as "sends a message", or an empty string.
+static std::string_view effect_on_actors(ReachedNode operation)
+{
+    using enum EffectKind;
+    return operation.effects.has({starts_task})    ? "starts a task"
+           : operation.effects.has({starts_actor}) ? "starts an actor"
+           : operation.effects.has({sends})        ? "sends a message"
+           : operation.effects.has({uses_self})    ? "uses `self`"
+                                                   : "";
+}
 
 static void check_effects_of_step(Program const& program, Actor const& grain, Migration const& step,
                                   Diagnostics& diagnostics)
@@ -85,25 +96,13 @@ static void check_earlier_uses(Program const& program, Actor const& grain, Migra
     }
 }
 
-std::string_view effect_on_actors(ReachedNode operation)
-{
-    using enum EffectKind;
-    return operation.effects.has({starts_task})    ? "starts a task"
-           : operation.effects.has({starts_actor}) ? "starts an actor"
-           : operation.effects.has({sends})        ? "sends a message"
-           : operation.effects.has({uses_self})    ? "uses `self`"
-                                                   : "";
-}
-
 void find_retyped_fields(Program& program)
 {
     for (Actor& grain : program.actors) {
         for (Migration& step : grain.migrations) {
             for (IntrinsicCall const* const read : old_fields_in(step)) {
                 if (Local const* const field = converted_field(grain, *read)) {
-                    auto const at = std::ranges::find(grain.state_locals, field);
-                    step.retypes.push_back(
-                        &grain.state[static_cast<std::size_t>(at - grain.state_locals.begin())]);
+                    step.retypes.push_back(grain.field_of(field));
                 }
             }
         }

@@ -21,9 +21,8 @@ namespace {
 /// Returns the operand of an `await`, or null for any other node.
 Expr const* operand_of_await(Expr const& node)
 {
-    bool const is_await = node.kind == ExprKind::intrinsic &&
-                          as<IntrinsicCall>(node).intrinsic == Intrinsic::await_task;
-    return is_await ? as<IntrinsicCall>(node).arguments[0] : nullptr;
+    IntrinsicCall const* const call = as_intrinsic(node, Intrinsic::await_task);
+    return call ? call->arguments[0] : nullptr;
 }
 
 /// Walks code in the order of evaluation, up to a certain `await` of a task or a possible exit.
@@ -65,7 +64,7 @@ public:
     bool is_found = false;
 
 private:
-    /// Says which of the remaining children of a node are evaluated on every path.
+    /// Describes which of the remaining children of a node are evaluated on every path.
     enum class Certain : std::uint8_t { none, first, all };
 
     static Certain certain_children(Expr const& node)
@@ -103,11 +102,9 @@ private:
     bool may_have_left_ = false;
 };
 
-} // namespace
-
 /// Returns the tasks that this node awaits on every path, unless it is cancelled or throws. They
 /// are the operand of an `await`, or the values of `let`s directly in a block.
-static std::vector<Expr const*> tasks_awaited_by(Expr& node)
+std::vector<Expr const*> tasks_awaited_by(Expr& node)
 {
     if (Expr const* const operand = operand_of_await(node)) {
         return {operand};
@@ -144,8 +141,6 @@ static std::vector<Expr const*> tasks_awaited_by(Expr& node)
 // a `&dyn`. Such a value is harmless if it provably ends with the code that makes it, or if no
 // outliving task of the grain can get hold of any such value. An importer repeats the check with
 // its own impls and function values in view.
-
-namespace {
 
 /// Lists nodes once each, including those inside closures.
 class ListedNodes final : public Visitor {
@@ -186,23 +181,13 @@ std::vector<Expr*> bodies_of_grain(Actor& grain)
     return std::move(roots.found);
 }
 
-bool is_function_literal(Expr const& node)
-{
-    return node.kind == ExprKind::closure || node.kind == ExprKind::function_reference;
-}
-
-Expr const* unconverted(Expr const* value)
-{
-    return value->kind == ExprKind::convert ? unconverted(as<Convert>(*value).operand) : value;
-}
-
-/// Returns the function that the node has run apart from its caller, or null if there is none.
+/// Returns the function that the node starts in the background, or null if there is none.
 Expr const* background_code_of(Expr const& node)
 {
     LibraryRole const role =
         node.kind == ExprKind::call ? as<Call>(node).function->role : LibraryRole::none;
     if (role == LibraryRole::calls_in_background || role == LibraryRole::runs_on_node) {
-        return unconverted(as<Call>(node).arguments[1]);
+        return without_conversions(as<Call>(node).arguments[1]);
     }
     return node.kind == ExprKind::spawn_task ? as<SpawnTask>(node).closure : nullptr;
 }
@@ -231,8 +216,7 @@ bool is_error_that_may_refer(Variants const& type)
 /// Foreign code may call any function that it has ever been given.
 bool calls_foreign_code(Expr const& node)
 {
-    Function const* const named =
-        node.kind == ExprKind::call ? as<Call>(node).function : named_function(node);
+    Function const* const named = called_or_named_function(node);
     return named && is_native(*named) && named->declared_effects.has({EffectKind::unknown});
 }
 
@@ -313,23 +297,20 @@ private:
     /// Returns the stored or session field that the node names, or null.
     Field const* guarded_field(Expr const& node) const
     {
-        for (std::size_t at = 0; node.kind == ExprKind::local && at < grain_.state_locals.size();
-             ++at) {
-            Field const& field = grain_.state[at];
-            bool const is_stored =
-                field.mutable_ && !field.transient && grain_.options.persist != Persist::never;
-            bool const is_guarded = guarded_ == GuardedState::fields
-                                        ? is_stored || is_session_field(field)
-                                        : field.name == "frame";
-            if (grain_.state_locals[at] == as<LocalRef>(node).local && is_guarded) {
-                return &field;
-            }
+        Field const* const field =
+            node.kind == ExprKind::local ? grain_.field_of(as<LocalRef>(node).local) : nullptr;
+        if (!field) {
+            return nullptr;
         }
-        return nullptr;
+        bool const is_stored =
+            field->mutable_ && !field->transient && grain_.options.persist != Persist::never;
+        bool const is_guarded = guarded_ == GuardedState::fields
+                                    ? is_stored || is_session_field(*field)
+                                    : field->name == "frame";
+        return is_guarded ? field : nullptr;
     }
 
-    /// Returns a mention of such a field in the code, or in the grain's functions that the code
-    /// names.
+    /// Returns a use of a guarded field in the code, or in a function of the grain that it names.
     LocalRef const* find_use(Expr const& code) const
     {
         ListedNodes nodes;
@@ -339,8 +320,7 @@ private:
             if (guarded_field(node)) {
                 return &as<LocalRef>(node);
             }
-            Function const* const named =
-                node.kind == ExprKind::call ? as<Call>(node).function : named_function(node);
+            Function const* const named = called_or_named_function(node);
             if (named && (named->actor || named->kind == FunctionKind::closure)) {
                 nodes.add(named->body);
             }
@@ -365,7 +345,7 @@ private:
                 for (std::size_t at = 0; at < call.arguments.size(); ++at) {
                     if (is_borrowed(call, at) ||
                         call.function->declared_effects.has({EffectKind::watches})) {
-                        consumed.insert(unconverted(call.arguments[at]));
+                        consumed.insert(without_conversions(call.arguments[at]));
                     }
                 }
             }
@@ -464,20 +444,17 @@ private:
                 }
                 for (Expr const* const argument : arguments_of(node)) {
                     if (node.kind == ExprKind::call && is_native(*as<Call>(node).function)) {
-                        add_possible_callees(*unconverted(argument), nodes);
+                        add_possible_callees(*without_conversions(argument), nodes);
                     }
                 }
-                if (Function const* const named = node.kind == ExprKind::call
-                                                      ? as<Call>(node).function
-                                                      : named_function(node)) {
+                if (Function const* const named = called_or_named_function(node)) {
                     for (Function const* const function : bodies_behind(program_, *named)) {
                         nodes.add(function->body);
                         searched.push_back(function->body);
                     }
                 }
             }
-            // This adds the code that no node names, such as a `to_string` or the default of a
-            // field.
+            // This adds the code that no node names, such as a `to_string` or a field's default.
             find_reached({program_, Reach::possible_calls, &grain_, false}, searched,
                          [&](ReachedNode reached) {
                              nodes.add(reached.node);

@@ -9,6 +9,8 @@ namespace janus::semantics {
 
 // -- commits.cpp
 
+/// Reports each post, `step.ask` and `ask` with a key whose message cannot be stored, or whose
+/// grains are not stored after every turn.
 void check_posted_messages(Owner owner, diagnostics::Diagnostics& diagnostics);
 
 /// Checks the posts of the generic functions that a workflow calls, with their type arguments.
@@ -23,27 +25,28 @@ using AtomicCalls = std::vector<IntrinsicCall const*>;
 /// Returns the calls of `post`, and of `ask` with a key, that name the case of their message.
 AtomicCalls find_atomic_calls(Owner owner);
 
-/// Runs the pass. `calls` are those of the whole program.
+/// Reports S3003 for a commit or a `receive` in the middle of an atomic turn. `calls` are those of
+/// the whole program.
 void check_atomic_turns(Program& program, AtomicCalls const& calls,
                         diagnostics::Diagnostics& diagnostics);
 
 // -- hooks.cpp
 
+/// Reports W0016 for a reminder without `on_reminder`, and W0017 for a hook written as a function.
 void warn_of_missing_hooks(Actor& actor, diagnostics::Diagnostics& diagnostics);
 
-/// Reports S2001 for each call of these functions directly in `main` or in a test.
+/// Reports S2001 for each `monitor`, `link` or `trap_exits` directly in `main` or in a test.
 void check_outside_actors(Owner owner, diagnostics::Diagnostics& diagnostics);
 
 // -- migrations.cpp
 
-/// Returns what the operation does to an actor, such as "sends a message", or an empty string.
-std::string_view effect_on_actors(ReachedNode operation);
-
-/// Sets `Migration::retypes`. Such a field gets its initial value unless the step assigns it.
+/// Sets `Migration::retypes`. A retyped field gets its initial value unless the step assigns it.
 void find_retyped_fields(Program& program);
 
+/// Reports P0010 for a `migrate` step that has an effect on actors, or uses a field too early.
 void check_migration_steps(Program const& program, diagnostics::Diagnostics& diagnostics);
 
+/// Reports P0010 for code that fills in columns but needs an activation, or whose result varies.
 void check_backfilled_fields(Program& program, diagnostics::Diagnostics& diagnostics);
 
 /// Sets `origin` and `stored_as` of each `ExposedField`. The program must have no errors, and
@@ -53,7 +56,8 @@ void find_column_origins(Program& program);
 
 // -- outliving_tasks.cpp
 
-/// Reports S3004. Captures must be known.
+/// Reports S3004 for each task that may outlive its handler and can reach a stored or session
+/// field. Captures must be known.
 void check_outliving_tasks(Program& program, diagnostics::Diagnostics& diagnostics);
 /// Reports S3004 for the stored variables of workflows. Call it after `translate_workflows`, which
 /// decides which variables are stored.
@@ -97,13 +101,6 @@ struct Variation {
 /// or nothing if it cannot. Without `initial`, the field defaults in its zero value count.
 std::optional<Variation> find_variation(Program const& program, Actor const& grain,
                                         Field const& field);
-
-/// Returns whether the field certainly gets the same initial value in every activation.
-inline bool has_repeatable_initial_value(Program const& program, Actor const& grain,
-                                         Field const& field)
-{
-    return !find_variation(program, grain, field);
-}
 
 /// Sets `Actor::state_variation`, `Field::default_varies` and `Local::reports_use`.
 void find_varying_state(Program& program);

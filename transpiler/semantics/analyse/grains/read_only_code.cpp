@@ -76,28 +76,27 @@ std::optional<Violation> find_effect(ReachedNode reached)
     struct Rule {
         EffectSet effects;
         char const* action;
-        char const* help;
     };
-    static constexpr char const* in_call = "do that in a call, and keep its result in a field";
-    static constexpr Rule rules[] = {
-        {{changes_grain, saves, erases}, "changes what the grain stores", in_call},
-        {{sends}, "sends a message or another reply", in_call},
-        {{starts_actor}, "starts an actor", in_call},
-        {{starts_task}, "starts a task", in_call},
-        {{uses_self, watches}, "uses the running actor", in_call},
-        {{random}, "draws a random number", in_call},
-        {{io, creates_reply}, "uses something outside the grain", in_call},
-        {{unknown}, "calls code that the compiler cannot see", in_call},
+    static constexpr Rule actions[] = {
+        {{changes_grain, saves, erases}, "changes what the grain stores"},
+        {{sends}, "sends a message or another reply"},
+        {{starts_actor}, "starts an actor"},
+        {{starts_task}, "starts a task"},
+        {{uses_self, watches}, "uses the running actor"},
+        {{random}, "draws a random number"},
+        {{io, creates_reply}, "uses something outside the grain"},
+        {{unknown}, "calls code that the compiler cannot see"},
     };
-    for (Rule const& rule : rules) {
-        if (reached.effects.has(rule.effects) && !reads_settings(*reached.node)) {
-            return Violation{reached.node->span, rule.action, rule.help};
+    for (auto const& [effects, action] : actions) {
+        if (reached.effects.has(effects) && !reads_settings(*reached.node)) {
+            return Violation{reached.node->span, action,
+                             "do that in a call, and keep its result in a field"};
         }
     }
     return std::nullopt;
 }
 
-/// The search follows only the functions that it sees being created, so it cannot vouch for a
+/// The search follows only the functions that it sees being created, so it knows nothing about a
 /// function that other code has put into a variable. A function or an iterator that a call has made
 /// for a `let` may have variables of its own, which a use would change.
 std::optional<Violation> find_stored_code(Actor const& grain, Expr const& node)
@@ -110,12 +109,10 @@ std::optional<Violation> find_stored_code(Actor const& grain, Expr const& node)
             name = global.name;
         }
     } else if (node.kind == ExprKind::local) {
-        for (std::size_t at = 0; at < grain.state_locals.size(); ++at) {
-            Local const* const field = grain.state_locals[at];
-            if (field == as<LocalRef>(node).local &&
-                (field->mutable_ || !is_plain(grain.state[at].initial))) {
-                name = field->name;
-            }
+        Local const* const local = as<LocalRef>(node).local;
+        Field const* const field = grain.field_of(local);
+        if (field && (local->mutable_ || !is_plain(field->initial))) {
+            name = local->name;
         }
     }
     if (name.empty() || !any_part(node.type, [](TypeRef part) {
@@ -202,16 +199,14 @@ bool reads_environment(Expr const& node)
            std::ranges::count(names, callee->name.substr(callee->name.rfind('.') + 1)) != 0;
 }
 
-/// Finds what another party can notice, except for a line in the log.
+/// Finds an effect that is visible outside the grain, except for a line in the log.
 std::optional<Violation> find_outside_effect(ReachedNode reached)
 {
     using enum EffectKind;
     Expr const& node = *reached.node;
     if (reached.effects.is_within(
             {clock, random, output, panics, names_grain, dispatches, runs_defaults})) {
-        bool const logs =
-            node.kind == ExprKind::intrinsic && as<IntrinsicCall>(node).intrinsic == Intrinsic::log;
-        return reached.effects.has({output}) && !logs
+        return reached.effects.has({output}) && !as_intrinsic(node, Intrinsic::log)
                    ? std::optional(Violation{node.span, "prints or updates a metric", {}})
                    : std::nullopt;
     }
@@ -555,8 +550,7 @@ private:
                                found->action)
                         .at(view.span, "exposed as a live view here")
                         .note("the arm of a live view runs again whenever the grain changes, and "
-                              "must "
-                              "only reply")
+                              "must only reply")
                         .suggest(found->help));
             }
         }

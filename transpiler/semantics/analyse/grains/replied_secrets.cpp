@@ -3,7 +3,7 @@
 //
 // A taint analysis of the whole program, which ignores the order of statements. Each variable, each
 // field of a message and the reply to each case is a cell that only grows. A function has one
-// activation for each call and each kind of arguments, so that one use of a helper with a secret
+// `Activation` for each call and each kind of arguments, so that one use of a helper with a secret
 // does not affect its other uses. A condition does not taint what it selects. A message from a
 // client refers to that client's cell, and a secret that is written there is an error.
 
@@ -352,11 +352,9 @@ private:
             value.add(read(flow_.exit_reasons));
         }
         // The `post` in a `step.ask` has no type, but stands for the reply.
-        bool const is_post = node->kind == ExprKind::intrinsic &&
-                             as<IntrinsicCall>(*node).intrinsic == Intrinsic::post;
-        return is_post && as<IntrinsicCall>(*node).text == "step"
-                   ? value
-                   : flow_.types.narrowed(std::move(value), node->type);
+        IntrinsicCall const* const post = as_intrinsic(*node, Intrinsic::post);
+        return post && post->text == "step" ? value
+                                            : flow_.types.narrowed(std::move(value), node->type);
     }
 
     /// Returns what any operand of the node may hold.
@@ -579,10 +577,7 @@ private:
         for (std::size_t at = 0; at < call.arguments.size(); ++at) {
             evaluate(at == position ? nullptr : call.arguments[at]);
         }
-        Expr const* message = call.arguments[position];
-        while (message->kind == ExprKind::convert) {
-            message = as<Convert>(*message).operand;
-        }
+        Expr const* const message = without_conversions(call.arguments[position]);
         Value const value = evaluate(message);
         if (message->kind == ExprKind::construct_case && is_message(message->type)) {
             return flow_.read_sent(activation_, {as<ConstructCase>(*message).case_, message->type});

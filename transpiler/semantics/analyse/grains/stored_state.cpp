@@ -62,7 +62,7 @@ std::optional<Variation> find_variation(Program const& program, Actor const& gra
     return Variation{found->node->span, reason_for_variation(*found)};
 }
 
-/// Returns whether the default of a field of a struct or a case may vary in that way.
+/// Returns whether the default of a field of a struct or a case may differ between two uses.
 static bool default_may_vary(Program const& program, Field const& field)
 {
     auto const varies = [](ReachedNode reached) { return !reason_for_variation(reached).empty(); };
@@ -83,7 +83,7 @@ public:
 
     bool initial_value_varies(Field const& field)
     {
-        return !has_repeatable_initial_value(program_, grain_, field) ||
+        return find_variation(program_, grain_, field) ||
                (!field.initial && has_opaque_zero(field.type));
     }
 
@@ -101,8 +101,7 @@ private:
     /// `initialised` is the type that has the code as the default of one of its parts, or null.
     bool varies(Expr* code, TypeRef initialised = nullptr) const
     {
-        return code && !has_repeatable_initial_value(program_, grain_,
-                                                     Field{{}, code->span, initialised, code});
+        return code && find_variation(program_, grain_, Field{{}, code->span, initialised, code});
     }
 
     /// Returns whether the zero value runs a C++ constructor, or a varying default of a type
@@ -123,12 +122,9 @@ private:
                     return has_varying_default(argument);
                 });
             }
-            std::vector<Expr*> const defaults =
-                part->structure  ? field_defaults_of(*part->structure)
-                : part->variants ? field_defaults_of(*part->variants)
-                                 : std::vector<Expr*>();
             return part->kind == TypeKind::extern_type ||
-                   std::ranges::any_of(defaults, [&](Expr* value) { return varies(value, type); });
+                   std::ranges::any_of(field_defaults_of(part),
+                                       [&](Expr* value) { return varies(value, type); });
         });
     }
 
@@ -161,14 +157,8 @@ void warn_of_varying_constant(Program const& program, Actor const& grain, Field 
 
 void find_varying_state(Program& program)
 {
-    auto const mark_defaults = [&](auto& owner) {
-        for (Field& field : owner.fields) {
-            field.default_varies = default_may_vary(program, field);
-        }
-    };
-    std::ranges::for_each(program.structs, mark_defaults);
-    for (Variants& type : program.variants) {
-        std::ranges::for_each(type.cases, mark_defaults);
+    for (Field* const field : declared_fields(program)) {
+        field->default_varies = default_may_vary(program, *field);
     }
     for (Actor& grain : program.actors) {
         if (!grain.grain || grain.options.persist == Persist::never) {
@@ -207,7 +197,7 @@ void warn_of_varying_constants(Program const& program, Diagnostics& diagnostics)
 
 namespace {
 
-/// Says whether a change to a session field counts as a change of the state.
+/// Decides whether a change to a session field counts as a change of the state.
 enum class Sessions : std::uint8_t { counted, ignored };
 
 bool is_stored(Field const& field)

@@ -36,7 +36,8 @@ template <class T> bool add_missing(std::vector<T>& known, std::vector<T> const&
     return known.size() != before;
 }
 
-/// Recursive calls that permute their arguments could otherwise cause exponentially many.
+/// Without a limit, recursive calls that permute their arguments need exponentially many
+/// activations.
 constexpr std::size_t max_activations_per_call = 64;
 
 void const* declaration_of(SentValue sent)

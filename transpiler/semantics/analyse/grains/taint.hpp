@@ -33,7 +33,7 @@ struct Callable {
 struct Value {
     std::optional<Origin> secret = {};   ///< The value is derived from this secret.
     std::optional<Origin> in_error = {}; ///< The error of a result in the value is derived from it.
-    std::optional<Origin> in_part = {};  ///< So is a key of a map, or a field of a message, in it.
+    std::optional<Origin> in_part = {};  ///< A map key or a message field is derived from it.
     std::optional<Origin> marked = {};   ///< The value has this field, which its own mark protects.
     std::vector<Cell*> targets = {};     ///< What a `Reply`, a slice or a `&dyn` in it refers to.
     std::vector<Callable> callables = {};
@@ -62,7 +62,7 @@ struct Value {
     }
 };
 
-/// Has everything that is ever stored in one variable, message field, reply or result.
+/// Holds everything that is ever stored in one variable, message field, reply or result.
 struct Cell {
     Value value;
     std::vector<Activation*> readers; ///< These are evaluated again when `value` grows.
@@ -189,9 +189,6 @@ private:
              std::map<std::vector<ArgumentKind>, Activation>>
         calls_;
 };
-
-// -- calls
-// Computes what a call returns and changes, for `check_replied_secrets`. Not thread-safe.
 
 /// Evaluates the calls that one activation makes. The functions for calls add to each argument what
 /// is written through it.

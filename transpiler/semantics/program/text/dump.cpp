@@ -8,14 +8,63 @@
 
 namespace janus::semantics {
 
-// -- expressions
-
 namespace {
 
-template <class Operation> std::string name_text(Operation operation)
+std::string dump_statement(Stmt const& statement, int depth);
+std::string dump_pattern(Pattern const* pattern);
+
+// -- names and types
+
+std::string dump_local_name(Local const* local)
 {
-    return std::string{name_of(operation)};
+    if (!local) {
+        return "_";
+    }
+    return local->name.empty() ? "(unnamed)" : std::string{local->name};
 }
+
+std::string dump_indentation(int depth)
+{
+    return std::string(static_cast<std::size_t>(depth) * 2, ' ');
+}
+
+/// Formats a type, or returns `?` if the checker has not assigned one.
+std::string dump_type(TypeRef type)
+{
+    return type ? to_string(type) : "?";
+}
+
+/// Formats a local as `name: T`, `var name: T` or `shared var name: T`.
+std::string dump_local(Local const& local)
+{
+    return fmt::format("{}{}{}: {}", local.shared_cell ? "shared " : "",
+                       local.mutable_ ? "var " : "", dump_local_name(&local),
+                       dump_type(local.type));
+}
+
+std::string dump_function_name(Function const& function)
+{
+    std::string name = function.name.empty() ? "(unnamed)" : std::string{function.name};
+    if (function.owner) {
+        return fmt::format("{}.{}", dump_type(function.owner), name);
+    }
+    return function.actor ? fmt::format("{}.{}", function.actor->name, name) : name;
+}
+
+/// Formats the parameters as `(a: i64, b: String = "x")`.
+std::string dump_parameters(Function const& function, int depth)
+{
+    std::string text;
+    for (std::size_t i = 0; i < function.parameters.size(); ++i) {
+        text += (i == 0 ? "" : ", ") + dump_local(*function.parameters[i]);
+        if (i < function.defaults.size() && function.defaults[i]) {
+            text += " = " + dump_expression(function.defaults[i], depth);
+        }
+    }
+    return fmt::format("({})", text);
+}
+
+// -- expressions
 
 std::string escaped(std::string_view text)
 {
@@ -34,14 +83,6 @@ std::string escaped(std::string_view text)
         }
     }
     return made + "\"";
-}
-
-std::string name_of(Local const* local)
-{
-    if (!local) {
-        return "_";
-    }
-    return local->name.empty() ? "(unnamed)" : std::string{local->name};
 }
 
 std::string integer_text(Integer const& integer)
@@ -92,7 +133,7 @@ std::string type_arguments(NodeList<TypeRef> arguments)
 
 std::string intrinsic_text(IntrinsicCall const& call, int depth)
 {
-    std::string text = "@" + name_text(call.intrinsic);
+    std::string text = fmt::format("@{}", name_of(call.intrinsic));
     if (call.actor) {
         text += " " + std::string{call.actor->name};
     }
@@ -153,7 +194,7 @@ std::string closure_text(Closure const& closure, int depth)
 {
     std::string captures;
     for (Local const* local : closure.captures) {
-        captures += (captures.empty() ? "" : ", ") + name_of(local);
+        captures += (captures.empty() ? "" : ", ") + dump_local_name(local);
     }
     Function const& function = *closure.function;
     return fmt::format("{}fn[{}]{} -> {} {}", function.suspends ? "async " : "", captures,
@@ -195,7 +236,7 @@ std::string place_text(Expr const& node, int depth)
     case ExprKind::none:
         return fmt::format("None[{}]", dump_type(node.type));
     case ExprKind::local:
-        return name_of(as<LocalRef>(node).local);
+        return dump_local_name(as<LocalRef>(node).local);
     case ExprKind::global:
         return "global " + std::string{as<GlobalRef>(node).global->name};
     case ExprKind::self_reference:
@@ -278,8 +319,7 @@ std::string operator_text(Expr const& node, int depth)
     }
     case ExprKind::binary: {
         auto const& binary = as<Binary>(node);
-        return fmt::format("({} {} {})", text(binary.left), name_text(binary.op),
-                           text(binary.right));
+        return fmt::format("({} {} {})", text(binary.left), name_of(binary.op), text(binary.right));
     }
     case ExprKind::and_:
     case ExprKind::or_:
@@ -287,7 +327,7 @@ std::string operator_text(Expr const& node, int depth)
                            node.kind == ExprKind::and_ ? " and " : " or ",
                            text(as<Logical>(node).right));
     case ExprKind::convert:
-        return fmt::format("{}[{}]({})", name_text(as<Convert>(node).conversion),
+        return fmt::format("{}[{}]({})", name_of(as<Convert>(node).conversion),
                            dump_type(node.type), text(as<Convert>(node).operand));
     case ExprKind::intrinsic:
         return intrinsic_text(as<IntrinsicCall>(node), depth);
@@ -295,13 +335,14 @@ std::string operator_text(Expr const& node, int depth)
         return text(as<Propagate>(node).operand) + (as<Propagate>(node).option ? "?none" : "?");
     case ExprKind::catch_:
         return fmt::format("({} catch |{}| {})", text(as<Catch>(node).operand),
-                           name_of(as<Catch>(node).binding), text(as<Catch>(node).handler));
+                           dump_local_name(as<Catch>(node).binding), text(as<Catch>(node).handler));
     case ExprKind::coalesce:
         return fmt::format("({} ?? {})", text(as<Coalesce>(node).operand),
                            text(as<Coalesce>(node).otherwise));
     case ExprKind::option_chain:
         return fmt::format("({} ?. |{}| {})", text(as<OptionChain>(node).operand),
-                           name_of(as<OptionChain>(node).local), text(as<OptionChain>(node).body));
+                           dump_local_name(as<OptionChain>(node).local),
+                           text(as<OptionChain>(node).body));
     default:
         return "";
     }
@@ -332,10 +373,11 @@ std::string control_text(Expr const& node, int depth)
         auto const& select = as<Select>(node);
         std::string text = "select";
         for (SelectCase const& one : select.cases) {
-            text += fmt::format(
-                " case {} = {}{} {}", name_of(one.local), dump_expression(one.channel, depth),
-                one.value ? " <- " + dump_expression(one.value, depth) : std::string{},
-                dump_expression(one.body, depth));
+            text +=
+                fmt::format(" case {} = {}{} {}", dump_local_name(one.local),
+                            dump_expression(one.channel, depth),
+                            one.value ? " <- " + dump_expression(one.value, depth) : std::string{},
+                            dump_expression(one.body, depth));
         }
         if (select.timeout) {
             text += fmt::format(" timeout {} {}", dump_expression(select.timeout, depth),
@@ -350,13 +392,13 @@ std::string control_text(Expr const& node, int depth)
         return "spawn " + dump_expression(as<SpawnTask>(node).closure, depth);
     case ExprKind::nursery: {
         auto const& nursery = as<NurseryBlock>(node);
-        std::string text = fmt::format("nursery |{}| {}", name_of(nursery.nursery),
+        std::string text = fmt::format("nursery |{}| {}", dump_local_name(nursery.nursery),
                                        dump_expression(nursery.body, depth));
         if (nursery.context) {
             text += " with " + dump_expression(nursery.context->value, depth);
         }
         if (nursery.handler) {
-            text += fmt::format(" catch |{}| {}", name_of(nursery.error),
+            text += fmt::format(" catch |{}| {}", dump_local_name(nursery.error),
                                 dump_expression(nursery.handler, depth));
         }
         return text;
@@ -366,61 +408,7 @@ std::string control_text(Expr const& node, int depth)
     }
 }
 
-} // namespace
-
-std::string dump_expression(Expr const* expression, int depth)
-{
-    if (!expression) {
-        return "_";
-    }
-    for (auto* text : {place_text, construction_text, operator_text, control_text}) {
-        if (std::string made = text(*expression, depth); !made.empty()) {
-            return made;
-        }
-    }
-    return "unknown";
-}
-
-std::string dump_indentation(int depth)
-{
-    return std::string(static_cast<std::size_t>(depth) * 2, ' ');
-}
-
-std::string dump_type(TypeRef type)
-{
-    return type ? to_string(type) : "?";
-}
-
-std::string dump_local(Local const& local)
-{
-    return fmt::format("{}{}{}: {}", local.shared_cell ? "shared " : "",
-                       local.mutable_ ? "var " : "", name_of(&local), dump_type(local.type));
-}
-
-std::string dump_function_name(Function const& function)
-{
-    std::string name = function.name.empty() ? "(unnamed)" : std::string{function.name};
-    if (function.owner) {
-        return fmt::format("{}.{}", dump_type(function.owner), name);
-    }
-    return function.actor ? fmt::format("{}.{}", function.actor->name, name) : name;
-}
-
-std::string dump_parameters(Function const& function, int depth)
-{
-    std::string text;
-    for (std::size_t i = 0; i < function.parameters.size(); ++i) {
-        text += (i == 0 ? "" : ", ") + dump_local(*function.parameters[i]);
-        if (i < function.defaults.size() && function.defaults[i]) {
-            text += " = " + dump_expression(function.defaults[i], depth);
-        }
-    }
-    return fmt::format("({})", text);
-}
-
 // -- statements
-
-namespace {
 
 std::string let_text(Let const& let, int depth)
 {
@@ -433,9 +421,9 @@ std::string let_text(Let const& let, int depth)
 
 std::string assign_text(Assign const& assign, int depth)
 {
-    std::string sign = assign.compound ? std::string{name_of(assign.op)} : "";
-    sign = fmt::format(" {}= ", sign);
-    return dump_expression(assign.target, depth) + sign + dump_expression(assign.value, depth);
+    return fmt::format("{} {}= {}", dump_expression(assign.target, depth),
+                       assign.compound ? name_of(assign.op) : "",
+                       dump_expression(assign.value, depth));
 }
 
 std::string while_text(While const& loop, int depth)
@@ -456,6 +444,31 @@ std::string defer_text(Defer const& defer, int depth)
     }
     return text + dump_expression(defer.body, depth);
 }
+
+std::string dump_statement(Stmt const& statement, int depth)
+{
+    switch (statement.kind) {
+    case StmtKind::let:
+        return let_text(as<Let>(statement), depth);
+    case StmtKind::assign:
+        return assign_text(as<Assign>(statement), depth);
+    case StmtKind::expression:
+        return dump_expression(as<ExprStmt>(statement).value, depth);
+    case StmtKind::while_:
+        return while_text(as<While>(statement), depth);
+    case StmtKind::for_: {
+        auto const& loop = as<For>(statement);
+        return fmt::format("for {} in {} {}", dump_pattern(loop.pattern),
+                           dump_expression(loop.iterable, depth),
+                           dump_expression(loop.body, depth));
+    }
+    case StmtKind::defer:
+        return defer_text(as<Defer>(statement), depth);
+    }
+    return "unknown";
+}
+
+// -- patterns
 
 template <class List> std::string joined(List const& patterns, std::string_view separator = ", ")
 {
@@ -510,31 +523,6 @@ std::string literal_text(LiteralPattern const& literal)
     return text;
 }
 
-} // namespace
-
-std::string dump_statement(Stmt const& statement, int depth)
-{
-    switch (statement.kind) {
-    case StmtKind::let:
-        return let_text(as<Let>(statement), depth);
-    case StmtKind::assign:
-        return assign_text(as<Assign>(statement), depth);
-    case StmtKind::expression:
-        return dump_expression(as<ExprStmt>(statement).value, depth);
-    case StmtKind::while_:
-        return while_text(as<While>(statement), depth);
-    case StmtKind::for_: {
-        auto const& loop = as<For>(statement);
-        return fmt::format("for {} in {} {}", dump_pattern(loop.pattern),
-                           dump_expression(loop.iterable, depth),
-                           dump_expression(loop.body, depth));
-    }
-    case StmtKind::defer:
-        return defer_text(as<Defer>(statement), depth);
-    }
-    return "unknown";
-}
-
 std::string dump_pattern(Pattern const* pattern)
 {
     if (!pattern) {
@@ -582,8 +570,6 @@ std::string dump_pattern(Pattern const* pattern)
 }
 
 // -- declarations
-
-namespace {
 
 std::string generics_text(std::vector<TypeParameter> const& generics)
 {
@@ -666,7 +652,7 @@ std::string waiting(bool suspends)
 
 class ProgramDump {
 public:
-    std::string take() { return std::move(out_); }
+    std::string output;
 
     void module(Module const& module)
     {
@@ -693,7 +679,7 @@ public:
 private:
     void line(std::string const& text)
     {
-        out_ += fmt::format("{}{}\n", dump_indentation(depth_), text);
+        output += fmt::format("{}{}\n", dump_indentation(depth_), text);
     }
     void code(std::string const& head, Expr const* body)
     {
@@ -750,7 +736,7 @@ private:
         line(fmt::format("struct {}{}", structure.name, generics_text(structure.generics)));
         ++depth_;
         for (Field const& each : structure.fields) {
-            field(each);
+            line(field_text(each, depth_));
         }
         for (Function const* method : structure.methods) {
             function(*method);
@@ -934,13 +920,23 @@ private:
         --depth_;
     }
 
-    void field(Field const& field) { line(field_text(field, depth_)); }
-
-    std::string out_;
     int depth_ = 0;
 };
 
 } // namespace
+
+std::string dump_expression(Expr const* expression, int depth)
+{
+    if (!expression) {
+        return "_";
+    }
+    for (auto* text : {place_text, construction_text, operator_text, control_text}) {
+        if (std::string made = text(*expression, depth); !made.empty()) {
+            return made;
+        }
+    }
+    return "unknown";
+}
 
 std::string dump(Program const& program)
 {
@@ -950,12 +946,12 @@ std::string dump(Program const& program)
             dump.module(*module);
         }
     }
-    return dump.take();
+    return std::move(dump.output);
 }
 
 // -- names of operations
 
-// One line for each name reads as the table it is.
+// These switches are tables, so each name stays on one line.
 // clang-format off
 
 std::string_view name_of(BinaryOp op)

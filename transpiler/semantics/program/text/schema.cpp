@@ -18,23 +18,27 @@ namespace janus::semantics {
 
 using diagnostics::json_string;
 
+namespace {
+
+using Texts = std::vector<std::string>;
+
 // -- type arguments
 // Spells a type argument as the runtime does in the stored name of a generic grain. It must agree
 // with `janus/values/type_spelling.hpp`.
 
-static std::string dotted_type_name(Module const* owner, std::string_view declared)
+std::string dotted_type_name(Module const* owner, std::string_view declared)
 {
     std::string name = (owner ? owner->path + "." : "") + std::string(declared);
     std::ranges::replace(name, '/', '.');
     return name;
 }
 
-static std::string dotted_type_name(Entity const& entity)
+std::string dotted_type_name(Entity const& entity)
 {
     return dotted_type_name(entity.module, entity.name);
 }
 
-static Module const* module_of_unique(Program const& program, TypeRef type)
+Module const* module_of_unique(Program const& program, TypeRef type)
 {
     for (Module const& owner : program.module_storage) {
         for (auto const& declared : owner.declarations) {
@@ -47,7 +51,7 @@ static Module const* module_of_unique(Program const& program, TypeRef type)
 }
 
 /// Returns, for example, `[shop.Line]`.
-static std::string stored_spelling(Program const& program, TypeRef type)
+std::string stored_spelling(Program const& program, TypeRef type)
 {
     std::vector<std::string> parts;
     for (TypeRef const argument : type->arguments) {
@@ -71,9 +75,8 @@ static std::string stored_spelling(Program const& program, TypeRef type)
         if (is_anonymous_struct(type)) {
             return fmt::format("{}{}{}", type->structure->prefix, type->structure->name, arguments);
         }
-        return type->structure->builtin && type->structure->name == "List"
-                   ? arguments
-                   : dotted_type_name(*type->structure) + arguments;
+        return is_library_type(type, {"List"}) ? arguments
+                                               : dotted_type_name(*type->structure) + arguments;
     case TypeKind::variants:
         return type->variants->stored_name.empty()
                    ? dotted_type_name(*type->variants) + arguments
@@ -86,8 +89,7 @@ static std::string stored_spelling(Program const& program, TypeRef type)
 }
 
 /// Returns the types that the program passes for the parameter, by their spellings.
-static std::map<std::string, TypeRef> arguments_of(Program const& program,
-                                                   TypeParameter const& parameter)
+std::map<std::string, TypeRef> arguments_of(Program const& program, TypeParameter const& parameter)
 {
     std::map<std::string, TypeRef> sorted;
     for (auto [at, end] = program.type_arguments.equal_range(parameter.type); at != end; ++at) {
@@ -99,8 +101,6 @@ static std::map<std::string, TypeRef> arguments_of(Program const& program,
 // -- steps of workflows
 
 using DescribeType = std::function<std::string(TypeRef)>;
-
-namespace {
 
 template <class Names> std::string name_array(Names const& names)
 {
@@ -206,8 +206,6 @@ std::string step_object(WorkflowStep const& step, SourceLines const& lines,
                        lines.ranges(step.is_in_step), lines.ranges(step.is_after));
 }
 
-} // namespace
-
 /// Returns the member `workflow` of a schema, followed by a comma.
 ///
 ///   workflow  = {hash, steps: [step…], deferred: [block…], lines: [[place, text]…],
@@ -220,8 +218,8 @@ std::string step_object(WorkflowStep const& step, SourceLines const& lines,
 ///   ranges    = [first, last, first, last…], which are positions in `workflow.lines`
 ///
 /// Hashes are hexadecimal strings. Empty lists of names are left out.
-static std::string workflow_member(WorkflowSteps const& workflow, source::SourceSet const& sources,
-                                   DescribeType const& describe)
+std::string workflow_member(WorkflowSteps const& workflow, source::SourceSet const& sources,
+                            DescribeType const& describe)
 {
     SourceLines const lines(workflow, sources);
     std::vector<std::string> steps, blocks, handlers;
@@ -246,19 +244,15 @@ static std::string workflow_member(WorkflowSteps const& workflow, source::Source
                        fmt::join(handlers, ", "), lines.texts());
 }
 
-// -- grains
-
-namespace {
-
-using diagnostics::json_string;
-using Texts = std::vector<std::string>;
+// -- types
 
 std::string json_array(Texts const& parts)
 {
     return fmt::format("[{}]", fmt::join(parts, ", "));
 }
 
-std::string formed(std::string_view form, Texts parts)
+/// Returns a JSON array that begins with the string `form`, as in `["list", "i64"]`.
+std::string tagged_array(std::string_view form, Texts parts)
 {
     parts.insert(parts.begin(), json_string(form));
     return json_array(parts);
@@ -267,7 +261,8 @@ std::string formed(std::string_view form, Texts parts)
 std::string stored_member(std::string_view name, std::string const& type,
                           std::string_view stored_as)
 {
-    return formed(name, stored_as.empty() ? Texts{type} : Texts{type, json_string(stored_as)});
+    return tagged_array(name,
+                        stored_as.empty() ? Texts{type} : Texts{type, json_string(stored_as)});
 }
 
 class SchemaWriter {
@@ -281,8 +276,7 @@ public:
 
     std::string type(TypeRef written, Bound const& bound)
     {
-        if (written->structure && written->structure->builtin &&
-            written->structure->name == "ActorRef") {
+        if (is_library_type(written, {"ActorRef"})) {
             return reference(written->arguments[0], bound);
         }
         if (is_library_type(written, {"GrainRef"})) {
@@ -299,15 +293,16 @@ public:
         case TypeKind::unique:
             return parts[0];
         case TypeKind::option:
-            return formed("option", parts);
+            return tagged_array("option", parts);
         case TypeKind::void_:
         case TypeKind::tuple:
-            return formed("tuple", parts);
+            return tagged_array("tuple", parts);
         case TypeKind::array:
-            return formed("array", {parts[0], std::to_string(written->number)});
+            return tagged_array("array", {parts[0], std::to_string(written->number)});
         case TypeKind::result:
-            return formed("union", {stored_member("Ok", formed("tuple", {parts[0]}), "#1"),
-                                    stored_member("Err", formed("tuple", {parts[1]}), "#2")});
+            return tagged_array("union",
+                                {stored_member("Ok", tagged_array("tuple", {parts[0]}), "#1"),
+                                 stored_member("Err", tagged_array("tuple", {parts[1]}), "#2")});
         case TypeKind::one_of:
             return one_of(written, bound);
         case TypeKind::open_error:
@@ -338,7 +333,7 @@ public:
         } else if (message) {
             protocols.push_back(protocol(message, bound));
         }
-        return formed("actor", protocols);
+        return tagged_array("actor", protocols);
     }
 
     /// Returns the member `errors`, followed by a comma, or nothing if the program has none. Any
@@ -352,14 +347,16 @@ public:
             }
             std::string const name = stored_name_of_error(one);
             cases.push_back(
-                formed(name, {why_error_stays_local(one) ? R"("local")" : named(one, {})}));
+                tagged_array(name, {why_error_stays_local(one) ? R"("local")" : named(one, {})}));
             for (TypeParameter const& parameter : one.generics) {
                 for (auto const& [spelling, argument] : arguments_of(program, parameter)) {
-                    cases.push_back(formed(name + '[' + spelling + ']', {type(argument, {})}));
+                    cases.push_back(
+                        tagged_array(name + '[' + spelling + ']', {type(argument, {})}));
                 }
             }
         }
-        return cases.empty() ? "" : fmt::format("\n  \"errors\": {},", formed("union", cases));
+        return cases.empty() ? ""
+                             : fmt::format("\n  \"errors\": {},", tagged_array("union", cases));
     }
 
     template <class Fields> Texts fields(Fields const& all, Bound const& bound)
@@ -382,14 +379,14 @@ public:
         if (field.is_secret) {
             parts.push_back(json_string("secret"));
         }
-        return parts.size() > 2 ? formed(field.name, parts)
+        return parts.size() > 2 ? tagged_array(field.name, parts)
                                 : stored_member(field.name, parts[0], field.stored_as);
     }
 
 private:
     template <class Member> static std::string key_of(Member const& member)
     {
-        return json_string(member.stored_as.empty() ? member.name : member.stored_as);
+        return json_string(stored_name_of(member));
     }
 
     static std::string instance_name(std::string const& base, Texts const& arguments)
@@ -436,22 +433,22 @@ private:
         Texts cases;
         for (TypeRef const message : written->arguments) {
             Texts const names = wire_names(message, bound);
-            cases.push_back(stored_member(names.front(), formed("tuple", {type(message, bound)}),
-                                          names.back()));
+            cases.push_back(stored_member(
+                names.front(), tagged_array("tuple", {type(message, bound)}), names.back()));
         }
-        return formed("union", cases);
+        return tagged_array("union", cases);
     }
 
     static std::string of_library(std::string_view name, Texts const& parts)
     {
         if (name == "HashMap" || name == "SortedMap") {
-            return formed("map", {formed("tuple", parts)});
+            return tagged_array("map", {tagged_array("tuple", parts)});
         }
         if (name == "List" || name == "Deque" || name == "PriorityQueue" || name == "Set") {
-            return formed(name == "Set" ? "set" : "list", parts);
+            return tagged_array(name == "Set" ? "set" : "list", parts);
         }
         if (name == "Reply") {
-            return formed("reply", parts);
+            return tagged_array("reply", parts);
         }
         return name == "JsonValue" ? R"(["struct", ["json", "String"]])" : json_string(name);
     }
@@ -485,9 +482,9 @@ private:
     {
         Texts members;
         for (std::size_t at = 0; at < types.size(); ++at) {
-            members.push_back(formed(written->structure->fields[at].name, {types[at]}));
+            members.push_back(tagged_array(written->structure->fields[at].name, {types[at]}));
         }
-        std::string const content = formed("struct", members);
+        std::string const content = tagged_array("struct", members);
         std::string name{written->structure->name};
         while (declared.try_emplace(name, content).first->second != content) {
             name += '\'';
@@ -497,8 +494,7 @@ private:
 
     template <class Fields> void add_stored_type(Entity const& entity, Fields const& all)
     {
-        std::string name = declared_name(entity);
-        std::ranges::replace(name, '/', '.');
+        std::string const name = dotted_type_name(entity);
         stored_types.insert(json_string(name));
         for (Field const& field : all) {
             if (field.default_varies) {
@@ -512,7 +508,7 @@ private:
         if (!entity.builtin) {
             add_stored_type(entity, entity.fields);
         }
-        return formed("struct", fields(entity.fields, bound));
+        return tagged_array("struct", fields(entity.fields, bound));
     }
 
     /// Adds the field that the runtime encodes in some cases of `AskError`.
@@ -524,7 +520,7 @@ private:
         Texts members = fields(one.fields, bound);
         if (entity.builtin && entity.name == "AskError" &&
             std::ranges::count(refusals, one.name) != 0) {
-            members.push_back(formed("maybe_executed", {json_string("bool")}));
+            members.push_back(tagged_array("maybe_executed", {json_string("bool")}));
         }
         return members;
     }
@@ -538,19 +534,23 @@ private:
             }
             cases.push_back(
                 entity.payload_free
-                    ? formed(one.name,
-                             {std::to_string(one.number.value_or(std::ssize(cases))), key_of(one)})
-                    : stored_member(one.name, formed("struct", case_fields(entity, one, bound)),
+                    ? tagged_array(
+                          one.name,
+                          {std::to_string(one.number.value_or(std::ssize(cases))), key_of(one)})
+                    : stored_member(one.name,
+                                    tagged_array("struct", case_fields(entity, one, bound)),
                                     one.stored_as));
         }
-        return formed(entity.kind == VariantsKind::flags ? "flags"
-                      : entity.payload_free              ? "enum"
-                                                         : "union",
-                      cases);
+        return tagged_array(entity.kind == VariantsKind::flags ? "flags"
+                            : entity.payload_free              ? "enum"
+                                                               : "union",
+                            cases);
     }
 
     std::map<std::string, Entity const*> owners_;
 };
+
+// -- grains
 
 std::string step_schema(Actor const& grain, Migration const& step, SchemaWriter& writer)
 {
@@ -567,13 +567,13 @@ std::string step_schema(Actor const& grain, Migration const& step, SchemaWriter&
     });
     Texts writes;
     for (Field const* const field : step.writes) {
-        writes.push_back(json_string(field->stored_as.empty() ? field->name : field->stored_as));
+        writes.push_back(json_string(stored_name_of(*field)));
     }
     return fmt::format(R"(
     {{"from": {}, "to": {}, "tests": {}, "writes": {},
      "reads": {}}})",
                        step.from, step.to, json_array(tests), json_array(writes),
-                       formed("struct", reads));
+                       tagged_array("struct", reads));
 }
 
 /// Returns the member `arguments`, followed by a comma, or nothing if the grain is not generic.
@@ -622,7 +622,8 @@ std::string session_member(Actor const& grain, SchemaWriter& writer)
             session.push_back(writer.member(without_default, {}));
         }
     }
-    return session.empty() ? "" : fmt::format("\n  \"session\": {},", formed("struct", session));
+    return session.empty() ? ""
+                           : fmt::format("\n  \"session\": {},", tagged_array("struct", session));
 }
 
 /// Returns the member `view`, followed by a comma, or nothing if the grain exposes no field.
@@ -641,7 +642,7 @@ std::string view_member(Actor const& grain)
         if (column.stored_as != 0) {
             parts.push_back(std::to_string(column.stored_as));
         }
-        columns.push_back(formed(column.name, parts));
+        columns.push_back(tagged_array(column.name, parts));
     }
     if (columns.empty()) {
         return {};
@@ -670,7 +671,7 @@ std::string places_member(std::string_view name,
     for (auto const& place : places) {
         Texts names;
         for (Field const* const field : place) {
-            names.push_back(json_string(field->stored_as.empty() ? field->name : field->stored_as));
+            names.push_back(json_string(stored_name_of(*field)));
         }
         paths.push_back(json_array(names));
     }
@@ -726,7 +727,7 @@ std::string grain_schema(Program const& program, Actor const& actor, SchemaWrite
   "types": {{{}}}
 }})",
                        json_string(actor.options.stored_name), actor.options.revision,
-                       json_array(migrates), fmt::join(steps, ","), formed("tuple", key),
+                       json_array(migrates), fmt::join(steps, ","), tagged_array("tuple", key),
                        state.empty() ? "" : ",\n    ", fmt::join(state, ",\n    "),
                        secret_key_member(actor) + view_member(actor), more, fmt::join(types, ","));
 }

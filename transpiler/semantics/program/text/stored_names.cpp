@@ -1,3 +1,4 @@
+// Builds stored names from the paths of modules, and from `@name` and `@was`.
 
 #include "semantics/program/text/stored_names.hpp"
 
@@ -33,7 +34,7 @@ std::string stored_name_of_error(Variants const& error)
 std::string_view stored_name_of_old_field(Actor const& grain, std::string_view name)
 {
     auto const field = std::ranges::find(grain.state, name, &Field::name);
-    return field == grain.state.end() || field->stored_as.empty() ? name : field->stored_as;
+    return field == grain.state.end() ? name : stored_name_of(*field);
 }
 
 } // namespace janus::semantics

@@ -1,10 +1,10 @@
 //! The names by which stores and other nodes know the types and fields of a program.
 #pragma once
 
+#include "semantics/program/program.hpp"
+
 #include <string>
 #include <vector>
-
-#include "semantics/program/program.hpp"
 
 namespace janus::semantics {
 
