@@ -1,6 +1,28 @@
 // Parses and declares the prelude.
+//
+// The prelude declares what every Janus program sees without an import. It is written in Janus.
+// Its structs and functions are implemented by the runtime, under the C++ name in `@cpp` or after
+// `=`. Only the prelude may use these attributes:
+//
+// - `@waits`: the function suspends.
+// - `@waitable`: the method also accepts a function that suspends.
+// - `@changes`: the method modifies its receiver, which must therefore be a `var`.
+// - `@property`: the method may be called without parentheses.
+// - `@yields`: the method extends the core of the language, so a program's own
+//   function of the same name takes precedence.
+// - `@role("…")`: the compiler has a special rule for the function; see `LibraryRole`.
+// - `@options("limits.timeout:ms tls")`: the C++ function takes these parameters last, as members
+//   of one struct, in this order. `:ms` turns a number of milliseconds into a `Duration`.
+//   Generated code omits default arguments, so C++ must declare the same defaults, with or without
+//   `@options`. tests/compiler/golden/library_defaults.py compares them.
+// - `@pure`, or any of `@clock`, `@random`, `@io`, `@output`, `@panics`, `@sends`, `@watches`,
+//   `@creates_reply`, `@saves` and `@erases`: all the effects of the function, apart
+//   from those of the code that it is given; see `EffectKind`. A method without such an attribute
+//   has those of its struct. Any other unmarked function may do anything.
+//
+// A line `use cpp "janus/…"` names the header of the declarations that follow it.
 
-#include "semantics/prelude/prelude.hpp"
+#include "semantics/declare/declarations.hpp"
 
 #include "semantics/prelude/embedded_prelude.hpp"
 #include "syntax/parser.hpp"
@@ -10,149 +32,6 @@
 #include <stdexcept>
 
 namespace janus::semantics {
-
-// -- loading
-
-// The parts of the prelude count their file numbers down from this one, so that their spans are not
-// mistaken for the user's.
-constexpr std::uint32_t first_prelude_file = std::numeric_limits<std::uint32_t>::max() - 1;
-
-static ast::Module const& parse_part(Environment& environment, std::string_view part)
-{
-    std::string const name = fmt::format("{}.jan", part);
-    std::string_view const text = embedded_template(name);
-    diagnostics::Diagnostics problems;
-    auto& sources = environment.program.prelude_sources;
-    source::SourceFile const& file =
-        sources.emplace_back(first_prelude_file - static_cast<std::uint32_t>(sources.size()), name,
-                             name, std::string(text));
-    environment.program.prelude_syntax.push_back(syntax::parse(file, problems));
-    // P0015 reports a method without a body, which the prelude is allowed to have.
-    for (Diagnostic const& problem : problems.sorted()) {
-        if (problem.code != Code::P0015) {
-            throw std::logic_error(fmt::format("the prelude does not parse at {}:{}: {}", name,
-                                               file.position(problem.span.begin).line,
-                                               problem.message));
-        }
-    }
-    return environment.program.prelude_syntax.back();
-}
-
-/// Each literal that omits such a field checks its default again.
-static void record_library_defaults(Environment& environment, Declarations const& declarations)
-{
-    auto const record = [&](auto const& declared, ast::List<ast::Field> syntax, auto& fields) {
-        for (std::size_t at = 0; at < syntax.size(); ++at) {
-            if (ast::Expr const* const value = syntax[at].value) {
-                environment.field_defaults[&fields[at]] = {value, declared.scope,
-                                                           &declared.entity->generics};
-            }
-        }
-    };
-    for (auto const& declared : declarations.structs) {
-        record(declared, declared.syntax->fields, declared.entity->fields);
-    }
-    for (auto const& declared : declarations.variants) {
-        for (std::size_t at = 0; at < declared.syntax->variants.size(); ++at) {
-            record(declared, declared.syntax->variants[at].fields,
-                   declared.entity->cases[at].fields);
-        }
-    }
-}
-
-void declare_prelude(Environment& environment, Declarations& declarations)
-{
-    // The order of the parts decides the order of overloads.
-    for (std::string_view const part : {"types",
-                                        "values",
-                                        "collections",
-                                        "functions",
-                                        "characters",
-                                        "actors",
-                                        "numbers",
-                                        "durations",
-                                        "arithmetic",
-                                        "c_style",
-                                        "c_style_handles",
-                                        "files",
-                                        "metrics",
-                                        "net",
-                                        "http_types",
-                                        "http",
-                                        "encodings",
-                                        "regex",
-                                        "sign_in",
-                                        "sql",
-                                        "foreign",
-                                        "workflows",
-                                        "api"}) {
-        declare_module(environment, declarations, environment.prelude,
-                       parse_part(environment, part), false, false);
-    }
-    find_builtins(environment);
-    resolve_signatures(environment, declarations);
-    add_shared_methods(environment, parse_part(environment, "shared_methods"));
-    read_library_facts(environment);
-    record_library_defaults(environment, declarations);
-    // These bounds have no methods and are useless to programs, so their names are hidden.
-    environment.prelude.names.erase("Iterable");
-    environment.prelude.names.erase("Comparison");
-}
-
-void find_builtins(Environment& environment)
-{
-    Builtins& builtins = environment.builtins;
-    auto structure = [&](std::string_view name) {
-        return environment.prelude.find_own(name).structure;
-    };
-    auto trait = [&](std::string_view name) { return environment.prelude.find_own(name).trait; };
-    builtins.string = structure("String");
-    builtins.bytes = structure("Bytes");
-    builtins.list = structure("List");
-    builtins.hash_map = structure("HashMap");
-    builtins.set = structure("Set");
-    builtins.deque = structure("Deque");
-    builtins.sorted_map = structure("SortedMap");
-    builtins.priority_queue = structure("PriorityQueue");
-    builtins.option = structure("Option");
-    builtins.result = structure("Result");
-    builtins.reply = structure("Reply");
-    builtins.actor_ref = structure("ActorRef");
-    builtins.grain_ref = structure("GrainRef");
-    builtins.timestamp = structure("Timestamp");
-    builtins.duration = structure("Duration");
-    builtins.pid = structure("Pid");
-    builtins.exit_reason = environment.prelude.find_own("ExitReason").variants;
-    builtins.deactivation_reason = environment.prelude.find_own("DeactivationReason").variants;
-    builtins.timer = structure("Timer");
-    builtins.child_status = structure("ChildStatus");
-    builtins.task = structure("Task");
-    builtins.nursery = structure("Nursery");
-    builtins.nursery_result = environment.prelude.find_own("NurseryResult").variants;
-    builtins.range = structure("Range");
-    builtins.iter = structure("Iter");
-    builtins.channel = structure("Channel");
-    builtins.channel_error = environment.prelude.find_own("ChannelError").variants;
-    builtins.group = structure("ClusterGroup");
-    builtins.group_event = environment.prelude.find_own("ClusterGroupEvent").variants;
-    builtins.os_process = environment.prelude.find_own("OsProcess").variants;
-    builtins.ask_error = environment.prelude.find_own("AskError").variants;
-    builtins.workflow = environment.prelude.find_own("Workflow").variants;
-    builtins.workflow_status = environment.prelude.find_own("WorkflowStatus").variants;
-    builtins.context = structure("Context");
-    builtins.capability_error = environment.prelude.find_own("CapabilityError").variants;
-    builtins.eq = trait("Eq");
-    builtins.ord = trait("Ord");
-    builtins.hash = trait("Hash");
-    builtins.numeric = trait("Numeric");
-    builtins.summable = trait("Summable");
-    builtins.integral = trait("Integral");
-    builtins.iterable = trait("Iterable");
-    builtins.comparison = trait("Comparison");
-    builtins.display = trait("Display");
-    builtins.show = trait("Show");
-    builtins.clone = trait("Clone");
-}
 
 // -- library facts
 // Reads what the prelude declares besides signatures: effects, roles and headers.
@@ -237,8 +116,7 @@ struct LibraryFacts {
     std::string_view options = {};
 };
 
-} // namespace
-
+/// Records the effects, roles and headers that the prelude declares. All its functions must exist.
 void read_library_facts(Environment& environment)
 {
     Program& program = environment.program;
@@ -281,21 +159,17 @@ void read_library_facts(Environment& environment)
 // The methods that several collections have in common are declared once in shared_methods.jan, and
 // are given here to each collection with its own types (decision 108).
 
-static ast::Struct const& struct_at(ast::Module const& shared, std::size_t at)
+ast::Struct const& struct_at(ast::Module const& shared, std::size_t at)
 {
     return ast::as<ast::Struct>(*ast::as<ast::DeclStmt>(*shared.items[at].statement).declaration);
 }
 
 /// Returns the context in which the shared declarations have the types of `owner`. The context
 /// refers to `scope`, to which this function adds the generic names `Adapted` and `SameMap`.
-static TypeContext context_of(Environment& environment, Struct& owner, ModuleScope& scope)
+TypeContext context_of(Environment& environment, Struct& owner, ModuleScope& scope)
 {
     Builtins const& known = environment.builtins;
-    std::vector<TypeRef> parameters;
-    for (TypeParameter const& parameter : owner.generics) {
-        parameters.push_back(parameter.type);
-    }
-    TypeRef const self = environment.types.structure(&owner, parameters);
+    TypeRef const self = environment.types.structure(&owner, types_of_parameters(owner.generics));
     TypeRef const item = element_type(environment, self);
     Struct* const adapted = &owner == known.iter ? known.iter : known.list;
     bool const has_keys = &owner == known.set || is_map(self);
@@ -311,8 +185,8 @@ static TypeContext context_of(Environment& environment, Struct& owner, ModuleSco
 }
 
 /// Adds each shared method to `owner`, unless `owner` already has a method of that name.
-static void add_methods(Environment& environment, Struct& owner, ast::Struct const& shared,
-                        TypeContext const& context)
+void add_methods(Environment& environment, Struct& owner, ast::Struct const& shared,
+                 TypeContext const& context)
 {
     std::vector<Function*> const own = owner.methods;
     for (ast::Function const* syntax : shared.methods) {
@@ -327,6 +201,8 @@ static void add_methods(Environment& environment, Struct& owner, ast::Struct con
     }
 }
 
+/// Adds the methods of `shared`, the parsed shared_methods.jan, to the collections. The
+/// collections' own signatures must have been resolved.
 void add_shared_methods(Environment& environment, ast::Module const& shared)
 {
     Builtins const& known = environment.builtins;
@@ -346,6 +222,154 @@ void add_shared_methods(Environment& environment, ast::Module const& shared)
             }
         }
     }
+}
+
+// -- loading
+
+// The parts of the prelude count their file numbers down from this one, so that their spans are not
+// mistaken for the user's.
+constexpr std::uint32_t first_prelude_file = std::numeric_limits<std::uint32_t>::max() - 1;
+
+ast::Module const& parse_part(Environment& environment, std::string_view part)
+{
+    std::string const name = fmt::format("{}.jan", part);
+    std::string_view const text = embedded_template(name);
+    diagnostics::Diagnostics problems;
+    auto& sources = environment.program.prelude_sources;
+    source::SourceFile const& file =
+        sources.emplace_back(first_prelude_file - static_cast<std::uint32_t>(sources.size()), name,
+                             name, std::string(text));
+    environment.program.prelude_syntax.push_back(syntax::parse(file, problems));
+    // P0015 reports a method without a body, which the prelude is allowed to have.
+    for (Diagnostic const& problem : problems.sorted()) {
+        if (problem.code != Code::P0015) {
+            throw std::logic_error(fmt::format("the prelude does not parse at {}:{}: {}", name,
+                                               file.position(problem.span.begin).line,
+                                               problem.message));
+        }
+    }
+    return environment.program.prelude_syntax.back();
+}
+
+/// Each literal that omits such a field checks its default again.
+void record_library_defaults(Environment& environment, Declarations const& declarations)
+{
+    auto const record = [&](auto const& declared, ast::List<ast::Field> syntax, auto& fields) {
+        for (std::size_t at = 0; at < syntax.size(); ++at) {
+            if (ast::Expr const* const value = syntax[at].value) {
+                environment.field_defaults[&fields[at]] = {value, declared.scope,
+                                                           &declared.entity->generics};
+            }
+        }
+    };
+    for (auto const& declared : declarations.structs) {
+        record(declared, declared.syntax->fields, declared.entity->fields);
+    }
+    for (auto const& declared : declarations.variants) {
+        for (std::size_t at = 0; at < declared.syntax->variants.size(); ++at) {
+            record(declared, declared.syntax->variants[at].fields,
+                   declared.entity->cases[at].fields);
+        }
+    }
+}
+
+} // namespace
+
+void find_builtins(Environment& environment)
+{
+    Builtins& builtins = environment.builtins;
+    auto structure = [&](std::string_view name) {
+        return environment.prelude.find_own(name).structure;
+    };
+    auto variants = [&](std::string_view name) {
+        return environment.prelude.find_own(name).variants;
+    };
+    auto trait = [&](std::string_view name) { return environment.prelude.find_own(name).trait; };
+    builtins.string = structure("String");
+    builtins.bytes = structure("Bytes");
+    builtins.list = structure("List");
+    builtins.hash_map = structure("HashMap");
+    builtins.set = structure("Set");
+    builtins.deque = structure("Deque");
+    builtins.sorted_map = structure("SortedMap");
+    builtins.priority_queue = structure("PriorityQueue");
+    builtins.option = structure("Option");
+    builtins.result = structure("Result");
+    builtins.reply = structure("Reply");
+    builtins.actor_ref = structure("ActorRef");
+    builtins.grain_ref = structure("GrainRef");
+    builtins.timestamp = structure("Timestamp");
+    builtins.duration = structure("Duration");
+    builtins.pid = structure("Pid");
+    builtins.exit_reason = variants("ExitReason");
+    builtins.deactivation_reason = variants("DeactivationReason");
+    builtins.timer = structure("Timer");
+    builtins.child_status = structure("ChildStatus");
+    builtins.task = structure("Task");
+    builtins.nursery = structure("Nursery");
+    builtins.nursery_result = variants("NurseryResult");
+    builtins.range = structure("Range");
+    builtins.iter = structure("Iter");
+    builtins.channel = structure("Channel");
+    builtins.channel_error = variants("ChannelError");
+    builtins.group = structure("ClusterGroup");
+    builtins.group_event = variants("ClusterGroupEvent");
+    builtins.os_process = variants("OsProcess");
+    builtins.ask_error = variants("AskError");
+    builtins.workflow = variants("Workflow");
+    builtins.workflow_status = variants("WorkflowStatus");
+    builtins.context = structure("Context");
+    builtins.capability_error = variants("CapabilityError");
+    builtins.eq = trait("Eq");
+    builtins.ord = trait("Ord");
+    builtins.hash = trait("Hash");
+    builtins.numeric = trait("Numeric");
+    builtins.summable = trait("Summable");
+    builtins.integral = trait("Integral");
+    builtins.iterable = trait("Iterable");
+    builtins.comparison = trait("Comparison");
+    builtins.display = trait("Display");
+    builtins.show = trait("Show");
+    builtins.clone = trait("Clone");
+}
+
+void declare_prelude(Environment& environment, Declarations& declarations)
+{
+    // The order of the parts decides the order of overloads.
+    for (std::string_view const part : {"types",
+                                        "values",
+                                        "collections",
+                                        "functions",
+                                        "characters",
+                                        "actors",
+                                        "numbers",
+                                        "durations",
+                                        "arithmetic",
+                                        "c_style",
+                                        "c_style_handles",
+                                        "files",
+                                        "metrics",
+                                        "net",
+                                        "http_types",
+                                        "http",
+                                        "encodings",
+                                        "regex",
+                                        "sign_in",
+                                        "sql",
+                                        "foreign",
+                                        "workflows",
+                                        "api"}) {
+        declare_module(environment, declarations, environment.prelude,
+                       parse_part(environment, part), false, false);
+    }
+    find_builtins(environment);
+    resolve_signatures(environment, declarations);
+    add_shared_methods(environment, parse_part(environment, "shared_methods"));
+    read_library_facts(environment);
+    record_library_defaults(environment, declarations);
+    // These bounds have no methods and are useless to programs, so their names are hidden.
+    environment.prelude.names.erase("Iterable");
+    environment.prelude.names.erase("Comparison");
 }
 
 } // namespace janus::semantics
