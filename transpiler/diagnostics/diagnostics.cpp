@@ -2,8 +2,6 @@
 
 #include <algorithm>
 #include <array>
-#include <numeric>
-#include <tuple>
 
 #include <fmt/format.h>
 
@@ -16,6 +14,29 @@ constexpr auto codes = std::to_array<CodeInfo>({
 #include "diagnostics/codes.def"
 #undef JANUS_CODE
 });
+
+// More diagnostics are kept than shown, because a later phase may report one earlier in the file.
+constexpr std::size_t max_kept_per_file = 1000;
+
+// Removes the middle of a very long message, which may quote a name that is a megabyte long. The
+// cuts never split a UTF-8 sequence.
+void shorten(std::string& text)
+{
+    constexpr std::size_t max_bytes = 1000;
+    if (text.size() <= max_bytes) {
+        return;
+    }
+    auto const inside = [&](std::size_t at) { return (text[at] & '\xC0') == '\x80'; };
+    std::size_t head = max_bytes / 2;
+    std::size_t tail = text.size() - max_bytes / 4;
+    while (head > 0 && inside(head)) {
+        --head;
+    }
+    while (tail < text.size() && inside(tail)) {
+        ++tail;
+    }
+    text = fmt::format("{}…{}", text.substr(0, head), text.substr(tail));
+}
 
 } // namespace
 
@@ -58,33 +79,6 @@ std::string_view name_of(Severity severity) noexcept
     }
     return "error";
 }
-
-namespace {
-
-// More diagnostics are kept than shown, because a later phase may report one earlier in the file.
-constexpr std::size_t max_kept_per_file = 1000;
-
-// Removes the middle of a very long message, which may quote a name that is a megabyte long. The
-// cuts never split a UTF-8 sequence.
-void shorten(std::string& text)
-{
-    constexpr std::size_t max_bytes = 1000;
-    if (text.size() <= max_bytes) {
-        return;
-    }
-    auto const inside = [&](std::size_t at) { return (text[at] & '\xC0') == '\x80'; };
-    std::size_t head = max_bytes / 2;
-    std::size_t tail = text.size() - max_bytes / 4;
-    while (head > 0 && inside(head)) {
-        --head;
-    }
-    while (tail < text.size() && inside(tail)) {
-        ++tail;
-    }
-    text = fmt::format("{}…{}", text.substr(0, head), text.substr(tail));
-}
-
-} // namespace
 
 bool Diagnostics::shown(Diagnostic const& diagnostic) const
 {
@@ -183,19 +177,10 @@ Diagnostics& Diagnostics::report(Code code, source::Span span, std::string messa
 
 std::vector<Diagnostic> Diagnostics::sorted() const
 {
-    std::vector<std::size_t> order(entries_.size());
-    std::iota(order.begin(), order.end(), std::size_t{0});
-    auto const key = [&](std::size_t at) {
-        auto const& span = entries_[at].span;
-        return std::tuple(span.file, span.begin, at);
-    };
-    std::sort(order.begin(), order.end(),
-              [&](std::size_t left, std::size_t right) { return key(left) < key(right); });
-    std::vector<Diagnostic> result;
-    result.reserve(order.size());
-    for (std::size_t const at : order) {
-        result.push_back(entries_[at]);
-    }
+    std::vector<Diagnostic> result = entries_;
+    std::ranges::stable_sort(result, {}, [](Diagnostic const& diagnostic) {
+        return std::pair(diagnostic.span.file, diagnostic.span.begin);
+    });
     std::map<std::uint32_t, std::size_t> shown_errors;
     std::erase_if(result, [&](Diagnostic const& diagnostic) {
         return diagnostic.severity == Severity::error &&

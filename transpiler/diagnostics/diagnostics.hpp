@@ -16,9 +16,6 @@
 
 namespace janus::diagnostics {
 
-/// The registry of diagnostic codes, with the default severity and a short title for each. The data
-/// is constant, so any thread may read it.
-
 enum class Severity : std::uint8_t { error, warning, note, hint };
 
 enum class Code : std::uint16_t {
@@ -27,6 +24,7 @@ enum class Code : std::uint16_t {
 #undef JANUS_CODE
 };
 
+/// The default severity and the short title of a code. Any thread may read these constants.
 struct CodeInfo {
     Code code;
     std::string_view name;
@@ -121,7 +119,7 @@ struct Diagnostic {
         return std::move(suggest(std::move(help_text), std::move(new_text)));
     }
 
-    /// Sets the quick fix. It needs a title if the help names several remedies, or none.
+    /// Sets the quick fix. It needs a title if the help names several solutions, or none.
     Diagnostic& fix(std::vector<Edit> changes, std::string title = {}) &
     {
         edits = std::move(changes);

@@ -1,13 +1,15 @@
 #include "diagnostics/explain.hpp"
 
-#include <array>
-#include <span>
+#include <algorithm>
+
+#include <fmt/format.h>
 
 namespace janus::diagnostics {
 
 namespace {
 
-constexpr auto syntax_table = std::to_array<Explanation>({
+/// The entries are in the order of codes.def.
+constexpr Explanation explanations[] = {
     {Code::L0001,
      "This character cannot begin a token. Names consist of ASCII letters, digits and\n"
      "underscores. Other characters may appear only in strings and comments.",
@@ -118,9 +120,6 @@ constexpr auto syntax_table = std::to_array<Explanation>({
      "    abs(n)\n"
      "        & 255\n"
      "end\n"},
-});
-
-constexpr auto semantic_table = std::to_array<Explanation>({
     {Code::S0001,
      "No variable, field or variant with this name is visible here. Names are looked up in the\n"
      "function, the file, the files compiled together with it, imported modules and the\n"
@@ -413,17 +412,38 @@ constexpr auto semantic_table = std::to_array<Explanation>({
      "        wait(count)?\n"
      "    end\n"
      "end\n"},
-    {Code::W0080,
-     "An `errdefer` ends with its block, such as a branch, the body of a loop or a function. An\n"
-     "error after that block therefore does not run it. Put it before the block, and let it\n"
-     "undo what a variable has recorded. To undo only an error inside the block, use `catch`.",
-     "grain Order(id: String) implements Workflow[i64, void] do\n"
-     "    on_run(count) do\n"
-     "        for seat in 0..<count do\n"
-     "            step.run(\"book\", || println(seat))?\n"
-     "            errdefer do step.run(\"cancel\", || println(-seat))? end\n"
-     "        end\n"
-     "    end\n"
+    {Code::S8001,
+     "`@expose(calls: […], views: […])` names the cases of a grain that clients can reach through\n"
+     "`http.api`. Each case is named once, and a live view has a `Reply`. The grain needs the\n"
+     "hook `on_authorize`, which decides who may send them.",
+     "message CounterMsg { Add }\n"
+     "@expose(calls: [.Add])\n"
+     "grain Counter(name: String) implements CounterMsg do\n"
+     "    var count := 0\n"
+     "    receive do | Add => count += 1 end\n"
+     "end\n"},
+    {Code::S8002,
+     "The fields and the reply of an exposed case travel as JSON. They cannot hold a reference to\n"
+     "an actor or a grain, or a private field. A reply cannot hold a `@secret` field, or a value\n"
+     "that is derived from a secret. A `Caller` must be the library's type and a field of the "
+     "case\n"
+     "itself, because the server fills in only those.",
+     "message RoomMsg { Invite { guests: [Caller] } }\n"
+     "@expose(calls: [.Invite])\n"
+     "grain Room(name: String) implements RoomMsg do\n"
+     "    on_authorize do true end\n"
+     "    receive do | Invite { guests } => println(guests) end\n"
+     "end\n"},
+    {Code::S8003,
+     "The runtime repeats `on_authorize` and the arm of a live view after each change, so\n"
+     "they must have no effects. The arm must reply by itself, and its value may depend only on\n"
+     "the message and the grain's fields. Do everything else in a call.",
+     "message PageMsg { Visits(Reply[i64]) }\n"
+     "@expose(views: [.Visits])\n"
+     "grain Page(name: String) implements PageMsg do\n"
+     "    var visits := 0\n"
+     "    on_authorize do true end\n"
+     "    receive do | Visits(reply) => do visits += 1; reply.send(visits) end end\n"
      "end\n"},
     {Code::W0002,
      "Nothing from this import is used. This warning is off unless -WW0002 enables it.", ""},
@@ -491,17 +511,6 @@ constexpr auto semantic_table = std::to_array<Explanation>({
      "    end\n"
      "    println(total)\n"
      "end\n"},
-    {Code::W0020,
-     "A call borrows an element and also moves or copies the element's collection. The call\n"
-     "then works on a copy of the element, which is written back when the call returns.\n"
-     "Reading the collection before that shows the old value. Pass the index or key instead.",
-     "var numbers := [1]\n"
-     "func grow(first: &mut i64) do\n"
-     "    numbers.push(2)\n"
-     "    first = 9\n"
-     "    println(numbers)\n"
-     "end\n"
-     "func main() do grow(&mut numbers[0]) end\n"},
     {Code::W0016,
      "A reminder calls the hook `on_reminder`. In a grain without that hook it never fires.\n"
      "Add `on_reminder(name, scheduled_at) do … end` to the grain.",
@@ -517,6 +526,17 @@ constexpr auto semantic_table = std::to_array<Explanation>({
      "    func on_start() do println(\"hello\") end\n"
      "end\n"
      "func main() do spawn Greeter end\n"},
+    {Code::W0020,
+     "A call borrows an element and also moves or copies the element's collection. The call\n"
+     "then works on a copy of the element, which is written back when the call returns.\n"
+     "Reading the collection before that shows the old value. Pass the index or key instead.",
+     "var numbers := [1]\n"
+     "func grow(first: &mut i64) do\n"
+     "    numbers.push(2)\n"
+     "    first = 9\n"
+     "    println(numbers)\n"
+     "end\n"
+     "func main() do grow(&mut numbers[0]) end\n"},
     {Code::W0024,
      "The expression only computes a value, and nothing uses that value. Often an assignment, a\n"
      "`return` or the result type of the function is missing.",
@@ -526,8 +546,8 @@ constexpr auto semantic_table = std::to_array<Explanation>({
      "    println(names)\n"
      "end\n"},
     {Code::W0025,
-     "The statement follows a `return`, `fail`, `break` or `continue` in the same block. The "
-     "value\n"
+     "The statement follows a `return`, `fail`, `break` or `continue` in the same block. "
+     "The value\n"
      "of a `return` must start on the line of the `return`.",
      "func main() do\n"
      "    return\n"
@@ -551,6 +571,17 @@ constexpr auto semantic_table = std::to_array<Explanation>({
      "    var items: Session.Replicated[i64]\n"
      "    receive do | Add => items += 1 end\n"
      "end\n"},
+    {Code::W0032,
+     "A `let` of a grain is not stored, but computed again at each activation. Declare it with\n"
+     "`var` to keep its first value, or mark it `@transient` if a new value is intended.",
+     "grain ApiKey(user: String) do\n"
+     "    let key = uuid.v4()\n"
+     "end\n"},
+    {Code::W0034,
+     "Nodes identify a message type by its module and its name, without its namespace. Give one\n"
+     "of the two types another name with `@name`.",
+     "namespace mail { message Msg { Send } }\n"
+     "namespace bank { message Msg { Pay } }\n"},
     {Code::W0061, "`a..b` includes `b`. Write `0..<xs.len` for the indexes of a list.",
      "func show(xs: [i64]) do\n"
      "    for i in 0..xs.len do println(xs[i]) end\n"
@@ -567,65 +598,17 @@ constexpr auto semantic_table = std::to_array<Explanation>({
      "A character literal is an `i64` unless its context expects another type, so it would be\n"
      "printed as a number. Write a string, or state the type with `as char` or `as u8`.",
      "func main() do println('#') end\n"},
-    {Code::W0032,
-     "A `let` of a grain is not stored, but computed again at each activation. Declare it with\n"
-     "`var` to keep its first value, or mark it `@transient` if a new value is intended.",
-     "grain ApiKey(user: String) do\n"
-     "    let key = uuid.v4()\n"
-     "end\n"},
-    {Code::W0034,
-     "Nodes identify a message type by its module and its name, without its namespace. Give one\n"
-     "of the two types another name with `@name`.",
-     "namespace mail { message Msg { Send } }\n"
-     "namespace bank { message Msg { Pay } }\n"},
-    {Code::C0001,
-     "The Janus language has this feature, but this version of janusc does not support it.", ""},
-    {Code::C0002, "This is a bug in janusc. Please report it with the source that caused it.", ""},
-    {Code::C0003,
-     "The C++ compiler or the linker failed. An `extern` may not match its header, or\n"
-     "janus.toml may not name the library or source that defines it. In a program without\n"
-     "native code, this is a bug in janusc.",
-     ""},
-    {Code::C0004,
-     "The runtime consists of components, and this program is built with only some of them. Add\n"
-     "the missing one where the others are chosen: in `components` in janus.toml, in the option\n"
-     "--components, or in the COMPONENTS of janus_add_sources().",
-     ""},
-});
-
-constexpr auto exposure_table = std::to_array<Explanation>({
-    {Code::S8001,
-     "`@expose(calls: […], views: […])` names the cases of a grain that clients can reach through\n"
-     "`http.api`. Each case is named once, and a live view has a `Reply`. The grain needs the\n"
-     "hook `on_authorize`, which decides who may send them.",
-     "message CounterMsg { Add }\n"
-     "@expose(calls: [.Add])\n"
-     "grain Counter(name: String) implements CounterMsg do\n"
-     "    var count := 0\n"
-     "    receive do | Add => count += 1 end\n"
-     "end\n"},
-    {Code::S8002,
-     "The fields and the reply of an exposed case travel as JSON. They cannot hold a reference to\n"
-     "an actor or a grain, or a private field. A reply cannot hold a `@secret` field, or a value\n"
-     "that is derived from a secret. A `Caller` must be the library's type and a field of the "
-     "case\n"
-     "itself, because the server fills in only those.",
-     "message RoomMsg { Invite { guests: [Caller] } }\n"
-     "@expose(calls: [.Invite])\n"
-     "grain Room(name: String) implements RoomMsg do\n"
-     "    on_authorize do true end\n"
-     "    receive do | Invite { guests } => println(guests) end\n"
-     "end\n"},
-    {Code::S8003,
-     "The runtime repeats `on_authorize` and the arm of a live view after each change, so\n"
-     "they must have no effects. The arm must reply by itself, and its value may depend only on\n"
-     "the message and the grain's fields. Do everything else in a call.",
-     "message PageMsg { Visits(Reply[i64]) }\n"
-     "@expose(views: [.Visits])\n"
-     "grain Page(name: String) implements PageMsg do\n"
-     "    var visits := 0\n"
-     "    on_authorize do true end\n"
-     "    receive do | Visits(reply) => do visits += 1; reply.send(visits) end end\n"
+    {Code::W0080,
+     "An `errdefer` ends with its block, such as a branch, the body of a loop or a function. An\n"
+     "error after that block therefore does not run it. Put it before the block, and let it\n"
+     "undo what a variable has recorded. To undo only an error inside the block, use `catch`.",
+     "grain Order(id: String) implements Workflow[i64, void] do\n"
+     "    on_run(count) do\n"
+     "        for seat in 0..<count do\n"
+     "            step.run(\"book\", || println(seat))?\n"
+     "            errdefer do step.run(\"cancel\", || println(-seat))? end\n"
+     "        end\n"
+     "    end\n"
      "end\n"},
     {Code::W0090,
      "`on_authorize` normally runs before the grain's other hooks, so a denied request has no\n"
@@ -656,40 +639,37 @@ constexpr auto exposure_table = std::to_array<Explanation>({
      "    on_authorize do true end\n"
      "    receive do | Add { points } => total += points end\n"
      "end\n"},
-});
-
-/// There is one table for each phase that reports codes.
-constexpr std::span<Explanation const> explanation_tables[] = {syntax_table, semantic_table,
-                                                               exposure_table};
+    {Code::C0001,
+     "The Janus language has this feature, but this version of janusc does not support it.", ""},
+    {Code::C0002, "This is a bug in janusc. Please report it with the source that caused it.", ""},
+    {Code::C0003,
+     "The C++ compiler or the linker failed. An `extern` may not match its header, or\n"
+     "janus.toml may not name the library or source that defines it. In a program without\n"
+     "native code, this is a bug in janusc.",
+     ""},
+    {Code::C0004,
+     "The runtime consists of components, and this program is built with only some of them. Add\n"
+     "the missing one where the others are chosen: in `components` in janus.toml, in the option\n"
+     "--components, or in the COMPONENTS of janus_add_sources().",
+     ""},
+};
 
 } // namespace
 
 Explanation const* explanation(Code code) noexcept
 {
-    for (auto const table : explanation_tables) {
-        for (Explanation const& entry : table) {
-            if (entry.code == code) {
-                return &entry;
-            }
-        }
-    }
-    return nullptr;
+    auto const found = std::ranges::find(explanations, code, &Explanation::code);
+    return found == std::end(explanations) ? nullptr : found;
 }
 
 std::string explanation_page(Code code)
 {
-    CodeInfo const& about = info(code);
-    std::string page{about.name};
-    page += ": ";
-    page += about.title;
-    page += "\n";
+    std::string page = fmt::format("{}: {}\n", name_of(code), info(code).title);
     Explanation const* const entry = explanation(code);
     if (!entry) {
         return page;
     }
-    page += "\n";
-    page += entry->text;
-    page += "\n";
+    page += fmt::format("\n{}\n", entry->text);
     if (entry->example.empty()) {
         return page;
     }
@@ -699,9 +679,7 @@ std::string explanation_page(Code code)
         std::size_t const end = rest.find('\n');
         std::string_view const line = rest.substr(0, end);
         rest = end == std::string_view::npos ? "" : rest.substr(end + 1);
-        page += line.empty() ? "" : "    ";
-        page += line;
-        page += "\n";
+        page += fmt::format("{}{}\n", line.empty() ? "" : "    ", line);
     }
     return page;
 }

@@ -1,5 +1,5 @@
-// This file also compiles Boost.JSON for the language server, so it is kept out of the unity build;
-// see transpiler/CMakeLists.txt.
+//! Quotes strings for JSON. This file also compiles Boost.JSON for all of the transpiler, so it is
+//! kept out of the unity build; see transpiler/CMakeLists.txt.
 
 #include "diagnostics/render.hpp"
 #include "source/utf8.hpp"

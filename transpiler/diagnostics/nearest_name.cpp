@@ -1,12 +1,12 @@
 #include "diagnostics/nearest_name.hpp"
 
 #include <algorithm>
-#include <array>
 #include <bit>
 #include <cstdint>
-#include <fmt/format.h>
 #include <string>
 #include <utility>
+
+#include <fmt/format.h>
 
 namespace janus::diagnostics {
 
@@ -16,7 +16,7 @@ constexpr std::size_t too_far = 1000;
 
 /// Names from other languages with their Janus equivalents. The first equivalent that is among the
 /// candidates is suggested.
-constexpr std::array<std::pair<std::string_view, std::string_view>, 34> foreign_names{{
+constexpr std::pair<std::string_view, std::string_view> foreign_names[] = {
     {"size", "len"},
     {"length", "len"},
     {"count", "len"},
@@ -51,7 +51,7 @@ constexpr std::array<std::pair<std::string_view, std::string_view>, 34> foreign_
     {"byte", "u8"},
     {"Dict", "HashMap"},
     {"dict", "HashMap"},
-}};
+};
 
 /// Returns the name in lower case and without underscores, so that `toUpper` equals `to_upper`.
 std::string folded(std::string_view name)

@@ -1,4 +1,4 @@
-/// Finds the name that the programmer probably meant, for "did you mean" suggestions.
+//! Finds the name that the programmer probably meant, for "did you mean" suggestions.
 #pragma once
 
 #include "diagnostics/diagnostics.hpp"

@@ -1,9 +1,8 @@
 #include "diagnostics/render.hpp"
 
 #include <algorithm>
-#include <array>
 #include <cstdint>
-#include <set>
+#include <span>
 
 #include <fmt/format.h>
 
@@ -19,33 +18,18 @@ struct Range {
 };
 
 // These tables list whole Unicode blocks. That is imprecise, but good enough to align carets.
-constexpr std::array<Range, 9> zero_width{{{0x0300, 0x036F},
-                                           {0x0483, 0x0489},
-                                           {0x0591, 0x05BD},
-                                           {0x0610, 0x061A},
-                                           {0x064B, 0x065F},
-                                           {0x200B, 0x200F},
-                                           {0x20D0, 0x20FF},
-                                           {0xFE00, 0xFE0F},
-                                           {0xFE20, 0xFE2F}}};
-constexpr std::array<Range, 11> double_width{{{0x1100, 0x115F},
-                                              {0x2E80, 0x303E},
-                                              {0x3041, 0x33FF},
-                                              {0x3400, 0x4DBF},
-                                              {0x4E00, 0x9FFF},
-                                              {0xA000, 0xA4CF},
-                                              {0xAC00, 0xD7A3},
-                                              {0xF900, 0xFAFF},
-                                              {0xFF00, 0xFF60},
-                                              {0x1F300, 0x1FAFF},
-                                              {0x20000, 0x3FFFD}}};
+constexpr Range zero_width[] = {{0x0300, 0x036F}, {0x0483, 0x0489}, {0x0591, 0x05BD},
+                                {0x0610, 0x061A}, {0x064B, 0x065F}, {0x200B, 0x200F},
+                                {0x20D0, 0x20FF}, {0xFE00, 0xFE0F}, {0xFE20, 0xFE2F}};
+constexpr Range double_width[] = {{0x1100, 0x115F},   {0x2E80, 0x303E},  {0x3041, 0x33FF},
+                                  {0x3400, 0x4DBF},   {0x4E00, 0x9FFF},  {0xA000, 0xA4CF},
+                                  {0xAC00, 0xD7A3},   {0xF900, 0xFAFF},  {0xFF00, 0xFF60},
+                                  {0x1F300, 0x1FAFF}, {0x20000, 0x3FFFD}};
 
-template <std::size_t Count>
-bool within(std::array<Range, Count> const& ranges, char32_t character) noexcept
+bool within(std::span<Range const> ranges, char32_t character) noexcept
 {
-    return std::any_of(ranges.begin(), ranges.end(), [&](Range range) {
-        return range.first <= character && character <= range.last;
-    });
+    return std::ranges::any_of(
+        ranges, [&](Range range) { return range.first <= character && character <= range.last; });
 }
 
 struct Decoded {

@@ -1,4 +1,5 @@
-//! Renders diagnostics as text for a terminal, or as JSON for tools.
+//! Renders diagnostics and the source text in them for a terminal, or as JSON for tools. The
+//! functions print nothing, and any thread may call them.
 #pragma once
 
 #include <cstddef>
@@ -9,8 +10,6 @@
 #include "source/source_file.hpp"
 
 namespace janus::diagnostics {
-
-/// Functions that turn diagnostics into text. They print nothing, and any thread may call them.
 
 /// Formats one diagnostic for people: the location, the message, the source line with carets, the
 /// notes, the help and the related locations. The result ends with a newline.
@@ -32,8 +31,6 @@ namespace janus::diagnostics {
 
 /// Returns `text` as a JSON string literal. Bytes that are not valid UTF-8 become U+FFFD.
 [[nodiscard]] std::string json_string(std::string_view text);
-
-/// Functions for showing source text on a terminal. They are pure, so any thread may call them.
 
 /// Returns how many columns UTF-8 text occupies. Wide East Asian characters and emoji count as two,
 /// combining marks as none, and each invalid byte as one.
