@@ -1,6 +1,6 @@
 //! Everything that janusc needs of the operating system beyond POSIX. The folder `linux` implements
-//! it with the calls of Linux, and the folder `posix` does as well as it can without them. Only the
-//! driver uses it. See docs/reference/platforms.md.
+//! it with the calls of Linux, and the folder `posix` does as well as it can without them. See
+//! docs/reference/platforms.md.
 #pragma once
 
 #include <csignal>

@@ -1,6 +1,7 @@
 #include "build/build_cache.hpp"
 
 #include "build/output_file.hpp"
+#include "build/process.hpp"
 
 #include <algorithm>
 #include <cerrno>
@@ -20,7 +21,6 @@ namespace janus::driver {
 namespace {
 
 namespace fs = std::filesystem;
-using Clock = fs::file_time_type::clock;
 
 /// A work folder of this age is assumed to be left over from a crashed build.
 constexpr auto abandoned_age = std::chrono::hours(2);
@@ -97,12 +97,6 @@ std::string checksum_of(fs::path const& folder)
     return std::to_string(sum);
 }
 
-char const* non_empty(char const* name)
-{
-    char const* const value = std::getenv(name);
-    return value && *value ? value : nullptr;
-}
-
 } // namespace
 
 CacheLock::CacheLock(fs::path const& file)
@@ -121,13 +115,13 @@ CacheLock::~CacheLock()
 
 fs::path BuildCache::default_folder()
 {
-    if (char const* const folder = non_empty("JANUS_CACHE_DIR")) {
+    if (std::string const folder = environment_variable("JANUS_CACHE_DIR"); !folder.empty()) {
         return folder;
     }
-    if (char const* const folder = non_empty("XDG_CACHE_HOME")) {
+    if (std::string const folder = environment_variable("XDG_CACHE_HOME"); !folder.empty()) {
         return fs::path{folder} / "janus";
     }
-    if (char const* const home = non_empty("HOME")) {
+    if (std::string const home = environment_variable("HOME"); !home.empty()) {
         return fs::path{home} / ".cache" / "janus";
     }
     return fs::temp_directory_path() / ("janus-cache-" + std::to_string(::getuid()));
@@ -136,9 +130,9 @@ fs::path BuildCache::default_folder()
 std::uintmax_t BuildCache::default_limit()
 {
     constexpr std::uintmax_t megabyte = 1024 * 1024;
-    if (char const* const text = non_empty("JANUS_CACHE_MB")) {
+    if (std::string const text = environment_variable("JANUS_CACHE_MB"); !text.empty()) {
         char* end = nullptr;
-        unsigned long long const megabytes = std::strtoull(text, &end, 10);
+        unsigned long long const megabytes = std::strtoull(text.c_str(), &end, 10);
         if (*end == '\0') {
             return megabytes * megabyte;
         }
@@ -217,7 +211,7 @@ fs::path BuildCache::lock_file(std::string const& name) const
 
 void BuildCache::trim() const
 {
-    fs::file_time_type const now = Clock::now();
+    fs::file_time_type const now = fs::file_time_type::clock::now();
     std::error_code error;
     for (Entry const& entry : entries_of(folder_ / "work")) {
         if (now - entry.used > abandoned_age) {
@@ -233,8 +227,7 @@ void BuildCache::trim() const
     if (total <= limit_) {
         return;
     }
-    std::sort(entries.begin(), entries.end(),
-              [](Entry const& left, Entry const& right) { return left.used < right.used; });
+    std::ranges::sort(entries, {}, &Entry::used);
     for (Entry const& entry : entries) {
         // Trim to four fifths of the limit, so that the next builds need not evict again.
         if (total <= limit_ / 5 * 4) {

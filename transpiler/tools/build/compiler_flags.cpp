@@ -2,13 +2,14 @@
 
 #include <algorithm>
 #include <cctype>
-#include <cstdlib>
 #include <set>
 #include <sstream>
 
 #include "driver/disk.hpp"
 
 namespace janus::driver {
+
+namespace fs = std::filesystem;
 
 // -- Flags
 
@@ -65,8 +66,7 @@ Words folders_in_list(std::string const& list)
 
 Words folders_in_variable(char const* name)
 {
-    char const* const value = std::getenv(name);
-    return folders_in_list(value ? value : "");
+    return folders_in_list(environment_variable(name));
 }
 
 bool is_library_file(std::string_view text)
@@ -85,8 +85,6 @@ void add_once(Words& words, std::string const& word)
 // -- The search for headers
 
 namespace {
-
-namespace fs = std::filesystem;
 
 class IncludeScan {
 public:

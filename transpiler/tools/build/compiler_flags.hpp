@@ -1,5 +1,5 @@
-//! Reads the compiler's flags and search paths, and finds out which files decide what headers the
-//! compiler finds.
+//! Reads the compiler's flags and search paths, and finds the hand-written headers on which a
+//! source file depends.
 #pragma once
 
 #include <string_view>

@@ -16,10 +16,8 @@ std::vector<GeneratedFile const*> included_files(GeneratedFile const& source,
              at = text.find(directive, at)) {
             at += directive.size();
             std::string_view const name = text.substr(at, text.find(">\n", at) - at);
-            auto const header =
-                std::find_if(files.begin(), files.end(),
-                             [&](GeneratedFile const& file) { return file.name == name; });
-            if (header != files.end() && std::count(found.begin(), found.end(), &*header) == 0) {
+            auto const header = std::ranges::find(files, name, &GeneratedFile::name);
+            if (header != files.end() && std::ranges::count(found, &*header) == 0) {
                 found.push_back(&*header);
             }
         }

@@ -56,12 +56,8 @@ ContentHash& ContentHash::add_status(std::filesystem::path const& file)
 
 std::string ContentHash::text() const
 {
-    constexpr std::string_view digits = "0123456789abcdef";
-    std::string text;
-    for (int shift = 124; shift >= 0; shift -= 4) {
-        text += digits[static_cast<std::size_t>(state_ >> shift) & 15];
-    }
-    return text;
+    return fmt::format("{:016x}{:016x}", static_cast<std::uint64_t>(state_ >> 64),
+                       static_cast<std::uint64_t>(state_));
 }
 
 std::string hash_of(std::string_view content)
@@ -80,7 +76,8 @@ std::string hash_or_absent(std::optional<std::string_view> content)
 
 constexpr char status_mark = '@';
 
-// A package manager or `cp -p` can keep the size and the modification time, but not the others.
+// A package manager or `cp -p` can keep the size and the modification time, but not the inode
+// and the time of the last change of status.
 std::string status_of(std::string const& file)
 {
     struct stat status{};
@@ -111,7 +108,7 @@ void Inputs::add(Inputs const& others)
 
 bool Inputs::are_unchanged() const
 {
-    return std::all_of(hashes_.begin(), hashes_.end(), [](auto const& file) {
+    return std::ranges::all_of(hashes_, [](auto const& file) {
         return file.second == (file.second.starts_with(status_mark)
                                    ? status_of(file.first)
                                    : hash_or_absent(Disk{}.read(file.first)));
@@ -141,7 +138,9 @@ Inputs Inputs::read(std::istream& text)
 
 // -- Dependency files
 
-static void append_escaped(std::string& text, std::string_view path)
+namespace {
+
+void append_escaped(std::string& text, std::string_view path)
 {
     for (std::size_t index = 0; index < path.size(); ++index) {
         char const character = path[index];
@@ -157,6 +156,8 @@ static void append_escaped(std::string& text, std::string_view path)
         text += character;
     }
 }
+
+} // namespace
 
 std::string depfile_text(std::string_view target, std::span<std::string const> sources)
 {

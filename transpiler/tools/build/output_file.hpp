@@ -1,6 +1,5 @@
-//! Writes the files and the temporary folders of a build. Readers never see partial content, and a
-//! build tool sees a new timestamp only if the content changed. Errors of files are returned as
-//! strings. Several processes may write at once.
+//! Reads and writes whole files, and makes temporary folders. Readers never see partial content,
+//! and several processes may write at once. A failure to write a file is returned as a string.
 #pragma once
 
 #include <cstdlib>
@@ -22,7 +21,8 @@ namespace janus::driver {
     std::filesystem::path const& path, std::string_view content,
     std::filesystem::perms permissions = std::filesystem::perms{0666});
 
-/// Calls `replace_file`, unless the file already has this content.
+/// Calls `replace_file`, unless the file already has this content, so that a build tool sees a new
+/// timestamp only after a change.
 [[nodiscard]] std::optional<std::string> write_if_different(std::filesystem::path const& path,
                                                             std::string_view content);
 

@@ -22,11 +22,23 @@ extern char** environ;
 
 namespace janus::driver {
 
+Words joined(Words first, Words const& second)
+{
+    first.insert(first.end(), second.begin(), second.end());
+    return first;
+}
+
+std::string environment_variable(char const* name, std::string const& fallback)
+{
+    char const* const value = std::getenv(name);
+    return value && *value ? value : fallback;
+}
+
 // -- Processes
 
 namespace {
 
-std::vector<char*> argument_pointers(std::vector<std::string> const& words)
+std::vector<char*> argument_pointers(Words const& words)
 {
     std::vector<char*> pointers;
     for (std::string const& word : words) {
@@ -38,9 +50,9 @@ std::vector<char*> argument_pointers(std::vector<std::string> const& words)
 
 /// Returns the environment for a tool. A compiler takes fewer page faults if glibc's malloc asks
 /// for huge pages. Other C libraries ignore the variable, and the user's own value is kept.
-std::vector<std::string> tool_environment()
+Words tool_environment()
 {
-    std::vector<std::string> variables;
+    Words variables;
     for (char** variable = environ; *variable != nullptr; ++variable) {
         variables.emplace_back(*variable);
     }
@@ -53,8 +65,7 @@ std::vector<std::string> tool_environment()
 
 } // namespace
 
-ChildProcess::ChildProcess(std::vector<std::string> const& command,
-                           std::filesystem::path const& folder)
+ChildProcess::ChildProcess(Words const& command, std::filesystem::path const& folder)
 {
     std::array<int, 2> ends{};
     if (::pipe(ends.data()) != 0) {
@@ -71,7 +82,7 @@ ChildProcess::ChildProcess(std::vector<std::string> const& command,
     posix_spawn_file_actions_adddup2(&actions, STDOUT_FILENO, STDERR_FILENO);
     posix_spawn_file_actions_addchdir_np(&actions, folder.c_str());
     std::vector<char*> arguments = argument_pointers(command);
-    std::vector<std::string> const variables = tool_environment();
+    Words const variables = tool_environment();
     pid_t pid = -1;
     if (::posix_spawnp(&pid, command.front().c_str(), &actions, nullptr, arguments.data(),
                        argument_pointers(variables).data()) == 0) {
@@ -140,11 +151,9 @@ std::filesystem::path Executable::path() const
     return platform::path_of_descriptor(descriptor);
 }
 
-std::string exec_program(std::filesystem::path const& program,
-                         std::vector<std::string> const& arguments)
+std::string exec_program(std::filesystem::path const& program, Words const& arguments)
 {
-    std::vector<std::string> words{program.string()};
-    words.insert(words.end(), arguments.begin(), arguments.end());
+    Words const words = joined({program.string()}, arguments);
     ::execvp(program.c_str(), argument_pointers(words).data());
     char const* const reason = std::strerror(errno);
     return fmt::format("cannot run '{}': {}", program.string(), reason);
@@ -169,8 +178,7 @@ public:
 private:
     void write(std::string const& text) const
     {
-        char const* const terminal = std::getenv("TERM");
-        if (::isatty(STDERR_FILENO) && (!terminal || std::string_view{terminal} != "dumb")) {
+        if (::isatty(STDERR_FILENO) && environment_variable("TERM") != "dumb") {
             std::cerr << "\r\x1b[K" + text << std::flush;
         }
     }
@@ -207,12 +215,6 @@ std::list<RunningJob>::iterator wait_for_first_exit(std::list<RunningJob>& runni
 }
 
 } // namespace
-
-Words joined(Words first, Words const& second)
-{
-    first.insert(first.end(), second.begin(), second.end());
-    return first;
-}
 
 std::string run_jobs(std::span<Job> jobs, std::filesystem::path const& folder)
 {

@@ -1,4 +1,5 @@
-//! Starts other programs, such as the C++ compiler and the user's program, alone or in parallel.
+//! Starts other programs, such as the C++ compiler and the user's program, alone or in parallel,
+//! and reads the environment that chooses them.
 #pragma once
 
 #include <cstdio>
@@ -13,13 +14,21 @@
 
 namespace janus::driver {
 
+/// A command line, or a part of one.
+using Words = std::vector<std::string>;
+
+[[nodiscard]] Words joined(Words first, Words const& second);
+
+/// Returns the value of an environment variable, or `fallback` if it is unset or empty.
+[[nodiscard]] std::string environment_variable(char const* name, std::string const& fallback = {});
+
 /// A child process whose standard output and standard error are collected. Its standard input is
 /// empty. The destructor waits for the process to exit.
 class ChildProcess {
 public:
     /// Starts `command` in `folder`. A program that cannot be started counts as exiting with 127.
     /// Throws std::system_error if there are no file descriptors left.
-    ChildProcess(std::vector<std::string> const& command, std::filesystem::path const& folder);
+    ChildProcess(Words const& command, std::filesystem::path const& folder);
     ChildProcess(ChildProcess const&) = delete;
     ChildProcess& operator=(ChildProcess const&) = delete;
     ~ChildProcess();
@@ -58,13 +67,9 @@ private:
 /// Replaces this process with `program`, which inherits its id, signals and streams. Returns only
 /// if that fails, and then returns the reason.
 [[nodiscard]] std::string exec_program(std::filesystem::path const& program,
-                                       std::vector<std::string> const& arguments);
+                                       Words const& arguments);
 
 // -- Running processes in parallel, with their progress on a terminal
-
-using Words = std::vector<std::string>;
-
-[[nodiscard]] Words joined(Words first, Words const& second);
 
 /// Thrown when Ctrl-C has ended a job. Without `--watch`, the signal ends janusc itself first.
 struct Interrupted {};

@@ -17,7 +17,9 @@
 
 namespace janus::driver {
 
-// -- Clashes of symbols
+namespace fs = std::filesystem;
+
+// -- Symbols that two packages define
 
 namespace {
 
@@ -48,13 +50,11 @@ std::vector<std::string> strong_symbols(std::string const& file)
     return symbols;
 }
 
-} // namespace
-
 /// Describes the first symbol that two packages define. If one of the definitions is in a library,
-/// the linker takes the first without a word, so one package would call the code of the other.
+/// the linker takes the first silently, so one package would call the code of the other.
 /// cmake/JanusCheckSymbols.cmake applies the same rule. Runs `nm` only if several packages have
 /// files.
-static std::optional<std::string> find_symbol_clash(std::vector<LinkedFile> const& files)
+std::optional<std::string> find_symbol_clash(std::vector<LinkedFile> const& files)
 {
     if (std::ranges::all_of(
             files, [&](LinkedFile const& file) { return file.package == files.front().package; })) {
@@ -77,12 +77,10 @@ static std::optional<std::string> find_symbol_clash(std::vector<LinkedFile> cons
     return std::nullopt;
 }
 
-// Recognises the errors of compilers and linkers that are mistakes in the program, as opposed to
-// a full disk or a damaged cache. The tools must have run in the C locale.
-
 // -- Errors of compilers and linkers
 
-namespace {
+// These functions tell a mistake in the program from a full disk or a damaged cache. The tools must
+// have run in the C locale.
 
 /// Returns the text between the two marks, from each line that has both.
 Words texts_between(std::string const& output, std::string_view before, std::string_view after)
@@ -99,10 +97,8 @@ Words texts_between(std::string const& output, std::string_view before, std::str
     return texts;
 }
 
-} // namespace
-
 /// Returns the first header that g++ or clang has not found, or the empty string.
-static std::string missing_header(std::string const& tool_output)
+std::string missing_header(std::string const& tool_output)
 {
     Words const headers = joined(texts_between(tool_output, "fatal error: ", ": No such file"),
                                  texts_between(tool_output, "fatal error: '", "' file not found"));
@@ -110,7 +106,7 @@ static std::string missing_header(std::string const& tool_output)
 }
 
 /// Returns whether a compiler has reported an error at a line of a file.
-static bool has_located_error(std::string const& tool_output)
+bool has_located_error(std::string const& tool_output)
 {
     for (std::string const& place : texts_between(tool_output, ":", ": error: ")) {
         if (std::isdigit(static_cast<unsigned char>(place.back()))) {
@@ -137,36 +133,10 @@ Words undefined_symbols(std::string const& tool_output)
 }
 
 /// Returns whether a linker has found two definitions of a symbol.
-static bool has_duplicate_symbol(std::string const& tool_output)
+bool has_duplicate_symbol(std::string const& tool_output)
 {
     return tool_output.find("duplicate symbol") != std::string::npos ||
            tool_output.find("multiple definition of") != std::string::npos;
-}
-
-// -- Building
-
-namespace {
-
-namespace fs = std::filesystem;
-
-std::string failure_message(std::string const& problem, std::string const& tool_output)
-{
-    if (tool_output.starts_with("cannot run '")) {
-        return fmt::format(
-            "janusc: error[C0003]: {}`janusc doctor` reports what this machine lacks\n",
-            tool_output);
-    }
-    return fmt::format("janusc: error[C0003]: {}\n{}", problem, tool_output);
-}
-
-/// Returns whether a flag leaves the precompiled header valid. g++ refuses the header if it has
-/// seen a macro's name, and clang would ignore the macro in the system headers that it holds.
-bool suits_precompiled_header(std::string const& flag, bool is_clang)
-{
-    if (flag.starts_with("-D")) {
-        return is_clang && !flag.starts_with("-D_") && !flag.starts_with("-DNDEBUG");
-    }
-    return flag == "-pthread" || flag.starts_with("-isystem") || flag.starts_with("-Wno-");
 }
 
 /// Returns whether the runtime or the precompiled code should have defined a symbol.
@@ -179,6 +149,28 @@ bool is_runtime_symbol(std::string const& symbol)
 bool is_abi_check(std::string const& symbol)
 {
     return symbol.starts_with("janus::abi_check::");
+}
+
+std::string failure_message(std::string const& problem, std::string const& tool_output)
+{
+    if (tool_output.starts_with("cannot run '")) {
+        return fmt::format(
+            "janusc: error[C0003]: {}`janusc doctor` reports what this machine lacks\n",
+            tool_output);
+    }
+    return fmt::format("janusc: error[C0003]: {}\n{}", problem, tool_output);
+}
+
+// -- Building
+
+/// Returns whether a flag leaves the precompiled header valid. g++ refuses the header if it has
+/// seen a macro's name, and clang would ignore the macro in the system headers that it holds.
+bool suits_precompiled_header(std::string const& flag, bool is_clang)
+{
+    if (flag.starts_with("-D")) {
+        return is_clang && !flag.starts_with("-D_") && !flag.starts_with("-DNDEBUG");
+    }
+    return flag == "-pthread" || flag.starts_with("-isystem") || flag.starts_with("-Wno-");
 }
 
 /// One attempt to build. Throws std::filesystem::filesystem_error if its folders are unusable.

@@ -14,6 +14,7 @@
 
 namespace janus::driver {
 
+/// A file of native code that a package adds to the program.
 struct LinkedFile {
     std::string package;
     std::string name; ///< A library, or a C or C++ source.

@@ -17,11 +17,103 @@
 
 namespace janus::driver {
 
-// -- The toolchain
+namespace fs = std::filesystem;
+
+// -- Identifying a compiler
 
 namespace {
 
-namespace fs = std::filesystem;
+/// Returns the number that a macro stands for in the output of `-dM`, or 0.
+int macro_value(std::string const& macros, std::string_view name)
+{
+    std::string const definition = fmt::format("#define {} ", name);
+    std::size_t const at = macros.find(definition);
+    return at == macros.npos ? 0 : std::atoi(macros.c_str() + at + definition.size());
+}
+
+bool is_script(fs::path const& program)
+{
+    std::ifstream file{program};
+    return file.get() == '#' && file.get() == '!';
+}
+
+/// Returns what `query_compiler` does, but keeps the result in `cache` until the compiler's file
+/// changes, because running the compiler takes longer than starting a cached program.
+std::optional<CompilerVersion> query_compiler_cached(std::string const& command,
+                                                     BuildCache const& cache)
+{
+    std::vector<fs::path> const files = find_programs(command);
+    // A script is never cached, because the compiler that it runs can change without the script.
+    if (files.empty() || is_script(files.front())) {
+        return query_compiler(command);
+    }
+    ContentHash hash;
+    hash.add_status(files.front());
+    // A link to ccache runs the next program of the same name.
+    for (fs::path const& namesake : find_programs(files.front().filename())) {
+        hash.add_status(namesake);
+    }
+    std::string const name = "compiler-" + hash.text();
+
+    std::istringstream cached{cache.find_text(name).value_or("")};
+    if (CompilerVersion known; cached >> known.is_clang >> known.major >> known.minor) {
+        return known;
+    }
+    std::optional<CompilerVersion> const reply = query_compiler(command);
+    if (reply && !cache.prepare()) {
+        cache.store_text(name,
+                         fmt::format("{:d} {} {}\n", reply->is_clang, reply->major, reply->minor));
+    }
+    return reply;
+}
+
+} // namespace
+
+std::string CompilerVersion::text() const
+{
+    return fmt::format("{} {}.{}", is_clang ? "clang" : "g++", major, minor);
+}
+
+std::vector<fs::path> find_programs(std::string const& name)
+{
+    std::vector<fs::path> found;
+    auto const consider = [&found](fs::path const& candidate) {
+        if (std::error_code error; fs::is_regular_file(candidate, error)) {
+            found.push_back(candidate);
+        }
+    };
+    if (name.find('/') != name.npos) {
+        consider(name);
+        return found;
+    }
+    char const* const path = std::getenv("PATH");
+    std::istringstream folders{path ? path : "/usr/local/bin:/usr/bin:/bin"};
+    for (std::string folder; std::getline(folders, folder, ':');) {
+        consider(fs::path{folder} / name);
+    }
+    return found;
+}
+
+std::optional<CompilerVersion> query_compiler(std::string const& command)
+{
+    ChildProcess preprocessor{{command, "-dM", "-E", "-x", "c++", "/dev/null"}, "."};
+    if (preprocessor.finish() != 0) {
+        return std::nullopt;
+    }
+    std::string const& macros = preprocessor.output();
+    // clang defines the macros of g++ as well.
+    if (int const major = macro_value(macros, "__clang_major__")) {
+        return CompilerVersion{true, major, macro_value(macros, "__clang_minor__")};
+    }
+    if (int const major = macro_value(macros, "__GNUC__")) {
+        return CompilerVersion{false, major, macro_value(macros, "__GNUC_MINOR__")};
+    }
+    return std::nullopt;
+}
+
+// -- The toolchain
+
+namespace {
 
 void add_folder(ContentHash& hash, fs::path const& folder)
 {
@@ -33,7 +125,7 @@ void add_folder(ContentHash& hash, fs::path const& folder)
             files.push_back(entry->path());
         }
     }
-    std::sort(files.begin(), files.end());
+    std::ranges::sort(files);
     for (fs::path const& file : files) {
         hash.add_status(file);
     }
@@ -109,6 +201,7 @@ bool is_warning_flag(std::string const& flag)
     return flag.starts_with("-W") && flag.find(',') == std::string::npos;
 }
 
+/// Fills a toolchain from the lines of toolchain.txt.
 class Reader {
 public:
     Reader(fs::path const& file, BuildMode mode)
@@ -132,14 +225,13 @@ public:
         if (space == std::string::npos) {
             return false;
         }
-        std::string const key = line.substr(0, space);
-        return parse(key, line.substr(space + 1));
+        return apply(line.substr(0, space), line.substr(space + 1));
     }
 
     Toolchain toolchain;
 
 private:
-    bool parse(std::string const& key, std::string const& value)
+    bool apply(std::string const& key, std::string const& value)
     {
         if (key == "compiler") {
             toolchain.compiler = toolchain.linker = value;
@@ -214,11 +306,10 @@ private:
 
 void apply_environment(Toolchain& toolchain)
 {
-    if (char const* const compiler = std::getenv("JANUS_CXX"); compiler && *compiler) {
+    if (std::string const compiler = environment_variable("JANUS_CXX"); !compiler.empty()) {
         toolchain.compiler = toolchain.linker = compiler;
     }
-    char const* const variable = std::getenv("JANUS_CXXFLAGS");
-    std::istringstream words{variable ? variable : ""};
+    std::istringstream words{environment_variable("JANUS_CXXFLAGS")};
     Words const flags = with_absolute_folders(Words(std::istream_iterator<std::string>{words}, {}));
     for (std::string const& flag : flags) {
         if (is_warning_flag(flag)) {
@@ -287,10 +378,8 @@ fs::path program_folder()
 
 std::variant<Toolchain, ToolchainError> read_toolchain(BuildMode mode, BuildCache const* cache)
 {
-    char const* const named = std::getenv("JANUS_TOOLCHAIN");
-    fs::path const file = named && *named
-                              ? fs::path{named}
-                              : (program_folder() / JANUS_TOOLCHAIN_FILE).lexically_normal();
+    fs::path const file = environment_variable(
+        "JANUS_TOOLCHAIN", (program_folder() / JANUS_TOOLCHAIN_FILE).lexically_normal().string());
     std::optional<std::string> const text = read_whole(file);
     if (!text) {
         return ToolchainError{fmt::format(
@@ -305,20 +394,21 @@ std::variant<Toolchain, ToolchainError> read_toolchain(BuildMode mode, BuildCach
             return ToolchainError{fmt::format("'{}' has an invalid line: {}", file.string(), line)};
         }
     }
+    Toolchain& toolchain = reader.toolchain;
     if (is_optimised(mode)) {
-        std::vector<LinkItem>& items = reader.toolchain.link_items;
-        for (std::string const& flag : platform::flags_to_omit_unused(reader.toolchain.format)) {
+        std::vector<LinkItem>& items = toolchain.link_items;
+        for (std::string const& flag : platform::flags_to_omit_unused(toolchain.format)) {
             items.insert(items.begin(), LinkItem{flag});
         }
     }
-    apply_environment(reader.toolchain);
+    apply_environment(toolchain);
     // Warnings are off by default, because they cost time and would not be shown.
-    if (reader.toolchain.warning_flags.empty()) {
-        reader.toolchain.warning_flags = {"-w"};
+    if (toolchain.warning_flags.empty()) {
+        toolchain.warning_flags = {"-w"};
     }
-    identify(reader.toolchain, cache);
-    reader.toolchain.fast_link_flags = fast_link_flags(reader.toolchain);
-    return std::move(reader.toolchain);
+    identify(toolchain, cache);
+    toolchain.fast_link_flags = fast_link_flags(toolchain);
+    return std::move(toolchain);
 }
 
 std::vector<std::string> Toolchain::link_flags() const
@@ -381,98 +471,6 @@ std::variant<Toolchain, ToolchainError> find_toolchain(BuildMode mode, BuildCach
         }
     }
     return found;
-}
-
-// -- Identifying a compiler
-
-namespace {
-
-namespace fs = std::filesystem;
-
-/// Returns the number that a macro stands for in the output of `-dM`, or 0.
-int macro_value(std::string const& macros, std::string_view name)
-{
-    std::string const definition = fmt::format("#define {} ", name);
-    std::size_t const at = macros.find(definition);
-    return at == macros.npos ? 0 : std::atoi(macros.c_str() + at + definition.size());
-}
-
-bool is_script(fs::path const& program)
-{
-    std::ifstream file{program};
-    return file.get() == '#' && file.get() == '!';
-}
-
-} // namespace
-
-std::string CompilerVersion::text() const
-{
-    return fmt::format("{} {}.{}", is_clang ? "clang" : "g++", major, minor);
-}
-
-std::vector<fs::path> find_programs(std::string const& name)
-{
-    std::vector<fs::path> found;
-    auto const consider = [&found](fs::path const& candidate) {
-        if (std::error_code error; fs::is_regular_file(candidate, error)) {
-            found.push_back(candidate);
-        }
-    };
-    if (name.find('/') != name.npos) {
-        consider(name);
-        return found;
-    }
-    char const* const path = std::getenv("PATH");
-    std::istringstream folders{path ? path : "/usr/local/bin:/usr/bin:/bin"};
-    for (std::string folder; std::getline(folders, folder, ':');) {
-        consider(fs::path{folder} / name);
-    }
-    return found;
-}
-
-std::optional<CompilerVersion> query_compiler(std::string const& command)
-{
-    ChildProcess preprocessor{{command, "-dM", "-E", "-x", "c++", "/dev/null"}, "."};
-    if (preprocessor.finish() != 0) {
-        return std::nullopt;
-    }
-    std::string const& macros = preprocessor.output();
-    // clang defines the macros of g++ as well.
-    if (int const major = macro_value(macros, "__clang_major__")) {
-        return CompilerVersion{true, major, macro_value(macros, "__clang_minor__")};
-    }
-    if (int const major = macro_value(macros, "__GNUC__")) {
-        return CompilerVersion{false, major, macro_value(macros, "__GNUC_MINOR__")};
-    }
-    return std::nullopt;
-}
-
-std::optional<CompilerVersion> query_compiler_cached(std::string const& command,
-                                                     BuildCache const& cache)
-{
-    std::vector<fs::path> const files = find_programs(command);
-    // A script is never cached, because the compiler that it runs can change without the script.
-    if (files.empty() || is_script(files.front())) {
-        return query_compiler(command);
-    }
-    ContentHash hash;
-    hash.add_status(files.front());
-    // A link to ccache runs the next program of the same name.
-    for (fs::path const& namesake : find_programs(files.front().filename())) {
-        hash.add_status(namesake);
-    }
-    std::string const name = "compiler-" + hash.text();
-
-    std::istringstream cached{cache.find_text(name).value_or("")};
-    if (CompilerVersion known; cached >> known.is_clang >> known.major >> known.minor) {
-        return known;
-    }
-    std::optional<CompilerVersion> const reply = query_compiler(command);
-    if (reply && !cache.prepare()) {
-        cache.store_text(name,
-                         fmt::format("{:d} {} {}\n", reply->is_clang, reply->major, reply->minor));
-    }
-    return reply;
 }
 
 } // namespace janus::driver

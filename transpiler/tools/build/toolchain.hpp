@@ -15,8 +15,6 @@
 
 namespace janus::driver {
 
-class BuildCache;
-
 enum class BuildMode {
     quick,          // as little work for the C++ compiler as possible
     release,        // optimised, as CMake builds it
@@ -88,9 +86,6 @@ void keep_components(Toolchain& toolchain, Components const& kept);
 /// Returns the folder that contains the janusc executable.
 [[nodiscard]] std::filesystem::path program_folder();
 
-// A compiler is identified by running it. The name of the command is not reliable, because it may
-// be a link to ccache or a wrapper script.
-
 struct CompilerVersion {
     bool is_clang = false; ///< Otherwise it is g++, or behaves like it.
     int major = 0;
@@ -105,11 +100,7 @@ struct CompilerVersion {
 [[nodiscard]] std::vector<std::filesystem::path> find_programs(std::string const& name);
 
 /// Runs the preprocessor of `command`. Returns nothing if that fails or is neither g++ nor clang.
+/// The name of the command is not reliable, because it may be a link to ccache or a wrapper script.
 [[nodiscard]] std::optional<CompilerVersion> query_compiler(std::string const& command);
-
-/// Returns what `query_compiler` does, but keeps the result in `cache` until the compiler's file
-/// changes, because running the compiler takes longer than starting a cached program.
-[[nodiscard]] std::optional<CompilerVersion> query_compiler_cached(std::string const& command,
-                                                                   BuildCache const& cache);
 
 } // namespace janus::driver

@@ -14,6 +14,8 @@
 
 namespace janus::driver {
 
+namespace fs = std::filesystem;
+
 // -- URLs
 
 bool is_git_path(std::string_view url)
@@ -50,9 +52,13 @@ std::string_view git_url_problem(std::string_view url)
     return is_known && !names_helper && !is_option && !host.empty() ? "" : invalid;
 }
 
+// -- Fetching
+
+namespace {
+
 /// Returns the lines of git's output, each after a newline and two spaces. URLs, user names and
 /// the server's own lines are left out, because git's configuration may add a token to a URL.
-static std::string without_git_credentials(std::string const& output)
+std::string without_git_credentials(std::string const& output)
 {
     std::string shown;
     std::istringstream lines{output};
@@ -72,12 +78,6 @@ static std::string without_git_credentials(std::string const& output)
     }
     return shown;
 }
-
-// -- Fetching
-
-namespace {
-
-namespace fs = std::filesystem;
 
 /// A new repository that exists only for one fetch. The user's configuration applies, because it
 /// has the credentials and proxies, except where it could run a program or change a file.
@@ -217,9 +217,9 @@ void make_files_read_only(fs::path const& tree)
 
 fs::path fetched_packages_folder()
 {
-    char const* const named = std::getenv("JANUS_PACKAGE_DIR");
+    fs::path const named = environment_variable("JANUS_PACKAGE_DIR");
     return tidy_path(
-        fs::absolute(named && *named ? named : BuildCache::default_folder() / "packages"));
+        fs::absolute(named.empty() ? BuildCache::default_folder() / "packages" : named));
 }
 
 void fetch_commit(std::string const& url, std::string const& commit)

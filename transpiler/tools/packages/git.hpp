@@ -1,5 +1,5 @@
-//! Copies git commits into the package folder. Nothing in a repository is ever executed, and
-//! credentials are kept out of what git prints.
+//! Checks the URLs of git repositories, and copies their commits into the package folder. Nothing
+//! in a repository is ever executed, and credentials are kept out of what git prints.
 #pragma once
 
 #include <filesystem>
