@@ -7,8 +7,6 @@
 
 namespace janus::driver {
 
-// -- Files and tests
-
 namespace {
 
 namespace fs = std::filesystem;
@@ -59,33 +57,9 @@ void collect_project_files(fs::path const& folder, std::vector<std::string>& fil
     }
 }
 
-} // namespace
-
-std::vector<std::string> find_project_files(fs::path const& folder)
-{
-    std::vector<std::string> files;
-    collect_project_files(folder, files);
-    std::ranges::sort(files);
-    return files;
-}
-
-std::vector<std::string> find_test_files(fs::path const& folder)
-{
-    std::vector<std::string> files = find_project_files(folder);
-    std::erase_if(files, [&](std::string const& file) {
-        fs::path const inner = fs::path{file}.lexically_relative(folder.lexically_normal());
-        return *inner.begin() != "tests" && !may_have_tests(file);
-    });
-    return files;
-}
-
-// -- The command line
-
-namespace {
-
 /// Applies the project in `folder`, which is empty for the working folder.
-void apply_project_in(Project const& project, std::filesystem::path const& folder,
-                      CommandLine& line, PackageSearch const& search)
+void apply_project_in(Project const& project, fs::path const& folder, CommandLine& line,
+                      PackageSearch const& search)
 {
     LoadOptions& load = line.options.load;
     add_search_paths(load, project, folder, search);
@@ -117,6 +91,24 @@ void apply_project_in(Project const& project, std::filesystem::path const& folde
 
 } // namespace
 
+std::vector<std::string> find_project_files(fs::path const& folder)
+{
+    std::vector<std::string> files;
+    collect_project_files(folder, files);
+    std::ranges::sort(files);
+    return files;
+}
+
+std::vector<std::string> find_test_files(fs::path const& folder)
+{
+    std::vector<std::string> files = find_project_files(folder);
+    std::erase_if(files, [&](std::string const& file) {
+        fs::path const inner = fs::path{file}.lexically_relative(folder.lexically_normal());
+        return *inner.begin() != "tests" && !may_have_tests(file);
+    });
+    return files;
+}
+
 void add_package_modules(LoadOptions& load)
 {
     Package const& package = load.packages.front();
@@ -124,15 +116,15 @@ void add_package_modules(LoadOptions& load)
         load.project_tests = ProjectTests{package.folder, {}};
     }
     for (std::string const& file : find_project_files(package.module_root())) {
-        auto const inner = std::filesystem::path{file}.lexically_relative(package.folder);
+        auto const inner = fs::path{file}.lexically_relative(package.folder);
         if (*inner.begin() != "tests" && *inner.begin() != "examples") {
             load.project_tests->files.push_back(file);
         }
     }
 }
 
-void add_search_paths(LoadOptions& load, Project const& project,
-                      std::filesystem::path const& folder, PackageSearch const& search)
+void add_search_paths(LoadOptions& load, Project const& project, fs::path const& folder,
+                      PackageSearch const& search)
 {
     for (std::string const& imports : project.imports) {
         load.include_folders.push_back((folder / imports).string());
@@ -144,7 +136,7 @@ void apply_project(CommandLine& line, PackageSearch const& search)
 {
     std::vector<std::string>& files = line.options.load.files;
     if ((line.command == Command::check || line.command == Command::doc) && files.size() == 1) {
-        std::filesystem::path const folder = files.front();
+        fs::path const folder = files.front();
         if (std::optional<Project> const project = read_project(folder)) {
             files.clear();
             apply_project_in(*project, folder, line, search);

@@ -10,17 +10,14 @@
 
 namespace janus::driver {
 
-// The files of a project count whether or not its program imports them.
-
-/// Returns the Janus files below the project's `folder`, in alphabetical order. Leaves out hidden
-/// files, folders that cannot be read, CMake's build folders, `node_modules`, and other projects.
+/// Returns the Janus files below the project's `folder` in alphabetical order, whether or not its
+/// program imports them. Leaves out hidden files, folders that cannot be read, CMake's build
+/// folders, `node_modules`, and other projects.
 [[nodiscard]] std::vector<std::string> find_project_files(std::filesystem::path const& folder);
 
 /// Returns the files of the project that have a `test` block, and all files in its folder `tests`,
 /// so that no mistake can hide a test there.
 [[nodiscard]] std::vector<std::string> find_test_files(std::filesystem::path const& folder);
-
-// -- The command line
 
 /// Lets `load` find the `imports` and the packages of the project in `folder`. Throws ProjectError.
 void add_search_paths(LoadOptions& load, Project const& project,

@@ -21,6 +21,8 @@ namespace janus::driver {
 
 namespace fs = std::filesystem;
 
+// -- What all commands share
+
 std::string report_text(Result const& result, bool json)
 {
     std::string text;
@@ -41,33 +43,23 @@ int report(Result const& result, bool json)
     return result.ok() ? 0 : 1;
 }
 
-int check_command(CommandLine const& line)
-{
-    auto const result = compile(Disk{}, line.options);
-    int const code = report(*result, line.json);
-    if (code != 0 || line.json || !result->program) {
-        return code;
-    }
-    for (semantics::Actor const& actor : result->program->actors) {
-        std::string offers;
-        for (std::string_view const capability : semantics::node_capabilities(actor)) {
-            offers.append(offers.empty() ? "" : ",").append(capability);
-        }
-        if (!offers.empty()) {
-            std::cout << actor.name << " needs a node with --offers " << offers << '\n';
-        }
-    }
-    return 0;
-}
-
 int fail(std::string const& problem)
 {
     std::cerr << "janusc: error: " << problem << std::endl;
     return 2;
 }
 
+BuildCache cache_of(CommandLine const& line)
+{
+    return {BuildCache::default_folder(), line.cache_size.value_or(BuildCache::default_limit())};
+}
+
+// -- The commands that translate
+
+namespace {
+
 /// Returns the Janus files and the files of their grafts.
-static std::vector<std::string> existing_inputs(Loaded const& loaded)
+std::vector<std::string> existing_inputs(Loaded const& loaded)
 {
     std::vector<std::string> files = loaded.read_files;
     for (Graft const& graft : loaded.grafts) {
@@ -82,8 +74,8 @@ static std::vector<std::string> existing_inputs(Loaded const& loaded)
 
 /// Compiles the files if an importer needs one of them, and otherwise generates empty files. A
 /// build system can thus have a rule for every module of a package, and for every graft.
-static std::unique_ptr<Result> compile_if_imported(Options options,
-                                                   std::vector<std::string> const& importers)
+std::unique_ptr<Result> compile_if_imported(Options options,
+                                            std::vector<std::string> const& importers)
 {
     LoadOptions program = options.load;
     program.files = importers;
@@ -121,7 +113,7 @@ static std::unique_ptr<Result> compile_if_imported(Options options,
 }
 
 /// Defines the symbol in the first generated source, unless that is an empty placeholder.
-static void define_link_symbol(Result& result, std::string const& symbol)
+void define_link_symbol(Result& result, std::string const& symbol)
 {
     auto const source = std::ranges::find_if(
         result.generated, [](GeneratedFile const& file) { return file.name.ends_with(".cpp"); });
@@ -132,6 +124,20 @@ static void define_link_symbol(Result& result, std::string const& symbol)
             symbol);
     }
 }
+
+/// Returns a generated source next to its Janus source. Headers are returned unchanged, because
+/// they have no #line directives.
+std::string beside_source(Result const& result, GeneratedFile const& file)
+{
+    for (source::SourceFile const& source : result.loaded.sources) {
+        if (file.name == result.loaded.modules[source.id()].path + ".jan.cpp") {
+            return side_by_side(source.text(), source.path(), file.text);
+        }
+    }
+    return file.text;
+}
+
+} // namespace
 
 int compile_command(CommandLine const& line)
 {
@@ -171,16 +177,23 @@ int compile_command(CommandLine const& line)
     return 0;
 }
 
-/// Returns a generated source next to its Janus source. Headers are returned unchanged, because
-/// they have no #line directives.
-static std::string beside_source(Result const& result, GeneratedFile const& file)
+int check_command(CommandLine const& line)
 {
-    for (source::SourceFile const& source : result.loaded.sources) {
-        if (file.name == result.loaded.modules[source.id()].path + ".jan.cpp") {
-            return side_by_side(source.text(), source.path(), file.text);
+    auto const result = compile(Disk{}, line.options);
+    int const code = report(*result, line.json);
+    if (code != 0 || line.json || !result->program) {
+        return code;
+    }
+    for (semantics::Actor const& actor : result->program->actors) {
+        std::string offers;
+        for (std::string_view const capability : semantics::node_capabilities(actor)) {
+            offers.append(offers.empty() ? "" : ",").append(capability);
+        }
+        if (!offers.empty()) {
+            std::cout << actor.name << " needs a node with --offers " << offers << '\n';
         }
     }
-    return file.text;
+    return 0;
 }
 
 int emit_command(CommandLine const& line)

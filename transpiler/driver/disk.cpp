@@ -1,10 +1,10 @@
 #include "driver/disk.hpp"
 
 #include <algorithm>
-#include <cstdlib>
 #include <filesystem>
 
 #include "build/output_file.hpp"
+#include "build/process.hpp"
 
 namespace janus::driver {
 
@@ -33,7 +33,6 @@ bool Disk::is_directory(std::string_view path) const
 
 bool is_unknown_time_zone(std::string_view name)
 {
-    namespace fs = std::filesystem;
     // Each part of a name begins with a capital letter, unlike `..` and `localtime`.
     fs::path const zone(name);
     if (name.empty() || std::any_of(zone.begin(), zone.end(), [](fs::path const& part) {
@@ -41,8 +40,7 @@ bool is_unknown_time_zone(std::string_view name)
         })) {
         return true;
     }
-    char const* const chosen = std::getenv("TZDIR");
-    fs::path const folder = chosen != nullptr && *chosen != '\0' ? chosen : "/usr/share/zoneinfo";
+    fs::path const folder = environment_variable("TZDIR", "/usr/share/zoneinfo");
     std::error_code error;
     return fs::exists(folder / "UTC", error) && !fs::is_regular_file(folder / zone, error);
 }

@@ -14,13 +14,101 @@
 
 namespace janus::driver {
 
-// -- The loader
-
 namespace {
 
 namespace fs = std::filesystem;
 using diagnostics::Code;
 using diagnostics::Diagnostic;
+
+// -- Checks that involve all modules of a program
+
+/// Reports S4003 for each import that closes a cycle, and marks that import as unresolved.
+class CycleSearch {
+public:
+    CycleSearch(Loaded& loaded, diagnostics::Diagnostics& diagnostics)
+        : loaded_(loaded), diagnostics_(diagnostics), state_(loaded.modules.size())
+    {}
+
+    void run()
+    {
+        for (std::size_t index = 0; index < state_.size(); ++index) {
+            visit(index);
+        }
+    }
+
+private:
+    enum class State : std::uint8_t { unseen, open, done };
+
+    // Recursion is safe here, because its depth is limited by the number of files.
+    void visit(std::size_t index)
+    {
+        if (state_[index] != State::unseen) {
+            return;
+        }
+        state_[index] = State::open;
+        path_.push_back(index);
+        for (semantics::ResolvedImport& import : loaded_.modules[index].imports) {
+            if (import.module < 0) {
+                continue;
+            }
+            auto const target = static_cast<std::size_t>(import.module);
+            if (state_[target] == State::open) {
+                report(import, target);
+                import.module = -1;
+            } else {
+                visit(target);
+            }
+        }
+        path_.pop_back();
+        state_[index] = State::done;
+    }
+
+    void report(semantics::ResolvedImport const& import, std::size_t target)
+    {
+        std::string chain;
+        for (auto at = std::ranges::find(path_, target); at != path_.end(); ++at) {
+            chain += fmt::format("`{}` imports ", loaded_.modules[*at].path);
+        }
+        chain += fmt::format("`{}`", loaded_.modules[target].path);
+        Diagnostic problem{Code::S4003, import.syntax->span,
+                           fmt::format("module `{}` imports itself{}", loaded_.modules[target].path,
+                                       path_.back() == target ? "" : " through a cycle")};
+        problem.note(chain);
+        problem.suggest(
+            "move what both need into a module of its own, or name the files together as "
+            "one program");
+        diagnostics_.add(std::move(problem));
+        loaded_.acyclic = false;
+    }
+
+    Loaded& loaded_;
+    diagnostics::Diagnostics& diagnostics_;
+    std::vector<State> state_;
+    std::vector<std::size_t> path_;
+};
+
+/// Reports S0008 for modules whose paths differ only in characters that C++ names cannot have.
+void report_shared_namespaces(Loaded const& loaded, diagnostics::Diagnostics& diagnostics)
+{
+    std::map<std::string, std::uint32_t> known;
+    for (std::uint32_t index = 0; index < loaded.modules.size(); ++index) {
+        std::string const& path = loaded.modules[index].path;
+        auto const [entry, is_new] = known.emplace(namespace_key(path), index);
+        if (is_new) {
+            continue;
+        }
+        Diagnostic problem{Code::S0008,
+                           {index, 0, 0},
+                           fmt::format("module `{}` has the same C++ namespace as `{}`", path,
+                                       loaded.modules[entry->second].path)};
+        problem.note(
+            fmt::format("the other module is in {}", loaded.sources[entry->second].path()));
+        problem.suggest("rename one of the files, or pass a --module-root that contains both");
+        diagnostics.add(std::move(problem));
+    }
+}
+
+// -- The loader
 
 std::string normal(std::string const& path)
 {
@@ -58,7 +146,7 @@ public:
         for (semantics::ModuleInput& module : loaded_.modules) {
             module.to_emit = module.to_emit || options_.emit_imports;
         }
-        report_import_cycles(loaded_, diagnostics_);
+        CycleSearch{loaded_, diagnostics_}.run();
         report_shared_namespaces(loaded_, diagnostics_);
     }
 
@@ -187,9 +275,7 @@ private:
     {
         Package const* const package = package_of(file);
         std::string const path = module_path_of(file, root);
-        std::string dotted = path;
-        std::replace(dotted.begin(), dotted.end(), '/', '.');
-        source::SourceFile const& source = loaded_.sources.add(file, dotted, std::move(text));
+        source::SourceFile const& source = loaded_.sources.add(file, dotted(path), std::move(text));
         if (!package) {
             check_namespace(path, source.id());
         } else if (package->is_fetched) {
@@ -236,23 +322,19 @@ private:
         }
     }
 
+    /// Also follows the imports of the modules that it loads on the way.
     void follow_imports_from(std::size_t first)
     {
         for (std::size_t index = first; index < loaded_.modules.size(); ++index) {
-            follow_imports(index);
-        }
-    }
-
-    void follow_imports(std::size_t index)
-    {
-        std::vector<semantics::ResolvedImport> imports;
-        for (ast::Item const& item : loaded_.modules[index].syntax->items) {
-            if (item.import) {
-                imports.push_back(resolve(index, *item.import));
+            std::vector<semantics::ResolvedImport> imports;
+            for (ast::Item const& item : loaded_.modules[index].syntax->items) {
+                if (item.import) {
+                    imports.push_back(resolve(index, *item.import));
+                }
             }
+            check_qualifiers(imports);
+            loaded_.modules[index].imports = std::move(imports);
         }
-        check_qualifiers(imports);
-        loaded_.modules[index].imports = std::move(imports);
     }
 
     /// Reports modules of different packages that a file imports under one name. Their authors
@@ -507,80 +589,6 @@ std::string absolute_path(LoadOptions const& options, std::string const& path)
     return tidy_path(fs::path{options.working_folder} / path);
 }
 
-// -- The order of imports
-
-namespace {
-
-class CycleSearch {
-public:
-    CycleSearch(Loaded& loaded, diagnostics::Diagnostics& diagnostics)
-        : loaded_(loaded), diagnostics_(diagnostics), state_(loaded.modules.size())
-    {}
-
-    void run()
-    {
-        for (std::size_t index = 0; index < state_.size(); ++index) {
-            visit(index);
-        }
-    }
-
-private:
-    enum class State : std::uint8_t { unseen, open, done };
-
-    // Recursion is safe here, because its depth is limited by the number of files.
-    void visit(std::size_t index)
-    {
-        if (state_[index] != State::unseen) {
-            return;
-        }
-        state_[index] = State::open;
-        path_.push_back(index);
-        for (semantics::ResolvedImport& import : loaded_.modules[index].imports) {
-            if (import.module < 0) {
-                continue;
-            }
-            auto const target = static_cast<std::size_t>(import.module);
-            if (state_[target] == State::open) {
-                report(import, target);
-                import.module = -1;
-            } else {
-                visit(target);
-            }
-        }
-        path_.pop_back();
-        state_[index] = State::done;
-    }
-
-    void report(semantics::ResolvedImport const& import, std::size_t target)
-    {
-        std::string chain;
-        bool inside = false;
-        for (std::size_t index : path_) {
-            inside = inside || index == target;
-            if (inside) {
-                chain += fmt::format("`{}` imports ", loaded_.modules[index].path);
-            }
-        }
-        chain += fmt::format("`{}`", loaded_.modules[target].path);
-        Diagnostic problem{Code::S4003, import.syntax->span,
-                           fmt::format("module `{}` imports itself{}", loaded_.modules[target].path,
-                                       path_.back() == target ? "" : " through a cycle")};
-        problem.note(chain);
-        problem.suggest(
-            "move what both need into a module of its own, or name the files together as "
-            "one program");
-        diagnostics_.add(std::move(problem));
-        loaded_.acyclic = false;
-    }
-
-    Loaded& loaded_;
-    diagnostics::Diagnostics& diagnostics_;
-    std::vector<State> state_;
-    std::vector<std::size_t> path_;
-};
-
-} // namespace
-
 std::string namespace_key(std::string_view path)
 {
     std::string key;
@@ -595,31 +603,6 @@ std::string namespace_key(std::string_view path)
         key += kept ? character : '_';
     }
     return key;
-}
-
-void report_import_cycles(Loaded& loaded, diagnostics::Diagnostics& diagnostics)
-{
-    CycleSearch{loaded, diagnostics}.run();
-}
-
-void report_shared_namespaces(Loaded const& loaded, diagnostics::Diagnostics& diagnostics)
-{
-    std::map<std::string, std::uint32_t> known;
-    for (std::uint32_t index = 0; index < loaded.modules.size(); ++index) {
-        std::string const& path = loaded.modules[index].path;
-        auto const [entry, is_new] = known.emplace(namespace_key(path), index);
-        if (is_new) {
-            continue;
-        }
-        Diagnostic problem{Code::S0008,
-                           {index, 0, 0},
-                           fmt::format("module `{}` has the same C++ namespace as `{}`", path,
-                                       loaded.modules[entry->second].path)};
-        problem.note(
-            fmt::format("the other module is in {}", loaded.sources[entry->second].path()));
-        problem.suggest("rename one of the files, or pass a --module-root that contains both");
-        diagnostics.add(std::move(problem));
-    }
 }
 
 } // namespace janus::driver

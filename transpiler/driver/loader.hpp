@@ -60,14 +60,6 @@ void load(source::FileSystem const& files, LoadOptions const& options, Loaded& l
 /// Returns the form of a path by which the loader recognises a file.
 [[nodiscard]] std::string absolute_path(LoadOptions const& options, std::string const& path);
 
-// -- Checks that involve all modules of a program
-
-/// Reports S4003 for each import that closes a cycle, and marks that import as unresolved.
-void report_import_cycles(Loaded& loaded, diagnostics::Diagnostics& diagnostics);
-
-/// Reports S0008 for modules whose paths differ only in characters that C++ names cannot have.
-void report_shared_namespaces(Loaded const& loaded, diagnostics::Diagnostics& diagnostics);
-
 /// Returns a key that is equal for two module paths exactly if their C++ namespaces are equal.
 std::string namespace_key(std::string_view path);
 

@@ -1,3 +1,5 @@
+//! The program janusc, which parses its command line and runs the command.
+
 #include "build/process.hpp"
 #include "build/toolchain.hpp"
 #include "driver/apply_project.hpp"

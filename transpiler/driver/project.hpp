@@ -1,5 +1,5 @@
 //! The tables of janus.toml, which describe a project or a package. The other keys of that file are
-//! options of the running program, of which janusc needs `store`. Driver only.
+//! options of the running program, of which janusc needs `store`.
 #pragma once
 
 #include "build/runtime_components.hpp"

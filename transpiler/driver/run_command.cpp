@@ -1,4 +1,4 @@
-//! The commands that build a program: `build`, `run` and `test`, with `--watch` and with gdb.
+//! The commands that build, run and debug a program: `run`, `test`, `build` and `dap`.
 
 #include <array>
 #include <cerrno>
@@ -26,74 +26,81 @@
 
 namespace janus::driver {
 
-// -- gdb
+namespace fs = std::filesystem;
 
-std::string gdb_program()
+// -- `run` and `test`
+
+namespace {
+
+/// Stores grains in memory unless the user names a store. The program's own --store overrides this.
+void choose_store(CommandLine const& line)
 {
-    char const* const named = std::getenv("JANUS_GDB");
-    return named && *named ? named : "gdb";
+    if (!line.store.empty()) {
+        ::setenv("JANUS_STORE", line.store.c_str(), 1);
+    } else if (line.command == Command::test && environment_variable("JANUS_STORE").empty()) {
+        ::setenv("JANUS_STORE", "memory", 1); // tests must not write to the store of janus.toml
+    } else {
+        ::setenv("JANUS_DEFAULT_STORE", "memory", 0); // janus.toml overrides this default
+    }
 }
 
-std::string debug_adapter_problem()
+int debug(fs::path const& program, std::vector<std::string> const& arguments)
 {
-    constexpr int first_version_with_adapter = 14;
-    constexpr std::string_view label = "gdb-version=";
-    std::string const gdb = gdb_program();
-    ChildProcess query{
-        {gdb, "-nx", "-batch", "-ex", fmt::format("python print('{}' + gdb.VERSION)", label)}, "."};
-    int const code = query.finish();
-    std::size_t const at = query.output().find(label);
-    std::string problem = code == 127 ? "cannot be started" : "has no working Python";
-    if (code == 0 && at != std::string::npos) {
-        // Some distributions put their name before the number.
-        std::string const text = query.output().substr(at) + "0";
-        int const version = std::atoi(text.c_str() + text.find_first_of("0123456789"));
-        if (version >= first_version_with_adapter) {
-            return "";
+    std::string const file = fs::absolute(program).string();
+    // gdb loads the runtime's scripts (runtime-lib/gdb) only from trusted files. The `skip` command
+    // keeps `step` out of library functions.
+    Words const words{"-q",
+                      "-iex",
+                      "add-auto-load-safe-path " + file,
+                      "-iex",
+                      "skip -rfunction ^(janus|std)::",
+                      "--args",
+                      file};
+    return fail(exec_program(gdb_program(), joined(words, arguments)));
+}
+
+int start(CommandLine const& line, Executable const& program)
+{
+    choose_store(line);
+    std::vector<std::string> arguments = line.test_arguments;
+    if (line.simulates) {
+        std::string files;
+        for (std::string const& file : line.options.load.files) {
+            files += (files.empty() ? "" : " ") + file;
         }
-        problem = fmt::format("is version {}", version);
+        arguments.insert(arguments.end(),
+                         {"--repeat-as", line.options.load.project_tests ? "" : files});
     }
-    return fmt::format("'{}' {}; install gdb {} or later (conda-forge has it), and name it in "
-                       "JANUS_GDB if it is not the first gdb in PATH",
-                       gdb, problem, first_version_with_adapter);
+    arguments.insert(arguments.end(), line.program_arguments.begin(), line.program_arguments.end());
+    if (line.mode == BuildMode::debug) {
+        return debug(program.path(), arguments);
+    }
+    static_cast<void>(exec_program(program.path(), arguments));
+    // Another process may have just cleared the cache. `path()` then returns the open descriptor.
+    return fail(exec_program(program.path(), arguments));
 }
 
-// gdb speaks the Debug Adapter Protocol on its standard streams. A script inside gdb translates
-// between that and Janus, so the script gets the editor's streams, and gdb gets pipes to the
-// script.
-int dap_command(CommandLine const&)
+} // namespace
+
+int run_command(CommandLine const& line)
 {
-    if (std::string const problem = debug_adapter_problem(); !problem.empty()) {
-        return fail(fmt::format("cannot debug from an editor, because {}", problem));
+    PreparedProgram const program = prepare_program(line);
+    if (program.executable && line.only_builds) {
+        fs::path const file = program.executable->path();
+        // Without a cache, the executable was removed together with its temporary folder.
+        if (file.parent_path() == platform::path_of_descriptor(0).parent_path()) {
+            return fail("--no-run needs the build cache; name a folder for it in JANUS_CACHE_DIR");
+        }
+        std::cout << fs::absolute(file).string() << std::endl;
+        return 0;
     }
-    std::filesystem::path const script =
-        (program_folder() / JANUS_TOOLCHAIN_FILE).replace_filename("debug_adapter.py");
-    if (::access(script.c_str(), R_OK) != 0) {
-        return fail(fmt::format("cannot read '{}'; build or install the Janus runtime",
-                                script.lexically_normal().string()));
-    }
-    std::array<int, 2> to_gdb{};
-    std::array<int, 2> from_gdb{};
-    int const from_editor = ::dup(STDIN_FILENO);
-    int const to_editor = ::dup(STDOUT_FILENO);
-    if (from_editor < 0 || to_editor < 0 || ::pipe(to_gdb.data()) != 0 ||
-        ::pipe(from_gdb.data()) != 0 || ::dup2(to_gdb[0], STDIN_FILENO) < 0 ||
-        ::dup2(from_gdb[1], STDOUT_FILENO) < 0) {
-        return fail(fmt::format("cannot connect gdb to the editor: {}", std::strerror(errno)));
-    }
-    ::close(to_gdb[0]);
-    ::close(from_gdb[1]);
-    std::string const streams =
-        fmt::format("{} {} {} {}", from_editor, to_editor, from_gdb[0], to_gdb[1]);
-    ::setenv("JANUS_ADAPTER_STREAMS", streams.c_str(), 1);
-    ::setenv("JANUS_ADAPTER_JANUSC", platform::own_executable().c_str(), 1);
-    return fail(exec_program(gdb_program(), {"-q", "-i", "dap", "-x", script.string()}));
+    return program.executable ? start(line, *program.executable) : program.exit_code;
 }
 
-// Implements `--watch`, which rebuilds and restarts a program whenever one of its files changes.
-// The old process keeps running during the build, and exits before the new process starts.
+// -- `--watch`
 
-// -- Watching files
+// A program is rebuilt and restarted whenever one of its files changes. The old process keeps
+// running during the build, and exits before the new process starts.
 
 namespace {
 
@@ -106,7 +113,7 @@ constexpr int stop_milliseconds = 10'000;
 std::sig_atomic_t volatile stop_requested = 0;
 std::sig_atomic_t volatile program_got_terminal_signal = 0;
 
-void end_on_signals()
+void stop_on_signals()
 {
     struct sigaction action{};
     action.sa_flags = SA_SIGINFO | SA_RESTART;
@@ -182,17 +189,14 @@ private:
     pid_t pid_ = -1;
 };
 
-} // namespace
-
 /// Calls `prepare` after each change, and then `start` in a child process. `start` must exec the
 /// program or return an exit code. `rescan` updates the list of files that `prepare` starts from,
 /// and returns whether that list has changed. Returns after SIGINT, SIGTERM or SIGHUP, once the
 /// program has exited too.
-static int watch(std::function<PreparedProgram()> const& prepare,
-                 std::function<int(Executable const&)> const& start,
-                 std::function<bool()> const& rescan)
+int watch(std::function<PreparedProgram()> const& prepare,
+          std::function<int(Executable const&)> const& start, std::function<bool()> const& rescan)
 {
-    end_on_signals();
+    stop_on_signals();
     WatchedProgram running;
     for (bool first = true; !stop_requested; first = false) {
         PreparedProgram const program = prepare();
@@ -219,62 +223,6 @@ static int watch(std::function<PreparedProgram()> const& prepare,
         rescan();
     }
     return 0;
-}
-
-// -- `run` and `test`
-
-namespace {
-
-namespace fs = std::filesystem;
-
-/// Stores grains in memory unless the user names a store. The program's own --store overrides this.
-void choose_store(CommandLine const& line)
-{
-    if (!line.store.empty()) {
-        ::setenv("JANUS_STORE", line.store.c_str(), 1);
-    } else if (char const* const store = std::getenv("JANUS_STORE");
-               line.command == Command::test && !(store && *store)) {
-        ::setenv("JANUS_STORE", "memory", 1); // tests must not write to the store of janus.toml
-    } else {
-        ::setenv("JANUS_DEFAULT_STORE", "memory", 0); // janus.toml overrides this default
-    }
-}
-
-int debug(fs::path const& program, std::vector<std::string> const& arguments)
-{
-    std::string const file = fs::absolute(program).string();
-    // gdb loads the runtime's scripts (runtime-lib/gdb) only from trusted files. The `skip` command
-    // keeps `step` out of library functions.
-    std::vector<std::string> words{"-q",
-                                   "-iex",
-                                   "add-auto-load-safe-path " + file,
-                                   "-iex",
-                                   "skip -rfunction ^(janus|std)::",
-                                   "--args",
-                                   file};
-    words.insert(words.end(), arguments.begin(), arguments.end());
-    return fail(exec_program(gdb_program(), words));
-}
-
-int start(CommandLine const& line, Executable const& program)
-{
-    choose_store(line);
-    std::vector<std::string> arguments = line.test_arguments;
-    if (line.simulates) {
-        std::string files;
-        for (std::string const& file : line.options.load.files) {
-            files += (files.empty() ? "" : " ") + file;
-        }
-        arguments.insert(arguments.end(),
-                         {"--repeat-as", line.options.load.project_tests ? "" : files});
-    }
-    arguments.insert(arguments.end(), line.program_arguments.begin(), line.program_arguments.end());
-    if (line.mode == BuildMode::debug) {
-        return debug(program.path(), arguments);
-    }
-    static_cast<void>(exec_program(program.path(), arguments));
-    // Another process may have just cleared the cache. `path()` then returns the open descriptor.
-    return fail(exec_program(program.path(), arguments));
 }
 
 /// Applies the project to `line` and builds it. Every janus.toml becomes an input.
@@ -329,26 +277,9 @@ int watch_command(CommandLine const& line)
         prepare, [&](Executable const& program) { return start(applied, program); }, rescan);
 }
 
-int run_command(CommandLine const& line)
-{
-    PreparedProgram const program = prepare_program(line);
-    if (program.executable && line.only_builds) {
-        fs::path const file = program.executable->path();
-        // Without a cache, the executable was removed together with its temporary folder.
-        if (file.parent_path() == platform::path_of_descriptor(0).parent_path()) {
-            return fail("--no-run needs the build cache; name a folder for it in JANUS_CACHE_DIR");
-        }
-        std::cout << fs::absolute(file).string() << std::endl;
-        return 0;
-    }
-    return program.executable ? start(line, *program.executable) : program.exit_code;
-}
-
 // -- `build`
 
 namespace {
-
-namespace fs = std::filesystem;
 
 /// Only an executable or an empty file may be replaced, so that a typo after `-o` cannot destroy a
 /// source file or a store.
@@ -388,6 +319,69 @@ int build_command(CommandLine const& line)
         return fail(fmt::format("{}; name another file with -o", *problem));
     }
     return 0;
+}
+
+// -- gdb
+
+std::string gdb_program()
+{
+    return environment_variable("JANUS_GDB", "gdb");
+}
+
+std::string debug_adapter_problem()
+{
+    constexpr int first_version_with_adapter = 14;
+    constexpr std::string_view label = "gdb-version=";
+    std::string const gdb = gdb_program();
+    ChildProcess query{
+        {gdb, "-nx", "-batch", "-ex", fmt::format("python print('{}' + gdb.VERSION)", label)}, "."};
+    int const code = query.finish();
+    std::size_t const at = query.output().find(label);
+    std::string problem = code == 127 ? "cannot be started" : "has no working Python";
+    if (code == 0 && at != std::string::npos) {
+        // Some distributions put their name before the number.
+        std::string const text = query.output().substr(at) + "0";
+        int const version = std::atoi(text.c_str() + text.find_first_of("0123456789"));
+        if (version >= first_version_with_adapter) {
+            return "";
+        }
+        problem = fmt::format("is version {}", version);
+    }
+    return fmt::format("'{}' {}; install gdb {} or later (conda-forge has it), and name it in "
+                       "JANUS_GDB if it is not the first gdb in PATH",
+                       gdb, problem, first_version_with_adapter);
+}
+
+// gdb speaks the Debug Adapter Protocol on its standard streams. A script inside gdb translates
+// between that and Janus, so the script gets the editor's streams, and gdb gets pipes to the
+// script.
+int dap_command(CommandLine const&)
+{
+    if (std::string const problem = debug_adapter_problem(); !problem.empty()) {
+        return fail(fmt::format("cannot debug from an editor, because {}", problem));
+    }
+    fs::path const script =
+        (program_folder() / JANUS_TOOLCHAIN_FILE).replace_filename("debug_adapter.py");
+    if (::access(script.c_str(), R_OK) != 0) {
+        return fail(fmt::format("cannot read '{}'; build or install the Janus runtime",
+                                script.lexically_normal().string()));
+    }
+    std::array<int, 2> to_gdb{};
+    std::array<int, 2> from_gdb{};
+    int const from_editor = ::dup(STDIN_FILENO);
+    int const to_editor = ::dup(STDOUT_FILENO);
+    if (from_editor < 0 || to_editor < 0 || ::pipe(to_gdb.data()) != 0 ||
+        ::pipe(from_gdb.data()) != 0 || ::dup2(to_gdb[0], STDIN_FILENO) < 0 ||
+        ::dup2(from_gdb[1], STDOUT_FILENO) < 0) {
+        return fail(fmt::format("cannot connect gdb to the editor: {}", std::strerror(errno)));
+    }
+    ::close(to_gdb[0]);
+    ::close(from_gdb[1]);
+    std::string const streams =
+        fmt::format("{} {} {} {}", from_editor, to_editor, from_gdb[0], to_gdb[1]);
+    ::setenv("JANUS_ADAPTER_STREAMS", streams.c_str(), 1);
+    ::setenv("JANUS_ADAPTER_JANUSC", platform::own_executable().c_str(), 1);
+    return fail(exec_program(gdb_program(), {"-q", "-i", "dap", "-x", script.string()}));
 }
 
 } // namespace janus::driver

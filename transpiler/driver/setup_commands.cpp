@@ -26,11 +26,11 @@
 
 namespace janus::driver {
 
+namespace fs = std::filesystem;
+
 // -- `new`
 
 namespace {
-
-namespace fs = std::filesystem;
 
 /// The content of each file, by its path.
 using ProjectFiles = std::map<fs::path, std::string>;
@@ -176,7 +176,7 @@ std::string package_json(Package const& package)
 
 int fetch_command(CommandLine const& line)
 {
-    std::filesystem::path const folder = std::filesystem::current_path() / line.project_folder;
+    fs::path const folder = fs::current_path() / line.project_folder;
     Packages const packages = find_packages(require_project(folder), folder);
     if (line.json) {
         std::vector<std::string> objects;
@@ -205,7 +205,7 @@ int precompile_for_installation()
         return tool_output.empty()
                    ? 0
                    : fail(fmt::format("cannot compile the runtime's headers:\n{}", tool_output));
-    } catch (std::filesystem::filesystem_error const& error) {
+    } catch (fs::filesystem_error const& error) {
         return fail(
             fmt::format("cannot write to '{}': {}; run this as the owner of the installation",
                         error.path1().string(), error.code().message()));
@@ -236,11 +236,6 @@ void show_usage(BuildCache const& cache)
 }
 
 } // namespace
-
-BuildCache cache_of(CommandLine const& line)
-{
-    return {BuildCache::default_folder(), line.cache_size.value_or(BuildCache::default_limit())};
-}
 
 int cache_command(CommandLine const& line)
 {
@@ -315,8 +310,9 @@ std::string header_problem(Toolchain const& toolchain)
     if (std::size_t const at = error.find("error: "); at != error.npos) {
         error.remove_prefix(at);
     }
-    bool const is_boost = error.substr(0, error.find('\n')).find("boost/") != error.npos;
-    return fmt::format("{}; {}", error.substr(0, error.find('\n')),
+    error = error.substr(0, error.find('\n'));
+    bool const is_boost = error.find("boost/") != error.npos;
+    return fmt::format("{}; {}", error,
                        is_boost ? "install Boost 1.81 or later (Debian 12: libboost1.81-dev)"
                                 : "check JANUS_CXXFLAGS, or install Janus and the compiler again");
 }
@@ -350,7 +346,7 @@ void check_speed(Toolchain const& quick, BuildCache const& cache)
     }
     std::error_code ignored;
     Checkup::recommend("precompiled runtime",
-                       std::filesystem::exists(quick.precompiled(), ignored)
+                       fs::exists(quick.precompiled(), ignored)
                            ? ""
                            : "builds are slower without it; run `janusc cache precompile` as the "
                              "owner of the installation");

@@ -25,10 +25,13 @@
 
 namespace janus::driver {
 
+namespace fs = std::filesystem;
+
 // -- `fmt`
 
 namespace {
 
+/// The outcomes are ordered from the best to the worst.
 enum class Outcome { fine, changed, syntax_errors, unusable };
 
 /// The file name that means: read standard input and write to standard output.
@@ -47,7 +50,7 @@ Outcome format_file(std::string const& path, bool check_only)
 {
     auto const text = read_source(path);
     if (!text) {
-        std::cerr << "janusc: error: cannot read '" << path << "'\n";
+        fail(fmt::format("cannot read '{}'", path));
         return Outcome::unusable;
     }
     source::SourceSet sources;
@@ -58,27 +61,26 @@ Outcome format_file(std::string const& path, bool check_only)
         std::cerr << diagnostics::render_text(problems, sources);
         return Outcome::syntax_errors;
     }
-    std::optional<std::string> const result = syntax::format(file, module);
-    if (!result) {
-        std::cerr << "janusc: error: '" << path
-                  << "' is unchanged, because formatting would change how it is parsed; please "
-                     "report this\n";
+    std::optional<std::string> const formatted = syntax::format(file, module);
+    if (!formatted) {
+        fail(fmt::format("'{}' is unchanged, because formatting would change how it is parsed; "
+                         "please report this",
+                         path));
         return Outcome::unusable;
     }
-    std::string const& formatted = *result;
     if (path == standard_input && !check_only) {
-        std::cout << formatted;
+        std::cout << *formatted;
         return Outcome::fine;
     }
-    if (formatted == *text) {
+    if (*formatted == *text) {
         return Outcome::fine;
     }
     if (check_only) {
         std::cout << path << '\n';
         return Outcome::changed;
     }
-    if (auto const problem = replace_source_file(path, formatted)) {
-        std::cerr << "janusc: error: " << *problem << '\n';
+    if (auto const problem = replace_source_file(path, *formatted)) {
+        fail(*problem);
         return Outcome::unusable;
     }
     return Outcome::fine;
@@ -111,8 +113,6 @@ int fmt_command(CommandLine const& line)
 
 namespace {
 
-namespace fs = std::filesystem;
-
 /// Throws `fs::filesystem_error` if a folder cannot be read.
 std::vector<std::string> sources_below(fs::path const& folder)
 {
@@ -140,13 +140,11 @@ fs::path common_folder(LoadOptions const& options)
     return common;
 }
 
-} // namespace
-
 /// Replaces each folder among `options.files` with the Janus files below it, in alphabetical order
 /// and without hidden files and folders. If only folders are named and no module root is given, the
 /// innermost folder that contains all files becomes the module root. Returns an error message if a
 /// folder cannot be read or has no Janus file.
-static std::optional<std::string> expand_folders(LoadOptions& options)
+std::optional<std::string> expand_folders(LoadOptions& options)
 {
     std::vector<std::string> files;
     bool names_only_folders = true;
@@ -173,10 +171,6 @@ static std::optional<std::string> expand_folders(LoadOptions& options)
     }
     return std::nullopt;
 }
-
-namespace {
-
-namespace fs = std::filesystem;
 
 std::vector<documentation::Import> visible_modules(Loaded const& loaded, std::size_t importer)
 {
@@ -285,7 +279,7 @@ namespace {
 std::optional<api::Description> describe_program(CommandLine const& line, Result const& checked)
 {
     std::string title = line.project_name.empty()
-                            ? std::filesystem::path{line.options.load.files.front()}.stem().string()
+                            ? fs::path{line.options.load.files.front()}.stem().string()
                             : line.project_name;
     api::Description made =
         api::describe(*checked.program, checked.loaded.sources, std::move(title));
@@ -360,10 +354,16 @@ bool write_clients(CommandLine const& line, Result const* compiled)
     }
     std::optional<api::Description> const description =
         compiled ? describe_program(line, *compiled) : describe_program(line);
-    return description && std::ranges::all_of(line.clients, [&](std::string const& path) {
-               auto const problem = write_client(*description, path);
-               return !problem || fail(*problem) == 0;
-           });
+    if (!description) {
+        return false;
+    }
+    for (std::string const& path : line.clients) {
+        if (auto const problem = write_client(*description, path)) {
+            fail(*problem);
+            return false;
+        }
+    }
+    return true;
 }
 
 } // namespace janus::driver

@@ -1,3 +1,6 @@
+//! The commands that work on stored state and on running nodes. janusc derives the schemas from the
+//! sources, and leaves the rest to the program janus-state, which contains the runtime.
+
 #include "api/description.hpp"
 #include "build/process.hpp"
 #include "driver/apply_project.hpp"
@@ -16,6 +19,8 @@ namespace janus::driver {
 
 namespace {
 
+namespace fs = std::filesystem;
+
 int exec_tool(CommandLine const& line, Words const& operands)
 {
     Words words = joined({line.json ? "json" : "text", line.action}, operands);
@@ -28,13 +33,13 @@ int exec_tool(CommandLine const& line, Words const& operands)
 
 /// Returns the folder of the project that contains `file`, or else the working folder, as an empty
 /// path. Each version in a comparison must import its own libraries.
-std::filesystem::path project_folder_of(std::filesystem::path const& file)
+fs::path project_folder_of(fs::path const& file)
 {
-    std::filesystem::path folder = file.parent_path();
+    fs::path folder = file.parent_path();
     while (folder.has_relative_path() && !read_project(folder)) {
         folder = folder.parent_path();
     }
-    return folder.has_relative_path() ? folder : std::filesystem::path();
+    return folder.has_relative_path() ? folder : fs::path();
 }
 
 /// Selects the program that `files` name. A folder stands for its project, and no file at all for
@@ -43,8 +48,8 @@ void select_program(LoadOptions& load, Words const& files)
 {
     bool const names_project =
         files.empty() || (files.size() == 1 && Disk{}.is_directory(files[0]));
-    std::filesystem::path const first = files.empty() ? "" : files[0];
-    std::filesystem::path const folder = names_project ? first : project_folder_of(first);
+    fs::path const first = files.empty() ? "" : files[0];
+    fs::path const folder = names_project ? first : project_folder_of(first);
     std::optional<Project> const project = read_project(folder);
     if (names_project && !project) {
         throw ProjectError("name a FILE, or a folder whose janus.toml has a [project] table");
@@ -130,8 +135,7 @@ int state_command(CommandLine const& line)
     }
     if (!line.store.empty()) {
         ::setenv("JANUS_STORE", line.store.c_str(), 1);
-    } else if (char const* const store = std::getenv("JANUS_STORE");
-               (store == nullptr || *store == '\0') && !line.action.ends_with("cert")) {
+    } else if (environment_variable("JANUS_STORE").empty() && !line.action.ends_with("cert")) {
         ::setenv("JANUS_STORE", read_configured_store().c_str(), 1);
     }
     return exec_tool(line, line.operands);

@@ -10,7 +10,7 @@ namespace janus::driver {
 
 namespace {
 
-/// The runtime has the same rule in store/store_engine.cpp, which the transpiler cannot include.
+/// The runtime has the same function, which the transpiler cannot link.
 bool may_contain_password(std::string text)
 {
     for (char& letter : text) {

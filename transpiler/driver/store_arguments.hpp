@@ -1,5 +1,5 @@
+//! Checks and redacts the arguments that name a store. janusc only passes them on to the runtime.
 #pragma once
-// Checks and redacts the arguments that name a store. janusc only passes them on to the runtime.
 
 #include <string>
 #include <vector>

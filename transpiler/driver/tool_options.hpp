@@ -1,5 +1,5 @@
-#pragma once
 //! The command lines of the commands that build no program, such as `new`, `state` and `cluster`.
+#pragma once
 
 #include "driver/command_line.hpp"
 

@@ -1,6 +1,7 @@
 //! `janusc verify` acts as a common importer of the modules that are linked into one program,
 //! so that what each translation has assumed about unseen code is verified even if only C++ joins
 //! the modules. See docs/internals/effects.md.
+
 #include "driver/commands.hpp"
 #include "driver/disk.hpp"
 #include "driver/loader.hpp"
@@ -109,7 +110,7 @@ public:
     /// variable, and may be independent programs. Returns the exit code.
     int check()
     {
-        report_namesakes();
+        report_duplicate_names();
         std::map<std::uint32_t, std::vector<std::uint32_t>> groups;
         for (std::uint32_t id = 1; id < all_.size(); ++id) {
             groups[group_of_[id]].push_back(id);
@@ -141,7 +142,7 @@ private:
     }
 
     /// A linker silently takes one definition of each name. Copies of one file are the same module.
-    void report_namesakes()
+    void report_duplicate_names()
     {
         source::SourceSet const& sources = result_.loaded.sources;
         std::map<std::string, std::uint32_t> known;

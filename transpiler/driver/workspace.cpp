@@ -54,16 +54,44 @@ struct ParsedFile {
 
 struct Workspace::State {
     State(source::FileSystem const& disk, Options options_)
-        : options(std::move(options_)), texts(disk, options.load)
+        : options(std::move(options_)), files(disk, options.load)
     {
         options.analyze.index = true;
     }
 
     /// Loads the program again, and returns the number of files that had to be parsed.
-    std::size_t load_files();
+    std::size_t load_files()
+    {
+        std::size_t parse_count = 0;
+        auto const parse = [&](source::SourceFile const& source) -> ast::Module const& {
+            std::string const path = absolute_path(options.load, source.path());
+            inputs.insert(path);
+            std::unique_ptr<ParsedFile const>& file = parsed[path];
+            // The spans of a tree contain the index of its file, which a new import may change.
+            if (!file || file->source.id() != source.id() || file->source.text() != source.text()) {
+                file = std::make_unique<ParsedFile>(source, options.policy);
+                ++parse_count;
+            }
+            diagnostics.append(file->diagnostics, source.id());
+            return file->syntax;
+        };
+        inputs.clear();
+        loaded = std::make_unique<Loaded>();
+        load(files, options.load, *loaded, diagnostics, parse);
+        std::erase_if(parsed, [&](auto const& entry) { return !inputs.contains(entry.first); });
+        for (std::string const& path : loaded->absent_files) {
+            inputs.insert(absolute_path(options.load, path));
+        }
+        for (Graft const& graft : loaded->grafts) {
+            for (auto const& [path, content] : graft.sources.files) {
+                inputs.insert(path);
+            }
+        }
+        return parse_count;
+    }
 
     Options options;
-    EditedFiles texts;
+    EditedFiles files;
     std::map<std::string, std::unique_ptr<ParsedFile const>> parsed; // by absolute path
     std::unique_ptr<Loaded> loaded;
     std::set<std::string> inputs; // the absolute paths of all files that can change the program
@@ -72,36 +100,6 @@ struct Workspace::State {
     std::map<std::uint32_t, semantics::FileIndex> indexes; // built on demand
     diagnostics::Diagnostics diagnostics;
 };
-
-std::size_t Workspace::State::load_files()
-{
-    std::size_t parse_count = 0;
-    auto const parse = [&](source::SourceFile const& source) -> ast::Module const& {
-        std::string const path = absolute_path(options.load, source.path());
-        inputs.insert(path);
-        std::unique_ptr<ParsedFile const>& file = parsed[path];
-        // The spans of a tree contain the index of its file, which a new import may change.
-        if (!file || file->source.id() != source.id() || file->source.text() != source.text()) {
-            file = std::make_unique<ParsedFile>(source, options.policy);
-            ++parse_count;
-        }
-        diagnostics.append(file->diagnostics, source.id());
-        return file->syntax;
-    };
-    inputs.clear();
-    loaded = std::make_unique<Loaded>();
-    load(texts, options.load, *loaded, diagnostics, parse);
-    std::erase_if(parsed, [&](auto const& entry) { return !inputs.contains(entry.first); });
-    for (std::string const& path : loaded->absent_files) {
-        inputs.insert(absolute_path(options.load, path));
-    }
-    for (Graft const& graft : loaded->grafts) {
-        for (auto const& [path, content] : graft.sources.files) {
-            inputs.insert(path);
-        }
-    }
-    return parse_count;
-}
 
 Workspace::Workspace(source::FileSystem const& files, Options options)
     : state_(std::make_unique<State>(files, std::move(options)))
@@ -112,14 +110,14 @@ Workspace::~Workspace() = default;
 void Workspace::set_text(std::string const& path, std::string text)
 {
     std::string const key = absolute_path(state_->options.load, path);
-    state_->texts.texts[key] = std::move(text);
+    state_->files.texts[key] = std::move(text);
     state_->is_outdated |= !state_->analysis || state_->inputs.contains(key);
 }
 
 void Workspace::reload(std::string const& path)
 {
     std::string const key = absolute_path(state_->options.load, path);
-    state_->texts.texts.erase(key);
+    state_->files.texts.erase(key);
     state_->is_outdated |= !state_->analysis || state_->inputs.contains(key);
 }
 

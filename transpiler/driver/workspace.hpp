@@ -40,7 +40,7 @@ public:
     /// Returns the messages about named files that cannot be read. If there is one, nothing has
     /// been checked.
     [[nodiscard]] std::vector<std::string> const& unreadable() const;
-    /// Returns the paths that an import was looked for in vain. Creating one changes the program.
+    /// Returns the missing files at which imports were searched. Creating one changes the program.
     [[nodiscard]] std::vector<std::string> const& absent_files() const;
 
     /// Returns the current texts.

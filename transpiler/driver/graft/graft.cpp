@@ -18,6 +18,8 @@
 
 namespace janus::driver {
 
+namespace fs = std::filesystem;
+
 using diagnostics::Code;
 using diagnostics::Diagnostic;
 
@@ -25,24 +27,15 @@ using diagnostics::Diagnostic;
 
 namespace {
 
-namespace fs = std::filesystem;
-
 /// Reflection changes with each minor version of Zig.
 constexpr std::string_view zig_series = "0.15.";
 constexpr char const* how_to_get_zig =
     "put Zig 0.15 in PATH, or name it in JANUS_ZIG; conda-forge has it as zig=0.15.2";
 
-std::string zig_variable(char const* name)
-{
-    char const* const value = std::getenv(name);
-    return value ? value : "";
-}
-
 fs::path find_zig()
 {
-    std::string const chosen = zig_variable("JANUS_ZIG");
-    std::string const name = chosen.empty() ? "zig" : chosen;
-    std::istringstream folders{name.find('/') == name.npos ? zig_variable("PATH") : "."};
+    std::string const name = environment_variable("JANUS_ZIG", "zig");
+    std::istringstream folders{name.find('/') == name.npos ? environment_variable("PATH") : "."};
     for (std::string folder; std::getline(folders, folder, ':');) {
         std::error_code error;
         if (fs::is_regular_file(fs::path{folder} / name, error)) {
@@ -76,7 +69,7 @@ std::vector<std::string> zig_flags()
                                    "-fno-compiler-rt",
                                    "--color",
                                    "off"};
-    if (std::string const target = zig_variable("JANUS_ZIG_TARGET"); !target.empty()) {
+    if (std::string const target = environment_variable("JANUS_ZIG_TARGET"); !target.empty()) {
         flags.insert(flags.end(), {"-target", target});
     }
     return flags;
@@ -120,14 +113,12 @@ std::string run_zig(ZigSources const& sources, std::string const& root_text, Zig
                    "correct the Zig code", output};
 }
 
-std::string run_zig_once(ZigSources const& sources, std::string const& root_text,
-                         ZigProduct product)
+std::string run_zig_cached(ZigSources const& sources, std::string const& root_text,
+                           ZigProduct product)
 {
     ContentHash hash;
-    hash.add_status(find_zig())
-        .add(root_text)
-        .add(zig_templates::embedded_template("shapes.zig.in"));
-    hash.add(sources.root);
+    hash.add_status(find_zig()).add(root_text);
+    hash.add(zig_templates::embedded_template("shapes.zig.in")).add(sources.root);
     for (std::string const& flag : zig_flags()) {
         hash.add(flag);
     }
@@ -202,12 +193,10 @@ void add_embeddable_files(fs::path const& folder, ZigSources& sources)
     }
 }
 
-} // namespace
-
-/// Reads a Zig file and the files that it needs from the disk.
-/// Zig has no option that lists what it reads. But `@import` takes only a literal, and neither it
-/// nor `@embedFile` may leave the folder of the root.
-static ZigSources read_zig_sources(std::string const& root)
+/// Reads a Zig file and the files that it needs from the disk. Zig has no option that lists what it
+/// reads. But `@import` takes only a literal, and neither it nor `@embedFile` may leave the folder
+/// of the root.
+ZigSources read_zig_sources(std::string const& root)
 {
     ZigSources sources{root, {}};
     bool has_computed_name = false;
@@ -234,12 +223,7 @@ static ZigSources read_zig_sources(std::string const& root)
     return sources;
 }
 
-/// Returns the output of templates/zig/describe.zig.in for the sources. Throws ZigError.
-static std::string describe_zig(ZigSources const& sources)
-{
-    return run_zig_once(sources, std::string{zig_templates::embedded_template("describe.zig.in")},
-                        ZigProduct::description);
-}
+} // namespace
 
 std::string compile_zig(ZigSources const& sources, std::vector<ZigEntry> const& entries)
 {
@@ -249,7 +233,7 @@ std::string compile_zig(ZigSources const& sources, std::vector<ZigEntry> const& 
         text += fmt::format("    @export(&Entry(\"{}\").call, .{{ .name = \"{}\" }});\n",
                             entry.name, entry.symbol);
     }
-    return run_zig_once(sources, text + "}\n", ZigProduct::object);
+    return run_zig_cached(sources, text + "}\n", ZigProduct::object);
 }
 
 // -- The Janus module for a Zig file
@@ -287,6 +271,8 @@ bool is_zig_name_letter(char letter)
     return std::isalnum(static_cast<unsigned char>(letter)) != 0 || letter == '_';
 }
 
+/// Turns the output of templates/zig/describe.zig.in into a Janus module with a path such as
+/// "native/text.zig". Throws ZigError if two types cannot be told apart.
 class InterfaceWriter {
 public:
     InterfaceWriter(std::string const& description, std::string const& module_path)
@@ -438,14 +424,6 @@ private:
 
 } // namespace
 
-/// Reads the result of `describe_zig`. `module_path` is a path such as "native/text.zig".
-/// Throws ZigError if two types cannot be told apart.
-static ZigInterface read_zig_interface(std::string const& description,
-                                       std::string const& module_path)
-{
-    return InterfaceWriter{description, module_path}.run();
-}
-
 std::string zig_errors_in(std::string const& output)
 {
     constexpr std::size_t max_lines = 40;
@@ -503,7 +481,10 @@ std::optional<Diagnostic> load_graft(source::FileSystem const& files, std::strin
         static_cast<void>(files.exists(path)); // An editor watches the paths that it is asked for.
     }
     try {
-        graft.interface = read_zig_interface(describe_zig(graft.sources), graft.module_path);
+        std::string const describer{zig_templates::embedded_template("describe.zig.in")};
+        std::string const description =
+            run_zig_cached(graft.sources, describer, ZigProduct::description);
+        graft.interface = InterfaceWriter{description, graft.module_path}.run();
         return std::nullopt;
     } catch (ZigError const& error) {
         return graft_problem(error, graft.span);

@@ -1,5 +1,8 @@
 //! Grafts: Zig files that a program imports. The loader turns each into a generated Janus module,
 //! and a build adds one object file for it. See docs/internals/foreign-code.md.
+//!
+//! Zig's results are kept in the build cache, which several processes may fill at once. Only a
+//! program with a graft looks for Zig.
 #pragma once
 
 #include <map>
@@ -13,9 +16,6 @@
 #include "source/file_system.hpp"
 
 namespace janus::driver {
-
-// Zig's results are kept in the build cache, which several processes may fill at once. Only a
-// program that grafts looks for Zig.
 
 /// Zig is missing, or has refused a file.
 struct ZigError : std::runtime_error {

@@ -7,7 +7,25 @@
 
 namespace janus::driver {
 
+namespace {
+
 namespace fs = std::filesystem;
+
+/// Returns whether a word of the text is `name`, perhaps with the underscores of a renamed keyword.
+bool mentions_zig_name(std::string_view text, std::string const& name)
+{
+    auto const is_letter = [&](std::size_t at) {
+        return at < text.size() && semantics::is_c_identifier(text.substr(at, 1));
+    };
+    for (auto at = text.find(name); at != text.npos; at = text.find(name, at + 1)) {
+        if (!is_letter(at - 1) && !is_letter(text.find_first_not_of('_', at + name.size()))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+} // namespace
 
 GraftObjects::GraftObjects(Result& result, BuildCache const& cache)
 {
@@ -42,20 +60,6 @@ Graft const& find_graft(Loaded const& program, std::string const& absolute_file)
         return graft.sources.root == absolute_file && !graft.interface.text.empty();
     });
     return found == program.grafts.end() ? none : *found;
-}
-
-/// Returns whether a word of the text is `name`, perhaps with the underscores of a renamed keyword.
-static bool mentions_zig_name(std::string_view text, std::string const& name)
-{
-    auto const is_letter = [&](std::size_t at) {
-        return at < text.size() && semantics::is_c_identifier(text.substr(at, 1));
-    };
-    for (auto at = text.find(name); at != text.npos; at = text.find(name, at + 1)) {
-        if (!is_letter(at - 1) && !is_letter(text.find_first_not_of('_', at + name.size()))) {
-            return true;
-        }
-    }
-    return false;
 }
 
 void add_graft_object(Result& result, Graft const& graft, Loaded const& program)

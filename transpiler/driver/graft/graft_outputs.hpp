@@ -1,4 +1,4 @@
-//! What the commands of janusc build for the grafts of a program.
+//! Compiles the grafts of a program to object files, for janusc's own builds and for CMake.
 #pragma once
 
 #include "build/build_cache.hpp"

@@ -1,7 +1,6 @@
 #include "driver/native/native_code.hpp"
 
 #include <algorithm>
-#include <cstdlib>
 #include <set>
 #include <utility>
 
@@ -14,14 +13,15 @@
 
 namespace janus::driver {
 
+namespace fs = std::filesystem;
+
 // -- pkg-config
 
 namespace {
 
 std::string pkg_config_program()
 {
-    char const* const named = std::getenv("PKG_CONFIG");
-    return named && *named ? named : "pkg-config";
+    return environment_variable("PKG_CONFIG", "pkg-config");
 }
 
 Words ask_pkg_config(ManifestValue const& wanted, Words const& options)
@@ -75,7 +75,7 @@ void add_pkg_config_files(Packages const& packages, Inputs& inputs)
             query.finish();
             for (std::string const& folder : joined(split_shell_words(query.output()),
                                                     folders_in_variable("PKG_CONFIG_PATH"))) {
-                inputs.add_status(std::filesystem::path{folder} / (name + ".pc"));
+                inputs.add_status(fs::path{folder} / (name + ".pc"));
             }
         }
     }
@@ -84,8 +84,6 @@ void add_pkg_config_files(Packages const& packages, Inputs& inputs)
 // -- The files to compile
 
 namespace {
-
-namespace fs = std::filesystem;
 
 /// Names of packages, where the empty name stands for the project.
 using PackageNames = std::set<std::string>;
@@ -229,8 +227,6 @@ std::vector<Unit> plan_units(Result const& result, LoadOptions const& load,
 // -- Libraries
 
 namespace {
-
-namespace fs = std::filesystem;
 
 Words library_folders_in(Words const& flags)
 {

@@ -1,4 +1,5 @@
-#include "driver/commands.hpp"
+//! `janusc test --upgrade-from` builds two versions of a program, and lets janus-state rehearse the
+//! change from the old version to the new one.
 
 #include <csignal>
 #include <filesystem>
@@ -13,27 +14,23 @@
 #include "build/output_file.hpp"
 #include "build/process.hpp"
 #include "driver/apply_project.hpp"
+#include "driver/commands.hpp"
 #include "driver/loader.hpp"
 #include "driver/prepare_program.hpp"
 #include "packages/package_graph.hpp"
 
 namespace janus::driver {
 
+namespace fs = std::filesystem;
+
 // -- The old version
-
-/// The message says why the old version cannot be found, and what to do.
-struct OldVersionError : std::runtime_error {
-    using std::runtime_error::runtime_error;
-};
-
-struct OldVersion {
-    std::filesystem::path folder;                    ///< Its working folder.
-    std::optional<CopiedRepository> repository = {}; ///< Set for a git revision.
-};
 
 namespace {
 
-namespace fs = std::filesystem;
+struct OldVersion {
+    fs::path folder;                                 ///< Its working folder.
+    std::optional<CopiedRepository> repository = {}; ///< Set for a git revision.
+};
 
 /// Returns the output without its last newline. If the command fails, throws `failure` followed by
 /// that output.
@@ -44,7 +41,7 @@ std::string output_of_git(Words const& command, fs::path const& folder, std::str
     std::string const output = git.output().substr(0, git.output().find_last_not_of('\n') + 1);
     if (code != 0) {
         std::string const cause = code == 127 ? "git is not installed" : output;
-        throw OldVersionError(cause.empty() ? failure : fmt::format("{}: {}", failure, cause));
+        throw std::runtime_error(cause.empty() ? failure : fmt::format("{}: {}", failure, cause));
     }
     return output;
 }
@@ -99,13 +96,11 @@ void move_paths(LoadOptions& load, fs::path const& root, fs::path const& old_roo
     }
 }
 
-} // namespace
-
-/// Finds the old version, and makes the paths in `load` name its files.
-/// `reference` is a folder, or else a git revision, whose files are copied into the empty folder
-/// `scratch`. The repository is only read. Throws OldVersionError.
-static OldVersion find_old_version(std::string const& reference, fs::path const& scratch,
-                                   LoadOptions& load)
+/// Finds the old version, and makes the paths in `load` name its files. `reference` is a folder, or
+/// else a git revision, whose files are copied into the empty folder `scratch`. The repository is
+/// only read. Throws std::runtime_error with a message for the user.
+OldVersion find_old_version(std::string const& reference, fs::path const& scratch,
+                            LoadOptions& load)
 {
     fs::path const here = fs::current_path();
     fs::path const sources = load.files.empty() ? here : fs::canonical(load.files[0]).parent_path();
@@ -132,10 +127,6 @@ static OldVersion find_old_version(std::string const& reference, fs::path const&
 }
 
 // -- The rehearsal
-
-namespace {
-
-namespace fs = std::filesystem;
 
 /// Builds the version in the working folder into `target`, and appends the words that describe it
 /// to janus-state. Returns the exit code.
@@ -237,7 +228,7 @@ try {
     ::sigprocmask(SIG_SETMASK, &before, nullptr);
     ::setenv("TMPDIR", scratch.path().c_str(), 1);
     for (char const* const name : {"JANUS_CACHE_DIR", "JANUS_PACKAGE_DIR"}) {
-        if (char const* const folder = std::getenv(name); folder && *folder) {
+        if (std::string const folder = environment_variable(name); !folder.empty()) {
             ::setenv(name, fs::absolute(folder).c_str(), 1);
         }
     }
