@@ -1,3 +1,5 @@
+//! Derives the description of an API from the types of a checked program.
+
 #include "api/description.hpp"
 
 #include "doc/outline.hpp"

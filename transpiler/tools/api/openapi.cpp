@@ -1,5 +1,6 @@
-// The choice of keywords follows what real generators and validators accept; see the section on
-// OpenAPI in docs/internals/api-clients.md.
+//! Writes the description of an API as OpenAPI and JSON Schema. The choice of keywords follows what
+//! real generators and validators accept; see docs/internals/api-clients.md.
+
 #include "api/description.hpp"
 
 #include "api/embedded_client.hpp"

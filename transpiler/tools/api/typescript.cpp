@@ -1,4 +1,6 @@
-// Here and in templates/api, whatever only TypeScript has is written between « and ».
+//! Writes the client of an API in TypeScript or JavaScript. Here and in templates/api, whatever
+//! only TypeScript has is written between « and ».
+
 #include "api/description.hpp"
 
 #include "api/embedded_client.hpp"

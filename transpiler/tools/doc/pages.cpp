@@ -18,13 +18,13 @@ namespace janus::documentation {
 
 // -- Cross references
 
+namespace {
+
 /// An entry and the index of its module. Without an entry, it stands for the module itself.
 struct Place {
     std::size_t module = 0;
     Entry const* entry = nullptr;
 };
-
-namespace {
 
 void index_entries(std::vector<Entry> const& entries, std::map<std::string, Entry const*>& index)
 {
@@ -50,8 +50,6 @@ std::string percent_encoded(std::string_view text)
     }
     return encoded;
 }
-
-} // namespace
 
 /// Finds the entry to which a name in a signature or a comment refers.
 class CrossReferences {
@@ -136,8 +134,6 @@ private:
 };
 
 // -- Markup
-
-namespace {
 
 using Kind = syntax::TokenKind;
 using Document = std::unique_ptr<cmark_node, decltype(&cmark_node_free)>;
@@ -226,10 +222,8 @@ Tagged coloured(std::uint32_t begin, std::uint32_t end, std::string_view css_cla
     return {begin, end, fmt::format("<span class=\"{}\">", css_class), "</span>"};
 }
 
-} // namespace
-
 /// Escapes text for use in an element or in a quoted attribute.
-static std::string escape_html(std::string_view text)
+std::string escape_html(std::string_view text)
 {
     std::string html;
     for (char const each : text) {
@@ -374,8 +368,6 @@ private:
 };
 
 // -- Pages
-
-namespace {
 
 std::string_view heading_of(EntryKind kind)
 {

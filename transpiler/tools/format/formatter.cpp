@@ -14,6 +14,23 @@ namespace janus::syntax {
 using K = NodeKind;
 using T = TokenKind;
 
+namespace {
+
+bool is_operator(TokenKind kind)
+{
+    return in_range(kind, T::colon, T::tilde);
+}
+
+bool is_opening_bracket(TokenKind kind)
+{
+    return kind == T::paren_open || kind == T::square_open || kind == T::brace_open;
+}
+
+bool is_closing_bracket(TokenKind kind)
+{
+    return kind == T::paren_close || kind == T::square_close || kind == T::brace_close;
+}
+
 // -- Indentation
 
 /// Computes the indentation level of each line from the blocks and brackets of the syntax tree. The
@@ -92,15 +109,14 @@ private:
             NodeView const owner = tree_.owner(token);
             return owner.is(K::actor) || tree_.own(owner, T::keyword_end) != no_token;
         }
-        return kind == T::paren_open || kind == T::square_open || kind == T::brace_open;
+        return is_opening_bracket(kind);
     }
 
     // Returns how many blocks or brackets the token closes.
     [[nodiscard]] std::size_t closed_by(std::uint32_t token) const
     {
         T const kind = tree_.kind(token);
-        bool const closes = kind == T::keyword_end || kind == T::paren_close ||
-                            kind == T::square_close || kind == T::brace_close;
+        bool const closes = kind == T::keyword_end || is_closing_bracket(kind);
         return closes ? std::min(1 + shared_ends_.count(token), frames_.size()) : 0;
     }
 
@@ -162,27 +178,8 @@ private:
 
 // -- Spacing
 
-namespace {
-
-bool is_operator(TokenKind kind)
-{
-    return in_range(kind, T::colon, T::tilde);
-}
-
-bool opens(TokenKind kind)
-{
-    return kind == T::paren_open || kind == T::square_open || kind == T::brace_open;
-}
-
-bool closes(TokenKind kind)
-{
-    return kind == T::paren_close || kind == T::square_close || kind == T::brace_close;
-}
-
-} // namespace
-
-/// Decides where spaces go within a line. Where a space changes the meaning,
-/// as in `P {` versus `P{` or `>>` versus `> >`, the original spacing is kept.
+/// Decides where spaces go within a line. Where a space changes the meaning, as in `P {` versus
+/// `P{` or `>>` versus `> >`, the original spacing is kept.
 class Spacing {
 public:
     explicit Spacing(ConcreteTree const& tree)
@@ -198,9 +195,8 @@ public:
         auto const here = kind(token);
         auto const role = roles_[token];
         auto const last = roles_[token - 1];
-        bool space = false;
-        if (around_brackets(token, space)) {
-            return space;
+        if (std::optional<bool> const space = space_at_brackets(token)) {
+            return *space;
         }
         if (before == T::comma || before == T::semicolon) {
             return true;
@@ -223,10 +219,7 @@ public:
             last == Role::directive) {
             return false;
         }
-        if ((here == T::question && role == Role::other) || role == Role::type_close) {
-            return false;
-        }
-        return true;
+        return !(here == T::question && role == Role::other) && role != Role::type_close;
     }
 
 private:
@@ -248,8 +241,7 @@ private:
             auto const here = kind(token);
             if (here == T::bar) {
                 classify_bar(token);
-            } else if (here == T::colon &&
-                       tree_.owner(token).is(NodeKind::slice, NodeKind::type_pointer)) {
+            } else if (here == T::colon && tree_.owner(token).is(K::slice, K::type_pointer)) {
                 roles_[token] = Role::slice_colon;
             } else if (here == T::dot && token > 0 && bounds_directive(token)) {
                 roles_[token] = Role::directive;
@@ -278,11 +270,11 @@ private:
     void classify_bar(std::uint32_t token)
     {
         NodeView const owner = tree_.owner(token);
-        if (owner.is(NodeKind::closure_parameters, NodeKind::catch_handler, NodeKind::or_handler,
-                     NodeKind::nursery, NodeKind::with_else)) {
-            bool const is_first = owner.is(NodeKind::closure_parameters)
+        if (owner.is(K::closure_parameters, K::catch_handler, K::or_handler, K::nursery,
+                     K::with_else)) {
+            bool const is_first = owner.is(K::closure_parameters)
                                       ? token == owner.first()
-                                      : !tree_.owner(token - 1).is(NodeKind::name);
+                                      : !tree_.owner(token - 1).is(K::name);
             roles_[token] = is_first ? Role::bar_open : Role::bar_close;
         } else {
             roles_[token] = Role::infix;
@@ -291,8 +283,8 @@ private:
 
     void classify_operator(std::uint32_t token)
     {
-        bool const operand = token > 0 && !first_on_line(token) && ends_operand(token - 1);
-        bool const continues = token > 1 && first_on_line(token);
+        bool const operand = token > 0 && !list_.first_on_line(token) && ends_operand(token - 1);
+        bool const continues = token > 1 && list_.first_on_line(token);
         bool const before = list_.spaced(token);
         bool const after = list_.spaced(token + 1);
         switch (kind(token)) {
@@ -376,10 +368,10 @@ private:
             } else if (here == T::greater) {
                 roles_[at] = Role::type_close;
             }
-            bool const type_token = is_name(here) || opens(here) || closes(here) ||
-                                    here == T::comma || here == T::dot || here == T::question ||
-                                    here == T::less || here == T::greater || here == T::ampersand ||
-                                    here == T::star;
+            bool const type_token = is_name(here) || is_opening_bracket(here) ||
+                                    is_closing_bracket(here) || here == T::comma ||
+                                    here == T::dot || here == T::question || here == T::less ||
+                                    here == T::greater || here == T::ampersand || here == T::star;
             if (!type_token || here == T::brace_open) {
                 return;
             }
@@ -402,19 +394,14 @@ private:
         case T::star:
             return token > 0 && kind(token - 1) == T::dot;
         case T::paren_close:
-            return !tree_.owner(token).is(NodeKind::annotation);
+            return !tree_.owner(token).is(K::annotation);
         default:
-            return kind(token) == T::identifier || closes(kind(token)) ||
+            return kind(token) == T::identifier || is_closing_bracket(kind(token)) ||
                    in_range(kind(token), T::integer, T::string_regex) ||
                    (is_name(kind(token)) &&
-                    tree_.owner(token).is(NodeKind::hook, NodeKind::child, NodeKind::select_timeout,
-                                          NodeKind::directive, NodeKind::directive_value));
+                    tree_.owner(token).is(K::hook, K::child, K::select_timeout, K::directive,
+                                          K::directive_value));
         }
-    }
-
-    [[nodiscard]] bool first_on_line(std::uint32_t token) const
-    {
-        return list_.first_on_line(token);
     }
 
     // Returns whether the token is part of an annotation's name, such as `@persist` or `@net.raw`.
@@ -434,29 +421,27 @@ private:
         return list_.spaced(token) && is_operator(before) && is_operator(here);
     }
 
-    [[nodiscard]] bool around_brackets(std::uint32_t token, bool& space) const
+    // Decides the space next to a bracket or before a separator. Returns nothing elsewhere.
+    [[nodiscard]] std::optional<bool> space_at_brackets(std::uint32_t token) const
     {
         auto const before = kind(token - 1);
         auto const here = kind(token);
         if (before == T::paren_open || before == T::square_open || here == T::paren_close ||
             here == T::square_close || here == T::comma || here == T::semicolon) {
-            space = false;
-            return true;
+            return false;
         }
         if (before == T::brace_open || here == T::brace_close) {
             bool const empty = before == T::brace_open && here == T::brace_close;
             bool const directive =
                 roles_[token] == Role::directive || roles_[token - 1] == Role::directive;
-            space = !empty && !directive;
-            return true;
+            return !empty && !directive;
         }
         if (here == T::interpolation_middle || here == T::interpolation_end ||
             before == T::interpolation_begin || before == T::interpolation_middle) {
             // Two braces in a row would be an escape.
-            space = here == T::brace_open || (before == T::brace_close && list_.spaced(token));
-            return true;
+            return here == T::brace_open || (before == T::brace_close && list_.spaced(token));
         }
-        return false;
+        return std::nullopt;
     }
 
     // Returns whether the space before the token may be significant, as it is between an operand
@@ -468,10 +453,11 @@ private:
         if (before == T::greater && (here == T::greater || here == T::greater_equal)) {
             return true;
         }
-        if (before == T::square_close && (is_word(here) || opens(here) || here == T::question)) {
+        if (before == T::square_close &&
+            (is_word(here) || is_opening_bracket(here) || here == T::question)) {
             return true;
         }
-        if (!opens(here)) {
+        if (!is_opening_bracket(here)) {
             return false;
         }
         bool const function_type = before == T::keyword_func || before == T::keyword_fn;
@@ -486,8 +472,6 @@ private:
 };
 
 // -- The formatter
-
-namespace {
 
 class Formatter {
 public:

@@ -1,3 +1,4 @@
+//! Formats Janus source for `janusc fmt` and for the language server.
 #pragma once
 
 #include "source/source_file.hpp"
