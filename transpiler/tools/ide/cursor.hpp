@@ -52,19 +52,25 @@ using Edit = diagnostics::Edit;
     return span.begin <= offset && offset <= span.end;
 }
 
+/// Returns the line break that inserted lines must use in this file.
+[[nodiscard]] inline std::string_view line_break_of(source::SourceFile const& file)
+{
+    return file.text().find("\r\n") == std::string_view::npos ? "\n" : "\r\n";
+}
+
 using syntax::no_token;
 using syntax::TokenKind;
 
-/// The tokens around a position. They answer questions about code that is too incomplete to parse.
-/// The tokens of one file, which must outlive them. An index may be out of range, so that callers
-/// can look before the first token and after the last one. Such a token is an empty `end_of_file`.
+/// The tokens of one file, which must outlive them. They answer questions about code that is too
+/// incomplete to parse. An index may be out of range, so that callers can look before the first
+/// token and after the last one. Such a token is an empty `end_of_file`.
 class Tokens {
 public:
     explicit Tokens(source::SourceFile const& file);
 
     [[nodiscard]] std::uint32_t size() const { return lexed_.list.size(); }
     [[nodiscard]] TokenKind kind(std::uint32_t index) const;
-    [[nodiscard]] source::Span span(std::uint32_t index) const;
+    [[nodiscard]] Span span(std::uint32_t index) const;
     [[nodiscard]] std::string_view text(std::uint32_t index) const;
     [[nodiscard]] bool is_word(std::uint32_t index) const { return syntax::is_word(kind(index)); }
     /// Returns whether the token is `.` or `?.`.

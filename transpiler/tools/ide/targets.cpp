@@ -18,7 +18,7 @@ using namespace semantics;
 
 // -- The library's manual
 
-// Documents the library with the tables of the manual, so that each function is described once.
+// The manual's tables also document the library in editors, so that a function is described once.
 
 namespace {
 
@@ -155,11 +155,9 @@ std::string_view enclosing_type(source::SourceFile const& part, std::uint32_t li
     return words.end() - keyword < 2 ? "" : keyword[1].substr(0, keyword[1].find('['));
 }
 
-} // namespace
-
 /// Returns the manual's row for a name that a part of the prelude declares, as Markdown. Returns an
 /// empty string if no table has such a row.
-static std::string library_documentation(source::SourceFile const& part, source::Span name)
+std::string library_documentation(source::SourceFile const& part, source::Span name)
 {
     static ManualRows const rows = read_manual();
     auto const find = [&](std::string_view key, auto const& is_wanted) {
@@ -187,8 +185,6 @@ static std::string library_documentation(source::SourceFile const& part, source:
 }
 
 // -- Declarations
-
-namespace {
 
 std::string_view declared_name(Target const& target)
 {

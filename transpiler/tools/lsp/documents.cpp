@@ -12,42 +12,11 @@
 
 namespace janus::lsp {
 
-// -- Changes on disk
-
-DiskWatch::Stamp DiskWatch::stamp_of(std::string const& path)
-{
-    struct stat status{};
-    if (::stat(path.c_str(), &status) != 0) {
-        return {};
-    }
-    timespec const time = platform::modification_time(status);
-    return {time.tv_sec, time.tv_nsec, status.st_size, status.st_ino};
-}
-
-void DiskWatch::add(std::string const& path)
-{
-    if (!stamps_.contains(path)) {
-        stamps_.emplace(path, stamp_of(path));
-    }
-}
-
-std::vector<std::string> DiskWatch::take_changes()
-{
-    std::vector<std::string> changed;
-    for (auto& [path, stamp] : stamps_) {
-        if (Stamp const current = stamp_of(path); current != stamp) {
-            stamp = current;
-            changed.push_back(path);
-        }
-    }
-    return changed;
-}
+namespace fs = std::filesystem;
 
 // -- Documents
 
 namespace {
-
-namespace fs = std::filesystem;
 
 // A workspace may be a whole home folder. Looking at this many entries takes a fraction of a
 // second.
@@ -157,7 +126,7 @@ std::string Documents::uri_of(std::string_view path) const
 
 std::optional<std::string> Documents::read(std::string_view path) const
 {
-    watch_.add(std::string(path));
+    watch(std::string(path));
     if (Document const* const document = find_path(path)) {
         return document->text;
     }
@@ -172,7 +141,7 @@ std::optional<std::string> Documents::read(std::string_view path) const
 
 bool Documents::exists(std::string_view path) const
 {
-    watch_.add(std::string(path));
+    watch(std::string(path));
     return disk_.exists(path) || find_path(path) != nullptr;
 }
 
@@ -183,7 +152,7 @@ bool Documents::is_directory(std::string_view path) const
 
 std::vector<std::string> Documents::sources_in(std::string const& folder) const
 {
-    watch_.add(folder);
+    watch(folder);
     std::set<std::string> found;
     std::error_code error;
     for (fs::directory_iterator entry{folder, error}, end; !error && entry != end;
@@ -218,14 +187,45 @@ std::vector<std::string> Documents::sources_below(std::string const& folder) con
     return found;
 }
 
+// -- Changes on disk
+
+Documents::Stamp Documents::stamp_of(std::string const& path)
+{
+    struct stat status{};
+    if (::stat(path.c_str(), &status) != 0) {
+        return {};
+    }
+    timespec const time = platform::modification_time(status);
+    return {time.tv_sec, time.tv_nsec, status.st_size, static_cast<std::int64_t>(status.st_ino)};
+}
+
+void Documents::watch(std::string const& path) const
+{
+    if (!stamps_.contains(path)) {
+        stamps_.emplace(path, stamp_of(path));
+    }
+}
+
+std::vector<std::string> Documents::take_disk_changes()
+{
+    std::vector<std::string> changed;
+    for (auto& [path, stamp] : stamps_) {
+        if (Stamp const current = stamp_of(path); current != stamp) {
+            stamp = current;
+            changed.push_back(path);
+        }
+    }
+    return changed;
+}
+
 // -- Files of the prelude
 
 namespace {
 
 std::string const& prelude_folder()
 {
-    static std::string const folder = real_path(
-        (std::filesystem::absolute(driver::BuildCache::default_folder()) / "prelude").string());
+    static std::string const folder =
+        real_path((fs::absolute(driver::BuildCache::default_folder()) / "prelude").string());
     return folder;
 }
 
@@ -233,9 +233,9 @@ std::string const& prelude_folder()
 
 std::string write_prelude_file(source::SourceFile const& part)
 {
-    auto const path = std::filesystem::path{prelude_folder()} / JANUS_VERSION / part.path();
+    auto const path = fs::path{prelude_folder()} / JANUS_VERSION / part.path();
     if (driver::read_whole(path) != part.text()) {
-        auto const read_only = std::filesystem::perms{0444};
+        auto const read_only = fs::perms{0444};
         if (auto const problem = driver::replace_file(path, part.text(), read_only)) {
             throw RequestError(ErrorCode::request_failed,
                                *problem + "; set JANUS_CACHE_DIR to a folder that you can write");

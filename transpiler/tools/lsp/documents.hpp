@@ -1,6 +1,8 @@
-//! The files as the user sees them: the texts that are open in the editor, and otherwise the disk.
+//! The files as the user sees them: the texts that are open in the editor, the files on disk, and
+//! read-only copies of the prelude.
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <map>
 #include <string>
@@ -10,31 +12,6 @@
 #include "source/source_file.hpp"
 
 namespace janus::lsp {
-
-/// Notices changes on disk by comparing file times, because some editors report none.
-class DiskWatch {
-public:
-    /// Remembers the state of a file or folder, or its absence, unless it is watched already. Call
-    /// this before reading the file, so that no later change is missed.
-    void add(std::string const& path);
-    /// Returns the paths that have been changed, created or removed since the last call. Takes one
-    /// system call for each watched path.
-    [[nodiscard]] std::vector<std::string> take_changes();
-
-private:
-    /// All members are 0 for a path that does not exist.
-    struct Stamp {
-        std::int64_t seconds = 0;
-        std::int64_t nanoseconds = 0;
-        std::int64_t size = 0;
-        std::uint64_t inode = 0;
-
-        friend bool operator==(Stamp const&, Stamp const&) = default;
-    };
-    static Stamp stamp_of(std::string const& path);
-
-    std::map<std::string, Stamp> stamps_;
-};
 
 /// A text that is open in the editor.
 struct Document {
@@ -48,7 +25,8 @@ struct Document {
 /// The file need not exist.
 [[nodiscard]] std::string real_path(std::string_view path);
 
-/// Watches every path that it is asked about. Unlike other file systems, it serves one thread only.
+/// Watches every path that it is asked about by comparing file times, because some editors report
+/// no changes on disk. Unlike other file systems, it serves one thread only.
 class Documents final : public source::FileSystem {
 public:
     /// Opens a document, or replaces the open document of the same file.
@@ -80,13 +58,20 @@ public:
     [[nodiscard]] std::vector<std::string> sources_below(std::string const& folder) const;
 
     /// Returns the paths that have changed on disk since they were read, listed or looked for.
-    [[nodiscard]] std::vector<std::string> take_disk_changes() { return watch_.take_changes(); }
+    /// Takes one system call for each watched path.
+    [[nodiscard]] std::vector<std::string> take_disk_changes();
 
 private:
+    /// The modification time, size and inode of a file. All are 0 for a path that does not exist.
+    using Stamp = std::array<std::int64_t, 4>;
+
+    static Stamp stamp_of(std::string const& path);
+    /// Call this before reading a file or folder, so that no later change is missed.
+    void watch(std::string const& path) const;
     void remember_links(std::string const& folder);
 
     driver::Disk disk_;
-    mutable DiskWatch watch_;
+    mutable std::map<std::string, Stamp> stamps_; // by the watched path
     std::map<std::string, Document> open_;
     std::vector<std::string> folders_;
     std::map<std::string, std::string> linked_folders_; // the editor's path for a real path

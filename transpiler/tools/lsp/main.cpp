@@ -1,4 +1,4 @@
-// The program janus-lsp, with which `janusc lsp` replaces itself.
+//! The program janus-lsp, with which `janusc lsp` replaces itself.
 
 #include "lsp/server.hpp"
 

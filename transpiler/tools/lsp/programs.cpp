@@ -104,6 +104,147 @@ std::optional<ProgramFiles> named_together(Documents const& documents,
     return std::nullopt;
 }
 
+/// Finds the programs to which one file belongs. An editor opens single files, whereas the compiler
+/// needs the command line with which the user would check the whole program.
+class ProgramSearch {
+public:
+    ProgramSearch(Documents const& documents, std::string file)
+        : documents_(documents), file_(std::move(file))
+    {
+        for (fs::path folder = file_; folder.has_relative_path() && !project_;) {
+            folder = folder.parent_path();
+            try {
+                if (documents_.exists((folder / "janus.toml").string())) {
+                    read_project_in(folder);
+                }
+            } catch (driver::ProjectError const& error) {
+                project_error_ = fmt::format("{} (in {})", error.what(), folder.string());
+                return;
+            }
+        }
+    }
+
+    /// Returns the program of the nearest janus.toml with a `[project]` table, if there is one.
+    /// That program need not contain the file.
+    [[nodiscard]] std::optional<ProgramFiles> const& project() const { return project_; }
+    /// Returns the programs that contain the file, which are at least one. Each starts at the
+    /// project's entry or at a file that no other file imports.
+    [[nodiscard]] std::vector<ProgramFiles> all() const
+    {
+        struct Root {
+            std::string file;
+            bool has_file = false; // the program that starts here contains `file_`
+        };
+        std::vector<Root> roots;
+        std::set<std::string> seen;
+        for (std::string const& entry : possible_entries()) {
+            if (!seen.contains(real_path(entry))) {
+                std::set<std::string> files = files_of(documents_, starting_at(entry));
+                std::erase_if(roots, [&](Root const& root) {
+                    return starting_at(root.file) != project_ &&
+                           files.contains(real_path(root.file));
+                });
+                roots.push_back({entry, files.contains(real_path(file_))});
+                seen.merge(files);
+            }
+        }
+        std::vector<ProgramFiles> programs;
+        std::map<std::string, std::vector<std::string>> roots_by_folder;
+        for (Root const& root : roots) {
+            roots_by_folder[folder_of(root.file)].push_back(root.file);
+        }
+        for (Root const& root : roots) {
+            if (!root.has_file) {
+                continue;
+            }
+            // The first root of a folder takes the list, so that each folder is tried only once.
+            std::vector<std::string> neighbours;
+            if (!project_) {
+                neighbours.swap(roots_by_folder[folder_of(root.file)]);
+            }
+            auto const has_root = [&](ProgramFiles const& program) {
+                return std::ranges::count(program.files, root.file) != 0;
+            };
+            if (std::ranges::none_of(programs, has_root)) {
+                programs.push_back(
+                    named_together(documents_, neighbours).value_or(starting_at(root.file)));
+            }
+        }
+        return programs.empty() ? std::vector{starting_at(file_)} : programs;
+    }
+
+    /// Returns the mistake in a janus.toml, or an empty string. What it concerns is ignored.
+    [[nodiscard]] std::string const& project_error() const { return project_error_; }
+
+private:
+    void read_project_in(std::string const& folder)
+    {
+        std::optional<driver::Project> project = driver::read_project(folder);
+        if (!project) {
+            return;
+        }
+        auto const absolute = [&](std::string const& path) {
+            return (fs::path{folder} / path).lexically_normal().string();
+        };
+        project_ = {folder, {absolute(project->entry)}, project->imports};
+        std::ranges::transform(project_->imports, project_->imports.begin(), absolute);
+        // Opening a file must not contact the servers that its project names.
+        driver::PackageSearch const search{
+            .may_fetch = false, .on_manifest = [&](std::string const& file) {
+                static_cast<void>(documents_.exists(file)); // This watches the file.
+            }};
+        try {
+            project_->packages = driver::find_packages(*project, folder, search);
+        } catch (driver::ProjectError const&) {
+            project->dependencies.clear(); // The modules of a package must keep their names.
+            project_->packages = driver::find_packages(*project, folder, search);
+            throw;
+        }
+    }
+
+    [[nodiscard]] ProgramFiles starting_at(std::string const& entry) const
+    {
+        ProgramFiles program = project_.value_or(ProgramFiles{folder_of(entry), {}, {}});
+        program.files = {entry};
+        return program;
+    }
+
+    /// Returns the files at which a program with this file might start. Without a project, imports
+    /// lead only downwards, so those files are in the same folder or in a folder above it. Likelier
+    /// entries come first, because a file that an earlier one imports needs no further look.
+    [[nodiscard]] std::vector<std::string> possible_entries() const
+    {
+        std::vector<std::string> files;
+        if (project_) {
+            files = documents_.sources_below(project_->folder);
+        }
+        auto const is_in_workspace = [&](std::string const& folder) {
+            return std::ranges::any_of(documents_.folders(), [&](std::string const& root) {
+                return driver::is_below(root, folder);
+            });
+        };
+        for (std::string folder = folder_of(file_);; folder = folder_of(folder)) {
+            std::vector<std::string> const here = documents_.sources_in(folder);
+            files.insert(files.begin(), here.begin(), here.end());
+            if (project_ || folder == "/" || !is_in_workspace(folder_of(folder))) {
+                break;
+            }
+        }
+        std::ranges::stable_partition(
+            files, [](std::string const& file) { return file.ends_with("/main.jan"); });
+        if (project_) {
+            files.insert(files.begin(), project_->files.front());
+        }
+        files.push_back(file_);
+        return files;
+    }
+
+    Documents const& documents_;
+    std::string file_;
+    std::optional<ProgramFiles> project_;
+    std::string project_error_;
+};
+
 } // namespace
 
 driver::Options ProgramFiles::options() const
@@ -133,127 +274,6 @@ std::string import_lines(std::string_view text)
         }
     }
     return lines;
-}
-
-ProgramSearch::ProgramSearch(Documents const& documents, std::string file)
-    : documents_(documents), file_(std::move(file))
-{
-    for (fs::path folder = file_; folder.has_relative_path() && !project_;) {
-        folder = folder.parent_path();
-        try {
-            if (documents_.exists((folder / "janus.toml").string())) {
-                read_project_in(folder);
-            }
-        } catch (driver::ProjectError const& error) {
-            project_error_ = fmt::format("{} (in {})", error.what(), folder.string());
-            return;
-        }
-    }
-}
-
-void ProgramSearch::read_project_in(std::string const& folder)
-{
-    std::optional<driver::Project> project = driver::read_project(folder);
-    if (!project) {
-        return;
-    }
-    auto const absolute = [&](std::string const& path) {
-        return (fs::path{folder} / path).lexically_normal().string();
-    };
-    project_ = {folder, {absolute(project->entry)}, project->imports};
-    std::ranges::transform(project_->imports, project_->imports.begin(), absolute);
-    // Opening a file must not contact the servers that its project names.
-    driver::PackageSearch const search{
-        .may_fetch = false, .on_manifest = [&](std::string const& file) {
-            static_cast<void>(documents_.exists(file)); // This watches the file.
-        }};
-    try {
-        project_->packages = driver::find_packages(*project, folder, search);
-    } catch (driver::ProjectError const&) {
-        project->dependencies.clear(); // The modules of a package must keep their names.
-        project_->packages = driver::find_packages(*project, folder, search);
-        throw;
-    }
-}
-
-ProgramFiles ProgramSearch::starting_at(std::string const& entry) const
-{
-    ProgramFiles program = project_.value_or(ProgramFiles{folder_of(entry), {}, {}});
-    program.files = {entry};
-    return program;
-}
-
-/// Returns the files at which a program with this file might start. Without a project, imports
-/// lead only downwards, so those files are in the same folder or in a folder above it. Likelier
-/// entries come first, because a file that an earlier one imports needs no further look.
-std::vector<std::string> ProgramSearch::possible_entries() const
-{
-    std::vector<std::string> files;
-    if (project_) {
-        files = documents_.sources_below(project_->folder);
-    }
-    auto const is_in_workspace = [&](std::string const& folder) {
-        return std::ranges::any_of(documents_.folders(), [&](std::string const& root) {
-            return driver::is_below(root, folder);
-        });
-    };
-    for (std::string folder = folder_of(file_);; folder = folder_of(folder)) {
-        std::vector<std::string> const here = documents_.sources_in(folder);
-        files.insert(files.begin(), here.begin(), here.end());
-        if (project_ || folder == "/" || !is_in_workspace(folder_of(folder))) {
-            break;
-        }
-    }
-    std::ranges::stable_partition(
-        files, [](std::string const& file) { return file.ends_with("/main.jan"); });
-    if (project_) {
-        files.insert(files.begin(), project_->files.front());
-    }
-    files.push_back(file_);
-    return files;
-}
-
-std::vector<ProgramFiles> ProgramSearch::all() const
-{
-    struct Root {
-        std::string file;
-        bool has_file = false; // the program that starts here contains `file_`
-    };
-    std::vector<Root> roots;
-    std::set<std::string> seen;
-    for (std::string const& entry : possible_entries()) {
-        if (!seen.contains(real_path(entry))) {
-            std::set<std::string> files = files_of(documents_, starting_at(entry));
-            std::erase_if(roots, [&](Root const& root) {
-                return starting_at(root.file) != project_ && files.contains(real_path(root.file));
-            });
-            roots.push_back({entry, files.contains(real_path(file_))});
-            seen.merge(files);
-        }
-    }
-    std::vector<ProgramFiles> programs;
-    std::map<std::string, std::vector<std::string>> roots_by_folder;
-    for (Root const& root : roots) {
-        roots_by_folder[folder_of(root.file)].push_back(root.file);
-    }
-    for (Root const& root : roots) {
-        if (!root.has_file) {
-            continue;
-        }
-        // The first root of a folder takes the list, so that each folder is tried only once.
-        std::vector<std::string> neighbours;
-        if (!project_) {
-            neighbours.swap(roots_by_folder[folder_of(root.file)]);
-        }
-        auto const has_root = [&](ProgramFiles const& program) {
-            return std::ranges::count(program.files, root.file) != 0;
-        };
-        if (std::ranges::none_of(programs, has_root)) {
-            programs.push_back(
-                named_together(documents_, neighbours).value_or(starting_at(root.file)));
-        }
-    }
-    return programs.empty() ? std::vector{starting_at(file_)} : programs;
 }
 
 // -- Checked programs

@@ -22,34 +22,9 @@ struct ProgramFiles {
     [[nodiscard]] driver::Options options() const;
 };
 
-/// Returns the lines of a text that import other files. A search remains valid until they change.
+/// Returns the lines of a text that import other files. A file stays in the same programs until
+/// such lines change.
 [[nodiscard]] std::string import_lines(std::string_view text);
-
-/// Finds the programs to which one file belongs. An editor opens single files, whereas the compiler
-/// needs the command line with which the user would check the whole program.
-class ProgramSearch {
-public:
-    ProgramSearch(Documents const& documents, std::string file);
-
-    /// Returns the program of the nearest janus.toml with a `[project]` table, if there is one.
-    /// That program need not contain the file.
-    [[nodiscard]] std::optional<ProgramFiles> const& project() const { return project_; }
-    /// Returns the programs that contain the file, which are at least one. Each starts at the
-    /// project's entry or at a file that no other file imports.
-    [[nodiscard]] std::vector<ProgramFiles> all() const;
-    /// Returns the mistake in a janus.toml, or an empty string. What it concerns is ignored.
-    [[nodiscard]] std::string const& project_error() const { return project_error_; }
-
-private:
-    void read_project_in(std::string const& folder);
-    [[nodiscard]] ProgramFiles starting_at(std::string const& entry) const;
-    [[nodiscard]] std::vector<std::string> possible_entries() const;
-
-    Documents const& documents_;
-    std::string file_;
-    std::optional<ProgramFiles> project_;
-    std::string project_error_;
-};
 
 /// A workspace whose files can be found by their real paths.
 class CheckedProgram {

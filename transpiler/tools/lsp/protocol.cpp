@@ -107,9 +107,13 @@ std::string_view string_at(Json const& value, std::string_view path)
     return {found->data(), found->size()};
 }
 
+// -- Positions
+
+namespace {
+
 /// Returns the number at `path`, clamped to the range of the result. Throws RequestError if there
 /// is none.
-static std::uint32_t number_at(Json const& value, std::string_view path)
+std::uint32_t number_at(Json const& value, std::string_view path)
 {
     Json const& found = member(value, path);
     if (!found.is_number()) {
@@ -118,10 +122,6 @@ static std::uint32_t number_at(Json const& value, std::string_view path)
     constexpr double max = std::numeric_limits<std::uint32_t>::max();
     return static_cast<std::uint32_t>(std::clamp(found.to_number<double>(), 0.0, max));
 }
-
-// -- Positions
-
-namespace {
 
 bool continues_character(char byte)
 {

@@ -26,6 +26,8 @@
 
 namespace janus::lsp {
 
+namespace {
+
 /// The protocol's three classifications of a name.
 struct ProtocolKinds {
     int symbol = 0;     ///< A `SymbolKind`.
@@ -83,8 +85,6 @@ constexpr std::array<std::string_view, 4> token_modifiers{"declaration", "readon
 
 // -- Navigation
 
-namespace {
-
 using Spans = std::vector<source::Span>;
 
 /// Runs `search(program, target)` in every program that contains the target's declaration, and
@@ -112,9 +112,7 @@ Array search_all_programs(Session& session, ide::Cursor const& at, semantics::Ta
     return locations;
 }
 
-} // namespace
-
-static Json declaration(Session& session, Json const& params)
+Json declaration(Session& session, Json const& params)
 {
     std::optional<ide::Location> const name = ide::find_declaration(session.cursor_in(params));
     if (!name) {
@@ -127,7 +125,7 @@ static Json declaration(Session& session, Json const& params)
     return session.location(*name->file, name->span);
 }
 
-static Json definition(Session& session, Json const& params)
+Json definition(Session& session, Json const& params)
 {
     if (auto const place =
             ide::find_cpp_declaration(session.cursor_in(params), session.documents)) {
@@ -136,7 +134,7 @@ static Json definition(Session& session, Json const& params)
     return declaration(session, params);
 }
 
-static Json implementation(Session& session, Json const& params)
+Json implementation(Session& session, Json const& params)
 {
     ide::Cursor const at = session.cursor_in(params);
     if (semantics::Case const* const message = ide::message_at(at)) {
@@ -154,7 +152,7 @@ static Json implementation(Session& session, Json const& params)
     return search_all_programs(session, at, name->target, &ide::find_implementations);
 }
 
-static Json references(Session& session, Json const& params)
+Json references(Session& session, Json const& params)
 {
     ide::Cursor const at = session.cursor_in(params);
     semantics::Reference const* const name = ide::reference_under(at);
@@ -162,20 +160,19 @@ static Json references(Session& session, Json const& params)
         return nullptr;
     }
     bool const includes_declaration = is_true_at(params, "context.includeDeclaration");
-    return search_all_programs(session, at, name->target,
-                               [&](driver::Workspace& program, semantics::Target const& target) {
-                                   Spans spans;
-                                   for (semantics::Reference const& found :
-                                        ide::find_references(program, target)) {
-                                       if (includes_declaration || !found.is_definition) {
-                                           spans.push_back(found.span);
-                                       }
-                                   }
-                                   return spans;
-                               });
+    auto const search = [&](driver::Workspace& program, semantics::Target const& target) {
+        Spans spans;
+        for (semantics::Reference const& found : ide::find_references(program, target)) {
+            if (includes_declaration || !found.is_definition) {
+                spans.push_back(found.span);
+            }
+        }
+        return spans;
+    };
+    return search_all_programs(session, at, name->target, search);
 }
 
-static Json document_highlight(Session& session, Json const& params)
+Json document_highlight(Session& session, Json const& params)
 {
     ide::Cursor const at = session.cursor_in(params);
     Array highlights;
@@ -189,8 +186,6 @@ static Json document_highlight(Session& session, Json const& params)
 }
 
 // -- Symbols
-
-namespace {
 
 using OutlineEntries = std::vector<ide::OutlineEntry>;
 
@@ -260,9 +255,7 @@ std::set<std::string> workspace_files(Documents const& documents)
     return files;
 }
 
-} // namespace
-
-static Json document_symbols(Session& session, Json const& params)
+Json document_symbols(Session& session, Json const& params)
 {
     ide::Cursor const at = session.file_in(params);
     OutlineEntries const entries = ide::outline(at.source(), at.program.syntax(at.file));
@@ -274,7 +267,7 @@ static Json document_symbols(Session& session, Json const& params)
     return symbols;
 }
 
-static Json workspace_symbols(Session& session, Json const& params)
+Json workspace_symbols(Session& session, Json const& params)
 {
     std::string_view const query = string_at(params, "query");
     Array symbols;
@@ -296,9 +289,7 @@ static Json workspace_symbols(Session& session, Json const& params)
     return symbols;
 }
 
-// -- Display
-
-namespace {
+// -- Hover, inlay hints, colours and code lenses
 
 /// Returns the command line of `janusc` that runs or tests a file of the program.
 Array janusc_arguments(char const* command, ProgramFiles const& program, std::string const& file)
@@ -325,9 +316,7 @@ Array janusc_arguments(char const* command, ProgramFiles const& program, std::st
     return arguments;
 }
 
-} // namespace
-
-static Json hover(Session& session, Json const& params)
+Json hover(Session& session, Json const& params)
 {
     ide::Cursor const at = session.cursor_in(params);
     std::optional<ide::Hover> const found = ide::hover(at);
@@ -343,7 +332,7 @@ static Json hover(Session& session, Json const& params)
                   {"range", session.positions(at.source()).range(found->span)}};
 }
 
-static Json inlay_hints(Session& session, Json const& params)
+Json inlay_hints(Session& session, Json const& params)
 {
     constexpr int type_hint = 1;
     ide::Cursor const at = session.file_in(params);
@@ -364,7 +353,7 @@ static Json inlay_hints(Session& session, Json const& params)
     return hints;
 }
 
-static Json semantic_tokens(Session& session, Json const& params)
+Json semantic_tokens(Session& session, Json const& params)
 {
     ide::Cursor const at = session.file_in(params);
     Positions const positions = session.positions(at.source());
@@ -390,7 +379,7 @@ static Json semantic_tokens(Session& session, Json const& params)
     return Object{{"data", std::move(data)}};
 }
 
-static Json code_lenses(Session& session, Json const& params)
+Json code_lenses(Session& session, Json const& params)
 {
     ide::Cursor const at = session.file_in(params);
     ProgramFiles const& program = session.programs.of_file(session.path_in(params)).files();
@@ -427,9 +416,7 @@ static Json code_lenses(Session& session, Json const& params)
     return lenses;
 }
 
-// -- Typing
-
-namespace {
+// -- Completion and signature help
 
 Array parameter_labels(Client const& client, ide::Signature const& signature)
 {
@@ -471,9 +458,7 @@ std::vector<std::string> names_in_packages(Session& session, driver::Packages co
     return names;
 }
 
-} // namespace
-
-static Json completion(Session& session, Json const& params)
+Json completion(Session& session, Json const& params)
 {
     constexpr int plain_text = 1;
     constexpr int snippet = 2;
@@ -512,7 +497,7 @@ static Json completion(Session& session, Json const& params)
     return Object{{"isIncomplete", found.is_cut}, {"items", std::move(items)}};
 }
 
-static Json signature_help(Session& session, Json const& params)
+Json signature_help(Session& session, Json const& params)
 {
     std::vector<ide::SignatureHelp> const overloads =
         ide::signature_help(session.cursor_in(params));
@@ -535,8 +520,6 @@ static Json signature_help(Session& session, Json const& params)
 }
 
 // -- Editing
-
-namespace {
 
 void add_file_edits(driver::Workspace& program, std::vector<ide::Edit> const& edits,
                     std::vector<FileEdit>& all)
@@ -579,9 +562,7 @@ std::vector<FileEdit> merged_edits(std::vector<FileEdit> const& edits, std::stri
     return merged;
 }
 
-} // namespace
-
-static Json code_actions(Session& session, Json const& params)
+Json code_actions(Session& session, Json const& params)
 {
     ide::Cursor at = session.file_in(params);
     Positions const positions = session.positions(at.source());
@@ -616,13 +597,13 @@ static Json code_actions(Session& session, Json const& params)
     return actions;
 }
 
-static Json prepare_rename(Session& session, Json const& params)
+Json prepare_rename(Session& session, Json const& params)
 {
     ide::Cursor const at = session.cursor_in(params);
     return session.positions(at.source()).range(ide::renamable_name(at));
 }
 
-static Json rename(Session& session, Json const& params)
+Json rename(Session& session, Json const& params)
 {
     ide::Cursor const at = session.cursor_in(params);
     std::string const new_name{string_at(params, "newName")};
@@ -646,7 +627,7 @@ static Json rename(Session& session, Json const& params)
     return session.workspace_edit(merged_edits(edits, real_path(at.source().path())));
 }
 
-static Json formatting(Session& session, Json const& params)
+Json formatting(Session& session, Json const& params)
 {
     ide::Cursor const at = session.file_in(params);
     std::string const text = syntax::format(at.source(), at.program.syntax(at.file))
@@ -663,8 +644,6 @@ static Json formatting(Session& session, Json const& params)
 }
 
 // -- The table of requests
-
-namespace {
 
 using Needs = Request::Needs;
 

@@ -8,7 +8,9 @@
 #include <chrono>
 #include <csignal>
 #include <deque>
+#include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 
@@ -53,8 +55,6 @@ bool wait_until_ready(int descriptor, short event, int milliseconds)
     pollfd wanted{descriptor, event, 0};
     return ::poll(&wanted, 1, milliseconds) > 0;
 }
-
-} // namespace
 
 /// The connection to the editor over standard input and output, on which each message has a header
 /// with its `Content-Length`. A process has at most one.
@@ -136,9 +136,108 @@ private:
     bool is_closed_ = false;
 };
 
-// -- Notifications
+// -- Publishing diagnostics
 
-namespace {
+/// Decides which diagnostics the editor must be sent. They are only ever pushed, because an editor
+/// that can also pull them would show each one twice.
+class Publisher {
+public:
+    /// Notes that diagnostics may have changed.
+    void mark_outdated() { is_outdated_ = true; }
+    /// Notes that a document has been opened or edited. Its diagnostics are sent even if they have
+    /// not changed, because the editor may have dropped or moved the old ones.
+    void mark_edited(Document const& document)
+    {
+        edited_.insert(real_path(document.path));
+        is_outdated_ = true;
+    }
+
+    [[nodiscard]] bool is_outdated() const { return is_outdated_; }
+
+    /// Checks the programs of the open documents, and frees all other programs.
+    void check(Session& session)
+    {
+        is_outdated_ = false;
+        // A file that belongs to several programs gets the diagnostics of only one of them.
+        std::map<std::string, CheckedProgram*> owners;
+        std::vector<CheckedProgram*> programs;
+        for (auto const& [real, document] : session.documents.all()) {
+            if (!is_prelude_file(real)) {
+                CheckedProgram* const program = owners[real] =
+                    &session.programs.of_file(document.path);
+                if (std::ranges::count(programs, program) == 0) {
+                    programs.push_back(program);
+                }
+            }
+        }
+        session.programs.keep_only(programs);
+        current_.clear();
+        for (CheckedProgram* const program : programs) {
+            source::SourceSet const& sources = program->workspace().sources();
+            for (diagnostics::Diagnostic problem : program->workspace().diagnostics().sorted()) {
+                if (problem.span.file >= sources.size()) {
+                    problem.span = {}; // The place is in the prelude, which the user cannot change.
+                }
+                std::string const& real = program->real_path_of(problem.span.file);
+                if (owners.emplace(real, program).first->second == program) {
+                    current_[real].push_back(diagnostic_json(session, sources, problem));
+                }
+            }
+        }
+    }
+
+    /// Returns the parameters of a `publishDiagnostics` for each file whose diagnostics at the last
+    /// `check` differ from those that the editor has.
+    [[nodiscard]] std::vector<Object> take_changes(Session const& session)
+    {
+        // The edited files come first, because the user is waiting for them.
+        std::vector<std::string> files{edited_.begin(), edited_.end()};
+        for (auto const& [real, published] : published_) {
+            current_.try_emplace(real);
+        }
+        for (auto const& [real, list] : current_) {
+            auto const before = published_.find(real);
+            if (!edited_.contains(real) &&
+                (before == published_.end() ? !list.empty() : before->second.diagnostics != list)) {
+                files.push_back(real);
+            }
+        }
+        edited_.clear();
+        std::vector<Object> changes;
+        for (std::string const& real : files) {
+            Array const& list = current_[real];
+            Document const* const document = session.documents.find_path(real);
+            auto const before = published_.extract(real);
+            std::string const uri =
+                before && !document ? before.mapped().uri : session.documents.uri_of(real);
+            if (before && before.mapped().uri != uri) {
+                changes.push_back(Object{{"uri", before.mapped().uri}, {"diagnostics", Array()}});
+            }
+            changes.push_back(Object{{"uri", uri}, {"diagnostics", list}});
+            if (document) {
+                changes.back()["version"] = document->version;
+            }
+            if (!list.empty()) {
+                published_.emplace(real, Published{uri, list});
+            }
+        }
+        return changes;
+    }
+
+private:
+    struct Published {
+        std::string uri;
+        Array diagnostics;
+    };
+
+    bool is_outdated_ = false;
+    // These containers use real paths.
+    std::set<std::string> edited_;
+    std::map<std::string, Array> current_;
+    std::map<std::string, Published> published_; // only files that have diagnostics
+};
+
+// -- Notifications
 
 std::int64_t version_in(Json const& params)
 {
@@ -211,12 +310,10 @@ void change_folders(Json const& params, Session& session, Publisher& publisher)
     publisher.mark_outdated();
 }
 
-} // namespace
-
 /// Applies a notification, and ignores one that is unknown or concerns an unknown document. Throws
 /// RequestError if its parameters are invalid, and then changes no document.
-static void apply_notification(std::string_view method, Json const& params, Session& session,
-                               Publisher& publisher)
+void apply_notification(std::string_view method, Json const& params, Session& session,
+                        Publisher& publisher)
 {
     if (method == "textDocument/didOpen") {
         open_document(params, session, publisher);
@@ -235,8 +332,6 @@ static void apply_notification(std::string_view method, Json const& params, Sess
 }
 
 // -- The server
-
-namespace {
 
 using namespace std::chrono_literals;
 
@@ -408,7 +503,7 @@ private:
             notify("textDocument/publishDiagnostics", change);
         }
         for (std::string const& error : session_->programs.take_project_errors()) {
-            tell("window/showMessage", MessageType::warning, error);
+            send_text("window/showMessage", MessageType::warning, error);
         }
     }
 
@@ -435,11 +530,11 @@ private:
     template <class Action> void guarded(Action const& action)
     {
         if (std::optional<RequestError> const error = attempt(action)) {
-            tell("window/logMessage", MessageType::error, error->what());
+            send_text("window/logMessage", MessageType::error, error->what());
         }
     }
 
-    void tell(char const* method, MessageType type, std::string const& text)
+    void send_text(char const* method, MessageType type, std::string const& text)
     {
         notify(method, {{"type", static_cast<int>(type)}, {"message", text}});
     }

@@ -10,7 +10,43 @@ namespace janus::ide {
 
 using namespace semantics;
 
-// -- Built-in functions
+// -- Built-in functions and annotations
+
+/// A function or a constant that the checker implements itself, such as `ask` or `println`. The
+/// prelude does not declare it, because no Janus signature could express it.
+struct Builtin {
+    /// What precedes the name.
+    enum class After : std::uint8_t {
+        nothing,
+        any_value,
+        number,
+        integer_type,
+        enum_type,
+        array,
+        flags,
+        error,
+        actor_ref,
+        grain_ref,
+        reply,
+        nursery,
+        supervisor_ref,
+        self,
+        self_of_grain,
+        actor_name,
+        grain_name,
+        indexed_grain_name, ///< The name is a prefix, which the name of an indexed field follows.
+        supervisor_name,
+        void_type,
+        cluster,
+        log,
+    };
+
+    After after{};
+    std::string_view name;
+    std::string_view signature; ///< What follows the name. No parameter contains a comma.
+    std::string_view documentation;
+    bool waits = false;
+};
 
 namespace {
 
@@ -133,11 +169,6 @@ constexpr AnnotationWords all_annotations[] = {
 
 } // namespace
 
-std::span<Builtin const> builtins()
-{
-    return all_builtins;
-}
-
 std::span<AnnotationWords const> annotations()
 {
     return all_annotations;
@@ -166,6 +197,31 @@ Signature builtin_signature(std::string const& name, std::string_view text)
         made.parameters.emplace_back(take_part(rest, ", "));
     }
     return made;
+}
+
+/// Adds the built-in functions that may follow `after`.
+void add_builtins(After after, Candidates& candidates)
+{
+    for (Builtin const& builtin : all_builtins) {
+        if (builtin.after == after) {
+            Kind const called = after == After::nothing ? Kind::function : Kind::method;
+            candidates.push_back({std::string(builtin.name),
+                                  builtin.signature.starts_with('(') ? called : Kind::constant,
+                                  &builtin});
+        }
+    }
+}
+
+/// Adds a candidate for a symbol under this name, or one for each overload.
+void add_symbol(std::string_view name, Symbol const& symbol, Candidates& candidates)
+{
+    if (symbol.kind == SymbolKind::functions) {
+        for (Function const* const overload : *symbol.functions) {
+            candidates.emplace_back(candidate_for(overload)).name = name;
+        }
+    } else if (symbol) {
+        candidates.emplace_back(candidate_for(target_of(symbol))).name = name;
+    }
 }
 
 } // namespace
@@ -212,31 +268,6 @@ Candidate candidate_for(Target const& target, TypeRef owner)
     return {name_of(target), is_property ? Kind::field : kind_of(target, owner), target, owner};
 }
 
-/// Adds the built-in functions that may follow `after`.
-static void add_builtins(Builtin::After after, Candidates& candidates)
-{
-    for (Builtin const& builtin : builtins()) {
-        if (builtin.after == after) {
-            Kind const called = after == Builtin::After::nothing ? Kind::function : Kind::method;
-            candidates.push_back({std::string(builtin.name),
-                                  builtin.signature.starts_with('(') ? called : Kind::constant,
-                                  &builtin});
-        }
-    }
-}
-
-/// Adds a candidate for a symbol under this name, or one for each overload.
-static void add_symbol(std::string_view name, Symbol const& symbol, Candidates& candidates)
-{
-    if (symbol.kind == SymbolKind::functions) {
-        for (Function const* const overload : *symbol.functions) {
-            candidates.emplace_back(candidate_for(overload)).name = name;
-        }
-    } else if (symbol) {
-        candidates.emplace_back(candidate_for(target_of(symbol))).name = name;
-    }
-}
-
 void add_words(std::string_view words, Kind kind, Candidates& candidates)
 {
     while (!words.empty()) {
@@ -274,10 +305,8 @@ void add_actor_names(Actor const& actor, Environment const& environment, Candida
     }
 }
 
-} // namespace
-
 /// Returns the scopes whose names are visible in `scope`, in the order in which they are searched.
-static std::vector<ModuleScope const*> visible_scopes(ModuleScope const& scope)
+std::vector<ModuleScope const*> visible_scopes(ModuleScope const& scope)
 {
     std::vector<ModuleScope const*> scopes{&scope};
     while (scopes.back()->parent) {
@@ -295,8 +324,8 @@ static std::vector<ModuleScope const*> visible_scopes(ModuleScope const& scope)
 }
 
 /// Adds the names that `from` declares and that `user` may see, if they match the query.
-static void add_declared_names(ModuleScope const& from, ModuleScope const& user,
-                               std::string_view query, Candidates& candidates)
+void add_declared_names(ModuleScope const& from, ModuleScope const& user, std::string_view query,
+                        Candidates& candidates)
 {
     bool const is_own = from.module == user.module;
     auto const add = [&](std::string_view name) {
@@ -319,6 +348,8 @@ static void add_declared_names(ModuleScope const& from, ModuleScope const& user,
         add(name);
     }
 }
+
+} // namespace
 
 Candidates names_in_scope(Cursor const& at, std::string_view query)
 {
@@ -348,7 +379,7 @@ Candidates names_in_scope(Cursor const& at, std::string_view query)
             }
         }
     }
-    add_builtins(Builtin::After::nothing, candidates);
+    add_builtins(After::nothing, candidates);
     add_words(keywords, Kind::keyword, candidates);
     add_words(scalar_types, Kind::type, candidates);
     add_words("cluster", Kind::module, candidates);
@@ -393,8 +424,6 @@ public:
     }
 
 private:
-    using After = Builtin::After;
-
     void add_for_site(MemberSite const& site)
     {
         if (site.kind == MemberSite::Kind::own_actor) {

@@ -5,50 +5,14 @@
 #include <cstdint>
 #include <span>
 #include <string_view>
+#include <variant>
 
 #include "ide/cursor.hpp"
 #include "ide/targets.hpp"
 
 namespace janus::ide {
 
-// Describes the functions and words that the checker implements itself, such as `ask` and
-// `println`. The prelude does not declare them, because no Janus signature could express them.
-
-struct Builtin {
-    /// What precedes the name.
-    enum class After : std::uint8_t {
-        nothing,
-        any_value,
-        number,
-        integer_type,
-        enum_type,
-        array,
-        flags,
-        error,
-        actor_ref,
-        grain_ref,
-        reply,
-        nursery,
-        supervisor_ref,
-        self,
-        self_of_grain,
-        actor_name,
-        grain_name,
-        indexed_grain_name, ///< The name is a prefix, which the name of an indexed field follows.
-        supervisor_name,
-        void_type,
-        cluster,
-        log,
-    };
-
-    After after{};
-    std::string_view name;
-    std::string_view signature; ///< What follows the name. No parameter contains a comma.
-    std::string_view documentation;
-    bool waits = false;
-};
-
-[[nodiscard]] std::span<Builtin const> builtins();
+struct Builtin;
 
 /// An annotation, with the words that its arguments may have after a dot.
 struct AnnotationWords {
@@ -58,8 +22,7 @@ struct AnnotationWords {
 
 [[nodiscard]] std::span<AnnotationWords const> annotations();
 
-/// A name that may be written at some position. Completion lists the candidates, and hover and
-/// signature help look up the one that is written there.
+/// A name that may be written at some position, with what it stands for.
 struct Candidate {
     std::string name;
     Kind kind{};
@@ -90,13 +53,9 @@ using Candidates = std::vector<Candidate>;
 /// Adds a plain word for each part of a list that is separated by spaces.
 void add_words(std::string_view words, Kind kind, Candidates& candidates);
 
-// -- Names without a qualifier
-
 /// Returns the locals, declarations, modules and keywords at the cursor that may match the query.
 /// A name that shadows another comes first.
 [[nodiscard]] Candidates names_in_scope(Cursor const& at, std::string_view query);
-
-// -- Names after a dot
 
 /// Returns what may follow the token `dot`, which is in the cursor's file.
 [[nodiscard]] Candidates members_after(Cursor const& at, Tokens const& tokens, std::uint32_t dot);

@@ -17,7 +17,7 @@ using namespace semantics;
 
 namespace {
 
-// Nobody reads a longer list, and each item costs time to describe, send and filter.
+// A user does not read a longer list, and each item costs time to describe, send and filter.
 constexpr std::size_t max_completions = 200;
 
 /// Finds the candidates for the word that is, or will be, the token `word`.
@@ -78,11 +78,9 @@ public:
             return made;
         }
         if (candidate.is_called()) {
-            made.snippet = candidate.name + "($0)";
-            if (candidate.signature(at_.program).parameters.size() <=
-                (candidate.takes_receiver ? 1U : 0U)) {
-                made.snippet = candidate.name + "()";
-            }
+            std::size_t const given = candidate.takes_receiver ? 1 : 0;
+            bool const has_arguments = candidate.signature(at_.program).parameters.size() > given;
+            made.snippet = candidate.name + (has_arguments ? "($0)" : "()");
         } else if (auto const* const case_ = candidate.as<Case>()) {
             made.snippet = case_snippet(*case_);
         }

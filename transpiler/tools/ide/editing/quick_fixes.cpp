@@ -4,7 +4,6 @@
 
 #include <fmt/format.h>
 
-#include "ide/editing/layout.hpp"
 #include "ide/navigation/references.hpp"
 #include "ide/targets.hpp"
 #include "semantics/exhaustiveness/exhaustiveness.hpp"
@@ -14,9 +13,18 @@ namespace janus::ide {
 
 using namespace semantics;
 
-// -- Missing arms
-
 namespace {
+
+constexpr std::string_view indentation_step = "    ";
+
+/// Returns the white space at the start of the line that contains the offset.
+std::string indentation_at(source::SourceFile const& file, std::uint32_t offset)
+{
+    std::string_view const line = file.line_text(file.position(offset).line);
+    return std::string(line.substr(0, line.find_first_not_of(" \t")));
+}
+
+// -- Missing arms
 
 constexpr std::string_view arm_body = " => todo()";
 
@@ -129,18 +137,10 @@ std::optional<Fix> add_handlers_in(Cursor const& at, ast::List<ast::Item> items)
     return std::nullopt;
 }
 
-} // namespace
-
-std::optional<Fix> add_missing_handlers(Cursor const& at)
-{
-    return add_handlers_in(at, at.program.syntax(at.file).items);
-}
-
 /// Returns the fix for the diagnostic of a `match` that is not exhaustive, which must have an edit.
-static Fix add_missing_arms(driver::Workspace& program, Diagnostic const& problem)
+Fix add_missing_arms(driver::Workspace& program, Diagnostic const& problem)
 {
-    // The checker knows the patterns but not the layout of the text, so its lines are laid out
-    // here.
+    // The checker knows the patterns but not the layout of the text, so only they are kept.
     std::string_view rest = problem.edits.front().text;
     std::vector<std::string> patterns;
     for (std::size_t end = rest.find(arm_body); end != rest.npos; end = rest.find(arm_body)) {
@@ -163,11 +163,8 @@ static Fix add_missing_arms(driver::Workspace& program, Diagnostic const& proble
 
 // -- Changes to declarations
 
-// The quick fixes that change a declaration. The checker does not keep the positions of keywords
-// and the layout of the text, so these fixes are derived from the tokens. Each function returns
-// nothing if the declaration does not have the expected form.
-
-namespace {
+// The checker does not keep the positions of keywords or the layout of the text, so these fixes are
+// derived from the tokens. There is no fix if a declaration does not have the expected form.
 
 /// Returns the first token of that kind from `index` to the end of its line, or `no_token`.
 std::uint32_t find_on_line(Tokens const& tokens, std::uint32_t index, TokenKind wanted)
@@ -199,15 +196,13 @@ std::optional<Fix> copy_parameter(source::SourceFile const& file, Tokens const& 
                {insert_before(first, copy)}};
 }
 
-} // namespace
-
 /// For a change of an immutable variable (S0004), turns its `let` into `var`, or copies the
 /// parameter into a `var`.
-static std::optional<Fix> make_mutable(driver::Workspace& program, Diagnostic const& problem)
+std::optional<Fix> make_mutable(driver::Workspace& program, Diagnostic const& problem)
 {
     Reference const* const use = reference_under({program, problem.span.file, problem.span.begin});
     std::optional<Span> const name = use ? program.definition(use->target) : std::nullopt;
-    if (!name || name->file >= program.sources().size()) {
+    if (!name) {
         return std::nullopt;
     }
     source::SourceFile const& file = program.sources()[name->file];
@@ -226,7 +221,7 @@ static std::optional<Fix> make_mutable(driver::Workspace& program, Diagnostic co
 }
 
 /// For a name that its module does not export (S4004), adds `pub` to the declaration.
-static std::optional<Fix> make_public(driver::Workspace& program, Diagnostic const& problem)
+std::optional<Fix> make_public(driver::Workspace& program, Diagnostic const& problem)
 {
     if (!problem.help.empty() || problem.places.empty() ||
         problem.places.front().span.file >= program.sources().size()) {
@@ -243,7 +238,7 @@ static std::optional<Fix> make_public(driver::Workspace& program, Diagnostic con
 }
 
 /// For a function that is named like a hook (W0017), removes `func` and empty parentheses.
-static std::optional<Fix> make_hook(driver::Workspace& program, Diagnostic const& problem)
+std::optional<Fix> make_hook(driver::Workspace& program, Diagnostic const& problem)
 {
     Tokens const tokens{program.sources()[problem.span.file]};
     std::uint32_t const name = tokens.first_from(problem.span.begin);
@@ -258,7 +253,7 @@ static std::optional<Fix> make_hook(driver::Workspace& program, Diagnostic const
 
 /// For an `impl` that lacks a method (S0010), adds a method that calls `todo()`. The text of the
 /// diagnostic's edit is the signature.
-static Fix add_missing_method(driver::Workspace& program, Diagnostic const& problem)
+Fix add_missing_method(driver::Workspace& program, Diagnostic const& problem)
 {
     source::SourceFile const& file = program.sources()[problem.span.file];
     Tokens const tokens{file};
@@ -278,8 +273,6 @@ static Fix add_missing_method(driver::Workspace& program, Diagnostic const& prob
 }
 
 // -- Choosing the fix
-
-namespace {
 
 /// Returns the two ways to deal with the error of a statement's value.
 std::vector<Fix> handle_ignored_error(driver::Workspace& program, Span value)
@@ -301,11 +294,9 @@ std::vector<Fix> handle_ignored_error(driver::Workspace& program, Span value)
     Region const around = program.index(value.file).names_at(value.begin).region;
     if (!around.function ||
         (around.function->result && around.function->result->kind == TypeKind::result)) {
-        fixes.push_back(
-            {"Propagate the error with `?`", {{{value.file, value.end, value.end}, "?"}}});
+        fixes.push_back({"Propagate the error with `?`", {diagnostics::insert_after(value, "?")}});
     }
-    fixes.push_back(
-        {"Ignore the error with `_ =`", {{{value.file, value.begin, value.begin}, "_ = "}}});
+    fixes.push_back({"Ignore the error with `_ =`", {insert_before(value, "_ = ")}});
     return fixes;
 }
 
@@ -459,6 +450,11 @@ std::optional<Fix> change_declaration(driver::Workspace& program, Diagnostic con
 }
 
 } // namespace
+
+std::optional<Fix> add_missing_handlers(Cursor const& at)
+{
+    return add_handlers_in(at, at.program.syntax(at.file).items);
+}
 
 std::vector<Fix> quick_fixes(driver::Workspace& program, Diagnostic const& problem)
 {

@@ -1,4 +1,4 @@
-//! Turns the hint of a diagnostic into edits.
+//! Quick fixes: the edits that resolve a diagnostic or add the missing arms of an actor.
 #pragma once
 
 #include "ide/cursor.hpp"

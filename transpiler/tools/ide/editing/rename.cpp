@@ -6,7 +6,6 @@
 
 #include <fmt/format.h>
 
-#include "ide/editing/layout.hpp"
 #include "ide/navigation/outline.hpp"
 #include "ide/navigation/references.hpp"
 #include "ide/targets.hpp"
@@ -162,12 +161,6 @@ std::vector<Reference> variables_of(driver::Workspace& program, StoredDeclaratio
     return variables;
 }
 
-Edit insertion(Tokens const& tokens, std::uint32_t token, std::string text)
-{
-    Span const before = tokens.span(token);
-    return {{before.file, before.begin, before.begin}, std::move(text)};
-}
-
 std::vector<Edit> keep_parameter_name(Tokens const& tokens, Span name, Local const& parameter)
 {
     using enum TokenKind;
@@ -178,7 +171,7 @@ std::vector<Edit> keep_parameter_name(Tokens const& tokens, Span name, Local con
     while (is_among(tokens.kind(first - 1), {word_mut, word_comptime, ampersand, star})) {
         --first;
     }
-    return {insertion(tokens, first, fmt::format("@was(\"{}\") ", parameter.name))};
+    return {insert_before(tokens.span(first), fmt::format("@was(\"{}\") ", parameter.name))};
 }
 
 std::vector<Edit> keep_variable_name(driver::Workspace& program, Span name)
@@ -214,9 +207,9 @@ std::vector<Edit> keep_variable_name(driver::Workspace& program, Span name)
         // The statement may already have `@was(step: …)`.
         std::uint32_t const opener = annotation_before(tokens, first);
         if (opener != no_token && tokens.text(opener - 1) == "was") {
-            return {insertion(tokens, opener + 1, names + ", ")};
+            return {insert_before(tokens.span(opener + 1), names + ", ")};
         }
-        return {insertion(tokens, first, fmt::format("@was({}) ", names))};
+        return {insert_before(tokens.span(first), fmt::format("@was({}) ", names))};
     }
     return {};
 }
@@ -328,8 +321,7 @@ std::vector<Edit> keep_member_name(OutlineEntry const& entry, source::SourceFile
     if (find_annotation(entry.annotations, "tag")) {
         return {};
     }
-    return {{{entry.span.file, entry.span.begin, entry.span.begin},
-             fmt::format("@was(\"{}\") ", entry.name)}};
+    return {insert_before(entry.span, fmt::format("@was(\"{}\") ", entry.name))};
 }
 
 /// A workflow stores the variables of a function with steps under the function's first name.
@@ -357,10 +349,10 @@ std::vector<Edit> keep_type_name(OutlineEntry const& entry, source::SourceFile c
     std::string_view const indentation = file.line_text(start.line).substr(0, start.column - 1);
     bool const begins_line = indentation.find_first_not_of(" \t") == indentation.npos;
     std::string_view const line_break = line_break_of(file);
-    std::vector<Edit> edits{
-        {{entry.span.file, entry.span.begin, entry.span.begin},
-         fmt::format("@{}(\"{}.{}\"){}{}", is_grain ? "name" : "was", file.module_path(),
-                     entry.name, begins_line ? line_break : " ", begins_line ? indentation : "")}};
+    std::vector<Edit> edits{insert_before(
+        entry.span,
+        fmt::format("@{}(\"{}.{}\"){}{}", is_grain ? "name" : "was", file.module_path(), entry.name,
+                    begins_line ? line_break : " ", begins_line ? indentation : ""))};
     for (ast::Annotation const& annotation : entry.annotations) {
         if (annotation.name.text == "was" &&
             annotation_text(&annotation) == fmt::format("{}.{}", file.module_path(), new_name)) {
@@ -370,21 +362,10 @@ std::vector<Edit> keep_type_name(OutlineEntry const& entry, source::SourceFile c
     return edits;
 }
 
-} // namespace
-
-/// Returns the actor that has the local as a state field, or null.
-static Actor const* actor_with_state(Program const& program, Local const* local)
-{
-    auto const found = std::ranges::find_if(program.actors, [&](Actor const& actor) {
-        return std::ranges::count(actor.state_locals, local) != 0;
-    });
-    return found == program.actors.end() ? nullptr : &*found;
-}
-
 /// Returns the edits to the `@was` annotations of a declaration that is renamed to `new_name`.
 /// There are none if the name is neither stored nor sent, or if an annotation already fixes it.
-static std::vector<Edit> keep_former_name(driver::Workspace& program, Target const& target,
-                                          std::string_view new_name)
+std::vector<Edit> keep_former_name(driver::Workspace& program, Target const& target,
+                                   std::string_view new_name)
 {
     Span const name = program.definition(target).value();
     source::SourceFile const& file = program.sources()[name.file];
@@ -408,8 +389,6 @@ static std::vector<Edit> keep_former_name(driver::Workspace& program, Target con
 }
 
 // -- Renaming
-
-namespace {
 
 using Offset = std::pair<std::uint32_t, std::uint32_t>; // a file and an offset in it
 
@@ -517,6 +496,16 @@ void check_closing_method(driver::Workspace& program, Target const& target,
     }
 }
 
+/// Returns the actor that has the local as a state field, or null.
+Actor const* actor_with_state(Program const& program, Local const* local)
+{
+    auto const found = std::ranges::find_if(program.actors, [&](Actor const& actor) {
+        return std::ranges::count(actor.state_locals, local) != 0;
+    });
+    return found == program.actors.end() ? nullptr : &*found;
+}
+
+/// The edits of one rename.
 class Renaming {
 public:
     Renaming(driver::Workspace& program, Reference const& reference, std::string new_name)

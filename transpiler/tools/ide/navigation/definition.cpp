@@ -124,13 +124,10 @@ std::string_view find_declared_name(std::span<std::string_view const> tokens,
     return {};
 }
 
-} // namespace
-
 /// Reads the header that a `use cpp` or an `#include` in the file `user` names. Looks in the folder
 /// of `user` and in the folders above it, and in their subfolders `include` and `src`.
-static std::optional<source::SourceFile> read_header(source::FileSystem const& files,
-                                                     std::string const& user,
-                                                     std::string_view header)
+std::optional<source::SourceFile> read_header(source::FileSystem const& files,
+                                              std::string const& user, std::string_view header)
 {
     for (std::filesystem::path folder = user; folder.has_relative_path();) {
         folder = folder.parent_path();
@@ -147,9 +144,8 @@ static std::optional<source::SourceFile> read_header(source::FileSystem const& f
 /// Finds the function or the type with a qualified name such as `geo::Route`, in the header or in
 /// the headers that it includes with quotes. It looks only at names and braces and expands no
 /// macros, which is enough to move a cursor there.
-static std::optional<HeaderPlace> find_in_header(source::FileSystem const& files,
-                                                 source::SourceFile header,
-                                                 std::string_view cpp_name)
+std::optional<HeaderPlace> find_in_header(source::FileSystem const& files,
+                                          source::SourceFile header, std::string_view cpp_name)
 {
     cpp_name = cpp_name.substr(0, cpp_name.find('<'));
     cpp_name.remove_prefix(cpp_name.starts_with("::") ? 2 : 0);
@@ -174,8 +170,6 @@ static std::optional<HeaderPlace> find_in_header(source::FileSystem const& files
 }
 
 // -- Definitions
-
-namespace {
 
 std::optional<Target> target_at(Cursor const& at)
 {

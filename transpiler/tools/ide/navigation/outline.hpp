@@ -1,4 +1,5 @@
-//! The declarations of a file as a tree. It needs only the syntax, and so works despite errors.
+//! The declarations of a file as a tree, and the search for names in it. The tree needs only the
+//! syntax, and so works despite errors.
 #pragma once
 
 #include "ide/cursor.hpp"
