@@ -1,3 +1,5 @@
+// Registers the component `sim`, which adds `--sim` and its options to a program.
+
 #include <climits>
 
 #include <fmt/format.h>

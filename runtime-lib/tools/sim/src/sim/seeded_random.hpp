@@ -28,6 +28,8 @@ public:
     }
     /// Returns a number from 0 to `limit - 1`. The limit must not be 0.
     std::uint64_t below(std::uint64_t limit) noexcept { return next() % limit; }
+    /// Returns true with a probability of 1 in `count`.
+    bool one_in(std::uint64_t count) noexcept { return below(count) == 0; }
 
 private:
     std::uint64_t state_;

@@ -92,7 +92,7 @@ Cell& ReadyOrder::take()
 {
     ++taken_;
     if (!by_priority_) {
-        std::swap(ready_[random_.next() % ready_.size()], ready_.back());
+        std::swap(ready_[random_.below(ready_.size())], ready_.back());
         Cell& cell = *ready_.back().cell;
         ready_.pop_back();
         return cell;
@@ -109,7 +109,7 @@ Cell& ReadyOrder::take()
     Entry const first = ready_.back();
     ready_.pop_back();
     if (taken_ >= next_change_) {
-        next_change_ = taken_ + 1 + random_.next() % (2 * mean_change_distance);
+        next_change_ = taken_ + 1 + random_.below(2 * mean_change_distance);
         lowered_ = identity_of(first);
     }
     return *first.cell;
@@ -252,7 +252,7 @@ SimExecutor::SimExecutor(ManualClock& clock, std::uint64_t seed, FaultKinds cons
 
 std::size_t SimExecutor::node_of(Runtime const* runtime)
 {
-    auto const known = std::find(nodes_.begin(), nodes_.end(), runtime);
+    auto const known = std::ranges::find(nodes_, runtime);
     if (known == nodes_.end()) {
         nodes_.push_back(const_cast<Runtime*>(runtime));
         return nodes_.size() - 1;
@@ -289,8 +289,8 @@ void SimExecutor::thaw(std::size_t node)
 
 bool SimExecutor::is_quiet() const noexcept
 {
-    return order_.is_empty() && std::all_of(frozen_.begin(), frozen_.end(),
-                                            [](auto const& node) { return node.second.empty(); });
+    return order_.is_empty() &&
+           std::ranges::all_of(frozen_, [](auto const& node) { return node.second.empty(); });
 }
 
 void SimExecutor::forget(Runtime const* runtime)
@@ -318,9 +318,9 @@ void SimExecutor::record(Cell const& cell, std::size_t node)
 TurnLimits SimExecutor::next_limits()
 {
     TurnLimits limits;
-    limits.messages = !faults_.has("yield") && chance(8) ? 16 : 1;
-    if (faults_.has("yield") && chance(2)) {
-        limits.iterations = static_cast<std::uint16_t>(1 + random_.next() % 64);
+    limits.messages = !faults_.has("yield") && random_.one_in(8) ? 16 : 1;
+    if (faults_.has("yield") && random_.one_in(2)) {
+        limits.iterations = static_cast<std::uint16_t>(1 + random_.below(64));
     }
     return limits;
 }
@@ -375,7 +375,7 @@ bool SimExecutor::run_one()
     if (after_turn_) {
         after_turn_();
     }
-    if (faults_.has("wake") && last_.cell != nullptr && chance(4) && is_alive(last_)) {
+    if (faults_.has("wake") && last_.cell != nullptr && random_.one_in(4) && is_alive(last_)) {
         wake(*last_.cell);
     }
     last_ = running;
@@ -403,11 +403,11 @@ bool SimExecutor::let_time_pass(std::int64_t limit)
     if (until == INT64_MAX) {
         return false;
     }
-    if (!told_to_end_) {
+    if (!has_requested_end_) {
         until = std::min(until, limits_.milliseconds * 1'000'000);
     }
-    if (faults_.has("late") && chance(4)) {
-        auto const late = static_cast<std::int64_t>(random_.next() % 10);
+    if (faults_.has("late") && random_.one_in(4)) {
+        auto const late = static_cast<std::int64_t>(random_.below(10));
         until = std::min(until + late * 1'000'000, limit);
     }
     advance_to(until);
@@ -430,7 +430,7 @@ void SimExecutor::advance_to(std::int64_t nanoseconds)
 void SimExecutor::let_bytes_arrive()
 {
     constexpr std::int64_t max_turn_duration = 2'000'000; // nanoseconds
-    if (nodes_.size() > 1 && !order_.is_empty() && chance(16) &&
+    if (nodes_.size() > 1 && !order_.is_empty() && random_.one_in(16) &&
         timeline_.next() <= clock_.boot_nanoseconds() + max_turn_duration) {
         advance_to((timeline_.next() / 1'000'000 + 1) * 1'000'000);
     }
@@ -441,7 +441,7 @@ bool SimExecutor::others_are_idle(Scheduler const& asking) noexcept
     if (nodes_.size() < 2) {
         return true;
     }
-    return is_quiet() && std::all_of(nodes_.begin(), nodes_.end(), [&](Runtime* node) {
+    return is_quiet() && std::ranges::all_of(nodes_, [&](Runtime* node) {
                return node == nullptr || node == &asking || node->is_idle();
            });
 }
@@ -457,17 +457,17 @@ bool SimExecutor::check_idle() noexcept
 
 bool SimExecutor::has_end_waiter() noexcept
 {
-    return std::any_of(nodes_.begin(), nodes_.end(),
-                       [](Runtime* node) { return node != nullptr && node->has_end_waiter(); });
+    return std::ranges::any_of(
+        nodes_, [](Runtime* node) { return node != nullptr && node->has_end_waiter(); });
 }
 
 // Asks all nodes to end, as a signal would. Returns false if they have already been asked.
 bool SimExecutor::end_program() noexcept
 {
-    if (told_to_end_) {
+    if (has_requested_end_) {
         return false;
     }
-    told_to_end_ = true;
+    has_requested_end_ = true;
     for (Runtime* const node : nodes_) {
         if (node != nullptr) {
             node->request_end();
@@ -503,20 +503,20 @@ bool SimExecutor::run_until(bool (*done)(void*), void* context, std::int64_t due
         if (now >= due_nanoseconds) {
             return false;
         }
-        if (now >= limits_.milliseconds * 1'000'000 && !told_to_end_) {
+        if (now >= limits_.milliseconds * 1'000'000 && !has_requested_end_) {
             cut_off_ = !has_end_waiter();
             end_program();
             continue;
         }
         // Nodes probe each other forever, so a cluster never runs out of events. Stop waiting after
         // three times the time limit.
-        bool const is_hopeless = nodes_.size() > 1 && now / 3'000'000 > limits_.milliseconds &&
-                                 due_nanoseconds - now > limits_.milliseconds * 1'000'000;
+        bool const gives_up = nodes_.size() > 1 && now / 3'000'000 > limits_.milliseconds &&
+                              due_nanoseconds - now > limits_.milliseconds * 1'000'000;
         bool const is_at_rest = nodes_.size() == 1 && nodes_[0] != nullptr &&
                                 due_nanoseconds == INT64_MAX &&
                                 next_event() / 1'000'000 >= limits_.milliseconds &&
                                 timeline_.next() == INT64_MAX && has_only_purge_timers(*nodes_[0]);
-        if (!is_hopeless && !is_at_rest && let_time_pass(due_nanoseconds)) {
+        if (!gives_up && !is_at_rest && let_time_pass(due_nanoseconds)) {
             continue;
         }
         // Nothing else will ever happen, so end the program if it is waiting in `cluster::run()`.

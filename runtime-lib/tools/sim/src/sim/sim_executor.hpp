@@ -121,9 +121,9 @@ private:
 };
 
 struct SimLimits {
-    /// The program is asked to end after this time
+    /// The program is asked to end after this time.
     std::int64_t milliseconds = INT64_MAX / 1'000'000;
-    std::uint64_t turns = UINT64_MAX; // the executor panics after this many turns
+    std::uint64_t turns = UINT64_MAX; ///< The executor panics after this many turns.
 };
 
 /// Returns whether the cell is a peer or the scan for reminders, which run even in an idle program.
@@ -142,6 +142,12 @@ public:
 
     void ready(Runnable& runnable) noexcept override;
     bool run_until(bool (*done)(void*), void* context, std::int64_t due_nanoseconds) override;
+    /// Runs the nodes until `is_done()` is true. Returns false if the time is up before that.
+    template <class Condition> bool run_until(Condition is_done, std::int64_t due_nanoseconds)
+    {
+        return run_until([](void* call) { return (*static_cast<Condition*>(call))(); }, &is_done,
+                         due_nanoseconds);
+    }
     bool others_are_idle(Scheduler const& asking) noexcept override;
 
     Timeline& timeline() noexcept { return timeline_; }
@@ -169,7 +175,7 @@ public:
     /// Returns when a cell last ran that does more than housekeeping.
     Duration last_program_turn() const noexcept { return last_program_turn_; }
 
-    World* world = nullptr; // the owner of this executor, if it belongs to a world
+    World* world = nullptr; ///< The owner of this executor, if it belongs to a world.
     /// Rebalancing multiplies all loads by this, so that a test gets a high load from few turns.
     std::uint32_t load_factor = 1;
 
@@ -186,7 +192,6 @@ private:
     bool has_end_waiter() noexcept;
     bool end_program() noexcept;
     void record(Cell const& cell, std::size_t node);
-    bool chance(std::uint64_t one_in) { return random_.next() % one_in == 0; }
 
     ManualClock& clock_;
     Timeline timeline_;
@@ -204,9 +209,9 @@ private:
     std::function<void()> after_turn_;
     std::function<bool(Cell&)> is_halted_;
     Observer* observer_ = nullptr;
-    Address last_;
+    Address last_; // the cell of the previous turn
     Duration last_program_turn_;
-    bool told_to_end_ = false;
+    bool has_requested_end_ = false;
     bool cut_off_ = false;
 };
 

@@ -15,8 +15,26 @@
 #include "actor/cold_state.hpp"
 #include "message/dead_letter.hpp"
 #include "message/runtime.hpp"
+#include "spans/span.hpp"
 
 namespace janus::detail {
+
+GrainActivation* grain_of(Cell* cell)
+{
+    bool const is_grain =
+        cell != nullptr && cell->cold_state != nullptr && cell->cold_state->grain != nullptr;
+    return is_grain ? &activation_of(*cell) : nullptr;
+}
+
+void observe_sends(Runtime& node, SendObserver& observer)
+{
+    if (node.spans == nullptr) {
+        node.spans = std::make_shared<SpanRecorder>(SpanSettings{.sampled_ratio = 0}, node.clock(),
+                                                    node.random(), node.metrics);
+        node.spans->close();
+    }
+    node.slots.set<SendObserver>(&observer);
+}
 
 // -- Messages as text
 
@@ -243,8 +261,8 @@ std::string node_prefix(Cell const& cell)
 
 std::string actor_title(Cell& cell)
 {
-    if (cell.cold_state != nullptr && cell.cold_state->grain != nullptr) {
-        return activation_of(cell).text();
+    if (GrainActivation const* const grain = grain_of(&cell)) {
+        return grain->text();
     }
     return fmt::format("{} <{}>", shown_name(cell.kind.load(std::memory_order_relaxed)->name),
                        cell.number.load(std::memory_order_relaxed));

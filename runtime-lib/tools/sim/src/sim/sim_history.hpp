@@ -11,12 +11,11 @@
 
 #include "message/observation/simulation_observer.hpp"
 #include "sim/timeline.hpp"
-#include "spans/span.hpp"
 
 namespace janus::detail {
 
 class GrainActivation;
-struct Cell;
+
 struct WireType;
 
 /// A ProgramListener is notified of what the program's own actors and grains do in a simulated
@@ -34,23 +33,18 @@ protected:
     ~ProgramListener() = default;
 };
 
+/// Returns null unless the cell belongs to a grain.
+GrainActivation* grain_of(Cell* cell);
+
 /// Lets `observer` see the sends of the node's next turns. That requires the node to be tracing, so
 /// it gets a recorder. That recorder is closed, so that HTTP messages show no sign of it.
-inline void observe_sends(Runtime& node, SendObserver& observer)
-{
-    if (node.spans == nullptr) {
-        node.spans = std::make_shared<SpanRecorder>(SpanSettings{.sampled_ratio = 0}, node.clock(),
-                                                    node.random(), node.metrics);
-        node.spans->close();
-    }
-    node.slots.set<SendObserver>(&observer);
-}
+void observe_sends(Runtime& node, SendObserver& observer);
 
 /// Returns a text such as `WalletMsg.Deposit { id: "a", amount: 10 }`. A long text is cut short,
 /// and a message that has no wire description is shown without its fields. Call it in a turn.
 /// It works from that description, so that programs contain no extra code for these reports.
 std::string describe_message(Envelope const& envelope);
-/// Does the same for any value.
+/// Works like `describe_message` for any value.
 std::string describe_value(void const* value, WireType const& type);
 
 /// SimHistory keeps the most recent events of a simulated program as text, for the report of a

@@ -5,6 +5,8 @@
 
 namespace janus::detail {
 
+// -- The network as a node sees it
+
 class SimNetwork::SimStream final : public Stream {
 public:
     SimStream(SimNetwork& network, std::shared_ptr<Pipe> in, std::shared_ptr<Pipe> out)
@@ -60,7 +62,7 @@ public:
     {
         std::string const bound = address.ends_with(":0")
                                       ? ':' + std::to_string(++network_.last_port_)
-                                      : place_of(address);
+                                      : port_of(address);
         auto& listener = network_.listeners_[bound];
         if (listener.second) {
             throw AddressInUse(address);
@@ -74,7 +76,7 @@ public:
     }
     void connect(std::string const& address, Net::Connected connected) override
     {
-        network_.connect(node_, place_of(address), std::move(connected));
+        network_.connect(node_, port_of(address), std::move(connected));
     }
     void after(std::int64_t milliseconds, std::function<void()> call) override
     {
@@ -85,7 +87,7 @@ public:
 
 private:
     // All host names refer to the simulated world, so only the port matters.
-    static std::string place_of(std::string const& address)
+    static std::string port_of(std::string const& address)
     {
         return address.substr(address.rfind(':') == address.npos ? 0 : address.rfind(':'));
     }
@@ -99,11 +101,13 @@ std::unique_ptr<Net> SimNetwork::open(std::size_t node)
     return std::make_unique<NodeNet>(*this, node);
 }
 
+// -- Connections and their bytes
+
 // The delay is usually that of a LAN, and occasionally that of an intercontinental link.
 std::int64_t SimNetwork::delay()
 {
-    std::uint64_t const max_delay = random_.next() % 16 == 0 ? 200'000'000 : 1'000'000;
-    return 20'000 + static_cast<std::int64_t>(random_.next() % max_delay); // nanoseconds
+    std::uint64_t const max_delay = random_.one_in(16) ? 200'000'000 : 1'000'000;
+    return 20'000 + static_cast<std::int64_t>(random_.below(max_delay)); // nanoseconds
 }
 
 void SimNetwork::connect(std::size_t from, std::string const& address, Net::Connected connected)
@@ -142,16 +146,15 @@ void SimNetwork::connect(std::size_t from, std::string const& address, Net::Conn
 void SimNetwork::write(std::shared_ptr<Pipe> const& pipe, std::string_view bytes)
 {
     written_bytes_ += bytes.size();
-    if (stalls && random_.next() % 16 == 0) {
+    if (stalls && random_.one_in(16)) {
         pipe->last_due = std::max(pipe->last_due, timeline_.now() + 500'000'000);
     }
-    if (auto const back = pipe->back.lock(); hangs_up && back && random_.next() % 16 == 0) {
+    if (auto const back = pipe->back.lock(); hangs_up && back && random_.one_in(16)) {
         reset(pipe);
         reset(back);
     }
     while (!bytes.empty() && !pipe->ended) {
-        std::size_t const size =
-            random_.next() % 4 == 0 ? 1 + random_.next() % bytes.size() : bytes.size();
+        std::size_t const size = random_.one_in(4) ? 1 + random_.below(bytes.size()) : bytes.size();
         send(pipe, std::string(bytes.substr(0, size)));
         bytes.remove_prefix(size);
     }
@@ -220,12 +223,11 @@ void SimNetwork::hold_back(std::shared_ptr<Pipe> const& pipe)
         return;
     }
     pipe->stuck_since = timeline_.now();
-    timeline_.at(timeline_.now() + retransmission_limit.nanoseconds(), pipe->from,
-                 [this, pipe, since = pipe->stuck_since] {
-                     if (pipe->stuck_since == since) {
-                         time_out(pipe);
-                     }
-                 });
+    timeline_.after(retransmission_limit, pipe->from, [this, pipe, since = pipe->stuck_since] {
+        if (pipe->stuck_since == since) {
+            time_out(pipe);
+        }
+    });
 }
 
 // The writer's host gives the connection up, and only the writer notices.
@@ -249,12 +251,14 @@ void SimNetwork::notify_sent(std::shared_ptr<Pipe> const& pipe)
 {
     if (pipe->all_sent) {
         timeline_.at(timeline_.now(), pipe->from, [pipe] {
-            if (auto const tell = pipe->all_sent; tell && pipe->unsent() == 0) {
-                tell();
+            if (auto const notify = pipe->all_sent; notify && pipe->unsent() == 0) {
+                notify();
             }
         });
     }
 }
+
+// -- Faults
 
 void SimNetwork::heal()
 {

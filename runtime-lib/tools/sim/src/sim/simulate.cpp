@@ -325,7 +325,7 @@ SimOutcome decode_outcome(std::string const& text)
     return outcome;
 }
 
-// Plans the faults of the `armed` kinds for one job. The job is rehearsed without scheduled faults
+// Plans the faults of the `armed` kinds for one job. The job first runs without scheduled faults
 // in a child process, so that most faults can be placed where the program is busy.
 FaultPlan plan_for_job(SimRun const& run, ProgramJob const& job, FaultKinds const& armed,
                        std::uint64_t schedule_seed)
@@ -335,15 +335,15 @@ FaultPlan plan_for_job(SimRun const& run, ProgramJob const& job, FaultKinds cons
                                  : plan_faults(armed, schedule_seed).empty()) {
         return unscheduled;
     }
-    auto const rehearse = [&] {
+    auto const dry_run = [&] {
         // The process exits without shutting the world down, which would only cost time.
-        JobRun& rehearsal = *new JobRun(run, job, unscheduled, SimRun::Detail::none);
-        if (rehearsal.run_body()) {
+        JobRun& job_run = *new JobRun(run, job, unscheduled, SimRun::Detail::none);
+        if (job_run.run_body()) {
             return unscheduled.to_text(); // the job fails even without scheduled faults
         }
-        return FaultPlan{armed, rehearsal.aimed_faults(schedule_seed)}.to_text();
+        return FaultPlan{armed, job_run.aimed_faults(schedule_seed)}.to_text();
     };
-    ForkedResult const result = run_forked(rehearse, max_real_time(*run.settings));
+    ForkedResult const result = run_forked(dry_run, max_real_time(*run.settings));
     return result.value ? FaultPlan::parse(*result.value).value() : unscheduled;
 }
 

@@ -20,10 +20,7 @@ class ManualClock final : public Clock {
 public:
     std::int64_t boot_nanoseconds() noexcept override { return now_; }
     std::int64_t wall_nanoseconds() noexcept override { return wall_start_ + now_; }
-    void advance_to(std::int64_t nanoseconds) noexcept
-    {
-        now_ = nanoseconds > now_ ? nanoseconds : now_;
-    }
+    void advance_to(std::int64_t nanoseconds) noexcept { now_ = std::max(now_, nanoseconds); }
     /// Advances the clock by a time that does not pass for the cluster; see IdleSkipper.
     void skip(std::int64_t nanoseconds) noexcept
     {
@@ -44,7 +41,7 @@ private:
 class Timeline {
 public:
     static constexpr std::size_t no_node = SIZE_MAX;
-    static constexpr std::size_t fault_schedule = SIZE_MAX - 1; // owns the injected faults
+    static constexpr std::size_t fault_schedule = SIZE_MAX - 1; // owns the calls that inject faults
 
     explicit Timeline(ManualClock& clock) : clock_(clock) {}
 
@@ -57,6 +54,11 @@ public:
             calls_.emplace(nanoseconds, Entry{node, std::move(call)});
         }
     }
+    void after(Duration delay, std::size_t node, std::function<void()> call)
+    {
+        at(now() + delay.nanoseconds(), node, std::move(call));
+    }
+    /// Discards the node's calls, including those that are scheduled later.
     void forget(std::size_t node)
     {
         thaw(node);

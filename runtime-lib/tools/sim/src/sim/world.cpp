@@ -132,8 +132,9 @@ World::World(std::uint64_t seed, Settings settings, Log& log, Output& output, Si
                   }},
              replication_for(settings_, seed), is_store_sharded(settings_, seed))
 {
-    sockets_.stalls = settings_.faults.chosen_by(seed).has("net");
-    sockets_.hangs_up = settings_.faults.chosen_by(seed).has("hangup");
+    FaultKinds const armed = settings_.faults.chosen_by(seed);
+    sockets_.stalls = armed.has("net");
+    sockets_.hangs_up = armed.has("hangup");
     check_.checks.activations.store = &store_;
     check_.checks.sessions.world = this;
     executor_.world = this;
@@ -164,49 +165,16 @@ World::World(std::uint64_t seed, Settings settings, Log& log, Output& output, Si
     if (settings_.nodes > 1) {
         check_.verdict.record_violation(run_until_stable() ? ""
                                                            : "the nodes have not found each other");
-        FaultSchedule const planned = plan_faults(settings_.faults.chosen_by(seed), seed);
+        FaultSchedule const planned = plan_faults(armed, seed);
         for (ScheduledFault const& fault : settings_.schedule.value_or(planned)) {
             if (!fault.step) {
                 after(fault.time, [this, fault] { inject(fault); });
             }
         }
     }
-    if (settings_.crashes_handlers && settings_.faults.chosen_by(seed).has("crash")) {
+    if (settings_.crashes_handlers && armed.has("crash")) {
         arm_handler_crashes();
     }
-}
-
-void World::arm_handler_crashes()
-{
-    handler_crashes_ = std::make_unique<HandlerCrashes>(
-        node(0).runtime(), settings_.schedule.value_or(FaultSchedule()),
-        [this](std::string what) { record_fault(find_fault_kind("crash"), std::move(what)); });
-    check_.checks.handler_crashes = handler_crashes_.get();
-}
-
-StepCounts World::handler_steps() const
-{
-    return handler_crashes_ != nullptr ? handler_crashes_->step_counts() : StepCounts();
-}
-
-void World::inject(ScheduledFault const& fault)
-{
-    SeededRandom random(mixed(fault.seed));
-    record_fault(fault.kind, fault.kind->inject(*this, random));
-}
-
-void World::record_fault(FaultKind const* kind, std::string description)
-{
-    if (!description.empty()) {
-        log_.write(LogLevel::info, "fault: " + description);
-        injected_.push_back(
-            {milliseconds(timeline_.now() / 1'000'000), kind, std::move(description)});
-    }
-}
-
-std::string World::name_of(std::size_t number)
-{
-    return "node-" + std::to_string(number + 1);
 }
 
 World::~World()
@@ -222,17 +190,24 @@ World::~World()
     }
 }
 
+// -- The nodes
+
+std::string World::name_of(std::size_t number)
+{
+    return "node-" + std::to_string(number + 1);
+}
+
 std::size_t World::start_another(List<String> offers, ProgramTypes const* types,
                                  std::string const& zone)
 {
     std::size_t const number = nodes_.size();
-    Machine& made = *nodes_.emplace_back(std::make_unique<Machine>(*this, number));
+    Machine& machine = *nodes_.emplace_back(std::make_unique<Machine>(*this, number));
     Options options = settings_.options;
     if (settings_.nodes > 1 || settings_.always_models_store) {
-        made.stores = store_.open(number);
+        machine.stores = store_.open(number);
     }
     if (settings_.nodes > 1) {
-        made.net = network_.open(number);
+        machine.net = network_.open(number);
         if (!offers.is_empty()) {
             options.cluster.offers = std::move(offers);
         }
@@ -240,16 +215,17 @@ std::size_t World::start_another(List<String> offers, ProgramTypes const* types,
         options.cluster.zone = zone;
         options.cluster.node = options.cluster.listen = name_of(number);
     }
-    made.sockets = sockets_.open(number);
-    made.system = std::make_unique<ActorSystem>(
-        options, Seams{&made.wall_clock, &made.random, &log_, &executor_, nullptr, &made.faults,
-                       &output_, &made.files, made.stores ? made.stores.get() : settings_.stores,
-                       made.net.get(), made.sockets.get(), &check_.checks,
-                       types != nullptr ? types : settings_.types, &check_.checks.states});
-    executor_.add(made.system->runtime());
+    machine.sockets = sockets_.open(number);
+    machine.system = std::make_unique<ActorSystem>(
+        options,
+        Seams{&machine.wall_clock, &machine.random, &log_, &executor_, nullptr, &machine.faults,
+              &output_, &machine.files, machine.stores ? machine.stores.get() : settings_.stores,
+              machine.net.get(), machine.sockets.get(), &check_.checks,
+              types != nullptr ? types : settings_.types, &check_.checks.states});
+    executor_.add(machine.system->runtime());
     if (settings_.nodes > 1) {
-        Runtime& runtime = made.system->runtime();
-        made.member = &runtime.get<ClusterModule>().join(made.clock);
+        Runtime& runtime = machine.system->runtime();
+        machine.member = &runtime.get<ClusterModule>().join(machine.clock);
         if (settings_.has_quarantine) {
             runtime.slots.emplace<Quarantine>(host_of(runtime));
             runtime.get<Quarantine>().refresh();
@@ -261,24 +237,24 @@ std::size_t World::start_another(List<String> offers, ProgramTypes const* types,
 std::size_t World::start_client(std::vector<std::size_t> const& gateways)
 {
     std::size_t const number = nodes_.size();
-    Machine& made = *nodes_.emplace_back(std::make_unique<Machine>(*this, number));
-    made.is_client = true;
-    made.net = network_.open(number);
-    made.sockets = sockets_.open(number);
+    Machine& machine = *nodes_.emplace_back(std::make_unique<Machine>(*this, number));
+    machine.is_client = true;
+    machine.net = network_.open(number);
+    machine.sockets = sockets_.open(number);
     Options options = settings_.options;
     for (std::size_t const gateway : gateways) {
         options.cluster.connect.push(String(name_of(gateway)));
     }
-    made.system = std::make_unique<ActorSystem>(options, Seams{.clock = &clock_,
-                                                               .random = &made.random,
-                                                               .log = &log_,
-                                                               .executor = &executor_,
-                                                               .output = &output_,
-                                                               .net = made.net.get(),
-                                                               .sockets = made.sockets.get(),
-                                                               .types = settings_.types});
-    executor_.add(made.system->runtime());
-    made.system->runtime().get<ClusterModule>().connect();
+    machine.system = std::make_unique<ActorSystem>(options, Seams{.clock = &clock_,
+                                                                  .random = &machine.random,
+                                                                  .log = &log_,
+                                                                  .executor = &executor_,
+                                                                  .output = &output_,
+                                                                  .net = machine.net.get(),
+                                                                  .sockets = machine.sockets.get(),
+                                                                  .types = settings_.types});
+    executor_.add(machine.system->runtime());
+    machine.system->runtime().get<ClusterModule>().connect();
     return number;
 }
 
@@ -325,18 +301,48 @@ bool World::is_stable()
 
 bool World::run_until_stable()
 {
-    return executor_.run_until([](void* self) { return static_cast<World*>(self)->is_stable(); },
-                               this, timeline_.now() + seconds(300).nanoseconds());
+    return executor_.run_until([this] { return is_stable(); },
+                               timeline_.now() + minutes(5).nanoseconds());
 }
 
 void World::run_for(Duration time)
 {
-    executor_.run_until([](void*) { return false; }, nullptr, timeline_.now() + time.nanoseconds());
+    executor_.run_until([] { return false; }, timeline_.now() + time.nanoseconds());
 }
+
+// -- Faults
 
 void World::after(Duration time, std::function<void()> call)
 {
-    timeline_.at(timeline_.now() + time.nanoseconds(), Timeline::fault_schedule, std::move(call));
+    timeline_.after(time, Timeline::fault_schedule, std::move(call));
+}
+
+void World::arm_handler_crashes()
+{
+    handler_crashes_ = std::make_unique<HandlerCrashes>(
+        node(0).runtime(), settings_.schedule.value_or(FaultSchedule()),
+        [this](std::string what) { record_fault(find_fault_kind("crash"), std::move(what)); });
+    check_.checks.handler_crashes = handler_crashes_.get();
+}
+
+StepCounts World::handler_steps() const
+{
+    return handler_crashes_ != nullptr ? handler_crashes_->step_counts() : StepCounts();
+}
+
+void World::inject(ScheduledFault const& fault)
+{
+    SeededRandom random(mixed(fault.seed));
+    record_fault(fault.kind, fault.kind->inject(*this, random));
+}
+
+void World::record_fault(FaultKind const* kind, std::string description)
+{
+    if (!description.empty()) {
+        log_.write(LogLevel::info, "fault: " + description);
+        injected_.push_back(
+            {milliseconds(timeline_.now() / 1'000'000), kind, std::move(description)});
+    }
 }
 
 void World::freeze(std::size_t number, Duration time)
@@ -359,9 +365,9 @@ void World::heal()
 
 void World::crash(std::size_t number, bool with_machine)
 {
-    Machine& gone = *nodes_[number];
-    gone.shutdown = nullptr;
-    Runtime const* const runtime = &gone.system->runtime();
+    Machine& machine = *nodes_[number];
+    machine.shutdown = nullptr;
+    Runtime const* const runtime = &machine.system->runtime();
     Observing const observing(&check_.observer); // the checks must see the dropped messages
     check_.checks.backpressure.forget(*runtime);
     check_.checks.groups.forget(*runtime);
@@ -370,8 +376,8 @@ void World::crash(std::size_t number, bool with_machine)
     if (store_.has_session(number)) { // a node that has stopped has closed its store
         store_.session(number).close();
     }
-    gone.system->node().crash();
-    gone.system = nullptr;
+    machine.system->node().crash();
+    machine.system = nullptr;
     executor_.forget(runtime); // the destruction has made some cells ready
     frozen_.remove(number);
 }
@@ -410,13 +416,13 @@ void World::continue_shutdown(std::size_t number)
     if (!frozen_.contains(number) && nodes_[number]->shutdown->try_finish()) {
         return crash(number);
     }
-    timeline_.at(timeline_.now() + drain_poll_interval.nanoseconds(), Timeline::no_node,
-                 [this, number] { continue_shutdown(number); });
+    timeline_.after(drain_poll_interval, Timeline::no_node,
+                    [this, number] { continue_shutdown(number); });
 }
 
 void World::leave_when_drained(std::size_t number)
 {
-    timeline_.at(timeline_.now() + drain_poll_interval.nanoseconds(), number, [this, number] {
+    timeline_.after(drain_poll_interval, number, [this, number] {
         if (!member(number).is_member()) {
             return crash(number);
         }
@@ -428,6 +434,8 @@ void World::leave_when_drained(std::size_t number)
         leave_when_drained(number);
     });
 }
+
+// -- The end of a run
 
 void World::stop()
 {
@@ -460,10 +468,8 @@ void World::settle()
 
 int World::exit_code()
 {
-    return std::ranges::any_of(living(),
-                               [this](std::size_t number) { return node(number).exit_code() != 0; })
-               ? 1
-               : 0;
+    auto const has_failed = [this](std::size_t number) { return node(number).exit_code() != 0; };
+    return std::ranges::any_of(living(), has_failed) ? 1 : 0;
 }
 
 // -- Skipping idle time

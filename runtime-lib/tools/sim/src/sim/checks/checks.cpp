@@ -4,7 +4,6 @@
 
 #include <janus/detail/scheduler/current.hpp>
 
-#include "actor/cold_state.hpp"
 #include "message/runtime.hpp"
 #include "sim/faults/handler_crashes.hpp"
 
@@ -13,11 +12,10 @@ namespace janus::detail {
 namespace {
 
 // Returns null unless the cell belongs to a grain in a cluster.
-GrainActivation* grain_in(Cell* cell)
+GrainActivation* clustered_grain_of(Cell* cell)
 {
-    bool const is_grain =
-        cell != nullptr && cell->cold_state != nullptr && cell->cold_state->grain != nullptr;
-    return is_grain && cell->runtime->nodes != nullptr ? &activation_of(*cell) : nullptr;
+    GrainActivation* const grain = grain_of(cell);
+    return grain != nullptr && cell->runtime->nodes != nullptr ? grain : nullptr;
 }
 
 } // namespace
@@ -50,7 +48,7 @@ void Checks::takes(Cell& cell, Envelope const& envelope)
     if (cell.runtime->nodes != nullptr) {
         order.takes(cell, envelope);
     }
-    if (GrainActivation* const grain = grain_in(&cell)) {
+    if (GrainActivation* const grain = clustered_grain_of(&cell)) {
         commits.takes(*grain);
         activations.takes(*grain);
         progress.ends_wait_of_message(*grain);
@@ -64,7 +62,7 @@ void Checks::drops(Envelope const& envelope)
     }
     order.drops(envelope);
     monitors.departs(envelope, 0);
-    if (GrainActivation const* const grain = grain_in(current().cell)) {
+    if (GrainActivation const* const grain = clustered_grain_of(current().cell)) {
         progress.ends_wait_of_message(*grain);
     }
 }

@@ -18,76 +18,6 @@
 
 namespace janus::detail {
 
-// -- Nodes that cannot reach a shard
-
-namespace {
-
-// The members compare their reports within 8 s, and the last two proofs can each take 10 s to time
-// out. An evacuation of a few grains takes about 3 s.
-constexpr Duration max_time_outdone = seconds(40);
-
-} // namespace
-
-void ReachCheck::check()
-{
-    ModelStore& store = world_.store();
-    if (!store.shards().has_faults()) {
-        return outdone_since_.clear();
-    }
-    std::vector<std::size_t> const living = world_.living();
-    auto const types_of = [this](std::size_t node) {
-        Member const* const member =
-            world_.store().membership().find(world_.member(node).member_id());
-        return member != nullptr ? std::optional(member->program.types) : std::nullopt;
-    };
-    for (std::size_t const node : living) {
-        bool const has_better_node = std::ranges::any_of(living, [&](std::size_t other) {
-            return store.shards().reach(other, ModelShards::all_shards) == StoreReach::served &&
-                   !store.lacks_standby() && types_of(other) == types_of(node) &&
-                   world_.member(other).readiness_problem().empty();
-        });
-        for (std::size_t shard = 0; store.has_session(node) && shard < store.shards().count();
-             ++shard) {
-            check_node(node, shard, has_better_node);
-        }
-    }
-}
-
-void ReachCheck::check_node(std::size_t node, std::size_t shard, bool has_better_node)
-{
-    auto const complain = [&](std::string_view problem) {
-        verdict_.record_violation(
-            fmt::format("{} cannot reach shard {}, but {}", World::name_of(node), shard, problem));
-    };
-    if (!world_.store().session(node).has_reached(shard) && owns_row(node, shard)) {
-        complain("was given one of its grains");
-    }
-    if (!has_better_node || world_.store().shards().reach(node, shard) == StoreReach::served) {
-        outdone_since_.erase({node, shard});
-        return;
-    }
-    std::int64_t const since =
-        outdone_since_.try_emplace({node, shard}, verdict_.now()).first->second;
-    if (verdict_.calm_time(since, verdict_.now()) <= max_time_outdone.millis()) {
-        return;
-    }
-    if (owns_row(node, shard)) {
-        complain("keeps one of its grains");
-    } else if (world_.member(node).readiness_problem().empty()) {
-        complain("reports that it is ready");
-    }
-}
-
-// The row of a session does not count, because the grain's host takes it from any member.
-bool ReachCheck::owns_row(std::size_t node, std::size_t shard) const
-{
-    NodeId const id = world_.member(node).member_id();
-    return id != 0 && std::ranges::any_of(world_.store().rows(), [&](auto const& row) {
-               return row.second.owner == id && !row.first.type.starts_with('@') &&
-                      world_.store().shards().part_of(row.first) == shard;
-           });
-}
-
 // -- The invariants of the live nodes, which hold for any program
 // Each function describes the first violation that it finds, or returns an empty string. Call them
 // only while no node has anything to run.
@@ -103,7 +33,7 @@ std::string broken_protocol(Peers& node)
     return node.rejections().count(Rejected::frame) != 0 ? "a damaged frame was received" : "";
 }
 
-std::string kept_for(NodeId other, Peer::Open const& open)
+std::string leftovers_for(NodeId other, Peer::Open const& open)
 {
     if (open.children != 0) {
         return fmt::format("{} remote children are left for node {}", open.children, other);
@@ -115,7 +45,7 @@ std::string kept_for(NodeId other, Peer::Open const& open)
                        open.bytes, open.calls, open.watching + open.watched, open.links, other);
 }
 
-std::string disagreement(NodeId other, Peer::Open const& here, Peer::Open const& there)
+std::string describe_disagreement(NodeId other, Peer::Open const& here, Peer::Open const& there)
 {
     bool const has_arrived = here.bytes + there.bytes == 0;
     if (!has_arrived || (here.calls == there.callers && here.watching == there.watched)) {
@@ -132,10 +62,12 @@ std::string unbalanced_pair(Peers& node, std::span<Peers* const> nodes)
         auto const other = std::find_if(nodes.begin(), nodes.end(),
                                         [id = id](Peers* one) { return one->self() == id; });
         if (!peer->is_member()) {
-            found = kept_for(id, peer->open());
+            found = leftovers_for(id, peer->open());
         } else if (other != nodes.end()) {
             Peer const* const back = (*other)->all()[node.self()];
-            found = back && back->is_member() ? disagreement(id, peer->open(), back->open()) : "";
+            found = back && back->is_member()
+                        ? describe_disagreement(id, peer->open(), back->open())
+                        : "";
         }
         if (!found.empty()) {
             break;
@@ -167,11 +99,11 @@ std::string forgotten_monitor(Peers& node)
     });
     auto const peers = node.all();
     auto const can_fire = [&](std::uint64_t number) {
-        return held.contains(number) ||
-               std::any_of(peers.begin(), peers.end(),
-                           [&](auto const& peer) { return peer.second->has_monitor(number); });
+        return held.contains(number) || std::ranges::any_of(peers, [&](auto const& peer) {
+                   return peer.second->has_monitor(number);
+               });
     };
-    return signals_wait || std::all_of(awaited.begin(), awaited.end(), can_fire)
+    return signals_wait || std::ranges::all_of(awaited, can_fire)
                ? ""
                : "a monitor of an actor on another node can never fire";
 }
@@ -259,10 +191,9 @@ std::string unsettled_route(Runtime& node)
 {
     std::string found;
     node.for_each_cell([&](Cell& cell) {
-        if (cell.cold_state != nullptr && cell.cold_state->grain != nullptr &&
-            !activation_of(cell).route()->is_settled()) {
-            found =
-                fmt::format("{} is still being migrated or looked up", activation_of(cell).text());
+        if (GrainActivation* const grain = grain_of(&cell);
+            grain != nullptr && !grain->route()->is_settled()) {
+            found = fmt::format("{} is still being migrated or looked up", grain->text());
         }
     });
     return found;
@@ -277,7 +208,7 @@ std::string leak_after_stop(std::span<Peers* const> nodes)
             Peer::Open open = peer->open();
             // Open calls are not leaks, because a module-level variable may hold their `Reply`.
             open.calls = 0;
-            if (std::string const found = kept_for(id, open); !found.empty()) {
+            if (std::string const found = leftovers_for(id, open); !found.empty()) {
                 return on_node(*node, found);
             }
         }
@@ -285,9 +216,9 @@ std::string leak_after_stop(std::span<Peers* const> nodes)
     return {};
 }
 
-// -- When the checks run
+// -- Finding the host of every grain
 
-struct Question {
+struct HostQuery {
     std::string grain;
     std::shared_ptr<Reply<NodeId>> host = std::make_shared<Reply<NodeId>>(); // set in a turn
 
@@ -302,10 +233,10 @@ struct Question {
 // at the grain's mailbox and activates nothing.
 //
 // Runs the world until all hosts have replied. Do not call it within a turn.
-void check_reachability(std::span<Runtime* const> nodes, std::map<StoreKey, StoreRow> const& rows,
-                        SimExecutor& executor, Verdict& verdict)
+void find_all_hosts(std::span<Runtime* const> nodes, std::map<StoreKey, StoreRow> const& rows,
+                    SimExecutor& executor, Verdict& verdict)
 {
-    std::vector<Question> open;
+    std::vector<HostQuery> open;
     for (Runtime* const node : nodes) {
         std::vector<GrainType const*> const types = host_of(*node).types();
         for (auto const& [key, row] : rows) {
@@ -321,14 +252,13 @@ void check_reachability(std::span<Runtime* const> nodes, std::map<StoreKey, Stor
             }
         }
     }
-    auto const all_have_replied = [](void* context) {
-        auto& left = *static_cast<std::vector<Question>*>(context);
-        while (!left.empty() && !left.back().is_open()) {
-            left.pop_back();
+    auto const all_have_replied = [&open] {
+        while (!open.empty() && !open.back().is_open()) {
+            open.pop_back();
         }
-        return left.empty();
+        return open.empty();
     };
-    if (!executor.run_until(all_have_replied, &open,
+    if (!executor.run_until(all_have_replied,
                             verdict.clock.boot_nanoseconds() + seconds(30).nanoseconds())) {
         verdict.record_violation(
             fmt::format("after healing, {} does not answer", open.back().grain));
@@ -336,6 +266,8 @@ void check_reachability(std::span<Runtime* const> nodes, std::map<StoreKey, Stor
 }
 
 } // namespace
+
+// -- When the checks run
 
 void ClusterCheck::on_heartbeat()
 {
@@ -383,10 +315,10 @@ void ClusterCheck::check_progress()
         }
         is_calm = is_calm && !world_.member(number).placement().host.is_stopping();
     }
-    verdict.see(is_calm && verdict.now() >= recovers_until_ms_ && world_.is_stable());
+    verdict.record_calm(is_calm && verdict.now() >= recovers_until_ms_ && world_.is_stable());
     if (verdict.now() - last_progress_check_ms_ >= 1'000) {
         last_progress_check_ms_ = verdict.now();
-        reach_.check();
+        check_reach();
         if (world_.store().shards().healthy_time(ModelShards::all_shards) >
             MonitorCheck::time_limit) {
             checks.monitors.check();
@@ -399,7 +331,7 @@ void ClusterCheck::check_progress()
 void ClusterCheck::find_all_grains()
 {
     if (!std::exchange(has_found_all_grains_, true)) {
-        check_reachability(living_runtimes(), world_.store().rows(), world_.executor(), verdict);
+        find_all_hosts(living_runtimes(), world_.store().rows(), world_.executor(), verdict);
     }
 }
 
@@ -419,11 +351,7 @@ std::string ClusterCheck::leak()
 
 void ClusterCheck::check_at_rest()
 {
-    auto const is_at_rest = [](void* self) {
-        ClusterCheck& check = *static_cast<ClusterCheck*>(self);
-        return check.world_.executor().is_quiet() && check.leak().empty();
-    };
-    world_.executor().run_until(is_at_rest, this,
+    world_.executor().run_until([this] { return world_.executor().is_quiet() && leak().empty(); },
                                 verdict.clock.boot_nanoseconds() + seconds(30).nanoseconds());
     verdict.record_violation(violated_invariant(living_peers()));
     verdict.record_violation(leak());
@@ -445,6 +373,78 @@ std::vector<Runtime*> ClusterCheck::living_runtimes()
         all.push_back(&world_.node(number).runtime());
     }
     return all;
+}
+
+// -- Nodes that cannot reach a shard
+
+namespace {
+
+// The members compare their reports within 8 s, and the last two proofs can each take 10 s to time
+// out. An evacuation of a few grains takes about 3 s.
+constexpr Duration max_time_without_shard = seconds(40);
+
+} // namespace
+
+// A node that cannot reach a shard of the store must get none of its rows, must give up those that
+// it has, and must not be ready while another node reaches all shards.
+void ClusterCheck::check_reach()
+{
+    ModelStore& store = world_.store();
+    if (!store.shards().has_faults()) {
+        return lacks_shard_since_.clear();
+    }
+    std::vector<std::size_t> const living = world_.living();
+    auto const types_of = [this](std::size_t node) {
+        Member const* const member =
+            world_.store().membership().find(world_.member(node).member_id());
+        return member != nullptr ? std::optional(member->program.types) : std::nullopt;
+    };
+    for (std::size_t const node : living) {
+        bool const has_better_node = std::ranges::any_of(living, [&](std::size_t other) {
+            return store.shards().reach(other, ModelShards::all_shards) == StoreReach::served &&
+                   !store.lacks_standby() && types_of(other) == types_of(node) &&
+                   world_.member(other).readiness_problem().empty();
+        });
+        for (std::size_t shard = 0; store.has_session(node) && shard < store.shards().count();
+             ++shard) {
+            check_reach_of(node, shard, has_better_node);
+        }
+    }
+}
+
+void ClusterCheck::check_reach_of(std::size_t node, std::size_t shard, bool has_better_node)
+{
+    auto const complain = [&](std::string_view problem) {
+        verdict.record_violation(
+            fmt::format("{} cannot reach shard {}, but {}", World::name_of(node), shard, problem));
+    };
+    if (!world_.store().session(node).has_reached(shard) && owns_row(node, shard)) {
+        complain("was given one of its grains");
+    }
+    if (!has_better_node || world_.store().shards().reach(node, shard) == StoreReach::served) {
+        lacks_shard_since_.erase({node, shard});
+        return;
+    }
+    std::int64_t const since =
+        lacks_shard_since_.try_emplace({node, shard}, verdict.now()).first->second;
+    if (verdict.calm_time(since, verdict.now()) <= max_time_without_shard.millis()) {
+        return;
+    }
+    if (owns_row(node, shard)) {
+        complain("keeps one of its grains");
+    } else if (world_.member(node).readiness_problem().empty()) {
+        complain("reports that it is ready");
+    }
+}
+
+// The row of a session does not count, because the grain's host takes it from any member.
+bool ClusterCheck::owns_row(std::size_t node, std::size_t shard) const
+{
+    NodeId const id = world_.member(node).member_id();
+    return id != 0 && std::ranges::any_of(world_.store().rows(), [&](auto const& row) {
+               return row.second.owner == id && !row.first.type.starts_with('@') &&
+                      world_.store().shards().part_of(row.first) == shard;
+           });
 }
 
 } // namespace janus::detail

@@ -12,25 +12,6 @@ namespace janus::detail {
 class Peers;
 class World;
 
-/// ReachCheck verifies that a node which cannot reach a shard of the store gets none of its rows,
-/// gives up those that it has, and is not ready while another node reaches all shards.
-class ReachCheck {
-public:
-    ReachCheck(World& world, Verdict& verdict) : world_(world), verdict_(verdict) {}
-
-    /// Call it about once a second.
-    void check();
-
-private:
-    void check_node(std::size_t node, std::size_t shard, bool has_better_node);
-    bool owns_row(std::size_t node, std::size_t shard) const;
-
-    World& world_;
-    Verdict& verdict_;
-    // The time in milliseconds from which a node has lacked a shard while another node had all.
-    std::map<std::pair<std::size_t, std::size_t>, std::int64_t> outdone_since_;
-};
-
 /// ClusterCheck owns all checks of a simulated world, and runs those that compare the nodes with
 /// each other and with the store.
 class ClusterCheck {
@@ -52,12 +33,16 @@ public:
 private:
     void check_members();
     void check_progress();
+    void check_reach();
+    void check_reach_of(std::size_t node, std::size_t shard, bool has_better_node);
+    bool owns_row(std::size_t node, std::size_t shard) const;
     std::string leak();
     std::vector<Runtime*> living_runtimes();
     std::vector<Peers*> living_peers();
 
     World& world_;
-    ReachCheck reach_{world_, verdict};
+    // The time in milliseconds from which a node has lacked a shard while another node had all.
+    std::map<std::pair<std::size_t, std::size_t>, std::int64_t> lacks_shard_since_;
     std::int64_t last_progress_check_ms_ = 0;
     std::int64_t recovers_until_ms_ = 0; // the end of the recovery from a failover
     bool has_found_all_grains_ = false;

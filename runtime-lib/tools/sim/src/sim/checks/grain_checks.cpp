@@ -1,7 +1,7 @@
 #include "sim/checks/grain_checks.hpp"
 
 #include "activation/grain_host.hpp"
-#include "actor/cold_state.hpp"
+
 #include "message/effect_buffer.hpp"
 #include "message/mailbox/inbox_level.hpp"
 #include "roles/cluster_member.hpp"
@@ -261,8 +261,8 @@ ProgressCheck::Grains ProgressCheck::overdue(std::map<StoreKey, StoreRow> const&
     return found;
 }
 
-void ProgressCheck::follow(Waits& waits, Grains const& waiting, std::set<StoreKey> const& busy,
-                           std::int64_t limit, std::string const& complaint)
+void ProgressCheck::check_waits(Waits& waits, Grains const& waiting, std::set<StoreKey> const& busy,
+                                std::int64_t limit, std::string const& problem)
 {
     std::erase_if(waits, [&](auto const& one) {
         return !waiting.contains(one.first) || busy.contains(one.first);
@@ -270,7 +270,7 @@ void ProgressCheck::follow(Waits& waits, Grains const& waiting, std::set<StoreKe
     for (auto const& [grain, text] : waiting) {
         std::int64_t const since = waits.try_emplace(grain, verdict_.now()).first->second;
         if (verdict_.calm_time(since, verdict_.now()) > limit) {
-            verdict_.record_violation(text + complaint);
+            verdict_.record_violation(text + problem);
         }
     }
 }
@@ -283,7 +283,7 @@ void ProgressCheck::check(std::span<Runtime* const> nodes, std::map<StoreKey, St
     std::set<StoreKey> backing_off;
     for (Runtime* const node : nodes) {
         node->for_each_cell([&](Cell& cell) {
-            if (cell.cold_state == nullptr || cell.cold_state->grain == nullptr) {
+            if (grain_of(&cell) == nullptr) {
                 return;
             }
             GrainActivation const& grain = activation_of(cell);
@@ -306,9 +306,9 @@ void ProgressCheck::check(std::span<Runtime* const> nodes, std::map<StoreKey, St
             }
         }
     }
-    follow(messages_, awaited, busy, max_pause, " is free, but its messages wait too long");
+    check_waits(messages_, awaited, busy, max_pause, " is free, but its messages wait too long");
     busy.merge(backing_off);
-    follow(reminders_, due, busy, max_reminder_delay, " is not reminded");
+    check_waits(reminders_, due, busy, max_reminder_delay, " is not reminded");
 }
 
 } // namespace janus::detail

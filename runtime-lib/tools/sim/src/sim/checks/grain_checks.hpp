@@ -37,7 +37,7 @@ public:
 
 private:
     Verdict& verdict_;
-    // Tells for each grain and each node that has activated it whether a later activation exists.
+    // Records for each grain and each node that has activated it whether a later activation exists.
     std::map<StoreKey, std::map<Runtime const*, bool>> is_superseded_;
 };
 
@@ -128,7 +128,7 @@ public:
     explicit ProgressCheck(Verdict& verdict) : verdict_(verdict) {}
 
     void wakes(GrainActivation const& grain);
-    /// It is also called for a message that is refused.
+    /// Call it when the grain takes or refuses a message.
     void ends_wait_of_message(GrainActivation const& grain);
     void reminds(GrainActivation const& grain, std::int64_t due);
     /// Call it about once a second, between turns.
@@ -141,8 +141,8 @@ private:
 
     Grains overdue(std::map<StoreKey, StoreRow> const& rows,
                    MembershipView const& membership) const;
-    void follow(Waits& waits, Grains const& waiting, std::set<StoreKey> const& busy,
-                std::int64_t limit, std::string const& complaint);
+    void check_waits(Waits& waits, Grains const& waiting, std::set<StoreKey> const& busy,
+                     std::int64_t limit, std::string const& problem);
 
     Verdict& verdict_;
     Waits messages_;

@@ -15,6 +15,7 @@
 #include "message/observation/log.hpp"
 #include "message/runtime.hpp"
 #include "roles/cluster_member.hpp"
+#include "sim/sim_history.hpp"
 
 namespace janus::detail {
 
@@ -105,7 +106,8 @@ void OrderCheck::forget_taken()
 
 void BackpressureCheck::arrives(Crossing const& message, std::int64_t left)
 {
-    constexpr std::int64_t time_to_hear = 3'000; // allows for a slow network and reconnects
+    // This allows for a slow network and for reconnections.
+    constexpr std::int64_t max_notification_time = 3'000;
     Address const grain = message.receiver;
     // Requests, and messages under other mailbox policies, are refused instead of delayed.
     if (!grain.is_grain() || message.is_transferred || message.envelope.slot != 0 ||
@@ -124,7 +126,7 @@ void BackpressureCheck::arrives(Crossing const& message, std::int64_t left)
     });
     if (known == overfull_.end()) {
         overfull_.push_back({message.from, grain, verdict_.now()});
-    } else if (verdict_.calm_time(known->since, left) > time_to_hear) {
+    } else if (verdict_.calm_time(known->since, left) > max_notification_time) {
         verdict_.record_violation(fmt::format("a node keeps sending to the full mailbox of {}",
                                               activation_of(*grain.cell).text()));
     }
@@ -226,8 +228,8 @@ constexpr std::size_t max_compared_field_bytes = 8 << 10;
 // Returns nothing for a plain actor, and for a state that cannot be encoded.
 std::optional<std::string> stored_fields_in(Cell& cell)
 try {
-    if (cell.cold_state == nullptr || cell.cold_state->grain == nullptr ||
-        cell.phase != Phase::running || activation_of(cell).type().persist == Persist::never) {
+    if (grain_of(&cell) == nullptr || cell.phase != Phase::running ||
+        activation_of(cell).type().persist == Persist::never) {
         return std::nullopt;
     }
     StateWriter writer;

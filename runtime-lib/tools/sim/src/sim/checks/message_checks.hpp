@@ -34,7 +34,7 @@ public:
     std::uint64_t serial_of(Envelope const& envelope) const { return stamps_.at(&envelope).serial; }
     void overtakes(Envelope const& envelope) { stamps_[&envelope] = {}; }
     void takes(Cell& cell, Envelope const& envelope);
-    /// It is also called for the messages of a node that crashes.
+    /// Call it for the messages of a node that crashes too.
     void drops(Envelope const& envelope) { stamps_.erase(&envelope); }
     /// Forgets which messages were handled. A failover may undo those turns, and revive a host that
     /// still holds older messages.
@@ -153,7 +153,7 @@ class GroupCheck {
 public:
     explicit GroupCheck(Verdict& verdict) : verdict_(verdict) {}
 
-    /// These three are described in SimulationObserver.
+    /// These three receive the events of the same names from the `SimulationObserver`.
     std::uint64_t home_forwards(Runtime const& node, std::string_view group);
     void member_starts(Runtime const& node, std::uint64_t member);
     void member_receives(Runtime const& node, std::uint64_t member, std::uint64_t stamp);

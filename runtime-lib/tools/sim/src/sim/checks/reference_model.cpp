@@ -15,7 +15,7 @@ ReferenceModel::ReferenceModel(SupervisorRules const& rules, std::vector<ChildRu
     for (std::size_t i = 0; i < declared_.size(); ++i) {
         if (!declared_[i].is_pool) {
             Child child{&declared_[i], declared_[i].id, i};
-            child.waits = child.grouped = true;
+            child.awaits_start = child.is_grouped = true;
             children_.push_back(child);
         }
     }
@@ -23,9 +23,8 @@ ReferenceModel::ReferenceModel(SupervisorRules const& rules, std::vector<ChildRu
 
 ReferenceModel::Child* ReferenceModel::find(std::string_view id)
 {
-    auto const found = std::find_if(children_.begin(), children_.end(), [id](Child const& child) {
-        return child.id == id && !child.rests;
-    });
+    auto const found = std::ranges::find_if(
+        children_, [id](Child const& child) { return child.id == id && !child.is_finished; });
     return found == children_.end() ? nullptr : &*found;
 }
 
@@ -44,14 +43,14 @@ ReferenceModel::Step ReferenceModel::stop_step(Child const& child) const
 ReferenceModel::Step ReferenceModel::next(std::int64_t now) const
 {
     for (Child const& child : children_) {
-        bool const limited = child.doing == Doing::starting || child.doing == Doing::stopping;
-        if (limited && !child.killed && child.limit >= 0 && now >= child.limit) {
+        bool const limited = child.state == State::starting || child.state == State::stopping;
+        if (limited && !child.is_killed && child.limit >= 0 && now >= child.limit) {
             return {Kind::child_killed, child.id};
         }
     }
     if (!ending_) {
         for (Child const& child : children_) {
-            if (child.waits && !child.grouped && now >= child.due) {
+            if (child.awaits_start && !child.is_grouped && now >= child.due) {
                 return {Kind::child_starting, child.id};
             }
         }
@@ -59,10 +58,11 @@ ReferenceModel::Step ReferenceModel::next(std::int64_t now) const
     // The members of a pool share one place, and stop together.
     Child const* awaited = nullptr;
     for (auto child = children_.rbegin(); child != children_.rend(); ++child) {
-        if (child->doing == Doing::down || !(ending_ || (child->waits && child->grouped))) {
+        if (child->state == State::down ||
+            !(ending_ || (child->awaits_start && child->is_grouped))) {
             continue;
         }
-        if (child->doing != Doing::stopping) {
+        if (child->state != State::stopping) {
             return awaited == nullptr || awaited->place == child->place ? stop_step(*child)
                                                                         : Step{};
         }
@@ -75,10 +75,10 @@ ReferenceModel::Step ReferenceModel::next(std::int64_t now) const
         return {Kind::supervisor_ended, ""};
     }
     for (Child const& child : children_) {
-        if (child.grouped && (child.doing == Doing::starting || now < group_due_)) {
+        if (child.is_grouped && (child.state == State::starting || now < group_due_)) {
             return {};
         }
-        if (child.grouped && child.waits) {
+        if (child.is_grouped && child.awaits_start) {
             return {Kind::child_starting, child.id};
         }
     }
@@ -87,7 +87,7 @@ ReferenceModel::Step ReferenceModel::next(std::int64_t now) const
 
 void ReferenceModel::must_be_calm(std::int64_t now) const
 {
-    Step const step = owed_.empty() ? next(now) : owed_.front();
+    Step const step = expected_.empty() ? next(now) : expected_.front();
     if (!over_ && step.kind != Kind::message) {
         TraceEvent missing;
         missing.kind = step.kind;
@@ -97,7 +97,7 @@ void ReferenceModel::must_be_calm(std::int64_t now) const
     }
 }
 
-void ReferenceModel::carry_out(Step const& step, std::int64_t now)
+void ReferenceModel::apply(Step const& step, std::int64_t now)
 {
     if (step.kind == Kind::supervisor_ended) {
         over_ = true;
@@ -109,25 +109,26 @@ void ReferenceModel::carry_out(Step const& step, std::int64_t now)
     }
     Child& child = *find(step.id);
     if (step.kind == Kind::child_starting) {
-        child.doing = Doing::starting;
-        child.waits = child.killed = false;
+        child.state = State::starting;
+        child.awaits_start = child.is_killed = false;
         child.up_since = child.excused_until = -1;
         child.limit = now + child.rules->start_timeout;
         return;
     }
-    bool const told = step.kind == Kind::child_stopping;
-    bool const brutal = !told && child.doing != Doing::stopping && child.rules->shutdown == 0 &&
-                        !(child.doing == Doing::starting && !child.killed && child.limit <= now);
-    if (told || brutal) {
-        child.doing = Doing::stopping;
-        child.killed = brutal;
+    bool const is_asked = step.kind == Kind::child_stopping;
+    bool const is_killed_at_once =
+        !is_asked && child.state != State::stopping && child.rules->shutdown == 0 &&
+        !(child.state == State::starting && !child.is_killed && child.limit <= now);
+    if (is_asked || is_killed_at_once) {
+        child.state = State::stopping;
+        child.is_killed = is_killed_at_once;
         child.limit = child.rules->shutdown < 0 ? -1 : now + child.rules->shutdown;
     } else {
-        child.killed = true;
+        child.is_killed = true;
     }
 }
 
-bool ReferenceModel::too_many(std::int64_t now) const
+bool ReferenceModel::exceeds_restart_limit(std::int64_t now) const
 {
     std::int64_t window = rules_.period;
     for (std::int64_t before = -1; window != before;) {
@@ -138,26 +139,26 @@ bool ReferenceModel::too_many(std::int64_t now) const
         }
     }
     auto const inside = [&](std::int64_t at) { return at >= now - window; };
-    return std::count_if(failures_.begin(), failures_.end(), inside) > rules_.max_restarts;
+    return std::ranges::count_if(failures_, inside) > rules_.max_restarts;
 }
 
 void ReferenceModel::stop_all()
 {
     ending_ = true;
     for (Child& child : children_) {
-        child.waits = child.grouped = false;
+        child.awaits_start = child.is_grouped = false;
     }
 }
 
-void ReferenceModel::gone(Child& child, bool by_itself, bool has_done)
+void ReferenceModel::retire(Child& child, bool by_itself, bool has_finished)
 {
     bool const counts = by_itself && child.rules->significant;
-    child.rests = has_done && !child.is_member;
-    if (!child.rests) {
+    child.is_finished = has_finished && !child.is_member;
+    if (!child.is_finished) {
         children_.erase(children_.begin() + (&child - children_.data()));
     }
-    bool const others = std::any_of(children_.begin(), children_.end(), [](Child const& other) {
-        return other.rules->significant && !other.rests;
+    bool const others = std::ranges::any_of(children_, [](Child const& other) {
+        return other.rules->significant && !other.is_finished;
     });
     if (counts && (rules_.auto_shutdown == AutoShutdown::any_significant ||
                    (rules_.auto_shutdown == AutoShutdown::all_significant && !others))) {
@@ -166,19 +167,20 @@ void ReferenceModel::gone(Child& child, bool by_itself, bool has_done)
 }
 
 // Handles a child that ended by itself or failed to start.
-void ReferenceModel::failed(Child& child, ExitReason const& reason, bool starting, std::int64_t now)
+void ReferenceModel::child_failed(Child& child, ExitReason const& reason, bool starting,
+                                  std::int64_t now)
 {
     Restart const policy = child.rules->restart;
     bool const was_drained = which(reason) == ExitReason::Case::migrated;
-    bool const has_done =
+    bool const has_finished =
         policy == Restart::transient && !reason.is_abnormal() && !starting && !was_drained;
-    if (has_done && child.waits && child.grouped) {
+    if (has_finished && child.awaits_start && child.is_grouped) {
         return; // its group is about to be restarted
     }
     bool const is_banned =
         which(reason) == ExitReason::Case::pledge && !child.rules->restarts_on_pledge;
-    if (policy == Restart::temporary || has_done || is_banned) {
-        gone(child, true, has_done);
+    if (policy == Restart::temporary || has_finished || is_banned) {
+        retire(child, true, has_finished);
         return;
     }
     child.is_excused =
@@ -192,40 +194,40 @@ void ReferenceModel::failed(Child& child, ExitReason const& reason, bool startin
     if (counts) {
         failures_.push_back(now);
     }
-    if (counts && too_many(now)) {
-        owed_.push_back({Kind::gave_up, ""});
+    if (counts && exceeds_restart_limit(now)) {
+        expected_.push_back({Kind::gave_up, ""});
         stop_all();
         return;
     }
-    ++child.row;
-    child.grouped = child.grouped && child.waits; // else the group has already started it
-    child.waits = true;
-    owed_.push_back({Kind::restart_planned, child.id});
+    ++child.failure_streak;
+    // A child that its group has already started leaves that group restart.
+    child.is_grouped = child.is_grouped && child.awaits_start;
+    child.awaits_start = true;
+    expected_.push_back({Kind::restart_planned, child.id});
 }
 
-void ReferenceModel::see_delay(Child& child, TraceEvent const& event)
+void ReferenceModel::check_delay(Child& child, TraceEvent const& event)
 {
     double delay = 0;
     SupervisorRules const rules = child.is_grain && rules_.base <= 0 ? SupervisorRules() : rules_;
-    if (child.row > 1 && rules.base > 0) {
-        double const power = std::pow(2.0, static_cast<double>(child.row - 2));
+    if (child.failure_streak > 1 && rules.base > 0) {
+        double const power = std::pow(2.0, static_cast<double>(child.failure_streak - 2));
         delay = std::min(static_cast<double>(std::max(rules.cap, rules.base)),
                          static_cast<double>(rules.base) * power);
     }
     double const slack = delay * rules.jitter + 0.501;
-    if (event.row != child.row ||
+    if (event.row != child.failure_streak ||
         std::abs(static_cast<double>(event.restart_delay.millis()) - delay) > slack) {
         throw Difference(fmt::format("expected consecutive failure {} and a delay of about {} ms",
-                                     child.row, delay));
+                                     child.failure_streak, delay));
     }
     child.last_delay = event.restart_delay.millis();
     child.due = event.elapsed.millis() + event.restart_delay.millis();
     if (!child.is_excused) {
         delays_.emplace_back(event.elapsed.millis(), event.restart_delay.millis());
     }
-    bool const any_group = std::any_of(children_.begin(), children_.end(),
-                                       [](Child const& other) { return other.grouped; });
-    if (child.grouped) {
+    bool const any_group = std::ranges::any_of(children_, &Child::is_grouped);
+    if (child.is_grouped) {
         group_due_ = std::max(group_due_, child.due);
     }
     if (rules_.strategy == Strategy::one_for_one || child.is_member) {
@@ -235,54 +237,54 @@ void ReferenceModel::see_delay(Child& child, TraceEvent const& event)
     bool reached = rules_.strategy == Strategy::one_for_all;
     for (Child& other : children_) {
         reached = reached || &other == &child;
-        if (reached && !other.ordered) {
-            if (other.waits && !other.grouped) {
+        if (reached && !other.is_stop_ordered) {
+            if (other.awaits_start && !other.is_grouped) {
                 group_due_ = std::max(group_due_, other.due);
             }
-            other.rests = false;
-            other.waits = other.grouped = true;
+            other.is_finished = false;
+            other.awaits_start = other.is_grouped = true;
         }
     }
 }
 
 void ReferenceModel::child_started(Child& child, std::int64_t now)
 {
-    if (child.doing != Doing::starting) {
+    if (child.state != State::starting) {
         throw Difference("the child was not starting");
     }
-    child.doing = Doing::running;
+    child.state = State::running;
     child.was_up = true;
-    child.grouped = child.waits; // a sibling's crash may have scheduled another restart
+    child.is_grouped = child.awaits_start; // a sibling's crash may have scheduled another restart
     child.up_since = now;
 }
 
 void ReferenceModel::child_ended(Child& child, ExitReason const& reason, std::int64_t now)
 {
-    Doing const was = std::exchange(child.doing, Doing::down);
+    State const was = std::exchange(child.state, State::down);
     std::int64_t const stable = rules_.reset_after > 0
                                     ? rules_.reset_after
                                     : std::max<std::int64_t>(10'000, 2 * child.last_delay);
     if (child.up_since >= 0 && now - child.up_since >= stable) {
-        child.row = 0;
+        child.failure_streak = 0;
     }
-    if (was == Doing::down) {
+    if (was == State::down) {
         throw Difference("the child was down");
     }
-    if (child.ordered ||
-        (was == Doing::stopping && !ending_ && child.rules->restart == Restart::temporary)) {
-        gone(child, false);
-    } else if (was == Doing::stopping || ending_) {
+    if (child.is_stop_ordered ||
+        (was == State::stopping && !ending_ && child.rules->restart == Restart::temporary)) {
+        retire(child, false);
+    } else if (was == State::stopping || ending_) {
         return;
-    } else if (was == Doing::starting && child.is_member && !child.was_up) {
-        gone(child, false);
-    } else if (initial_ && (was == Doing::running || child.is_grain)) {
-        child.grouped = false;
-        early_.emplace_back(child.id, reason);
+    } else if (was == State::starting && child.is_member && !child.was_up) {
+        retire(child, false);
+    } else if (initial_ && (was == State::running || child.is_grain)) {
+        child.is_grouped = false;
+        early_exits_.emplace_back(child.id, reason);
     } else if (initial_) {
-        owed_.push_back({Kind::gave_up, ""});
+        expected_.push_back({Kind::gave_up, ""});
         stop_all();
     } else {
-        failed(child, reason, was == Doing::starting, now);
+        child_failed(child, reason, was == State::starting, now);
     }
 }
 
@@ -296,10 +298,10 @@ void ReferenceModel::start_member(TraceEvent const& event)
         if (pool.is_pool && pool.id == pool_id && !ending_) {
             Child child{&pool, id, i};
             child.is_member = true;
-            auto const place = std::find_if(children_.begin(), children_.end(),
-                                            [i](Child const& other) { return other.place > i; });
+            auto const place = std::ranges::find_if(
+                children_, [i](Child const& other) { return other.place > i; });
             children_.insert(place, child);
-            carry_out({Kind::child_starting, id}, event.elapsed.millis());
+            apply({Kind::child_starting, id}, event.elapsed.millis());
             return;
         }
     }
@@ -313,11 +315,11 @@ void ReferenceModel::see(TraceEvent const& event, bool is_grain)
     }
     compare(event);
     // Handle early exits one at a time, because each may end the supervisor.
-    while (owed_.empty() && !initial_ && !ending_ && !early_.empty()) {
-        auto const [id, reason] = early_.front();
-        early_.erase(early_.begin());
+    while (expected_.empty() && !initial_ && !ending_ && !early_exits_.empty()) {
+        auto const [id, reason] = early_exits_.front();
+        early_exits_.erase(early_exits_.begin());
         if (Child* const child = find(id)) {
-            failed(*child, reason, false, event.elapsed.millis());
+            child_failed(*child, reason, false, event.elapsed.millis());
         }
     }
 }
@@ -326,27 +328,27 @@ void ReferenceModel::compare(TraceEvent const& event)
 {
     std::int64_t const now = event.elapsed.millis();
     Child* const child = event.id.empty() ? nullptr : find(event.id);
-    bool const must = !owed_.empty();
-    if (!must && event.kind == Kind::child_starting && child == nullptr) {
+    bool const has_expected = !expected_.empty();
+    if (!has_expected && event.kind == Kind::child_starting && child == nullptr) {
         start_member(event);
         return;
     }
     if (!event.id.empty() && child == nullptr) {
         throw Difference("the supervisor should not know this child any more");
     }
-    switch (must ? Kind::message : event.kind) {
+    switch (has_expected ? Kind::message : event.kind) {
     case Kind::child_started:
         return child_started(*child, now);
     case Kind::child_ended:
         return child_ended(*child, *event.reason, now);
     case Kind::child_ordered: {
-        child->ordered = true;
-        child->waits = child->grouped = false;
-        if (child->doing == Doing::down) {
-            return gone(*child, false);
+        child->is_stop_ordered = true;
+        child->awaits_start = child->is_grouped = false;
+        if (child->state == State::down) {
+            return retire(*child, false);
         }
-        if (child->doing != Doing::stopping) {
-            owed_.push_back(stop_step(*child));
+        if (child->state != State::stopping) {
+            expected_.push_back(stop_step(*child));
         }
         return;
     }
@@ -361,17 +363,17 @@ void ReferenceModel::compare(TraceEvent const& event)
     default:
         break;
     }
-    Step const step = must ? owed_.front() : next(now);
+    Step const step = has_expected ? expected_.front() : next(now);
     if (step.kind != event.kind || step.id != event.id) {
         throw Difference("the model does otherwise");
     }
-    if (must) {
-        owed_.pop_front();
+    if (has_expected) {
+        expected_.pop_front();
     }
     if (event.kind == Kind::restart_planned) {
-        see_delay(*child, event);
+        check_delay(*child, event);
     } else if (event.kind != Kind::gave_up) {
-        carry_out(step, now);
+        apply(step, now);
     }
 }
 

@@ -23,20 +23,20 @@ public:
     }
     std::string const& violation() const noexcept { return violation_; }
 
-    /// Reports whether the world is calm. Time limits do not apply while nodes are cut off, frozen,
+    /// Records whether the world is calm. Time limits do not apply while nodes are cut off, frozen,
     /// joining or leaving. It is called about once a second, so a longer gap means that no node has
     /// reached the store.
-    void see(bool is_calm)
+    void record_calm(bool is_calm)
     {
-        if (!is_calm || now() - seen_ > 2'000) {
+        if (!is_calm || now() - last_recorded_ > 2'000) {
             calm_since_ = now();
         }
-        seen_ = now();
+        last_recorded_ = now();
     }
     /// Returns the milliseconds of uninterrupted calm that are known between the two times.
     std::int64_t calm_time(std::int64_t from, std::int64_t until) const
     {
-        return std::min(until, seen_) - std::max(from, calm_since_);
+        return std::min(until, last_recorded_) - std::max(from, calm_since_);
     }
     std::int64_t now() const { return clock.boot_nanoseconds() / 1'000'000; }
 
@@ -44,7 +44,7 @@ public:
 
 private:
     std::string violation_;
-    std::int64_t seen_ = 0;
+    std::int64_t last_recorded_ = 0;
     std::int64_t calm_since_ = 0;
 };
 

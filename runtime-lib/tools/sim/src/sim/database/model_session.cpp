@@ -7,17 +7,18 @@
 
 namespace janus::detail {
 
-// -- ModelQueue
-
 namespace {
 
 // These are the timeouts of the PostgreSQL store.
 constexpr Duration model_lock_timeout = milliseconds(50);
 constexpr Duration model_request_timeout = seconds(10);
+constexpr Duration model_heartbeat_timeout = seconds(3);
 // A session whose requests are ignored checks this often whether the server is back.
 constexpr Duration model_retransmission_period = milliseconds(200);
 
 } // namespace
+
+// -- ModelQueue
 
 ModelQueue::ModelQueue(ModelSession& session, ModelShards::Part part)
     : session_(session), model_(session.model_), node_(session.node_), part_(part)
@@ -139,7 +140,7 @@ void ModelQueue::execute(Request const& request)
     if (!breaks && !awaits_standby_) {
         return request.execute(*rows, true);
     }
-    if (model_.random_.below(2) == 0) {
+    if (model_.random_.one_in(2)) {
         request.execute(*rows, false);
     }
     request.fail(StoreStatus::unknown);
@@ -155,7 +156,7 @@ void ModelQueue::fail_set_aside()
 void ModelQueue::set_aside(Request request)
 {
     if (set_aside_.empty()) {
-        session_.after(ModelLocks::retry_period, node_, [this] {
+        model_.timeline_.after(ModelLocks::retry_period, node_, [this] {
             std::vector<Request> const again = std::exchange(set_aside_, {});
             queue_.insert(queue_.begin(), again.begin(), again.end());
             advance();
@@ -167,20 +168,13 @@ void ModelQueue::set_aside(Request request)
 void ModelQueue::pause(Duration time)
 {
     is_paused_ = true;
-    session_.after(time, node_, [this] {
+    model_.timeline_.after(time, node_, [this] {
         is_paused_ = false;
         advance();
     });
 }
 
 // -- ModelSession
-
-namespace {
-
-// This is the timeout of the PostgreSQL store.
-constexpr Duration model_heartbeat_timeout = seconds(3);
-
-} // namespace
 
 class ModelSession::Table final : public MemberTable {
 public:
@@ -207,7 +201,7 @@ private:
 
     static std::int64_t after_delay(ModelStore& model)
     {
-        std::uint64_t const max_delay = model.random_.below(64) == 0 ? 200'000'000 : 2'000'000;
+        std::uint64_t const max_delay = model.random_.one_in(64) ? 200'000'000 : 2'000'000;
         return model.timeline_.now() + static_cast<std::int64_t>(model.random_.below(max_delay));
     }
 
@@ -309,7 +303,9 @@ void ModelSession::submit(Target target, std::function<void(Result)> done, Work 
         return;
     }
     if (Duration const delay = model_.service_times.reply_delay; delay > Duration()) {
-        done = [this, delay, done](Result result) { after(delay, node_, [=] { done(result); }); };
+        done = [this, delay, done](Result result) {
+            model_.timeline_.after(delay, node_, [=] { done(result); });
+        };
     }
     auto execute = [done, work = std::move(work)](Store& rows, bool reports) {
         work(rows, reports ? done : [](Result const&) {});
@@ -487,11 +483,6 @@ bool ModelSession::try_notify_once(std::function<void()> notify)
     return true;
 }
 
-void ModelSession::after(Duration time, std::size_t node, std::function<void()> call)
-{
-    model_.timeline_.at((now() + time).nanoseconds(), node, std::move(call));
-}
-
 // -- The faults of a session
 
 void ModelSession::stall_at_next_write(Connection connection, std::function<void()> freeze)
@@ -509,9 +500,10 @@ bool ModelSession::try_stall(Connection connection, StoreKey const& key,
     }
     model_.locks_.lock(key, node_);
     // The node cannot freeze at once, because it may be in the middle of a turn.
-    after({}, Timeline::fault_schedule, std::exchange(stall_, {})->freeze);
-    after({}, node_,
-          [this, key, resume = std::move(resume)] { resume(!model_.locks_.unlock(key, node_)); });
+    model_.timeline_.after({}, Timeline::fault_schedule, std::exchange(stall_, {})->freeze);
+    model_.timeline_.after({}, node_, [this, key, resume = std::move(resume)] {
+        resume(!model_.locks_.unlock(key, node_));
+    });
     return true;
 }
 

@@ -149,7 +149,6 @@ private:
                    std::function<void(bool is_rolled_back)> resume);
     void compare_clocks();
     Duration now() const { return nanoseconds(model_.timeline_.now()); }
-    void after(Duration time, std::size_t node, std::function<void()> call);
 
     ModelStore& model_;
     std::size_t const node_;

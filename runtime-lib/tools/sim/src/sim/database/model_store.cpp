@@ -20,12 +20,12 @@ TableResult ModelServer::exchange(TableRequest const& request, Duration now)
 {
     Table::Row& own = table.heartbeats[request.heartbeat_node];
     own = {{request.heartbeat_node, own.heartbeat.counter + 1, 0, false, request.report}, now};
-    bool const has_spoken = std::ranges::any_of(request.silent, [this](auto const& silent) {
+    bool const has_new_heartbeat = std::ranges::any_of(request.silent, [this](auto const& silent) {
         auto const row = table.heartbeats.find(silent.node);
         return row != table.heartbeats.end() && row->second.heartbeat.counter != silent.counter;
     });
     bool const replaces =
-        !request.document.empty() && request.version == table.version && !has_spoken;
+        !request.document.empty() && request.version == table.version && !has_new_heartbeat;
     if (replaces) {
         ++table.version;
         table.document = request.document;
@@ -143,7 +143,7 @@ bool ModelShards::try_move(std::size_t shard, std::size_t worker, Duration time)
     }
     moving_.add(shard, time);
     shards_[shard].healthy_from = std::max(shards_[shard].healthy_from, now() + time);
-    timeline_.at((now() + time).nanoseconds(), Timeline::no_node, [=, this] {
+    timeline_.after(time, Timeline::no_node, [=, this] {
         if (is_possible()) {
             shards_[shard].worker = worker;
         }
@@ -199,14 +199,14 @@ ModelStore::ModelStore(Timeline& timeline, std::uint64_t seed, Observers observe
 
 std::unique_ptr<Stores> ModelStore::open(std::size_t node)
 {
-    struct OfNode final : Stores {
+    struct NodeStores final : Stores {
         std::unique_ptr<Store> session;
         std::unique_ptr<Store> open(std::string const&, std::string const&) override
         {
             return std::move(session);
         }
     };
-    auto stores = std::make_unique<OfNode>();
+    auto stores = std::make_unique<NodeStores>();
     stores->session = std::make_unique<ModelSession>(*this, node);
     return stores;
 }
@@ -214,11 +214,6 @@ std::unique_ptr<Stores> ModelStore::open(std::size_t node)
 void ModelStore::cut(std::size_t node, Duration time, Reach reach)
 {
     cut_.add({node, reach}, time);
-}
-
-std::function<void()> ModelStore::copy_to_standby()
-{
-    return copy_to_standby({}, {});
 }
 
 std::function<void()> ModelStore::copy_to_standby(std::set<std::size_t> isolated, Duration time)
@@ -254,7 +249,7 @@ void ModelStore::lose_standby(Duration time, bool takes_over)
     }
     missing_standbys_.back() = MissingStandby{primary_.snapshot()};
     cut_.add({all_nodes, Reach::served}, time); // counts the beginning and the end as changes
-    timeline_.at(timeline_.now() + time.nanoseconds(), Timeline::no_node, [=, this] {
+    timeline_.after(time, Timeline::no_node, [=, this] {
         if (missing_standbys_.back() && takes_over) {
             promote(missing_standbys_.back()->snapshot);
         } else {
@@ -270,7 +265,7 @@ void ModelStore::lose_standby_of(std::size_t worker, Duration time, bool takes_o
         return;
     }
     standby = MissingStandby{primary_.snapshot()};
-    timeline_.at(timeline_.now() + time.nanoseconds(), Timeline::no_node, [=, this, &standby] {
+    timeline_.after(time, Timeline::no_node, [=, this, &standby] {
         if (standby && takes_over) {
             promote_standby_of(worker);
         } else {

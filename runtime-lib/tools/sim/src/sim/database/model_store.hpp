@@ -23,7 +23,6 @@
 
 namespace janus::detail {
 
-class ModelQueue;
 class ModelSession;
 
 /// ModelServer holds the data of one simulated database server: the rows of the grains and the
@@ -94,45 +93,45 @@ public:
     /// A blocked node tries again after this time, and ends a stalled session that it sees twice.
     static constexpr Duration retry_period = seconds(1);
 
-    explicit ModelLocks(Timeline& timeline) : timeline_(timeline), of_people_(timeline) {}
+    explicit ModelLocks(Timeline& timeline) : timeline_(timeline), held_by_people_(timeline) {}
 
-    void lock_as_person(StoreKey const& key, Duration time) { of_people_.add(key, time); }
-    bool is_locked_by_person(StoreKey const& key) const { return of_people_.contains(key); }
-    bool has_locks_of_people() const noexcept { return !of_people_.empty(); }
-    void end_transactions_of_people() { of_people_.clear(); }
+    void lock_as_person(StoreKey const& key, Duration time) { held_by_people_.add(key, time); }
+    bool is_locked_by_person(StoreKey const& key) const { return held_by_people_.contains(key); }
+    bool has_locks_of_people() const noexcept { return !held_by_people_.empty(); }
+    void end_transactions_of_people() { held_by_people_.clear(); }
 
     /// Locks a free row for a transaction of `node`.
-    void lock(StoreKey const& key, std::size_t node) { of_nodes_[key] = {node}; }
+    void lock(StoreKey const& key, std::size_t node) { held_by_nodes_[key] = {node}; }
     /// Releases the lock of `node`. Returns false if its transaction was rolled back meanwhile.
     bool unlock(StoreKey const& key, std::size_t node)
     {
-        auto const found = of_nodes_.find(key);
-        if (found == of_nodes_.end() || found->second.node != node) {
+        auto const found = held_by_nodes_.find(key);
+        if (found == held_by_nodes_.end() || found->second.node != node) {
             return false;
         }
-        of_nodes_.erase(found);
+        held_by_nodes_.erase(found);
         return true;
     }
 
     /// Returns whether the row can be written now, which may require ending a stalled session.
     bool try_pass(StoreKey const& key)
     {
-        if (auto const found = of_nodes_.find(key); found != of_nodes_.end()) {
+        if (auto const found = held_by_nodes_.find(key); found != held_by_nodes_.end()) {
             Duration const now = nanoseconds(timeline_.now());
             std::optional<Duration>& first_seen = found->second.first_seen;
             first_seen = first_seen.value_or(now);
             if (now - *first_seen < retry_period) {
                 return false;
             }
-            of_nodes_.erase(found);
+            held_by_nodes_.erase(found);
         }
-        return !of_people_.contains(key);
+        return !held_by_people_.contains(key);
     }
 
     void clear()
     {
-        of_people_.clear();
-        of_nodes_.clear();
+        held_by_people_.clear();
+        held_by_nodes_.clear();
     }
 
 private:
@@ -142,8 +141,8 @@ private:
     };
 
     Timeline& timeline_;
-    ExpiringSet<StoreKey> of_people_;
-    std::map<StoreKey, Stalled> of_nodes_;
+    ExpiringSet<StoreKey> held_by_people_;
+    std::map<StoreKey, Stalled> held_by_nodes_;
 };
 
 /// Describes what becomes of a node's requests.
@@ -249,11 +248,9 @@ public:
     /// Moves the server's wall clock forwards or backwards.
     void step_clock(Duration step) { clock_offset_ += step; }
     /// Takes a snapshot and returns a function that fails over to it. That function does nothing if
-    /// another failover has happened in the meantime.
-    std::function<void()> copy_to_standby();
-    /// Does the same, but the `isolated` nodes keep using the old primary for the given time after
-    /// the failover. The old primary accepts their writes, which are then lost.
-    std::function<void()> copy_to_standby(std::set<std::size_t> isolated, Duration time);
+    /// another failover has happened in the meantime. The `isolated` nodes keep using the old
+    /// primary for `time` after the failover, and the writes that it accepts are lost.
+    std::function<void()> copy_to_standby(std::set<std::size_t> isolated = {}, Duration time = {});
     /// Takes a snapshot and returns a function that makes it the primary again on its present
     /// timeline, as when a former primary takes over once more.
     std::function<void()> copy_timeline();
@@ -262,7 +259,7 @@ public:
     /// Takes the synchronous standby away. Commits become visible, but are not acknowledged. After
     /// `time` the standby catches up, or with `takes_over` it is promoted without those commits.
     void lose_standby(Duration time, bool takes_over);
-    /// Does the same to a worker, whose failover begins no new timeline on the coordinator.
+    /// Takes a worker's standby away. A worker's failover begins no timeline on the coordinator.
     void lose_standby_of(std::size_t worker, Duration time, bool takes_over);
     /// Replaces the view, as a tool would.
     void set_membership(MembershipView view);

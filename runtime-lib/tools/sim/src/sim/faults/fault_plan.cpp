@@ -53,7 +53,7 @@ FaultSchedule aim_faults(FaultKinds const& armed, std::uint64_t seed,
     for (ScheduledFault& fault : schedule) {
         SeededRandom random(mixed(seed + mixed(fault.seed)));
         // Some faults keep their times, to hit a program that an earlier fault has delayed.
-        if (!busy_times.empty() && random.below(4) != 0) {
+        if (!busy_times.empty() && !random.one_in(4)) {
             fault.time = time_close_to(busy_times[random.below(busy_times.size())], random);
         }
     }
@@ -78,12 +78,9 @@ FaultSchedule aim_handler_crashes(std::uint64_t seed, StepCounts const& counts)
     return schedule;
 }
 
-// -- Plans: their text, and how they shrink
+// -- The text of a plan
 
 namespace {
-
-// The number of new schedules that are tried before a kind of fault counts as necessary.
-constexpr std::uint64_t replans_per_kind = 12;
 
 // Removes a decimal number and then `suffix` from the front of `text`.
 std::optional<std::uint64_t> take_plan_number(std::string_view& text, std::string_view suffix)
@@ -125,6 +122,67 @@ std::optional<ScheduledFault> parse_scheduled_fault(FaultKind const& kind, std::
     }
     return ScheduledFault{milliseconds(static_cast<std::int64_t>(*time)), &kind, *seed};
 }
+
+} // namespace
+
+std::optional<FaultPlan> FaultPlan::parse(std::string_view text)
+{
+    FaultPlan plan;
+    if (text == "none") {
+        return plan;
+    }
+    for (std::string_view const word : split_at_commas(text)) {
+        std::size_t const at = word.find('@');
+        FaultKind const* const kind = find_fault_kind(word.substr(0, at));
+        if (kind == nullptr) {
+            return std::nullopt;
+        }
+        plan.kinds.set(kind->name, true);
+        if (at != std::string_view::npos) {
+            auto const fault = parse_scheduled_fault(*kind, word.substr(at + 1));
+            if (!fault) {
+                return std::nullopt;
+            }
+            plan.schedule.push_back(*fault);
+        }
+    }
+    return plan;
+}
+
+std::string FaultPlan::to_text() const
+{
+    std::vector<std::string> words;
+    for (FaultKind const* const kind : unscheduled_kinds()) {
+        words.emplace_back(kind->name);
+    }
+    for (ScheduledFault const& fault : schedule) {
+        std::string const moment =
+            fault.step
+                ? fmt::format("{}{}:{}", handler_step_prefix, fault.step->site, fault.step->visit)
+                : fmt::format("{}ms:{}", fault.time.millis(), fault.seed);
+        words.push_back(fmt::format("{}@{}", fault.kind->name, moment));
+    }
+    return words.empty() ? "none" : fmt::format("{}", fmt::join(words, ","));
+}
+
+std::vector<FaultKind const*> FaultPlan::unscheduled_kinds() const
+{
+    std::vector<FaultKind const*> found;
+    for (FaultKind const& kind : fault_table()) {
+        if (kinds.has(kind.name) &&
+            std::ranges::count(schedule, &kind, &ScheduledFault::kind) == 0) {
+            found.push_back(&kind);
+        }
+    }
+    return found;
+}
+
+// -- Shrinking a plan
+
+namespace {
+
+// The number of new schedules that are tried before a kind of fault counts as necessary.
+constexpr std::uint64_t replans_per_kind = 12;
 
 FaultPlan without_kind(FaultPlan plan, FaultKind const& kind)
 {
@@ -189,58 +247,6 @@ std::optional<FaultPlan> replan_without(FaultPlan const& plan, FaultKind const& 
 }
 
 } // namespace
-
-std::optional<FaultPlan> FaultPlan::parse(std::string_view text)
-{
-    FaultPlan plan;
-    if (text == "none") {
-        return plan;
-    }
-    for (std::string_view const word : split_at_commas(text)) {
-        std::size_t const at = word.find('@');
-        FaultKind const* const kind = find_fault_kind(word.substr(0, at));
-        if (kind == nullptr) {
-            return std::nullopt;
-        }
-        plan.kinds.set(kind->name, true);
-        if (at != std::string_view::npos) {
-            auto const fault = parse_scheduled_fault(*kind, word.substr(at + 1));
-            if (!fault) {
-                return std::nullopt;
-            }
-            plan.schedule.push_back(*fault);
-        }
-    }
-    return plan;
-}
-
-std::string FaultPlan::to_text() const
-{
-    std::vector<std::string> words;
-    for (FaultKind const* const kind : unscheduled_kinds()) {
-        words.emplace_back(kind->name);
-    }
-    for (ScheduledFault const& fault : schedule) {
-        std::string const moment =
-            fault.step
-                ? fmt::format("{}{}:{}", handler_step_prefix, fault.step->site, fault.step->visit)
-                : fmt::format("{}ms:{}", fault.time.millis(), fault.seed);
-        words.push_back(fmt::format("{}@{}", fault.kind->name, moment));
-    }
-    return words.empty() ? "none" : fmt::format("{}", fmt::join(words, ","));
-}
-
-std::vector<FaultKind const*> FaultPlan::unscheduled_kinds() const
-{
-    std::vector<FaultKind const*> found;
-    for (FaultKind const& kind : fault_table()) {
-        if (kinds.has(kind.name) &&
-            std::ranges::count(schedule, &kind, &ScheduledFault::kind) == 0) {
-            found.push_back(&kind);
-        }
-    }
-    return found;
-}
 
 FaultPlan shrink(FaultPlan plan, ShrinkTrials const& trials)
 {

@@ -45,7 +45,7 @@ private:
     enum class Moment : std::uint8_t { resumes, sends, waits, responds };
 
     // A crash dooms all work for the present requests. Nothing of doomed work reaches a grain, but
-    // it may go on for a while, so that it leaves the actors of the test in a consistent state.
+    // it may continue for a while, so that it leaves the actors of the test in a consistent state.
     enum class Fate : std::uint8_t { alive, doomed, killed };
 
     // A cell that works for a request: the task of a connection, a cell that such a task has

@@ -45,9 +45,9 @@ Nodes all_nodes(World const& world)
 Nodes some_nodes(World& world, SeededRandom& random)
 {
     Nodes nodes{any_node(world, random)};
-    if (random.below(2) == 0) {
+    if (random.one_in(2)) {
         for (std::size_t const node : world.living()) {
-            if (random.below(2) == 0) {
+            if (random.one_in(2)) {
                 nodes.insert(node);
             }
         }
@@ -66,13 +66,13 @@ std::string names_of(Nodes const& nodes)
 // removal of a silent member after 64 s.
 Duration long_time(SeededRandom& random)
 {
-    return random.below(16) == 0 ? seconds(70) + time_below(random, seconds(20))
-                                 : time_below(random, seconds(30));
+    return random.one_in(16) ? seconds(70) + time_below(random, seconds(20))
+                             : time_below(random, seconds(30));
 }
 
 std::string cut_briefly(World& world, SeededRandom& random)
 {
-    if (random.below(4) == 0) {
+    if (random.one_in(4)) {
         world.network().reset();
         return "the connections between the nodes are reset";
     }
@@ -142,7 +142,7 @@ std::string crash_nodes(World& world, SeededRandom& random)
                     : extent == 1 ? some_nodes(world, random)
                                   : Nodes{any_node(world, random)};
     std::erase_if(victims, [&](std::size_t node) { return !may_end(world, node); });
-    bool const with_machine = random.below(2) == 0;
+    bool const with_machine = random.one_in(2);
     Nodes replacements;
     for (std::size_t const node : victims) {
         world.crash(node, with_machine);
@@ -159,7 +159,7 @@ std::string fail_over_asynchronously(World& world, SeededRandom& random)
     // This is how long a failover manager such as Patroni takes to demote an isolated primary.
     constexpr Duration max_isolation = seconds(30);
     Duration const lag = time_below(random, milliseconds(2'000 >> random.below(6)));
-    Nodes const isolated = random.below(3) == 0 ? some_nodes(world, random) : Nodes();
+    Nodes const isolated = random.one_in(3) ? some_nodes(world, random) : Nodes();
     Duration const isolation = time_below(random, max_isolation);
     world.after(lag, world.store().copy_to_standby(isolated, isolation));
     std::string const failover =
@@ -175,7 +175,7 @@ std::string fail_over(World& world, SeededRandom& random)
         return fail_over_asynchronously(world, random);
     }
     Duration const time = time_below(random, milliseconds(20'000 >> random.below(8)));
-    bool const takes_over = random.below(4) != 0;
+    bool const takes_over = !random.one_in(4);
     world.store().lose_standby(time, takes_over);
     return fmt::format("the store's synchronous standby is away for {} ms, and then {}",
                        time.millis(), takes_over ? "takes over" : "catches up");
@@ -183,7 +183,7 @@ std::string fail_over(World& world, SeededRandom& random)
 
 ModelStore::Reach any_failure_of_store(SeededRandom& random)
 {
-    return random.below(2) == 0 ? ModelStore::Reach::refused : ModelStore::Reach::ignored;
+    return random.one_in(2) ? ModelStore::Reach::refused : ModelStore::Reach::ignored;
 }
 
 // Separates a random set of nodes from the other nodes or from the store in one of several ways.
@@ -204,7 +204,7 @@ std::string partition_nodes(World& world, SeededRandom& random)
         return {};
     }
     Duration const time = long_time(random);
-    bool const also_loses_store = how < frozen && how != one_link && random.below(3) == 0;
+    bool const also_loses_store = how < frozen && how != one_link && random.one_in(3);
     for (std::size_t const node : side) {
         for (std::size_t const other : how < frozen ? others : Nodes()) {
             if (how == refusing) {
@@ -229,7 +229,7 @@ std::string partition_nodes(World& world, SeededRandom& random)
 
 std::string interrupt_store(World& world, SeededRandom& random)
 {
-    if (random.below(2) == 0) {
+    if (random.one_in(2)) {
         Duration const time = long_time(random);
         world.store().cut(ModelStore::all_nodes, time, any_failure_of_store(random));
         return fmt::format("the store is away for {} ms", time.millis());
@@ -244,14 +244,14 @@ std::string interrupt_store(World& world, SeededRandom& random)
 std::string lock_row(World& world, SeededRandom& random)
 {
     Duration const time = long_time(random);
-    if (auto const& rows = world.store().rows(); !rows.empty() && random.below(2) == 0) {
+    if (auto const& rows = world.store().rows(); !rows.empty() && random.one_in(2)) {
         auto const row = std::next(rows.begin(), static_cast<int>(random.below(rows.size())));
         world.store().lock_row(row->first, time);
         return fmt::format("a person locks a row of {} for {} ms", row->first.type, time.millis());
     }
     using Connection = ModelSession::Connection;
     std::size_t const node = any_node(world, random);
-    Connection const connection = random.below(3) == 0 ? Connection::members : Connection::rows;
+    Connection const connection = random.one_in(3) ? Connection::members : Connection::rows;
     world.store().session(node).stall_at_next_write(connection, [&world, node, time] {
         if (all_nodes(world).contains(node)) {
             world.freeze(node, time);
@@ -302,7 +302,7 @@ std::string disturb_shards(World& world, SeededRandom& random)
     }
     if (how == fails_over) {
         Duration const time = time_below(random, milliseconds(20'000 >> random.below(8)));
-        bool const takes_over = random.below(4) != 0;
+        bool const takes_over = !random.one_in(4);
         world.store().lose_standby_of(worker, time, takes_over);
         return fmt::format("the standby of the store's worker {} is away for {} ms, and then {}",
                            worker, time.millis(), takes_over ? "takes over" : "catches up");
@@ -323,21 +323,21 @@ Duration any_days(SeededRandom& random)
 {
     auto const count =
         static_cast<std::int64_t>(random.below(std::uint64_t{1} << random.below(13)));
-    return days(random.below(2) == 0 ? count : -1 - count);
+    return days(random.one_in(2) ? count : -1 - count);
 }
 
 // The error of a node ends in half a day, and that of the store never does, because a node believes
 // two clocks that show the same wrong time.
 std::string step_clock(World& world, SeededRandom& random)
 {
-    if (random.below(2) == 0) {
+    if (random.one_in(2)) {
         Duration const step =
-            random.below(4) == 0 ? any_days(random) : time_below(random, minutes(20)) - minutes(5);
+            random.one_in(4) ? any_days(random) : time_below(random, minutes(20)) - minutes(5);
         world.store().step_clock(step);
         return fmt::format("the store's clock steps by {} s", step.seconds());
     }
     Nodes const victims = some_nodes(world, random);
-    Duration const error = random.below(4) == 0 ? Duration() : any_days(random) + hours(12);
+    Duration const error = random.one_in(4) ? Duration() : any_days(random) + hours(12);
     for (std::size_t const node : victims) {
         world.set_clock_error(node, error);
     }
@@ -457,7 +457,7 @@ std::string FaultKinds::problem_with(std::string_view list)
                                word, choice);
         }
     }
-    if (named(list).bits_ == 0 && list.find(exclusion_prefix) != std::string_view::npos) {
+    if (named(list).is_empty() && list.find(exclusion_prefix) != std::string_view::npos) {
         return fmt::format("'{0}' selects no faults; to leave kinds out, write all,{0}", list);
     }
     return {};
@@ -479,6 +479,8 @@ FaultKinds FaultKinds::chosen_by(std::uint64_t seed) const
     return chosen;
 }
 
+// -- The faults that the runtime asks for
+
 SimFaults::SimFaults(Timeline& timeline, std::uint64_t seed, FaultKinds kinds, std::size_t node)
     : timeline_(timeline), random_(scattered(seed + 0xFA17 + node * 0x10001)),
       kinds_(kinds.chosen_by(seed)), node_(node)
@@ -488,28 +490,28 @@ bool SimFaults::should_inject(Site site) noexcept
 {
     switch (site) {
     case Site::grain_deactivates:
-        return kinds_.has("deactivate") && chance(2);
+        return kinds_.has("deactivate") && random_.one_in(2);
     case Site::memory_pressure:
         return kinds_.has("deactivate") || kinds_.has("wake");
     case Site::commit_is_late:
-        return kinds_.has("store") && chance(2);
+        return kinds_.has("store") && random_.one_in(2);
     case Site::outcome_unknown:
-        return kinds_.has("store") && chance(8);
+        return kinds_.has("store") && random_.one_in(8);
     case Site::commit_refused:
-        return kinds_.has("refuse") && chance(8);
+        return kinds_.has("refuse") && random_.one_in(8);
     }
     return false;
 }
 
 bool SimFaults::should_inject(PlantedBug bug) noexcept
 {
-    return kinds_.planted == bug && (bug.frequency == PlantedBug::always || chance(4));
+    return kinds_.planted == bug && (bug.frequency == PlantedBug::always || random_.one_in(4));
 }
 
 void SimFaults::later(std::function<void()> call)
 {
     constexpr std::uint64_t max_delay = 200'000'000; // nanoseconds
-    timeline_.at(timeline_.now() + static_cast<std::int64_t>(random_.next() % max_delay), node_,
+    timeline_.at(timeline_.now() + static_cast<std::int64_t>(random_.below(max_delay)), node_,
                  std::move(call));
 }
 

@@ -55,7 +55,7 @@ class FaultKinds {
 public:
     /// A deliberate bug that is injected under every seed, to test that the simulator finds it.
     std::optional<PlantedBug> planted;
-    bool always = false;
+    bool always = false; ///< See `chosen_by`.
 
     /// Parses a comma-separated list of kinds and of the words `all`, `mild` and `none`. A kind
     /// with the prefix `no-` is left out.
@@ -91,8 +91,6 @@ public:
     void later(std::function<void()> call) override;
 
 private:
-    bool chance(std::uint64_t one_in) { return random_.next() % one_in == 0; }
-
     Timeline& timeline_;
     SeededRandom random_;
     FaultKinds const kinds_;

@@ -1,4 +1,5 @@
-// Writes the script of a test, and plays it to either version, from its start or from a snapshot.
+// The steps `script` and `replay` of a rehearsal. The first records what a test sends to grains,
+// and the second sends that to either version, from the start or from a snapshot.
 
 #include <janus/codec.hpp>
 

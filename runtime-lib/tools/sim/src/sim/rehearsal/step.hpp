@@ -158,8 +158,7 @@ enum class DefectKind : std::uint8_t {
     idle_reminder,
     refused_change, ///< A value has fields that only the other version knows.
     forgotten_key,
-    stranded_workflow, ///< The version lacks its step or deferred block, or needs a further
-                       ///< variable.
+    stranded_workflow, ///< The version lacks its step or deferred block, or needs a new variable.
     stuck_workflow,    ///< It is stuck for any other reason, such as a panic.
     changed_outcome,   ///< After a handover, a workflow does what neither version does alone.
 };

@@ -128,11 +128,6 @@ private:
     StepResult result_;
 };
 
-StepResult load_grains(Snapshot const& snapshot, std::uint64_t seed, Options const& options)
-{
-    return (new GrainLoading(snapshot, seed, options))->run();
-}
-
 // -- The step `record`
 // It runs a test, and copies the store after one of its writes. The copy is what a crash of all
 // nodes at that moment would leave.
@@ -212,12 +207,8 @@ private:
     // A test may end before the receivers of its posts have stored anything.
     void let_posts_arrive()
     {
-        max_turns_ = events_.turns() + max_turns_after_test;
-        auto const is_spent = [](void* self) {
-            auto const& recording = *static_cast<Recording*>(self);
-            return recording.events_.turns() >= recording.max_turns_;
-        };
-        world_.executor().run_until(is_spent, this,
+        std::uint64_t const max_turns = events_.turns() + max_turns_after_test;
+        world_.executor().run_until([&] { return events_.turns() >= max_turns; },
                                     clock_.boot_nanoseconds() + time_after_test.nanoseconds());
     }
 
@@ -252,7 +243,7 @@ private:
     void offer(std::string const& name)
     {
         Occasion& occasion = occasions_[name];
-        if (random_.below(++occasion.count) == 0) {
+        if (random_.one_in(++occasion.count)) {
             occasion.chosen.rows = world_.store().rows();
             occasion.chosen.time_ms = now_ms();
         }
@@ -283,7 +274,6 @@ private:
 
     ProgramJob const& job_;
     std::uint64_t const seed_;
-    std::uint64_t max_turns_ = 0;
     SeededRandom random_;
     std::map<std::string, Occasion> occasions_;
     std::map<StoreKey, std::map<std::string, PostNumber>> newest_posts_; // by sender and occasion
@@ -293,12 +283,6 @@ private:
     std::optional<IdleSkipper> idle_skipper_;
     World world_;
 };
-
-StepResult record_test(ProgramJob const& job, std::uint64_t seed, SimSettings const& settings,
-                       Options const& options)
-{
-    return (new Recording(job, seed, settings, options))->run();
-}
 
 // -- Serving the requests
 
@@ -323,6 +307,7 @@ Options with_settings_of(std::string const& test, std::vector<ProgramJob> const&
     return options;
 }
 
+// The object of a step is never destroyed, because its world keeps running.
 StepResult run_step(StepRequest const& request, Snapshot const& snapshot,
                     SimSettings const& settings, Options const& options,
                     std::vector<ProgramJob> const& jobs)
@@ -335,12 +320,13 @@ StepResult run_step(StepRequest const& request, Snapshot const& snapshot,
         }
         break;
     case Step::record:
-        result = record_test(jobs.at(request.test), request.seed, settings, options);
+        result = (new Recording(jobs.at(request.test), request.seed, settings, options))->run();
         break;
-    case Step::load:
-        result =
-            load_grains(snapshot, request.seed, with_settings_of(snapshot.test, jobs, options));
+    case Step::load: {
+        Options const changed = with_settings_of(snapshot.test, jobs, options);
+        result = (new GrainLoading(snapshot, request.seed, changed))->run();
         break;
+    }
     case Step::work:
         result =
             finish_work(snapshot, request.seed, with_settings_of(snapshot.test, jobs, options));

@@ -12,6 +12,7 @@ namespace janus::detail::rehearsal {
 int serve_steps(int socket, SimSettings const& settings, Options const& options,
                 std::vector<ProgramJob> const& jobs);
 
+/// These three run the steps `work`, `script` and `replay`.
 StepResult finish_work(Snapshot const& snapshot, std::uint64_t seed, Options const& options);
 StepResult write_script(ProgramJob const& job, SimSettings const& settings, Options const& options);
 /// `job` is this version's test with the title of the script, or null if there is none.

@@ -11,7 +11,7 @@
 
 #include "activation/grain_host.hpp"
 #include "activation/grain_types.hpp"
-#include "actor/cold_state.hpp"
+
 #include "codec/change_log.hpp"
 #include "delivery/stored_message.hpp"
 #include "delivery/stored_posts.hpp"
@@ -136,7 +136,37 @@ std::string fields_of(Grain const& object)
     return writer.take();
 }
 
-// -- The node
+StoreKey name_of(GrainContext const& grain)
+{
+    return {std::string(grain.type().name), grain.key()};
+}
+
+std::string_view cause_in(std::string_view line, StoredGrain const& grain)
+{
+    std::string const prefix = "crash: " + grain.title();
+    std::size_t const colon = line.find(": ", prefix.size());
+    return line.starts_with(prefix) && colon != line.npos ? line.substr(colon + 2) : line;
+}
+
+// -- StepNode
+
+void StepNode::start(std::uint64_t seed, Options const& options, SimLimits limits)
+{
+    World::Settings settings;
+    settings.limits = limits;
+    settings.options = options;
+    settings.listener = this;
+    settings.stores = this;
+    world_.emplace(seed, std::move(settings), *this, *this, events_, clock_);
+    host().state_observer = this;
+}
+
+GrainHost& StepNode::host()
+{
+    return host_of(world().node(0).runtime());
+}
+
+// -- Successor
 
 namespace {
 
@@ -209,19 +239,8 @@ Successor::Successor(Snapshot const& snapshot, std::uint64_t seed, Options const
     rows() = snapshot.rows;
     // Runs with different seeds start at different times, which reveals values from the clock.
     jump_to(milliseconds(snapshot.time_ms) + seconds(static_cast<std::int64_t>(1 + seed % 8)));
-    World::Settings settings;
-    settings.limits = {};
-    settings.options = options;
-    settings.listener = this;
-    settings.stores = this;
-    world_.emplace(seed, std::move(settings), *this, *this, events_, clock_);
-    host().state_observer = this;
+    start(seed, options, {});
     host().store();
-}
-
-GrainHost& Successor::host()
-{
-    return host_of(world().node(0).runtime());
 }
 
 void Successor::jump_to(Duration time)
@@ -267,25 +286,6 @@ void Successor::write(LogLevel level, std::string_view line) noexcept
 std::unique_ptr<Store> Successor::open(std::string const&, std::string const&)
 {
     return std::make_unique<SharedRows>(*this);
-}
-
-GrainActivation* grain_of(Cell* cell)
-{
-    bool const is_grain =
-        cell != nullptr && cell->cold_state != nullptr && cell->cold_state->grain != nullptr;
-    return is_grain ? &activation_of(*cell) : nullptr;
-}
-
-StoreKey name_of(GrainContext const& grain)
-{
-    return {std::string(grain.type().name), grain.key()};
-}
-
-std::string_view cause_in(std::string_view line, StoredGrain const& grain)
-{
-    std::string const prefix = "crash: " + grain.title();
-    std::size_t const colon = line.find(": ", prefix.size());
-    return line.starts_with(prefix) && colon != line.npos ? line.substr(colon + 2) : line;
 }
 
 } // namespace janus::detail::rehearsal

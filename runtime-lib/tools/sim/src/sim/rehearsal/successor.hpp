@@ -1,6 +1,6 @@
 #pragma once
-// The node that a step of a rehearsal starts on the rows of a snapshot, and the functions that find
-// the grains and their pending work in those rows.
+// The node on which a step of a rehearsal runs, usually with the rows of a snapshot, and the
+// functions that find the grains and their pending work in those rows.
 
 #include <optional>
 
@@ -47,6 +47,11 @@ std::string protocol_of(StoredMessage const& message);
 /// Encodes the object's fields, without the hidden and the unknown ones.
 std::string fields_of(Grain const& object);
 
+/// Returns the key of the grain's row.
+StoreKey name_of(GrainContext const& grain);
+/// Returns a line of the log without the prefix of a crash report, which repeats the grain's name.
+std::string_view cause_in(std::string_view line, StoredGrain const& grain);
+
 /// Discards the log and the output of a world.
 class Silence : public Log, public Output {
 public:
@@ -57,15 +62,30 @@ public:
     void flush() override {}
 };
 
-/// Successor is a simulated node that starts on the rows of a snapshot, and runs neither a test nor
-/// `main`. A step derives from it to observe the grains.
-class Successor : public Silence, public Stores, public StateObserver, public ProgramListener {
+/// StepNode is a single simulated node whose rows are in memory. A subclass opens the store on
+/// those rows, and observes the grains.
+class StepNode : public Silence, public Stores, public StateObserver, public ProgramListener {
 protected:
-    Successor(Snapshot const& snapshot, std::uint64_t seed, Options const& options);
+    /// Call it once, in the constructor of the class that implements `open`.
+    void start(std::uint64_t seed, Options const& options, SimLimits limits);
 
     World& world() { return *world_; }
     GrainHost& host();
     Rows& rows() { return rows_.all(); }
+
+    MemoryRows rows_;
+    ManualClock clock_;
+    SimEvents events_;
+
+private:
+    std::optional<World> world_;
+};
+
+/// Successor is a node that starts on the rows of a snapshot, and runs neither a test nor `main`.
+class Successor : public StepNode {
+protected:
+    Successor(Snapshot const& snapshot, std::uint64_t seed, Options const& options);
+
     /// Returns the time since 1970.
     Duration now() { return nanoseconds(clock_.wall_nanoseconds()); }
     /// Advances the clock to a time since 1970, as if the node had been suspended until then.
@@ -86,17 +106,6 @@ private:
 
     void write(LogLevel level, std::string_view line) noexcept override;
     std::unique_ptr<Store> open(std::string const&, std::string const&) override;
-
-    MemoryRows rows_;
-    ManualClock clock_;
-    SimEvents events_;
-    std::optional<World> world_;
 };
-
-/// Returns null unless the cell belongs to a grain.
-GrainActivation* grain_of(Cell* cell);
-StoreKey name_of(GrainContext const& grain);
-/// Returns a line of the log without the prefix of a crash report, which repeats the grain's name.
-std::string_view cause_in(std::string_view line, StoredGrain const& grain);
 
 } // namespace janus::detail::rehearsal

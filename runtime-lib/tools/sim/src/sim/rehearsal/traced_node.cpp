@@ -24,7 +24,7 @@
 
 namespace janus::detail::rehearsal {
 
-// -- Messages and results as Actions, which can be compared between two versions of a program
+// -- Messages and results as Actions, which can be compared between two versions
 // Call these functions in a turn.
 
 namespace {
@@ -165,7 +165,11 @@ Action action_of_text(std::string kind, std::string text, std::string_view conte
     return action;
 }
 
+} // namespace
+
 // -- The traces of workflows
+
+namespace {
 
 // This is the kind of the action that stands for an effect of which nothing else can be seen.
 constexpr std::string_view silent_effect = "runs";
@@ -521,20 +525,9 @@ bool runs_job(Cell const& cell)
 
 TracedNode::TracedNode(std::uint64_t seed, Options const& options, SimLimits limits)
 {
-    World::Settings settings;
-    settings.limits = limits;
-    settings.options = options;
-    settings.listener = this;
-    settings.stores = this;
-    world_.emplace(seed, std::move(settings), *this, *this, events_, clock_);
+    start(seed, options, limits);
     observe_sends(world().node(0).runtime(), *this);
-    host().state_observer = this;
     host().store();
-}
-
-GrainHost& TracedNode::host()
-{
-    return host_of(world().node(0).runtime());
 }
 
 std::unique_ptr<Store> TracedNode::open(std::string const&, std::string const&)
@@ -549,9 +542,9 @@ void TracedNode::jump_to(std::int64_t time_ms)
 
 void TracedNode::run_until(std::int64_t time_ms, std::function<bool()> is_done)
 {
-    world().executor().run_until(
-        [](void* function) { return (*static_cast<std::function<bool()>*>(function))(); }, &is_done,
-        clock_.boot_nanoseconds() + milliseconds(time_ms - now_ms()).nanoseconds());
+    Duration const time_left = milliseconds(time_ms - now_ms());
+    world().executor().run_until(std::move(is_done),
+                                 clock_.boot_nanoseconds() + time_left.nanoseconds());
 }
 
 StoreKey TracedNode::key_of(Address grain)

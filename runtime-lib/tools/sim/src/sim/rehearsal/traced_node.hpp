@@ -19,7 +19,7 @@ public:
     /// Continues the traces that have led to these rows.
     void continue_from(Traces traces, Rows const& rows);
 
-    /// Returns the handover point that this write is, if any. Ignores other grains than workflows.
+    /// Returns the handover point that this write is, if any. Ignores all grains but workflows.
     std::optional<HandoverPoint> on_written(StoreKey const& key, StoreRow const& row,
                                             bool has_test_ended);
     /// Counts a message that a grain is about to handle.
@@ -77,17 +77,10 @@ bool has_on_run(StoredGrain const& grain);
 /// TracedNode is a simulated node that notes what its workflows do, and which messages its grains
 /// get from outside. Its commits take no time, so that a restart does not shift a workflow against
 /// the messages of its test.
-class TracedNode : public Silence,
-                   public Stores,
-                   public StateObserver,
-                   public ProgramListener,
-                   public SendObserver {
+class TracedNode : public StepNode, public SendObserver {
 protected:
     TracedNode(std::uint64_t seed, Options const& options, SimLimits limits);
 
-    World& world() { return *world_; }
-    GrainHost& host();
-    Rows& rows() { return rows_.all(); }
     std::uint64_t turns() const { return events_.turns(); }
     /// Returns the time since 1970.
     std::int64_t now_ms() { return clock_.wall_nanoseconds() / 1'000'000; }
@@ -116,11 +109,6 @@ private:
     void on_message(Cell& receiver, Envelope const& envelope) override;
     void on_commit(GrainContext const& grain, GrainState& state, Commit const&, Occasion) override;
     std::unique_ptr<Store> open(std::string const&, std::string const&) override;
-
-    MemoryRows rows_;
-    ManualClock clock_;
-    SimEvents events_;
-    std::optional<World> world_;
 };
 
 /// Returns whether the cell runs a test or `main`.

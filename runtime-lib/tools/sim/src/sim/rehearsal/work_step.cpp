@@ -1,4 +1,5 @@
-// Lets this version finish the work that is pending in a snapshot, and reports what goes wrong.
+// The step `work` of a rehearsal. It lets this version finish the work that is pending in a
+// snapshot, and reports what goes wrong.
 
 #include <fmt/format.h>
 
