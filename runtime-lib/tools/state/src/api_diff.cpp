@@ -1,3 +1,9 @@
+// Reports whether a page that was generated for one version of a program works with another. It
+// reads the member `api` of the schemas, which the transpiler's api/description.hpp specifies.
+//
+// A change is an error if the server would refuse or ignore what such a page sends, or if the page
+// would miss or misread what it gets. Whatever clients can newly reach is a note.
+
 #include "schema_diff.hpp"
 
 #include <algorithm>

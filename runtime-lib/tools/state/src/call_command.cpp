@@ -54,8 +54,8 @@ using detail::PolledTask;
 // on one thread.
 class NodeSession {
 public:
-    /// Connects to the first node in `options.cluster.connect` that can take messages. The options
-    /// must outlive the session. Throws ClusterError with the reason for each address.
+    // Connects to the first node in `options.cluster.connect` that can take messages. The options
+    // must outlive the session. Throws ClusterError with the reason for each address.
     explicit NodeSession(Options const& options)
         : options_(options),
           network_(options, nullptr, [](std::string const& line) { std::cerr << line << '\n'; })
@@ -75,7 +75,7 @@ public:
         throw ClusterError("cannot connect to a node" + failures);
     }
 
-    /// Tells the node that the client has ended.
+    // Tells the node that the client has ended.
     ~NodeSession()
     {
         run([this] { return close(); });
@@ -85,7 +85,7 @@ public:
     NodeSession(NodeSession const&) = delete;
     NodeSession& operator=(NodeSession const&) = delete;
 
-    /// Sends a frame, and returns the next frame of type `F`. Fails with `Timeout` or `NodeLost`.
+    // Sends a frame, and returns the next frame of type `F`. Fails with `Timeout` or `NodeLost`.
     template <class F> Result<F> exchange(std::string const& frame, Duration timeout)
     {
         std::optional<std::string> content;
@@ -211,14 +211,8 @@ private:
 
 // -- from the arguments to a message, and from its reply to JSON
 
-/// The exit codes of `janusc call`, apart from 0.
-enum class CallExit : int {
-    handler_failed = 1,
-    invalid_input = 2, // as for any other Problem
-    unknown_name = 3,
-    no_node = 4,
-    ask_failed = 5
-};
+// The exit codes of `janusc call`, apart from 0 and the 2 of any other Problem.
+enum class CallExit : int { handler_failed = 1, unknown_name = 3, no_node = 4, ask_failed = 5 };
 
 struct CallProblem : Problem {
     CallProblem(CallExit its_code, std::string const& text) : Problem(text), code(its_code) {}
@@ -258,6 +252,17 @@ std::size_t find_name(Names const& full_names, std::string const& name, std::str
             ? fmt::format("{} '{}'; it has {}", unknown, name,
                           shown.empty() ? "none" : fmt::format("{}", fmt::join(shown, ", ")))
             : ambiguity_text(name, matches));
+}
+
+// Returns the one full name in `types` that is `name` or ends with `.name`. Throws CallProblem.
+std::string find_grain_type(List<String> const& types, std::string const& name)
+{
+    Names names;
+    for (String const& type : types) {
+        names.push_back(type.to_std());
+    }
+    std::ranges::sort(names);
+    return names[find_name(names, name, "the node has no grain type", names)];
 }
 
 std::vector<Member> fields_to_give(MessageCase const& message)
@@ -404,17 +409,6 @@ json::value shown_value(Type type, json::value value)
     return type.form() == Form::tuple && type.members().empty() ? json::value() : std::move(value);
 }
 
-// Returns the one full name in `types` that is `name` or ends with `.name`. Throws CallProblem.
-std::string find_grain_type(List<String> const& types, std::string const& name)
-{
-    Names names;
-    for (String const& type : types) {
-        names.push_back(type.to_std());
-    }
-    std::ranges::sort(names);
-    return names[find_name(names, name, "the node has no grain type", names)];
-}
-
 // Encodes the arguments TYPE KEY... CASE [JSON] as a request. `grain` is the node's description of
 // the type. Throws Problem.
 CallMessage encode_call(Schema const& grain, std::span<std::string const> words, Duration timeout)
@@ -453,6 +447,7 @@ CallMessage encode_call(Schema const& grain, std::span<std::string const> words,
     return call;
 }
 
+// Returns the problem of an ask that has failed with `error`.
 CallProblem problem_of(AskError const& error)
 {
     if (which(error) == AskError::Case::Failed) {
@@ -475,7 +470,6 @@ json::value decode_reply(CallMessage const& message, std::string_view content, S
     StateReader reader(content, Unknown::skip);
     reader.read_field(detail::field_tag(detail::wire_field::error), refusal);
     if (refusal.is_some()) {
-        // Returns the problem of an ask that has failed with `error`.
         throw problem_of(reader.failed() ? AskError{AskError::NoReply{}} : *refusal);
     }
     if (!message.reply) {

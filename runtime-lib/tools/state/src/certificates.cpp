@@ -139,7 +139,7 @@ int make_certificates(std::string const& cluster, std::string const& folder, boo
     }
     ::umask(0077);
     require_written(detail::create_synced_folders(folder), folder);
-    // Commands for one folder take turns. The lock ends with the process.
+    // Only one command at a time may use the folder. The lock ends with the process.
     ::flock(::open(folder.c_str(), O_RDONLY | O_CLOEXEC), LOCK_EX);
     for (char const* const name : {"/ca", "/node", "/client"}) {
         finish_interrupted_save(folder + name);

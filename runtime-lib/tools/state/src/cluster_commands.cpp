@@ -56,12 +56,12 @@ std::string time_text(std::int64_t milliseconds)
 }
 
 // Returns the nodes that have recently failed to join, and are probably about to try again.
-std::set<std::string> kept_out(detail::MembershipView const& membership)
+std::set<std::string> failed_joiners(detail::MembershipView const& membership)
 {
-    std::int64_t const lately = detail::RealClock().wall_nanoseconds() / 1'000'000 - 30'000;
+    std::int64_t const recent_ms = detail::RealClock().wall_nanoseconds() / 1'000'000 - 30'000;
     std::set<std::string> names;
     for (detail::Member const& member : membership.members) {
-        if (member.has_failed_to_join() && member.ended_at > lately) {
+        if (member.has_failed_to_join() && member.ended_at > recent_ms) {
             names.insert(member.name.to_std());
         } else if (member.status != detail::Member::joining) {
             names.erase(member.name.to_std());
@@ -77,7 +77,7 @@ std::vector<std::string> problems_of(ClusterView const& view, OpenStore& store,
     if (std::string const warning = store.clock().warning(); !warning.empty()) {
         found.push_back("where this command runs, " + warning);
     }
-    for (std::string const& name : kept_out(view.membership)) {
+    for (std::string const& name : failed_joiners(view.membership)) {
         found.push_back(
             fmt::format("node '{}' could not join. Check its --tls and --advertise", name));
     }
@@ -90,15 +90,15 @@ std::vector<std::string> problems_of(ClusterView const& view, OpenStore& store,
                             name));
             continue;
         }
-        for (String const& warning : view.report(member.id).warnings) {
+        detail::NodeReport const report = view.report(member.id);
+        for (String const& warning : report.warnings) {
             found.push_back(fmt::format("node '{}': {}", name, warning.view()));
         }
-        if (detail::ReachReport const reach = view.report(member.id).reach;
-            !reach.gaps.is_empty()) {
+        if (!report.reach.gaps.is_empty()) {
             found.push_back(fmt::format("node '{}' cannot activate {}: {}", name,
-                                        describe_gaps(reach), reach.failure.view()));
+                                        describe_gaps(report.reach), report.reach.failure.view()));
         }
-        for (detail::NodeId const id : view.report(member.id).unreachable) {
+        for (detail::NodeId const id : report.unreachable) {
             if (detail::Member const* const other = view.membership.find(id);
                 other && other->is_live()) {
                 found.push_back(fmt::format("node '{}' has no lease grant from '{}' at {}. Check "
@@ -106,7 +106,7 @@ std::vector<std::string> problems_of(ClusterView const& view, OpenStore& store,
                                             name, other->name.view(), other->address.view()));
             }
         }
-        for (detail::NodeId const id : view.report(member.id).disconnected) {
+        for (detail::NodeId const id : report.disconnected) {
             if (detail::Member const* const other = view.membership.find(id);
                 other && other->is_live()) {
                 found.push_back(fmt::format("node '{}' has no data connection to '{}' at {}, so "
@@ -257,11 +257,11 @@ int report_unusable_store(StoreError const& error, bool as_json)
 
 namespace {
 
-int wait_for(int seconds, std::function<bool()> const& holds, std::string const& otherwise)
+int wait_for(int seconds, std::function<bool()> const& is_done, std::string const& timeout_text)
 {
-    for (int looks = seconds * 20; !holds(); detail::EventCount().sleep_for(0, 50'000)) {
-        if (--looks == 0) {
-            throw Problem(otherwise);
+    for (int polls_left = seconds * 20; !is_done(); detail::EventCount().sleep_for(0, 50'000)) {
+        if (--polls_left == 0) {
+            throw Problem(timeout_text);
         }
     }
     return 0;
@@ -273,6 +273,17 @@ bool try_store(OpenStore& store, ClusterView& view)
     ++view.membership.view;
     return store.exchange({.document = view.membership.document(), .version = view.table.version})
         .was_replaced;
+}
+
+// Applies `change` to the newest view until the result has been stored. Returns the exit code 0.
+int change_membership(OpenStore& store, std::function<void(ClusterView&)> const& change)
+{
+    for (bool is_done = false; !is_done;) {
+        ClusterView view(store);
+        change(view);
+        is_done = try_store(store, view);
+    }
+    return 0;
 }
 
 // The heartbeats in a fresh copy are recent too, so only a counter that rises shows a running node.
@@ -297,16 +308,6 @@ void require_no_heartbeats(OpenStore& store)
 }
 
 } // namespace
-
-int change_membership(OpenStore& store, std::function<void(ClusterView&)> const& change)
-{
-    for (bool is_done = false; !is_done;) {
-        ClusterView view(store);
-        change(view);
-        is_done = try_store(store, view);
-    }
-    return 0;
-}
 
 void with_operator_request(OpenStore& store,
                            std::function<OperatorRequest(ClusterView const&)> const& make,
@@ -365,7 +366,8 @@ int drain_node(Command const& command)
 {
     detail::NodeId id = 0;
     change_membership(command.store, [&](ClusterView& view) {
-        view.membership.find(id = view.named(command.words[0]).id)->is_draining = true;
+        id = view.named(command.words[0]).id;
+        view.membership.find(id)->is_draining = true;
     });
     return wait_for(
         60, [&] { return !ClusterView(command.store).membership.is_live(id); },

@@ -1,5 +1,6 @@
 #pragma once
-// ClusterView is a snapshot of the membership table. Its member functions throw Problem.
+// How the tool reads the membership table, and sends requests to the nodes through it. These
+// functions throw Problem.
 
 #include <algorithm>
 #include <set>
@@ -11,6 +12,7 @@
 
 namespace janus::tool {
 
+/// A snapshot of the membership table.
 struct ClusterView {
     explicit ClusterView(OpenStore& store) : table(store.exchange({}))
     {
@@ -74,14 +76,11 @@ struct ClusterView {
     std::vector<detail::Member> living;
 };
 
-// Applies `change` to the newest view until the result has been stored. Returns the exit code 0.
-int change_membership(OpenStore& store, std::function<void(ClusterView&)> const& change);
-
 using detail::OperatorRequest;
 
-// The view holds one request to move a grain or its row. This function waits until other commands
-// have had their turn, shows the request that `make` returns to the nodes, and withdraws it after
-// `wait` has ended. `make` may be called several times.
+/// The view holds one request to move a grain or its row. This function waits until the requests
+/// of other commands have ended, shows the request that `make` returns to the nodes, and withdraws
+/// it after `wait` has ended. `make` may be called several times.
 void with_operator_request(OpenStore& store,
                            std::function<OperatorRequest(ClusterView const&)> const& make,
                            std::function<void()> const& wait);

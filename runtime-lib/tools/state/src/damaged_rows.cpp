@@ -10,6 +10,8 @@
 
 namespace janus::tool {
 
+// -- finding damaged rows
+
 namespace {
 
 using Visitor = std::function<void(StoreKey const&, StoreRow const&)>;
@@ -142,6 +144,8 @@ std::size_t for_each_row(Command const& command, std::ostream& report, UnusableR
     }
     return rescue.run(unusable, visit);
 }
+
+// -- repairing the row of a workflow
 
 namespace {
 

@@ -1,4 +1,5 @@
-// The commands of `janusc state` that list, show, change and remove single grains.
+// The commands of `janusc state` that list, show, change and remove single grains, and the
+// conversion of their keys from and to text.
 
 #include <algorithm>
 #include <iostream>
@@ -33,8 +34,8 @@ namespace {
 // The store cannot say which version of the program will read the row next, so a change must mean
 // the same to all versions that may do so.
 struct FieldEdit {
-    std::string change; ///< Is to be appended to the row's bytes.
-    std::string layout; ///< Replaces the row's layout.
+    std::string change; // Is to be appended to the row's bytes.
+    std::string layout; // Replaces the row's layout.
 };
 
 // Holds the fields that lead from the state to a place.
@@ -188,16 +189,13 @@ FieldEdit plan_field_edit(Schema const& schema, std::span<Schema const> all,
                               place));
 }
 
-// -- the commands
+} // namespace
+
+// -- keys
+
+namespace {
 
 using Words = std::span<std::string const>;
-
-StoreRow with_state(StoreRow row)
-{
-    return row.has_fields()
-               ? row
-               : throw Problem("nothing is stored under this type and key; `ls` lists the grains");
-}
 
 std::string words_of(json::value const& key)
 {
@@ -286,6 +284,19 @@ json::value json_of_row_key(Command const& command, Schema const& schema, StoreK
                                                 : json_of_key(schema, key.key, command.secrets);
 }
 
+// -- the commands
+
+namespace {
+
+StoreRow require_fields(StoreRow row)
+{
+    return row.has_fields()
+               ? row
+               : throw Problem("nothing is stored under this type and key; `ls` lists the grains");
+}
+
+} // namespace
+
 int list(Command const& command)
 {
     std::string const type = command.words.empty() ? "" : command.words[0];
@@ -321,7 +332,7 @@ int list(Command const& command)
 int get(Command const& command)
 {
     StoreKey const key = find_key(command.store, command.words);
-    StoreRow const row = with_state(command.store.read(key));
+    StoreRow const row = require_fields(command.store.read(key));
     Schema schema = command.store.schema_of(command.words[0], row);
     if (!schema.facts.is_null()) {
         schema.facts.at("state").as_array().push_back(
@@ -378,7 +389,7 @@ int set(Command const& command)
     FieldEdit const edit =
         plan_field_edit(schema, command.store.schemas(), found.layout, name, words.back());
     command.store.own({&key, 1});
-    StoreRow row = with_state(command.store.read(key));
+    StoreRow row = require_fields(command.store.read(key));
     if (row.revision != found.revision || row.layout != found.layout) {
         return set(command); // The program has written the row since, and now this process owns it.
     }
@@ -401,13 +412,13 @@ int remove(Command const& command)
     StoreKey const key = find_key(command.store, command.words);
     if (LoadResult const found = command.store.read(OpenStore::Keys(&key, 1))[0];
         found.status == StoreStatus::done && !has_stored_replies(found.row)) {
-        with_state(found.row); // a grain without stored state is not disturbed
+        require_fields(found.row); // a grain without stored state is not disturbed
     }
     StoreRow row = command.store.own({&key, 1}, OpenStore::Purpose::replace)[0];
     // The posts of a damaged row cannot be trusted. A wrong mark would swallow later posts.
     bool const is_damaged = !detail::StoredState().load(row);
     if (!is_damaged && !has_stored_replies(row)) {
-        row = with_state(std::move(row));
+        row = require_fields(std::move(row));
     }
     row.has_state = !is_damaged && keep_only_posts(row, command.store.clock().wall_time());
     command.store.write({&key, 1}, {&row, 1});

@@ -107,7 +107,7 @@ int diff(std::span<std::string const> words, bool as_json)
     return std::ranges::any_of(found, &Difference::loses_data) ? 1 : 0;
 }
 
-struct Action {
+struct Subcommand {
     std::string_view usage;
     std::size_t min_words;
     std::size_t max_words;
@@ -115,7 +115,7 @@ struct Action {
     char const* command = "state";
 };
 
-constexpr Action actions[] = {
+constexpr Subcommand actions[] = {
     {"ls [TYPE]", 0, 1, &list},
     {"get TYPE KEY...", 1, SIZE_MAX, &get},
     {"set TYPE KEY... FIELD JSON", 3, SIZE_MAX, &set},
@@ -141,7 +141,7 @@ constexpr Action actions[] = {
     {"resume-rebalancing", 0, 0, &resume_rebalancing, "cluster"},
 };
 
-OpenStore::Access access_for(Action const& action, std::span<std::string const> arguments)
+OpenStore::Access access_for(Subcommand const& action, std::span<std::string const> arguments)
 {
     constexpr std::array readers{&list,       &get,         &verify,    &dump,        &show_status,
                                  &show_nodes, &show_grains, &show_host, &show_events, &diagnose};
@@ -161,7 +161,7 @@ OpenStore::Access access_for(Action const& action, std::span<std::string const> 
 }
 
 // Returns the arguments with the full name for the word TYPE of the action's usage, if it has one.
-std::vector<std::string> with_full_type_name(Action const& action, OpenStore& store,
+std::vector<std::string> with_full_type_name(Subcommand const& action, OpenStore& store,
                                              std::span<std::string const> arguments)
 {
     std::vector<std::string> words(arguments.begin(), arguments.end());
@@ -221,7 +221,7 @@ int run(std::span<std::string const> words)
     if (words.size() > 8 && words[1] == "rehearse") {
         return rehearse(words.subspan(2));
     }
-    for (Action const& action : actions) {
+    for (Subcommand const& action : actions) {
         if (words.size() < 2 || words[1] != action.usage.substr(0, action.usage.find(' '))) {
             continue;
         }

@@ -1,3 +1,9 @@
+// Reports whether two versions of a program understand each other's messages and replies. During an
+// upgrade every type may travel in both directions, because old and new nodes call and host grains.
+//
+// A change is an error if it makes the nodes refuse or misread what the old version sends today, or
+// what the new version cannot avoid sending. It is a note if it affects only new values.
+
 #include "schema_diff.hpp"
 
 #include <algorithm>
@@ -67,7 +73,7 @@ Difference describe_renamed_protocol(std::string const& old, std::string const& 
             fmt::format("is called `{}` now, so the versions cannot exchange it; {}", now, hint)};
 }
 
-// Words a protocol that only one version has, either in a grain or in a reference.
+// Describes a protocol that only one version has, either in a grain or in a reference.
 Difference describe_protocol(LayoutDifference const& change, bool is_of_grain)
 {
     if (!change.counterpart.empty()) {
@@ -83,7 +89,7 @@ Difference describe_protocol(LayoutDifference const& change, bool is_of_grain)
                         is_new ? "now" : "no longer", change.member.name, is_new ? "old" : "new")};
 }
 
-// Words a field or a case that only one version has.
+// Describes a field or a case that only one version has.
 Difference describe_member(LayoutDifference const& change)
 {
     std::string const& place = change.place;
@@ -155,7 +161,7 @@ std::string calls_with(Type messages, std::string const& name)
     return calls.empty() ? "calls with it" : fmt::to_string(fmt::join(calls, ", "));
 }
 
-// Words a field with a default if the version that lacks it cannot skip it; see RequiredFields.
+// Describes a field with a default if the version that lacks it cannot skip it; see RequiredFields.
 std::optional<Difference> describe_required(LayoutDifference const& change, Type before, Type now,
                                             ProgramSchemas const& program)
 {

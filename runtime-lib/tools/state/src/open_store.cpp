@@ -80,45 +80,7 @@ std::string full_place_of(FullNames const& full_names, std::string const& place)
 
 namespace {
 
-// HandoverRequests asks the members of a cluster for rows, through the membership view that they
-// read every second. RowHandover is the other side. Its methods throw Problem.
-class HandoverRequests {
-public:
-    // `tool` is the owner number of this process.
-    HandoverRequests(OpenStore& store, std::uint64_t tool)
-        : store_(store), tool_(tool),
-          members_(detail::MembershipView::read(store.exchange({}).document)
-                       .value_or(detail::MembershipView()))
-    {}
-
-    // Returns whether the owner of a row is a live member, which can be asked.
-    bool is_member(std::uint64_t owner) const { return members_.is_live(owner); }
-    void add(detail::HandoverRequest request) { requests_.push(std::move(request)); }
-
-    // Shows the requests to the members for two seconds, or until `is_done` returns true.
-    void publish_until(std::function<bool()> const& is_done)
-    {
-        constexpr int max_polls = 40;
-        constexpr int poll_interval_us = 50'000;
-        if (requests_.is_empty()) {
-            return;
-        }
-        auto const make = [&](ClusterView const& view) {
-            return OperatorRequest{view.membership.view, none, requests_, tool_};
-        };
-        with_operator_request(store_, make, [&] {
-            for (int polls = 0; polls < max_polls && !is_done(); ++polls) {
-                detail::EventCount().sleep_for(0, poll_interval_us);
-            }
-        });
-    }
-
-private:
-    OpenStore& store_;
-    std::uint64_t const tool_;
-    detail::MembershipView members_;
-    List<detail::HandoverRequest> requests_;
-};
+constexpr int handover_poll_interval_us = 50'000;
 
 // Shows the user why a command is waiting.
 struct StandardErrorLog final : Log {
@@ -137,6 +99,12 @@ template <class Result, class Call> std::vector<Result> all_at_once(std::size_t 
         results.push_back(promise.get_future().get());
     }
     return results;
+}
+
+// Starts `call(done)`, and waits for its result.
+template <class Result, class Call> Result result_of(Call call)
+{
+    return all_at_once<Result>(1, [&](std::size_t, auto done) { call(done); })[0];
 }
 
 template <class Result> Result& succeeded(Result& result)
@@ -228,10 +196,10 @@ OpenStore::~OpenStore()
 {
     for (auto const& loan : lenders_) {
         auto const found =
-            all_at_once<LoadResult>(1, [&](auto, auto done) { store_->locate(loan.first, done); });
-        if (StoreRow const& row = found[0].row;
-            found[0].status == StoreStatus::done && row.owner == store_->owner()) {
-            all_at_once<LoadResult>(1, [&](auto, auto done) {
+            result_of<LoadResult>([&](auto done) { store_->locate(loan.first, done); });
+        if (StoreRow const& row = found.row;
+            found.status == StoreStatus::done && row.owner == store_->owner()) {
+            result_of<LoadResult>([&](auto done) {
                 store_->claim({loan.first, row.owner, row.epoch, loan.second}, done);
             });
         }
@@ -248,11 +216,11 @@ FullNames OpenStore::type_names()
     }
     for (std::string from = "\1";;) {
         auto const found =
-            all_at_once<ListResult>(1, [&](auto, auto done) { store_->list({from, {}}, 1, done); });
-        if (found[0].keys.empty() || found[0].keys[0].type < from) {
+            result_of<ListResult>([&](auto done) { store_->list({from, {}}, 1, done); });
+        if (found.keys.empty() || found.keys[0].type < from) {
             return names;
         }
-        from = *names.insert(found[0].keys[0].type).first + '\1';
+        from = *names.insert(found.keys[0].type).first + '\1';
     }
 }
 
@@ -310,9 +278,9 @@ detail::TableResult OpenStore::exchange(detail::TableRequest request)
     if (members_ == nullptr) {
         members_ = store_->open_members();
     }
-    auto const found = all_at_once<detail::TableResult>(
-        1, [&](auto, auto done) { members_->exchange(request, done); });
-    return found[0].failure.empty() ? found[0] : throw Problem(found[0].failure);
+    auto const found =
+        result_of<detail::TableResult>([&](auto done) { members_->exchange(request, done); });
+    return found.failure.empty() ? found : throw Problem(found.failure);
 }
 
 Schema OpenStore::schema_of(std::string const& type, StoreRow const& row)
@@ -356,10 +324,10 @@ void OpenStore::for_each_page(std::string const& type, std::function<void(Keys)>
 {
     std::size_t const page = page_rows();
     for (StoreKey from{type, {}};; from.key += '\0') {
-        auto found = all_at_once<ListResult>(1, [&](auto, auto done) {
+        auto found = result_of<ListResult>([&](auto done) {
             std::invoke(type.empty() ? &Store::list : &Store::list_type, *store_, from, page, done);
         });
-        ListResult const& listed = require_ordered(found[0], from);
+        ListResult const& listed = require_ordered(found, from);
         auto const is_of_type = [&](StoreKey const& key) {
             return type.empty() || key.type == type;
         };
@@ -405,11 +373,10 @@ std::vector<LoadResult> OpenStore::try_to_own(Keys keys)
 void OpenStore::ask_single_program(StoreKey const& key)
 {
     constexpr int max_polls = 60; // covers two scans of the program
-    constexpr int poll_interval_us = 50'000;
     StoreKey const request{std::string(detail::handover_row_type), key.type + ' ' + key.key};
     LoadResult owned = try_to_own({&request, 1})[0];
     if (owned.status == StoreStatus::elsewhere) { // Another command wants the same grain.
-        detail::EventCount().sleep_for(0, max_polls * poll_interval_us);
+        detail::EventCount().sleep_for(0, max_polls * handover_poll_interval_us);
         return;
     }
     StoreRow& row = succeeded(owned).row;
@@ -419,18 +386,35 @@ void OpenStore::ask_single_program(StoreKey const& key)
     row.next_reminder = row.stored_at - seconds(1);
     write({&request, 1}, {&row, 1});
     for (int polls = 0; polls < max_polls && is_any_elsewhere(try_to_own({&key, 1})); ++polls) {
-        detail::EventCount().sleep_for(0, poll_interval_us);
+        detail::EventCount().sleep_for(0, handover_poll_interval_us);
     }
     row.has_state = false;
     ++row.etag;
     write({&request, 1}, {&row, 1});
 }
 
+// Shows the requests to the members of a cluster for two seconds, or until they have given all rows
+// up. They read the membership view every second, and RowHandover is their side.
+void OpenStore::ask_members(Keys keys, List<detail::HandoverRequest> const& requests)
+{
+    constexpr int max_polls = 40;
+    auto const make = [&](ClusterView const& view) {
+        return OperatorRequest{view.membership.view, none, requests, store_->owner()};
+    };
+    with_operator_request(*this, make, [&] {
+        for (int polls = 0; polls < max_polls && is_any_elsewhere(try_to_own(keys)); ++polls) {
+            detail::EventCount().sleep_for(0, handover_poll_interval_us);
+        }
+    });
+}
+
 // A program without a cluster cannot activate a grain whose row is damaged, so such a row is
 // claimed without its consent, which also fences an earlier activation.
 void OpenStore::take_from_owners(Keys keys, Purpose purpose)
 {
-    HandoverRequests requests(*this, store_->owner());
+    detail::MembershipView const members =
+        detail::MembershipView::read(exchange({}).document).value_or(detail::MembershipView());
+    List<detail::HandoverRequest> requests;
     auto found = all_at_once<LoadResult>(
         keys.size(), [&](std::size_t i, auto done) { store_->read(keys[i], done); });
     for (std::size_t i = 0; i < keys.size(); ++i) {
@@ -438,21 +422,24 @@ void OpenStore::take_from_owners(Keys keys, Purpose purpose)
         if (row.owner == store_->owner() || row.owner == 0) {
             continue;
         }
-        if (requests.is_member(row.owner)) {
+        if (members.is_live(row.owner)) {
             lenders_[keys[i]] = row.owner;
-            requests.add({.type = String(keys[i].type),
-                          .key = Bytes(keys[i].key),
-                          .owner = row.owner,
-                          .deactivates = purpose == Purpose::edit || !row.has_fields()});
+            requests.push(detail::HandoverRequest{.type = String(keys[i].type),
+                                                  .key = Bytes(keys[i].key),
+                                                  .owner = row.owner,
+                                                  .deactivates = purpose == Purpose::edit ||
+                                                                 !row.has_fields()});
         } else if (purpose == Purpose::edit) {
             lenders_[keys[i]] = row.owner;
             ask_single_program(keys[i]);
         } else if (!fold_and_verify(keys[i], row)) {
-            all_at_once<LoadResult>(
-                1, [&](auto, auto done) { store_->claim({keys[i], row.owner, row.epoch}, done); });
+            result_of<LoadResult>(
+                [&](auto done) { store_->claim({keys[i], row.owner, row.epoch}, done); });
         }
     }
-    requests.publish_until([&] { return !is_any_elsewhere(try_to_own(keys)); });
+    if (!requests.is_empty()) {
+        ask_members(keys, requests);
+    }
 }
 
 std::vector<StoreRow> OpenStore::own(Keys keys, Purpose purpose)

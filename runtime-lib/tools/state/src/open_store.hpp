@@ -11,6 +11,7 @@
 
 #include <janus/store.hpp>
 
+#include "membership/membership_view.hpp"
 #include "schema/schema.hpp"
 #include "seams/node_clock.hpp"
 #include "store/member_table.hpp"
@@ -20,8 +21,8 @@ namespace janus::tool {
 
 using namespace janus::schema;
 
-// Every command accepts the full name of a type, such as `bank.Account`, and any unambiguous end
-// of that name, such as `Account`.
+/// Every command accepts the full name of a type, such as `bank.Account`, and any unambiguous end
+/// of that name, such as `Account`.
 using FullNames = std::set<std::string>;
 
 /// Returns the types in the output of `janusc schema show`.
@@ -49,31 +50,31 @@ class OpenStore {
 public:
     using Keys = std::span<StoreKey const>;
 
-    // `read` changes nothing. Only `restore` makes a missing file, and accepts a store whose
-    // restore is unfinished.
+    /// `read` changes nothing. Only `restore` makes a missing file, and accepts a store whose
+    /// restore is unfinished.
     enum class Access : std::uint8_t { read, write, restore };
-    // Throws Problem or StoreError.
+    /// Throws Problem or StoreError.
     OpenStore(std::string const& where, Access access);
     /// Gives back the rows that running programs have lent.
     ~OpenStore();
 
     enum class Rows : std::uint8_t { with_state, with_fields }; // see StoreRow
-    // Visits the keys of the rows of `type` that have state. An empty `type` means all types.
+    /// Visits the keys of the rows of `type` that have state. An empty `type` means all types.
     void for_each_page(std::string const& type, std::function<void(Keys)> const& visit,
                        Rows rows = Rows::with_state);
-    // Reads each row as one snapshot. A damaged row yields a result with a row-specific failure.
+    /// Reads each row as one snapshot. A damaged row yields a result with a row-specific failure.
     std::vector<LoadResult> read(Keys keys);
     StoreRow read(StoreKey const& key);
-    // Says whether a command changes a part of a row, for which an active grain is deactivated, or
-    // discards what the row holds.
+    /// Says whether a command changes a part of a row, for which an active grain is deactivated, or
+    /// discards what the row holds.
     enum class Purpose : std::uint8_t { edit, replace };
-    // Makes this process the owner of the rows until it ends, and returns them without verifying
-    // them. Throws if a running program does not give one of them up.
+    /// Makes this process the owner of the rows until it ends, and returns them without verifying
+    /// them. Throws if a running program does not give one of them up.
     std::vector<StoreRow> own(Keys keys, Purpose purpose = Purpose::edit);
-    // Writes changed copies of rows that `own` has returned.
+    /// Writes changed copies of rows that `own` has returned.
     void write(Keys keys, std::span<StoreRow const> rows);
 
-    // Makes all later reads see the store as it was at one moment. Nothing may be written then.
+    /// Makes all later reads see the store as it was at one moment. Nothing may be written then.
     void read_from_snapshot();
     /// Returns how many rows a command should read or write at once.
     std::size_t page_rows() const;
@@ -86,28 +87,29 @@ public:
     /// Returns the clock from which a command takes every time that it writes.
     detail::NodeClock& clock() { return *clock_; }
 
-    // Returns the store itself, for a row that is not owned in the way of a grain.
+    /// Returns the store itself, for a row that is not owned in the way of a grain.
     Store& engine() { return *store_; }
 
     detail::TableResult exchange(detail::TableRequest request);
-    // See `StoreDiagnosis::find_problems`.
+    /// See `StoreDiagnosis::find_problems`.
     StoreDiagnosis::Findings find_problems();
 
-    // Returns the schema of the type in the version that was started last.
-    // Given a row, it skips the schemas and fields that would misread that row, and prefers the
-    // schemas of the row's revision.
+    /// Returns the schema of the type in the version that was started last.
+    /// Given a row, it skips the schemas and fields that would misread that row, and prefers the
+    /// schemas of the row's revision.
     Schema schema_of(std::string const& type, StoreRow const& row = {});
-    // Returns the schemas of all types and versions.
+    /// Returns the schemas of all types and versions.
     std::span<Schema const> schemas() const { return schemas_; }
     /// Returns the types that have a schema or a row.
     FullNames type_names();
-    // Reads the schemas again. Call it after writing any.
+    /// Reads the schemas again. Call it after writing any.
     void load_schemas();
 
 private:
     std::vector<LoadResult> try_to_own(Keys keys);
     void take_from_owners(Keys keys, Purpose purpose);
     void ask_single_program(StoreKey const& key);
+    void ask_members(Keys keys, List<detail::HandoverRequest> const& requests);
 
     std::string where_;
     std::unique_ptr<detail::NodeClock> clock_;

@@ -1,4 +1,5 @@
-// The commands of `janusc state` that list and repair the posts in the rows of their senders.
+// The commands of `janusc state` that list and repair the posts in the rows of their senders, and
+// the functions with which other commands preserve posts and stored replies.
 
 #include "commands.hpp"
 
@@ -178,6 +179,8 @@ int manage_dead_letters(Command const& command)
                            posts = state.stored();
                        });
 }
+
+// -- for the commands that replace or remove a row
 
 void carry_over_posts(StoreRow const& replaced, StoreRow& restored)
 {

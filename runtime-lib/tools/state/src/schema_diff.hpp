@@ -20,7 +20,7 @@ struct Difference {
     bool loses_data; // stored data or messages would be lost, misread or unreadable
     std::string place;
     std::string text;
-    // Says whether the old version has code that would be refused because of a new field.
+    /// Whether the old version has code that would be refused because of a new field.
     enum class Refusal { none, possible, expected } refusal = Refusal::none;
     bool needs_review = false;           // nothing is known to be wrong, but there is no proof
     std::vector<std::string> steps = {}; // the old steps of a workflow that are affected
@@ -28,17 +28,14 @@ struct Difference {
 
 class StoreCensus;
 
-// Returns the stored names of the instances of a generic grain, or else the grain's own name.
+/// Returns the stored names of the instances of a generic grain, or else the grain's own name.
 json::array instances_of_grain(Schema const& grain);
 
-// Takes two arrays of schemas, and the census of a real store if there is one.
+/// Takes two arrays of schemas, and the census of a real store if there is one.
 std::vector<Difference> differences(json::array const& older, json::array const& newer,
                                     StoreCensus const* census = nullptr);
 
 // -- stored fields
-
-// Reports how a new version would load the fields of a grain, with or without a schema migration,
-// and whether the old version could load them again afterwards.
 
 using detail::LayoutDifference;
 using detail::LayoutForm;
@@ -52,11 +49,12 @@ TypeChanges compare_types(std::string const& place, Type before, Type now,
                           LayoutUse use = LayoutUse::state);
 /// Returns, for example, "was i32, is i64" or "is no longer read".
 std::string summary_of(LayoutDifference const& change);
-/// Words the changes to a state or a session. `hint` follows each change of type that is an error.
+/// Describes the changes to a state or a session. `hint` follows each change of type that is an
+/// error.
 std::vector<Difference> describe_stored(TypeChanges const& changes,
                                         std::string_view hint = needs_migration);
 
-/// Appends the differences to `all`.
+/// Compares the stored fields of two versions of a grain, and appends the differences to `all`.
 void compare_fields(Schema const& before, Schema const& now, std::vector<Difference>& all);
 
 /// Reports what the old version refuses because of new fields inside its variables. `before` and
@@ -66,52 +64,40 @@ void find_rollback_limits(Schema const& old, std::string const& place, Type befo
 
 // -- messages
 
-// Reports whether two versions of a program understand each other's messages and replies. During an
-// upgrade every type may travel in both directions, because old and new nodes call and host grains.
-//
-// A change is an error if it makes the nodes refuse or misread what the old version sends today, or
-// what the new version cannot avoid sending. It is a note if it affects only new values.
-
-// The schemas of all grains of both versions, which say what the program stores.
+/// The schemas of all grains of both versions, which say what the program stores.
 struct ProgramSchemas {
     json::array older;
     json::array newer;
 };
 
-// Compares two types, such as the protocols of a grain, and all types that they can reach.
+/// Compares two types, such as the protocols of a grain, and all types that they can reach.
 void compare_messages(std::string const& place, Type before, Type now, std::vector<Difference>& all,
                       ProgramSchemas const& program = {});
-// Compares the error types that an `Error` can hold, and reports only errors.
+/// Compares the error types that an `Error` can hold, and reports only errors.
 void compare_errors(Type before, Type now, std::vector<Difference>& all);
 
 // -- the API
 
-// Reports whether a page that was generated for one version of a program works with another. It
-// reads the member `api` of the schemas, which transpiler/api/openapi.hpp specifies.
-//
-// A change is an error if the server would refuse or ignore what such a page sends, or if the page
-// would miss or misread what it gets. Whatever clients can newly reach is a note.
-
-// Takes two arrays of schemas, and appends the differences to `found`.
+/// Takes two arrays of schemas, and appends the differences to `found`.
 void compare_apis(json::array const& older, json::array const& newer,
                   std::vector<Difference>& found);
 
 // -- views
 
-// SchemaView describes the fields that a grain type exposes to queries and to SQL, as the member
-// `view` of its schema lists them.
+/// SchemaView describes the fields that a grain type exposes to queries and to SQL, as the member
+/// `view` of its schema lists them.
 class SchemaView {
 public:
-    // A schema that is null, or that has no `view`, yields a view without columns.
+    /// A schema that is null, or that has no `view`, yields a view without columns.
     explicit SchemaView(Schema schema);
     SchemaView(SchemaView const&) = delete;
 
-    // The result refers to this object.
+    /// The result refers to this object.
     GrainView const& view() const { return view_; }
 
-    // Returns the names of the row's columns that differ from its state. It skips each value that
-    // only the program can compute, such as a default value or the result of a schema migration.
-    // If the backfill has failed for the row, it returns the columns that were left null.
+    /// Returns the names of the row's columns that differ from its state. It skips each value that
+    /// only the program can compute, such as a default value or the result of a schema migration.
+    /// If the backfill has failed for the row, it returns the columns that were left null.
     std::vector<std::string_view> find_stale_columns(StoreKey const& key,
                                                      StoreRow const& row) const;
     /// Returns the columns that the backfill has failed to compute for the row.
@@ -123,10 +109,10 @@ private:
     GrainView view_{};
 };
 
-// Reports how queries and SQL views change from one version of a grain to the next.
+/// Reports how queries and SQL views change from one version of a grain to the next.
 void compare_views(Schema const& before, Schema const& now, std::vector<Difference>& all);
 
-// Implements `janusc schema sql`. `engine` is the name of a store engine.
+/// Implements `janusc schema sql`. `engine` is the name of a store engine.
 void print_view_scripts(json::array const& schemas, std::string_view engine, bool as_json);
 
 } // namespace janus::tool

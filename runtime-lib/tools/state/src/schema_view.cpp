@@ -1,3 +1,6 @@
+// The columns that a grain type exposes to queries and to SQL. This file finds those that are stale
+// in a row, compares them between two versions, and prints the SQL that creates the views.
+
 #include "schema_diff.hpp"
 
 #include <algorithm>

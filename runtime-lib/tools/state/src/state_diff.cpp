@@ -1,3 +1,6 @@
+// Reports how a new version would load the fields of a grain, with or without a schema migration,
+// and whether the old version could load them again afterwards.
+
 #include "schema_diff.hpp"
 
 #include <algorithm>
@@ -238,45 +241,6 @@ std::string describe_rollback(Schema const& before, Schema const& now,
                : "the old version cannot read every state of the new one";
 }
 
-std::vector<Difference> compare_instance(Schema const& before, Schema const& now)
-{
-    std::vector<Difference> found;
-    detail::StateTypes const types(now);
-    Layout const old_state = before.state();
-    Layout const new_state = now.state();
-    auto const chain = types.steps_from(static_cast<std::uint32_t>(before.revision()));
-    if (chain.empty()) {
-        found = describe_stored(compare_types(now.name(), old_state, new_state));
-    } else {
-        MigrationCheck check(now.name(), old_state, new_state, types, found);
-        std::vector<Step> const steps = now.steps(LayoutFor::tools);
-        for (Step const* const step : chain) {
-            check.add_step(*std::ranges::find(steps, step->from, &Step::from));
-        }
-        check.finish();
-    }
-    std::string const rollback = describe_rollback(before, now, types);
-    if (!rollback.starts_with("the old version refuses")) {
-        find_rollback_limits(before, now.name(), old_state, new_state, found);
-    }
-    bool const needs_new_nodes = std::ranges::any_of(
-        found, [](Difference const& one) { return one.text.ends_with(no_rollback); });
-    bool const limits_old_nodes = std::ranges::any_of(
-        found, [](Difference const& one) { return one.refusal != Difference::Refusal::none; });
-    if ((needs_new_nodes || limits_old_nodes) && now.revision() == before.revision()) {
-        found.push_back(
-            {false, now.name(),
-             fmt::format(
-                 "in a cluster, raise its @revision, with an empty `migrate` step, so that old "
-                 "nodes do not host a state that they cannot {}",
-                 needs_new_nodes ? "read" : "change")});
-    }
-    if (!rollback.empty()) {
-        found.push_back({false, now.name(), rollback});
-    }
-    return found;
-}
-
 } // namespace
 
 TypeChanges compare_types(std::string const& place, Type before, Type now, LayoutUse use)
@@ -333,7 +297,41 @@ void find_rollback_limits(Schema const& old, std::string const& place, Type befo
 
 void compare_fields(Schema const& before, Schema const& now, std::vector<Difference>& all)
 {
-    std::ranges::move(compare_instance(before, now), std::back_inserter(all));
+    std::vector<Difference> found;
+    detail::StateTypes const types(now);
+    Layout const old_state = before.state();
+    Layout const new_state = now.state();
+    auto const chain = types.steps_from(static_cast<std::uint32_t>(before.revision()));
+    if (chain.empty()) {
+        found = describe_stored(compare_types(now.name(), old_state, new_state));
+    } else {
+        MigrationCheck check(now.name(), old_state, new_state, types, found);
+        std::vector<Step> const steps = now.steps(LayoutFor::tools);
+        for (Step const* const step : chain) {
+            check.add_step(*std::ranges::find(steps, step->from, &Step::from));
+        }
+        check.finish();
+    }
+    std::string const rollback = describe_rollback(before, now, types);
+    if (!rollback.starts_with("the old version refuses")) {
+        find_rollback_limits(before, now.name(), old_state, new_state, found);
+    }
+    bool const needs_new_nodes = std::ranges::any_of(
+        found, [](Difference const& one) { return one.text.ends_with(no_rollback); });
+    bool const limits_old_nodes = std::ranges::any_of(
+        found, [](Difference const& one) { return one.refusal != Difference::Refusal::none; });
+    if ((needs_new_nodes || limits_old_nodes) && now.revision() == before.revision()) {
+        found.push_back(
+            {false, now.name(),
+             fmt::format(
+                 "in a cluster, raise its @revision, with an empty `migrate` step, so that old "
+                 "nodes do not host a state that they cannot {}",
+                 needs_new_nodes ? "read" : "change")});
+    }
+    if (!rollback.empty()) {
+        found.push_back({false, now.name(), rollback});
+    }
+    std::ranges::move(found, std::back_inserter(all));
 }
 
 } // namespace janus::tool

@@ -20,8 +20,8 @@ struct InstancePlace {
     std::set<std::string> variables;
     std::set<std::string> deferred; ///< The steps of the deferred blocks that it has registered.
     detail::CodeHashes hashes;
-    std::set<std::string> foreign =
-        {}; ///< The variables that the new version lacks or cannot read.
+    /// The variables that the new version lacks or cannot read.
+    std::set<std::string> foreign = {};
 
     friend auto operator<=>(InstancePlace const&, InstancePlace const&) = default;
 };

@@ -33,13 +33,12 @@
 namespace janus::tool {
 
 // -- the format of a dump
-
 // A dump has one line of JSON for each row, and a last line with the dump's format and the number
 // of rows. Bytes are hexadecimal.
 
 namespace {
 
-/// Does not rise with the format of the store, so that a dump can move grains between two of those.
+// Does not rise with the format of the store, so that a dump can move grains between two of those.
 constexpr std::int64_t dump_format = 7;
 
 struct DumpPage {
@@ -140,10 +139,10 @@ bool has_only_spaces_left(std::FILE* file)
     return next == EOF && std::ferror(file) == 0;
 }
 
-/// Reads a dump. The constructor and the methods throw Problem.
+// Reads a dump. The constructor and the methods throw Problem.
 class DumpFile {
 public:
-    /// Validates the whole dump, so that a bad one causes no write. The path may name a pipe.
+    // Validates the whole dump, so that a bad one causes no write. The path may name a pipe.
     explicit DumpFile(std::string path) : path_(std::move(path)), file_(open_rewindable(path_))
     {
         auto const [format, identity, is_rescued] =
@@ -159,12 +158,12 @@ public:
     }
 
     std::size_t size() const { return size_; }
-    /// Returns a checksum of all rows, by which a repeated restore recognises its dump.
+    // Returns a checksum of all rows, by which a repeated restore recognises its dump.
     std::uint64_t identity() const { return identity_; }
-    /// Returns whether `dump` has reported damage, so that the dump may lack grains.
+    // Returns whether `dump` has reported damage, so that the dump may lack grains.
     bool is_rescued() const { return is_rescued_; }
 
-    /// Visits the rows in pages of at most `rows`. Throws at the end if the file has changed.
+    // Visits the rows in pages of at most `rows`. Throws at the end if the file has changed.
     void for_each_page(std::size_t rows, std::function<void(DumpPage const&)> const& visit) const
     {
         DumpPage page;
@@ -227,10 +226,7 @@ private:
     bool is_rescued_ = false;
 };
 
-} // namespace
-
-// -- verify and dump
-
+// Prints a line such as `2 restored, 1 already there`, or the same as JSON.
 void print_counts(Command const& command, json::object const& counts)
 {
     std::string line;
@@ -239,6 +235,10 @@ void print_counts(Command const& command, json::object const& counts)
     }
     std::cout << (command.as_json ? text_of(counts) : line) << '\n';
 }
+
+} // namespace
+
+// -- verify and dump
 
 int verify(Command const& command)
 {
@@ -386,8 +386,8 @@ std::size_t write_page(OpenStore& store, DumpPage const& page, IntactState intac
         row.epoch = owned[i].epoch;
         row.write_id = owned[i].write_id;
         if (intact == IntactState::replace) {
-            row.stored_at =
-                RowTime(store.clock().wall_time()); // The grain must not expire at once.
+            // The grain must not expire at once.
+            row.stored_at = RowTime(store.clock().wall_time());
             require_restorable_step(present[i].row, row);
             carry_over_joiners(present[i].row, row);
         }
@@ -528,8 +528,8 @@ int restore(Command const& command)
                                  differing);
     }
     print_counts(command, {{"restored", restored}, {"already there", grains - restored}});
-    command.store.load_schemas();
-    if (std::ranges::any_of(command.store.schemas(), &Schema::is_workflow)) {
+    store.load_schemas();
+    if (std::ranges::any_of(store.schemas(), &Schema::is_workflow)) {
         std::cerr << "janusc: warning: this dump lacks what workflows have done since, and one "
                      "that starts again repeats its effects with new step ids; compare it with the "
                      "records of other services before you start the program\n";

@@ -21,7 +21,7 @@ namespace {
 using NameSet = std::set<std::string>;
 
 struct SourceLine {
-    std::string place; ///< For example `shop/orders.jan:12`.
+    std::string place; // For example `shop/orders.jan:12`.
     std::string text;
 };
 
@@ -36,7 +36,7 @@ struct SchemaBlock {
         return steps.contains(name) || retired_steps.contains(name);
     }
 
-    /// Returns whether an instance that has deferred these steps runs the block.
+    // Returns whether an instance that has deferred these steps runs the block.
     bool is_registered_by(NameSet const& deferred) const
     {
         return std::ranges::any_of(deferred,
@@ -57,14 +57,14 @@ struct SchemaStep {
     bool is_deferred;
     NameSet needs;
     NameSet optional;
-    NameSet variables; ///< All that are in scope.
+    NameSet variables; // All that are in scope.
     NameSet next;
     NameSet fields;
-    detail::CodeHashes hashes; ///< Without the pending blocks.
+    detail::CodeHashes hashes; // Without the pending blocks.
     std::vector<PendingBlock> pending;
     json::object const& lines;
 
-    /// Returns the hashes for an instance that has deferred these steps.
+    // Returns the hashes for an instance that has deferred these steps.
     detail::CodeHashes hashes_with(NameSet const& deferred) const
     {
         detail::CodeHashes own = hashes;
@@ -74,7 +74,7 @@ struct SchemaStep {
         return own;
     }
 
-    /// Returns the pending block with this step, or null.
+    // Returns the pending block with this step, or null.
     SchemaBlock const* pending_block_with(std::string const& step) const
     {
         auto const found = std::ranges::find_if(
@@ -95,11 +95,11 @@ std::uint64_t hash_in(json::value const& text)
     return std::stoull(string_of(text), nullptr, 16);
 }
 
-// The schema must outlive this object. Its format is described in the transpiler, in
-// semantics/program/text/workflow_schema.hpp.
+// The schema must outlive this object. The transpiler writes it in
+// semantics/program/text/schema.cpp.
 class WorkflowSchema {
 public:
-    /// Throws Problem if the schema is not that of a workflow from this version of janusc.
+    // Throws Problem if the schema is not that of a workflow from this version of janusc.
     explicit WorkflowSchema(Schema const& schema) : facts_(schema.facts.at("workflow").as_object())
     {
         if (!facts_.contains("hash")) {
@@ -147,14 +147,14 @@ public:
 
     WorkflowSchema(WorkflowSchema const&) = delete;
 
-    /// Returns null if there is no such step.
+    // Returns null if there is no such step.
     SchemaStep const* find(std::string const& step) const
     {
         auto const found = std::ranges::find(steps, step, &SchemaStep::name);
         return found != steps.end() ? &*found : nullptr;
     }
 
-    /// Returns the steps that can follow this one, directly or not.
+    // Returns the steps that can follow this one, directly or not.
     NameSet steps_after(SchemaStep const& step) const
     {
         NameSet found;
@@ -171,7 +171,7 @@ public:
         return found;
     }
 
-    /// Returns the source of one part of the code, which is "before", "step" or "after".
+    // Returns the source of one part of the code, which is "before", "step" or "after".
     std::vector<SourceLine> lines_of(SchemaStep const& step, std::string_view part) const
     {
         auto const bounds = json::value_to<std::vector<std::size_t>>(step.lines.at(part));
@@ -187,7 +187,7 @@ public:
 
     std::vector<SchemaBlock> blocks;
     std::vector<SchemaStep> steps;
-    std::map<std::string, NameSet> handlers; ///< The fields that each handler may change.
+    std::map<std::string, NameSet> handlers; // The fields that each handler may change.
 
 private:
     json::object const& facts_;
@@ -640,27 +640,26 @@ void compare_workflows(Schema const& before, Schema const& now, StoreCensus cons
     }
     compare_stored_types(before, now, all);
     StepComparison const steps(before, now);
-    Hazards possible = steps.possible_hazards();
-    Hazards real;
+    Hazards hazards;
     std::map<Hazard, std::size_t> counts;
     for (auto const& [instance, count] :
          census != nullptr ? census->instances_of(now) : StoreCensus::Counts()) {
         for (auto const& [hazard, at] : steps.hazards_of(instance)) {
-            real[hazard].insert(at.begin(), at.end());
+            hazards[hazard].insert(at.begin(), at.end());
             counts[hazard] += count;
         }
     }
-    real.merge(possible);
+    hazards.merge(steps.possible_hazards());
     std::set<std::string> shown_lines;
-    for (auto const& [hazard, at] : real) {
+    for (auto const& [hazard, at] : hazards) {
         std::string const place = now.name() + '.' + hazard.subject;
         std::size_t const count = counts[hazard];
-        std::string text = (hazard.needs_review ? "needs review: " : "") + hazard.problem + "; ";
         if (census != nullptr && count == 0) {
             all.push_back({false, place, hazard.problem + "; no running instance is affected"});
             continue;
         }
-        text += hazard.advice;
+        std::string text =
+            (hazard.needs_review ? "needs review: " : "") + hazard.problem + "; " + hazard.advice;
         if (hazard.needs_review) {
             text += fmt::format(", or pass `--accept {}` if that outcome is right", place);
         }

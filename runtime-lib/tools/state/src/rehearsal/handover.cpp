@@ -22,11 +22,11 @@ namespace janus::tool {
 namespace {
 
 struct ValueChange {
-    std::string path;   ///< Such as `.lines[].price`, as `schema diff` writes it.
-    std::string before; ///< A short text, in which secrets are masked.
-    std::string after;  ///< Empty if the second record lacks the field.
+    std::string path;   // Such as `.lines[].price`, as `schema diff` writes it.
+    std::string before; // A short text, in which secrets are masked.
+    std::string after;  // Empty if the second record lacks the field.
     bool is_integer = false;
-    std::uint32_t holder = 0; ///< These two identify a lacking field, as for RequiredFields.
+    std::uint32_t holder = 0; // These two identify a lacking field, as for RequiredFields.
     std::uint32_t tag = 0;
 };
 

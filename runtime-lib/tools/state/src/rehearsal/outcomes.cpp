@@ -16,19 +16,19 @@ namespace janus::tool {
 
 namespace {
 
-/// The traces of one instance under several seeds. A value that differs between them comes from the
-/// clock or from chance.
+// The traces of one instance under several seeds. A value that differs between them comes from the
+// clock or from chance.
 using TraceRuns = std::vector<InstanceTrace>;
 
-/// What one version does with an instance.
+// What one version does with an instance.
 struct Baseline {
-    TraceRuns runs;                  ///< The first is from a replay without a restart.
-    std::set<std::string> own_steps; ///< The steps that the instance may rightly have skipped.
+    TraceRuns runs;                  // The first is from a replay without a restart.
+    std::set<std::string> own_steps; // The steps that the instance may rightly have skipped.
 };
 
 enum class TraceMatch : std::uint8_t {
     none,
-    partial, ///< The actions are equal as far as they go, but one run has stopped too early.
+    partial, // The actions are equal as far as they go, but one run has stopped too early.
     full
 };
 
@@ -521,22 +521,18 @@ private:
                 progress_.show(fmt::format("{} {} of {} in \"{}\"",
                                            to.is_new ? "upgrade" : "rollback", index + 1,
                                            points.size(), scenario.script().test));
-                check_point(scenario, {from, to}, point, place);
+                check_point(scenario, from, to, point);
             }
         }
     }
 
-    struct VersionPair {
-        Version const& from;
-        Version const& to;
-    };
-
-    void check_point(Scenario& scenario, VersionPair versions, HandoverPoint const& point,
-                     DirectedPlace const& place)
+    void check_point(Scenario& scenario, Version const& from, Version const& to,
+                     HandoverPoint const& point)
     {
+        DirectedPlace const place{to.is_new, place_of_step(point.instance.type, point.step)};
         Defect defect{DefectKind::changed_outcome, place.second, "", "", point.instance.type};
         try {
-            PointCheck check(scenario, versions.from, versions.to, point);
+            PointCheck check(scenario, from, to, point);
             PointVerdict verdict = check.run();
             if (verdict.kind == PointVerdict::different && check.has_failed_attempt() &&
                 test_counts_[scenario.script().test] == 1) {
@@ -554,8 +550,8 @@ private:
                 return;
             }
             // A refusal by the old version changes the outcome although the code is the same.
-            if (versions.from.is_new) {
-                auto const refusals = scenario.refusals(versions.from, versions.to, point);
+            if (from.is_new) {
+                auto const refusals = scenario.refusals(from, to, point);
                 for (Defect const& refusal : refusals) {
                     report_.add(Direction::rollback, refusal, scenario.origin());
                 }
@@ -565,8 +561,7 @@ private:
             }
             defect.text = fmt::format(
                 "{}, handed over at the step \"{}\", does what neither version does alone{}",
-                scenario.alone(versions.from, 0).traces.at(point.instance).title, point.step,
-                verdict.text);
+                scenario.alone(from, 0).traces.at(point.instance).title, point.step, verdict.text);
         } catch (StepEnded const& ended) {
             defect.kind = ended.defect.kind;
             defect.text = ended.defect.text;

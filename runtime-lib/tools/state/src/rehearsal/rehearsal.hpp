@@ -22,7 +22,7 @@ struct StepEnded {
 
 class StepServer;
 
-// Version is one of the two built programs of a rehearsal.
+/// Version is one of the two built programs of a rehearsal.
 struct Version {
     /// Runs a step in a new process. Throws StepEnded, or Problem if the program cannot run at all.
     StepResult run(StepRequest const& request, Snapshot const& snapshot = {}) const;
@@ -43,7 +43,7 @@ enum class Direction : std::uint8_t { upgrade, rollback };
 /// The value of `--accept` that accepts everything that the old version refuses.
 inline constexpr std::string_view no_rollback_word = "no-rollback";
 
-// Report gathers the defects of a rehearsal by their kind and place, and prints them.
+/// Report gathers the defects of a rehearsal by their kind and place, and prints them.
 class Report {
 public:
     explicit Report(std::vector<std::string> accepted) : accepted_(std::move(accepted)) {}
@@ -88,9 +88,9 @@ private:
     std::map<std::string, std::string> notes_;
 };
 
-// Reports on standard error how far a rehearsal has come. On a terminal it rewrites one line, which
-// the destructor erases. Otherwise it writes a line now and then, so that a log shows why the
-// command takes long.
+/// Reports on standard error how far a rehearsal has come. On a terminal it rewrites one line,
+/// which the destructor erases. Otherwise it writes a line now and then, so that a log shows why
+/// the command takes long.
 class RehearsalProgress {
 public:
     RehearsalProgress();
@@ -106,8 +106,9 @@ private:
     Duration next_line_at_; // on the boot clock
 };
 
-// A handover gives the store that one version has left to the other version, and judges the result.
-// The first version serves as the control, so that only the effects of the change are reported.
+/// A handover gives the store that one version has left to the other version, and judges the
+/// result. The first version serves as the control, so that only the effects of the change are
+/// reported.
 struct Handover {
     Version const& from;
     Version const& to;

@@ -35,8 +35,8 @@ namespace janus::tool {
 
 // -- running a version
 
-/// A process of one version that forks itself for each step, because loading a program takes longer
-/// than most steps. It ends when its socket is closed.
+// A process of one version that forks itself for each step, because loading a program takes longer
+// than most steps. It ends when its socket is closed.
 class StepServer {
 public:
     explicit StepServer(Version const& version)
@@ -67,7 +67,7 @@ public:
     StepServer(StepServer const&) = delete;
     StepServer& operator=(StepServer const&) = delete;
 
-    /// Returns the reply, or nothing if the server has ended. Appends its output to `printed`.
+    // Returns the reply, or nothing if the server has ended. Appends its output to `printed`.
     std::optional<std::string> exchange(std::string_view request, std::string& printed)
     {
         // The server may fill the pipe before it reads the request, and a step before it replies.
@@ -359,8 +359,8 @@ int Report::print() const
                              "with a key: {}, outcomes of workflows: {}\n{}\n",
                              totals.handovers, totals.grains, totals.posts, totals.reminders,
                              totals.calls, totals.outcomes, verdict());
-    return std::ranges::all_of(findings_, [&](Finding const& one) { return is_accepted(one); }) ? 0
-                                                                                                : 1;
+    auto const passes = [this](Finding const& one) { return is_accepted(one); };
+    return std::ranges::all_of(findings_, passes) ? 0 : 1;
 }
 
 // -- the rehearsal
@@ -556,10 +556,9 @@ private:
         census_.emplace(newer_);
         for (auto const& row : snapshot.rows) {
             StoreRow folded = row.second;
-            if (row.first.type == detail::schema_type) {
-                census_->add(row.first.type, folded);
-            } else if (is_grain_row(row) && detail::fold_changes(folded.bytes, &folded.layout) !=
-                                                detail::Folded::damaged) {
+            if (row.first.type == detail::schema_type ||
+                (is_grain_row(row) &&
+                 detail::fold_changes(folded.bytes, &folded.layout) != detail::Folded::damaged)) {
                 census_->add(row.first.type, folded);
             }
         }
