@@ -18,8 +18,8 @@
 
 namespace janus::detail {
 
-// CallerLimits counts what each caller uses on one node. It forgets a caller whose counts are back
-// at their initial values. Any thread may use it.
+/// CallerLimits counts what each caller uses on one node. It forgets a caller whose counts are back
+/// at their initial values. Any thread may use it.
 class CallerLimits : public std::enable_shared_from_this<CallerLimits> {
 public:
     enum class Resource : std::uint8_t { subscription, connection };
@@ -29,7 +29,7 @@ public:
     /// Counts a request that is never refused. Returns for how long it must wait.
     Duration reserve_request(String const& caller, HttpApiOptions const& options, Duration now);
 
-    // These two throw ApiFailure if the caller has reached the limit.
+    /// These two throw ApiFailure if the caller has reached the limit.
     void admit_request(String const& caller, std::size_t bytes, HttpApiOptions const& options,
                        Duration now);
     Permit acquire(String const& caller, Resource resource, HttpApiOptions const& options);
@@ -59,10 +59,10 @@ enum ApiCloseCode : std::int64_t {
     close_unauthenticated = 4'401
 };
 
-// ClientLink is the sending end of one WebSocket, which the socket's actor shares with the feeds of
-// its subscriptions. It limits the frames that the client has not acknowledged, because a browser
-// reads whatever arrives. It also holds the frames of subscriptions back while the credentials may
-// have expired. Any thread may use it.
+/// ClientLink is the sending end of one WebSocket, which the socket's actor shares with the feeds
+/// of its subscriptions. It limits the frames that the client has not acknowledged, because a
+/// browser reads whatever arrives. It also holds the frames of subscriptions back while the
+/// credentials may have expired. Any thread may use it.
 class ClientLink {
 public:
     struct Subscription {

@@ -21,7 +21,7 @@ namespace janus::detail {
 
 namespace {
 
-/// Returns whether StateWriter needs more than `levels` levels for the value.
+// Returns whether StateWriter needs more than `levels` levels for the value.
 bool nests_deeper_than(int levels, void const* value, WireType const& type)
 {
     bool const has_level = type.kind == WireKind::bytes && type.form != WireForm::enumeration &&
@@ -43,12 +43,12 @@ bool nests_deeper_than(int levels, void const* value, WireType const& type)
     return is_deeper;
 }
 
-/// Reads the arguments of one request, or the parts of its key, and checks that they can be stored
-/// and shown.
+// Reads the arguments of one request, or the parts of its key, and checks that they can be stored
+// and shown.
 class ArgumentReader {
 public:
-    /// Throws DecodeError if the value is invalid or nests too deeply, and ValueTooLarge if the
-    /// values so far have too much JSON, in which defaults are written out.
+    // Throws DecodeError if the value is invalid or nests too deeply, and ValueTooLarge if the
+    // values so far have too much JSON, in which defaults are written out.
     void read(WireField const& field, JsonPlace const& place)
     {
         read_json_into(field.value, field.type, place);
@@ -75,8 +75,7 @@ bool is_argument(WireField const& field)
     return field.type.variety != WireVariety::caller && field.type.form != WireForm::reply;
 }
 
-} // namespace
-
+// Makes a message without its callers and its reply. Throws DecodeError or ValueTooLarge.
 OwnedEnvelope read_api_arguments(ApiCase const& api_case, JsonPlace const& arguments)
 {
     WireMessage const* const protocol = api_case.protocol->wire;
@@ -118,6 +117,8 @@ OwnedEnvelope read_api_arguments(ApiCase const& api_case, JsonPlace const& argum
     });
     return message;
 }
+
+} // namespace
 
 bool set_caller(Envelope& message, Caller const& caller)
 {

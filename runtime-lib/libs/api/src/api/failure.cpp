@@ -17,7 +17,7 @@ namespace {
 // An error explains a refusal, and is not a way to return data.
 constexpr std::size_t max_error_fields_bytes = 16 * 1024;
 
-/// Leaves out a field that has no exact JSON or does not fit, so that the error keeps its name.
+// Leaves out a field that has no exact JSON or does not fit, so that the error keeps its name.
 String fields_of_error(AskError const& error, ApiCase const& api_case)
 {
     if (!holds<AskError::Failed>(error)) {

@@ -44,9 +44,9 @@ ApiValue value_in(PollReply const& reply, ApiCase const& api_case);
 /// Returns the JSON of such a value. Throws ApiFailure.
 std::string json_of(ApiValue const& value, ApiCase const& api_case);
 
-// RefusalLog counts the failures that clients get, and logs each kind of them at a limited rate.
-// It has a limit of its own, so that a hostile caller cannot suppress other warnings. Any thread
-// may use it.
+/// RefusalLog counts the failures that clients get, and logs each kind of them at a limited rate.
+/// It has a limit of its own, so that a hostile caller cannot suppress other warnings. Any thread
+/// may use it.
 class RefusalLog {
 public:
     explicit RefusalLog(Runtime& runtime) : runtime_(runtime) {}

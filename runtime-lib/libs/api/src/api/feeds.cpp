@@ -1,5 +1,6 @@
 #include "api/feeds.hpp"
 
+#include <functional>
 #include <queue>
 
 #include <fmt/format.h>
@@ -19,67 +20,7 @@
 
 namespace janus::detail {
 
-namespace {
-
-// The callers of a feed have equal shares in its memory.
-struct CallerUsage {
-    struct Share {
-        std::int64_t bytes;
-        std::size_t feed; // its position among all feeds
-
-        friend auto operator<=>(Share const&, Share const&) = default;
-    };
-
-    std::int64_t bytes = 0;
-    std::priority_queue<Share> shares;
-};
-
-// Takes the earlier values of the feeds, and then the largest share from the largest user, until
-// they add up to `bytes`. Returns the callers that lose their share, by the position of the feed.
-std::map<std::size_t, Set<String>> choose_evictions(std::vector<Feed*> const& feeds,
-                                                    std::int64_t bytes)
-{
-    std::map<String, CallerUsage> usages;
-    std::priority_queue<CallerUsage::Share> earlier_values;
-    for (std::size_t position = 0; position < feeds.size(); ++position) {
-        std::vector<String> const callers = feeds[position]->callers();
-        std::int64_t const size = feeds[position]->needed_bytes.load(std::memory_order_relaxed);
-        std::int64_t const all = feeds[position]->retained_bytes.load(std::memory_order_relaxed);
-        if (all > size) {
-            earlier_values.push({all - size, position});
-        }
-        for (String const& caller : callers) {
-            CallerUsage& usage = usages[caller];
-            usage.bytes += size / std::ssize(callers);
-            usage.shares.push({size / std::ssize(callers), position});
-        }
-    }
-    std::priority_queue<std::pair<std::int64_t, String>> largest_first;
-    for (auto const& [caller, usage] : usages) {
-        largest_first.emplace(usage.bytes, caller);
-    }
-    std::map<std::size_t, Set<String>> evictions;
-    for (; bytes > 0 && !earlier_values.empty(); earlier_values.pop()) {
-        evictions.try_emplace(earlier_values.top().feed);
-        bytes -= earlier_values.top().bytes;
-    }
-    while (bytes > 0 && !largest_first.empty()) {
-        String const caller = largest_first.top().second;
-        largest_first.pop();
-        CallerUsage& usage = usages.at(caller);
-        CallerUsage::Share const share = usage.shares.top();
-        usage.shares.pop();
-        evictions[share.feed].insert(caller);
-        bytes -= share.bytes;
-        usage.bytes -= share.bytes;
-        if (!usage.shares.empty()) {
-            largest_first.emplace(usage.bytes, caller);
-        }
-    }
-    return evictions;
-}
-
-} // namespace
+// -- the handle of a feed
 
 bool Feed::post(FeedCommand command)
 {
@@ -132,75 +73,11 @@ std::vector<String> Feed::callers()
     return ids;
 }
 
-void Feeds::join(ApiTarget target, FeedCommand::Join viewer, CallerLimits::Permit permit,
-                 std::int64_t memory_budget)
-{
-    Feed::Name name{target.api_case, target.key, target.message.bytes.view(), target.arguments,
-                    target.has_caller ? json_stringify(viewer.link->caller.roles).to_std() +
-                                            viewer.link->caller.id.to_std()
-                                      : std::string()};
-    std::shared_ptr<Feed> made;
-    {
-        LockGuard const guard(lock_);
-        std::shared_ptr<Feed>& feed = feeds_[name];
-        if (feed == nullptr) {
-            feed = made = std::make_shared<Feed>(std::move(name), std::move(target), memory_budget);
-        }
-        viewer.link->add(viewer.id, {feed, ++last_viewer_, std::move(permit)});
-        bool const is_posted = feed->post({last_viewer_, std::move(viewer)});
-        JANUS_ASSERT(is_posted);
-    }
-    if (made != nullptr) {
-        spawn_feed_actor(shared_from_this(), std::move(made));
-    }
-}
-
-bool Feeds::try_close(Feed& feed, bool is_forced)
-{
-    LockGuard const guard(lock_);
-    if (!feed.try_close(is_forced)) {
-        return false;
-    }
-    if (auto const found = feeds_.find(feed.name);
-        found != feeds_.end() && found->second.get() == &feed) {
-        feeds_.erase(found);
-    }
-    return true;
-}
-
-// A round looks at every subscription, so it frees enough memory to be rare.
-void Feeds::enforce_budget(std::int64_t budget)
-{
-    std::int64_t const excess = retained_bytes.load(std::memory_order_relaxed) - budget;
-    if (excess <= 0) {
-        return;
-    }
-    LockGuard const guard(lock_);
-    if (!eviction_round_.expired()) {
-        return;
-    }
-    auto const round = std::make_shared<char const>();
-    eviction_round_ = round;
-    std::vector<Feed*> all;
-    for (auto const& [name, feed] : feeds_) {
-        all.push_back(feed.get());
-    }
-    for (auto& [position, callers] : choose_evictions(all, excess + budget / 16)) {
-        all[position]->post({0, FeedCommand::Evict{std::move(callers), round}});
-    }
-}
-
-std::size_t Feeds::count()
-{
-    LockGuard const guard(lock_);
-    return feeds_.size();
-}
-
 // -- the viewers of a feed
 
 namespace {
 
-/// Counts against the memory budget of the node until it is destroyed.
+// Counts against the memory budget of the node until it is destroyed.
 class RetainedBytes {
 public:
     RetainedBytes(Feeds& feeds, Feed& feed, ApiMetrics& metrics, std::size_t bytes)
@@ -236,7 +113,7 @@ constexpr std::size_t feed_overhead_bytes = 2'048;
 // the difference to the latest value. Only the feed's actor uses it.
 class Audience {
 public:
-    /// All arguments must outlive the audience.
+    // All arguments must outlive the audience.
     Audience(Runtime& runtime, Feeds& feeds, Feed& feed)
         : runtime_(runtime), feeds_(feeds), feed_(feed), metrics_(runtime.get<ApiMetrics>())
     {}
@@ -244,7 +121,7 @@ public:
     Audience(Audience const&) = delete;
     Audience& operator=(Audience const&) = delete;
 
-    /// Closes the sockets of the remaining viewers, so that they subscribe elsewhere.
+    // Closes the sockets of the remaining viewers, so that they subscribe elsewhere.
     ~Audience()
     {
         for (auto const& [number, viewer] : viewers_) {
@@ -253,7 +130,7 @@ public:
         }
     }
 
-    /// Handles the commands that the feed has received.
+    // Handles the commands that the feed has received.
     void handle_commands()
     {
         if (feed_.has_commands()) {
@@ -263,7 +140,7 @@ public:
         }
     }
 
-    /// Records what the viewers need, and begins a round of evictions if the node needs one.
+    // Records what the viewers need, and begins a round of evictions if the node needs one.
     void enforce_budget()
     {
         std::int64_t const value_size = latest_ != nullptr ? latest_->memory.size : 0;
@@ -273,17 +150,17 @@ public:
     }
 
     bool has_viewers() const { return !viewers_.empty(); }
-    /// Returns false while no viewer could take another value, so that a poll would be wasted.
+    // Returns false while no viewer could take another value, so that a poll would be wasted.
     bool has_reader() const
     {
         return std::ranges::any_of(viewers_,
                                    [](auto const& one) { return !one.second.is_blocked; });
     }
-    /// Returns true if a viewer waits for a value that is read after its request.
+    // Returns true if a viewer waits for a value that is read after its request.
     bool needs_fresh_value() const { return needs_fresh_value_; }
 
-    /// Forgets the values of viewers that have not returned in time. Returns the time until the
-    /// next one expires, or nothing if none is left.
+    // Forgets the values of viewers that have not returned in time. Returns the time until the
+    // next one expires, or nothing if none is left.
     Option<Duration> expire_departed()
     {
         if (departed_.empty()) {
@@ -296,7 +173,7 @@ public:
         return departed_.empty() ? none : Option<Duration>(departed_.front().expires_at - now);
     }
 
-    /// Returns the callers for a poll that begins now.
+    // Returns the callers for a poll that begins now.
     List<Caller> const& begin_poll()
     {
         if (std::exchange(needs_fresh_value_, false)) {
@@ -318,11 +195,15 @@ public:
         return callers_;
     }
 
-    /// Handles the reply to that poll. Returns the reason if the poll must be repeated.
+    // Handles the reply to that poll. Returns the reason if the poll must be repeated.
     Option<ApiFailure> end_poll(PollReply const& reply)
     {
         if (!reply.denied.is_empty()) {
-            fail_polled(ApiFailure::forbidden(), &reply.denied);
+            fail_viewers(ApiFailure::forbidden(), [&](Viewer const& viewer) {
+                return viewer.is_polled() &&
+                       std::binary_search(reply.denied.begin(), reply.denied.end(),
+                                          viewer.caller_index);
+            });
         }
         if (viewers_.empty() || reply.result.outcome == ApiOutcome::denied) {
             return none;
@@ -335,7 +216,7 @@ public:
             if (failure.is_transient()) {
                 return failure;
             }
-            fail_polled(failure, nullptr);
+            fail_viewers(failure, std::mem_fn(&Viewer::is_polled));
             latest_ = nullptr;
             return none;
         }
@@ -346,7 +227,7 @@ public:
         }
         Duration const now = front_end_time();
         for (auto& [number, viewer] : viewers_) {
-            if (viewer.caller_index >= 0) {
+            if (viewer.is_polled()) {
                 viewer.is_admitted = true;
                 if (viewer.refresh_polled) {
                     viewer.refresh_covered = std::exchange(viewer.refresh_polled, none);
@@ -357,15 +238,15 @@ public:
         return none;
     }
 
-    /// Tells the viewers that the grain is unreachable, and why if that is known. A blocked viewer
-    /// must wait for the next poll too, because a data frame would make it live.
+    // Tells the viewers that the grain is unreachable, and why if that is known. A blocked viewer
+    // must wait for the next poll too, because a data frame would make it live.
     void mark_stale(Option<ApiFailure> const& reason)
     {
         for (auto& [number, viewer] : viewers_) {
             viewer.is_admitted = false;
-            bool const is_news =
+            bool const has_new_reason =
                 reason && std::exchange(viewer.stale_reason, reason->name) != reason->name;
-            if (std::exchange(viewer.is_live, false) || is_news) {
+            if (std::exchange(viewer.is_live, false) || has_new_reason) {
                 viewer.link->send_stale(viewer.id, reason);
             }
         }
@@ -387,10 +268,11 @@ private:
         bool is_admitted = false;       // the hook has allowed it to see `latest_`
         bool is_live = false;           // it has had a frame since it joined or became stale
         bool is_blocked = false;        // its window was full, and no `Unblock` has come since
-        String stale_reason =
-            {}; // the name of the failure that it was last told of, until it is live
+        String stale_reason = {};       // the last failure that it was sent, until it is live
         // The numbers of its last refresh, and of those that a poll and a value have covered.
         Option<std::int64_t> refresh_wanted = {}, refresh_polled = {}, refresh_covered = {};
+
+        bool is_polled() const { return caller_index >= 0; }
     };
     using Viewers = std::map<std::uint64_t, Viewer>;
 
@@ -515,31 +397,21 @@ private:
                 viewer.base = nullptr;
             }
         }
-        for (auto next = viewers_.begin(); next != viewers_.end();) {
-            auto const entry = next++;
-            if (Viewer const& viewer = entry->second; callers.contains(viewer.link->caller.id)) {
-                viewer.link->fail(
-                    viewer.id, entry->first,
-                    ApiFailure::too_many("the live views of this node have reached "
-                                         "`view_memory`, and this caller uses the most"));
-                leave(entry, false);
-            }
-        }
+        fail_viewers(
+            ApiFailure::too_many("the live views of this node have reached "
+                                 "`view_memory`, and this caller uses the most"),
+            [&](Viewer const& viewer) { return callers.contains(viewer.link->caller.id); });
     }
 
-    // Ends the subscriptions that the poll was made for, or only those of the callers at `only`.
-    void fail_polled(ApiFailure const& failure, List<std::int64_t> const* only)
+    // Ends the subscriptions for which `is_affected` returns true.
+    template <class Predicate> void fail_viewers(ApiFailure const& failure, Predicate is_affected)
     {
         for (auto next = viewers_.begin(); next != viewers_.end();) {
             auto const entry = next++;
-            Viewer const& viewer = entry->second;
-            if (viewer.caller_index < 0 ||
-                (only != nullptr &&
-                 !std::binary_search(only->begin(), only->end(), viewer.caller_index))) {
-                continue;
+            if (Viewer const& viewer = entry->second; is_affected(viewer)) {
+                viewer.link->fail(viewer.id, entry->first, failure);
+                leave(entry, false);
             }
-            viewer.link->fail(viewer.id, entry->first, failure);
-            leave(entry, false);
         }
     }
 
@@ -822,7 +694,134 @@ template <> struct janus::actor_traits<janus::detail::FeedActor> {
     static constexpr std::string_view name = "api feed";
 };
 
-void janus::detail::spawn_feed_actor(std::shared_ptr<Feeds> feeds, std::shared_ptr<Feed> feed)
+namespace janus::detail {
+
+// -- the feeds of a node
+
+namespace {
+
+// The callers of a feed have equal shares in its memory.
+struct CallerUsage {
+    struct Share {
+        std::int64_t bytes;
+        std::size_t feed; // its position among all feeds
+
+        friend auto operator<=>(Share const&, Share const&) = default;
+    };
+
+    std::int64_t bytes = 0;
+    std::priority_queue<Share> shares;
+};
+
+// Takes the earlier values of the feeds, and then the largest share from the largest user, until
+// they add up to `bytes`. Returns the callers that lose their share, by the position of the feed.
+std::map<std::size_t, Set<String>> choose_evictions(std::vector<Feed*> const& feeds,
+                                                    std::int64_t bytes)
 {
-    spawn<FeedActor>(std::move(feeds), std::move(feed));
+    std::map<String, CallerUsage> usages;
+    std::priority_queue<CallerUsage::Share> earlier_values;
+    for (std::size_t position = 0; position < feeds.size(); ++position) {
+        std::vector<String> const callers = feeds[position]->callers();
+        std::int64_t const size = feeds[position]->needed_bytes.load(std::memory_order_relaxed);
+        std::int64_t const all = feeds[position]->retained_bytes.load(std::memory_order_relaxed);
+        if (all > size) {
+            earlier_values.push({all - size, position});
+        }
+        for (String const& caller : callers) {
+            CallerUsage& usage = usages[caller];
+            usage.bytes += size / std::ssize(callers);
+            usage.shares.push({size / std::ssize(callers), position});
+        }
+    }
+    std::priority_queue<std::pair<std::int64_t, String>> largest_first;
+    for (auto const& [caller, usage] : usages) {
+        largest_first.emplace(usage.bytes, caller);
+    }
+    std::map<std::size_t, Set<String>> evictions;
+    for (; bytes > 0 && !earlier_values.empty(); earlier_values.pop()) {
+        evictions.try_emplace(earlier_values.top().feed);
+        bytes -= earlier_values.top().bytes;
+    }
+    while (bytes > 0 && !largest_first.empty()) {
+        String const caller = largest_first.top().second;
+        largest_first.pop();
+        CallerUsage& usage = usages.at(caller);
+        CallerUsage::Share const share = usage.shares.top();
+        usage.shares.pop();
+        evictions[share.feed].insert(caller);
+        bytes -= share.bytes;
+        usage.bytes -= share.bytes;
+        if (!usage.shares.empty()) {
+            largest_first.emplace(usage.bytes, caller);
+        }
+    }
+    return evictions;
 }
+
+} // namespace
+
+void Feeds::join(ApiTarget target, FeedCommand::Join viewer, CallerLimits::Permit permit,
+                 std::int64_t memory_budget)
+{
+    Feed::Name name{target.api_case, target.key, target.message.bytes.view(), target.arguments,
+                    target.has_caller ? json_stringify(viewer.link->caller.roles).to_std() +
+                                            viewer.link->caller.id.to_std()
+                                      : std::string()};
+    std::shared_ptr<Feed> made;
+    {
+        LockGuard const guard(lock_);
+        std::shared_ptr<Feed>& feed = feeds_[name];
+        if (feed == nullptr) {
+            feed = made = std::make_shared<Feed>(std::move(name), std::move(target), memory_budget);
+        }
+        viewer.link->add(viewer.id, {feed, ++last_viewer_, std::move(permit)});
+        bool const is_posted = feed->post({last_viewer_, std::move(viewer)});
+        JANUS_ASSERT(is_posted);
+    }
+    if (made != nullptr) {
+        spawn<FeedActor>(shared_from_this(), std::move(made));
+    }
+}
+
+bool Feeds::try_close(Feed& feed, bool is_forced)
+{
+    LockGuard const guard(lock_);
+    if (!feed.try_close(is_forced)) {
+        return false;
+    }
+    if (auto const found = feeds_.find(feed.name);
+        found != feeds_.end() && found->second.get() == &feed) {
+        feeds_.erase(found);
+    }
+    return true;
+}
+
+// A round looks at every subscription, so it frees enough memory to be rare.
+void Feeds::enforce_budget(std::int64_t budget)
+{
+    std::int64_t const excess = retained_bytes.load(std::memory_order_relaxed) - budget;
+    if (excess <= 0) {
+        return;
+    }
+    LockGuard const guard(lock_);
+    if (!eviction_round_.expired()) {
+        return;
+    }
+    auto const round = std::make_shared<char const>();
+    eviction_round_ = round;
+    std::vector<Feed*> all;
+    for (auto const& [name, feed] : feeds_) {
+        all.push_back(feed.get());
+    }
+    for (auto& [position, callers] : choose_evictions(all, excess + budget / 16)) {
+        all[position]->post({0, FeedCommand::Evict{std::move(callers), round}});
+    }
+}
+
+std::size_t Feeds::count()
+{
+    LockGuard const guard(lock_);
+    return feeds_.size();
+}
+
+} // namespace janus::detail

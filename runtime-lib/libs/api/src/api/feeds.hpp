@@ -102,7 +102,4 @@ private:
     std::weak_ptr<void const> eviction_round_;
 };
 
-/// Starts the actor of a new feed.
-void spawn_feed_actor(std::shared_ptr<Feeds> feeds, std::shared_ptr<Feed> feed);
-
 } // namespace janus::detail

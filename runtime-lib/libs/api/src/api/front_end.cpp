@@ -21,7 +21,7 @@
 
 namespace janus::detail {
 
-// -- the grain types with exposed cases
+// -- the component, and the grain types with exposed cases
 
 namespace {
 
@@ -34,12 +34,13 @@ public:
     void start(NodeStage stage) override
     {
         if (stage == NodeStage::objects) {
-            node_.runtime().slots.emplace<ApiMetrics>(node_.runtime().metrics.registry());
-            node_.runtime().slots.emplace<RefusalLog>(node_.runtime());
-            node_.runtime().slots.emplace<FrontEnd>(
+            Runtime& runtime = node_.runtime();
+            runtime.slots.emplace<ApiMetrics>(runtime.metrics.registry());
+            runtime.slots.emplace<RefusalLog>(runtime);
+            runtime.slots.emplace<FrontEnd>(
                 FrontEnd{std::make_shared<CallerLimits>(), std::make_shared<Feeds>()});
-            node_.runtime().slots.emplace<WaitingRequests>();
-            node_.runtime().slots.set<ExposedRequests>(node_.runtime().find<WaitingRequests>());
+            runtime.slots.emplace<WaitingRequests>();
+            runtime.slots.set<ExposedRequests>(runtime.find<WaitingRequests>());
         }
     }
 

@@ -1,6 +1,6 @@
 #pragma once
-// FrontEnd holds what the requests and connections of one node share. The functions below are the
-// steps that HTTP and WebSocket have in common. They run in an actor, and throw ApiFailure.
+// The front end of `http_api`, which serves the HTTP requests of clients. This header has the steps
+// that it shares with the WebSocket. They run in an actor, and throw ApiFailure.
 
 #include <vector>
 
@@ -13,6 +13,7 @@ namespace janus::detail {
 
 class Feeds;
 
+/// Holds what the requests and connections of one node share.
 struct FrontEnd {
     std::shared_ptr<CallerLimits> limits;
     std::shared_ptr<Feeds> feeds;

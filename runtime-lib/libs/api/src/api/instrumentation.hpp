@@ -26,7 +26,7 @@ struct ApiMetrics {
     CounterMetric<1> refusals; ///< by error
 };
 
-// Each threshold has its real and its lowest value.
+/// Each threshold has its real and its lowest value.
 struct ApiThresholds {
     /// A client acknowledges every eighth frame, so a fast one never makes the server wait.
     static constexpr Threshold window_frames{16, 8, Threshold::pacing};

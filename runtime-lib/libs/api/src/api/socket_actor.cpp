@@ -81,11 +81,11 @@ constexpr std::size_t max_batch_frames = 256;
 // Each refusal costs a frame, which a client that does not read would make the server keep.
 constexpr int max_refusals_per_ping = 2'000;
 
-/// The frames that had arrived at one moment. One run of `identify` is valid for all of them.
+// The frames that had arrived at one moment. One run of `identify` is valid for all of them.
 struct Batch {
     std::vector<NetEvent> events;
     bool is_identified = false;
-    Option<ApiFailure> outage = {}; ///< Why that run had no result.
+    Option<ApiFailure> outage = {}; // Why that run had no result.
 };
 
 // The methods throw ApiFailure to close the socket.
@@ -144,8 +144,8 @@ private:
             co_await next;
             reply_to_ended_calls();
             if (timer_->has_ended() || needs_confirmation()) {
-                auto ticking = on_timer();
-                co_await ticking;
+                auto checking = on_timer();
+                co_await checking;
             }
             auto receiving = receive_batch(inbox);
             Batch batch = co_await receiving;
@@ -185,8 +185,8 @@ private:
             throw ApiFailure::bad_request("the first frame must be hello, and no other may be");
         }
         if (auto* const hello = std::get_if<frames::Hello>(&frame)) {
-            auto greeting = greet(std::move(*hello));
-            co_await greeting;
+            auto accepting = on_hello(std::move(*hello));
+            co_await accepting;
             batch.is_identified = true;
         } else if (auto* const request = std::get_if<frames::Request>(&frame)) {
             auto beginning = begin_request(std::move(*request), text.view().size(), batch);
@@ -203,7 +203,7 @@ private:
         }
     }
 
-    Task<> greet(frames::Hello hello)
+    Task<> on_hello(frames::Hello hello)
     {
         constexpr std::size_t max_token_bytes = 16 * 1024;
         if (hello.token && hello.token->view().size() > max_token_bytes) {
@@ -372,8 +372,13 @@ private:
 
     void reply_to_ended_calls()
     {
-        calls_.remove_if(
-            [this](PendingCall& call) { return call.has_ended() && (send_reply(call), true); });
+        calls_.remove_if([this](PendingCall& call) {
+            bool const has_ended = call.has_ended();
+            if (has_ended) {
+                send_reply(call);
+            }
+            return has_ended;
+        });
     }
 
     void send_reply(PendingCall& call)

@@ -46,8 +46,8 @@ template <class T> bool are_equal(void const* a, void const* b)
 // ValuePairs walks through two values of one type side by side. It is not thread-safe.
 class ValuePairs {
 public:
-    /// Calls `visit(name, field_of_a, field_of_b, type)` for each field of two structs or tuples,
-    /// or of two sums that hold the same case. Stops and returns false when `visit` does so.
+    // Calls `visit(name, field_of_a, field_of_b, type)` for each field of two structs or tuples,
+    // or of two sums that hold the same case. Stops and returns false when `visit` does so.
     template <class Visit>
     bool all_fields(void const* a, void const* b, WireType const& type, Visit visit)
     {
@@ -74,7 +74,7 @@ public:
         return continues;
     }
 
-    /// Returns what `identical` returns for the two values.
+    // Returns what `identical` returns for the two values.
     bool are_identical(void const* a, void const* b, WireType const& type)
     {
         switch (type.form) {
@@ -102,17 +102,7 @@ public:
         case WireForm::sum:
         case WireForm::record:
             return (type.form == WireForm::record || type.count(a) == type.count(b)) &&
-                   all_fields(
-                       a, b, type,
-                       [this](std::string_view, void const* left, void const* right,
-                              WireType const& field) { // The commonest fields need no further call.
-                           if (field.form == WireForm::integer && field.size == 8) {
-                               return std::memcmp(left, right, 8) == 0;
-                           }
-                           return field.form == WireForm::string
-                                      ? are_equal<String>(left, right)
-                                      : are_identical(left, right, field);
-                       });
+                   are_identical_fields(a, b, type);
         case WireForm::none:
         case WireForm::actor:
         case WireForm::reply:
@@ -128,8 +118,8 @@ private:
         std::size_t offset;
         WireType const* type;
     };
-    /// The fields of a struct, a tuple or a case. With their offsets, comparing the elements of a
-    /// long list is about as fast as code for their type would be.
+    // The fields of a struct, a tuple or a case. With their offsets, comparing the elements of a
+    // long list is about as fast as code for their type would be.
     struct Layout {
         WireType const* type;
         std::size_t case_index;
@@ -137,7 +127,7 @@ private:
         bool is_usable = true; // every field is inside its value
     };
 
-    /// Returns null unless all values of this type and case have their fields at the same offsets.
+    // Returns null unless all values of this type and case have their fields at the same offsets.
     Layout const* layout_of(void const* value, WireType const& type)
     {
         if (!type.has_fixed_fields) {
@@ -163,6 +153,20 @@ private:
         return made.is_usable ? &made : nullptr;
     }
 
+    // The commonest types of fields are compared without a further call.
+    bool are_identical_fields(void const* a, void const* b, WireType const& type)
+    {
+        auto const compare = [this](std::string_view, void const* left, void const* right,
+                                    WireType const& field) {
+            if (field.form == WireForm::integer && field.size == 8) {
+                return std::memcmp(left, right, 8) == 0;
+            }
+            return field.form == WireForm::string ? are_equal<String>(left, right)
+                                                  : are_identical(left, right, field);
+        };
+        return all_fields(a, b, type, compare);
+    }
+
     bool are_identical_elements(void const* a, void const* b, WireType const& type)
     {
         if (type.count(a) != type.count(b)) {
@@ -185,12 +189,12 @@ private:
 
 // -- the pieces of which deltas are made
 
-/// Writes the delta of an object, which is nothing unless a member has changed.
+// Writes the delta of an object, which is nothing unless a member has changed.
 class MemberDeltas {
 public:
     explicit MemberDeltas(std::string& out) : out_(out), start_(out.size()), end_(out.size()) {}
 
-    /// Makes the delta that has just been appended the delta of this member.
+    // Makes the delta that has just been appended the delta of this member.
     void add(std::string_view quoted_key)
     {
         out_.insert(end_, quoted_key.size() + 2, ':');
@@ -206,7 +210,7 @@ public:
         add(quoted);
     }
 
-    /// Returns whether anything has changed.
+    // Returns whether anything has changed.
     bool finish()
     {
         out_ += end_ == start_ ? "" : "}";
@@ -219,7 +223,7 @@ private:
     std::size_t end_; // of the members so far
 };
 
-/// Writes the delta of an array. Its methods go through the old elements from the front.
+// Writes the delta of an array. Its methods go through the old elements from the front.
 class ElementDeltas {
 public:
     explicit ElementDeltas(std::string& out) : out_(out), start_(out.size()) {}
@@ -229,7 +233,7 @@ public:
         if (count == 0) {
             return;
         }
-        if (step_.kept != 0 || !step_.deltas.empty() || !step_.items.empty()) {
+        if (step_.has_content()) {
             end_step();
         }
         step_.dropped += count;
@@ -244,7 +248,7 @@ public:
         step_.kept += count;
     }
 
-    /// Keeps one element. If it `has_changed`, its delta has just been appended.
+    // Keeps one element. If it `has_changed`, its delta has just been appended.
     void update(bool has_changed)
     {
         if (!has_changed) {
@@ -256,17 +260,17 @@ public:
         move_appended_text(step_.deltas);
     }
 
-    /// Inserts the value that has just been appended.
+    // Inserts the value that has just been appended.
     void insert() { move_appended_text(step_.items); }
 
-    /// Returns whether anything has changed.
+    // Returns whether anything has changed.
     bool finish()
     {
         if (!has_changed_) {
             return false;
         }
         // A client drops whatever follows the last step.
-        if (steps_.empty() || step_.kept != 0 || !step_.deltas.empty() || !step_.items.empty()) {
+        if (steps_.empty() || step_.has_content()) {
             end_step();
         }
         out_.append(1, '[').append(steps_) += ']';
@@ -280,6 +284,8 @@ private:
         std::size_t kept = 0;
         std::string deltas = {};
         std::string items = {};
+
+        bool has_content() const { return kept != 0 || !deltas.empty() || !items.empty(); }
     };
 
     void end_step()
@@ -311,7 +317,7 @@ private:
 
 // -- what two lists have in common
 
-/// Consecutive elements that two lists have in common, and where they begin in each list.
+// Consecutive elements that two lists have in common, and where they begin in each list.
 struct CommonRun {
     std::size_t before = 0;
     std::size_t after = 0;
@@ -426,8 +432,8 @@ std::vector<CommonRun> find_common_runs(std::span<std::uint64_t const> before,
 
 using ElementSpan = std::span<void const* const>;
 
-/// Writes a delta that appends, if the string has only grown. Returns whether it has.
-/// Invalid UTF-8 is replaced when it is written, so its pieces might not add up to the whole.
+// Writes a delta that appends, if the string has only grown. Returns whether it has.
+// Invalid UTF-8 is replaced when it is written, so its pieces might not add up to the whole.
 bool try_write_growth(std::string& out, String const& before, String const& after)
 {
     std::size_t const kept = before.view().size();
@@ -441,8 +447,8 @@ bool try_write_growth(std::string& out, String const& before, String const& afte
     return true;
 }
 
-/// Writes deltas. Its methods append a delta and return true, or append nothing if both values have
-/// the same JSON. A delta contains all the text that the new value has gained.
+// Writes deltas. Its methods append a delta and return true, or append nothing if both values have
+// the same JSON. A delta contains all the text that the new value has gained.
 class DeltaWriter {
 public:
     explicit DeltaWriter(std::string& out) : out_(out) {}
@@ -476,7 +482,7 @@ public:
         }
     }
 
-    /// Appends a delta that replaces any other value.
+    // Appends a delta that replaces any other value.
     bool replace(void const* value, WireType const& type)
     {
         std::size_t const start = out_.size();
@@ -662,7 +668,7 @@ private:
         return hashes;
     }
 
-    /// The elements of two lists between their equal ends.
+    // The elements of two lists between their equal ends.
     struct Middle {
         ElementSpan before;
         ElementSpan after;

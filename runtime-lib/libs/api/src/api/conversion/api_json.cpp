@@ -72,7 +72,7 @@ void write_api_integer(std::string& out, void const* value, WireType const& type
     }
 }
 
-/// Writes a struct, a tuple or a sum.
+// Writes a struct, a tuple or a sum.
 void write_api_fields(std::string& out, void const* value, WireType const& type,
                       std::size_t max_bytes)
 {

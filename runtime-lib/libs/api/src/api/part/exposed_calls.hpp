@@ -20,8 +20,8 @@ namespace janus::detail {
 class GrainActivation;
 class PartKind;
 
-// ExposedMessage is a decoded message of an exposed case, with which the hook and the arm of a view
-// can be run outside a turn.
+/// ExposedMessage is a decoded message of an exposed case, with which the hook and the arm of a
+/// view can be run outside a turn.
 class ExposedMessage {
 public:
     /// Returns nothing unless this program can read the message, and exposes it in that role.
@@ -67,8 +67,8 @@ void send_denial(GrainActivation& grain, std::function<void()> const& send);
 PartKind const& calls_kind();
 PartKind const& views_kind();
 
-// WaitingRequests counts the calls and polls of each caller in the mailboxes of one node's grains.
-// Any thread may use it.
+/// WaitingRequests counts the calls and polls of each caller in the mailboxes of one node's grains.
+/// Any thread may use it.
 class WaitingRequests final : public ExposedRequests,
                               public std::enable_shared_from_this<WaitingRequests> {
 public:

@@ -22,7 +22,7 @@ namespace {
 
 // Tasks can change the state at any time, so a grain with tasks counts as changing this often.
 constexpr Duration task_check_interval = milliseconds(100);
-// Views that have taken this long make way for messages, for as long as they have taken.
+// Views that have taken this long yield to messages, for as long as they have taken.
 constexpr Duration max_view_time = milliseconds(5);
 // Feeds and clients have subscribed again within this time after the loss of a process.
 constexpr Duration resubscription_time = seconds(30);
@@ -64,7 +64,7 @@ std::optional<ExposedMessage> authorize_poll(GrainActivation& grain, ApiPoll& po
 
 class ViewsPart final : public GrainPart {
 public:
-    // It is last, so that it shows what the other parts have changed.
+    // It runs after the parts that change the state, so that it shows their changes.
     static constexpr int rank = 90;
 
     explicit ViewsPart(GrainActivation& grain) : grain_(grain) {}
@@ -120,13 +120,13 @@ public:
     std::optional<Duration> on_end(IncarnationEnd const&) override
     {
         due_.splice(due_.end(), kept_);
-        due_.splice(due_.end(), parked_);
+        due_.splice(due_.end(), awaiting_attempt_);
         for (AcceptedPoll& poll : std::exchange(due_, {})) {
             poll.reply.fail(AskError{AskError::Restarting{}});
         }
         changes_ = {};
         expiry_.reset();
-        rest_.reset();
+        cooldown_.reset();
         task_check_.reset();
         return std::nullopt;
     }
@@ -135,12 +135,12 @@ public:
     {
         switch (what) {
         case PartNeed::to_reply:
-            return !due_.empty() && !rest_;
+            return !due_.empty() && !cooldown_;
         case PartNeed::to_stay_active:
-            return !parked_.empty() || (rest_ && !due_.empty()) ||
+            return !awaiting_attempt_.empty() || (cooldown_ && !due_.empty()) ||
                    !std::ranges::all_of(kept_, &AcceptedPoll::is_abandoned);
         case PartNeed::cell:
-            return !due_.empty() || !kept_.empty() || !parked_.empty();
+            return !due_.empty() || !kept_.empty() || !awaiting_attempt_.empty();
         default:
             return false;
         }
@@ -215,20 +215,21 @@ private:
 
     void reply_to_due_polls()
     {
-        if (rest_ && !rest_->has_ended()) {
+        if (cooldown_ && !cooldown_->has_ended()) {
             return;
         }
-        rest_.reset();
-        due_.splice(due_.end(), parked_);
+        cooldown_.reset();
+        due_.splice(due_.end(), awaiting_attempt_);
         auto const now = [this] { return nanoseconds(grain_.runtime().elapsed_nanoseconds()); };
-        for (Duration const start = due_.empty() ? Duration() : now(); !due_.empty() && !rest_;) {
+        for (Duration const start = due_.empty() ? Duration() : now();
+             !due_.empty() && !cooldown_;) {
             if (try_reply(due_.front())) {
                 due_.pop_front();
             } else {
-                parked_.splice(parked_.end(), due_, due_.begin());
+                awaiting_attempt_.splice(awaiting_attempt_.end(), due_, due_.begin());
             }
             if (Duration const taken = now() - start; taken > max_view_time) {
-                rest_.emplace(grain_.cell(), taken);
+                cooldown_.emplace(grain_.cell(), taken);
             }
         }
     }
@@ -301,13 +302,13 @@ private:
 
     GrainActivation& grain_;
     std::list<AcceptedPoll> due_;
-    std::list<AcceptedPoll> kept_;   // their version is current; the oldest is first
-    std::list<AcceptedPoll> parked_; // these wait for their Attempt
-    std::size_t next_sweep_ = 0;     // the length of `kept_` at which abandoned polls are dropped
+    std::list<AcceptedPoll> kept_; // their version is current; the oldest is first
+    std::list<AcceptedPoll> awaiting_attempt_;
+    std::size_t next_sweep_ = 0; // the length of `kept_` at which abandoned polls are dropped
     Changes changes_;
     std::optional<Countdown> expiry_; // of the first kept poll, or of an earlier one
     std::optional<Countdown> task_check_;
-    std::optional<Countdown> rest_; // while it runs, the due polls wait
+    std::optional<Countdown> cooldown_; // while it runs, the due polls wait
 };
 
 class ViewsKind final : public PartKind {
