@@ -527,9 +527,7 @@ void Committer::reset_turn(Moment moment)
         bool const is_awaited = tasks_ && has_unstored_turns() && moment == Moment::mid_turn;
         commit_state_ = is_awaited ? CommitState::awaited_with_tasks : CommitState::in_flight;
     }
-    if (is_atomic()) [[unlikely]] {
-        turn_ = turn_state::Atomic{TurnCause::upkeep}; // it outlives an interleaved message
-    } else {
+    if (!is_atomic()) { // an atomic turn outlives an interleaved message, and keeps its cause
         turn_ = turn_state::None{};
     }
     if (moment == Moment::at_rest) {
