@@ -225,15 +225,4 @@ void refuse_message(GrainContext const& grain, Envelope* envelope, AskError cons
     drop_silently(envelope, error);
 }
 
-void refuse_all_messages(GrainContext const& grain, AskError const& error)
-{
-    Cell& cell = grain.cell();
-    absorb(cell);
-    while (Envelope* const envelope = cell.queue) {
-        cell.queue = envelope->next;
-        refuse_message(grain, envelope, error);
-    }
-    forget_level(cell);
-}
-
 } // namespace janus::detail

@@ -61,7 +61,4 @@ bool pass_store_gate(GrainContext const& grain, StorePermit& permit, bool is_urg
 /// letter.
 void refuse_message(GrainContext const& grain, Envelope* envelope, AskError const& error);
 
-/// Empties the mailbox. Asks fail with `error`, and sends become dead letters.
-void refuse_all_messages(GrainContext const& grain, AskError const& error);
-
 } // namespace janus::detail

@@ -18,6 +18,8 @@
 #include "commit/grain_metrics.hpp"
 #include "commit/grain_session.hpp"
 #include "message/call_chain.hpp"
+#include "message/mailbox/inbox_level.hpp"
+#include "message/mailbox/receiving.hpp"
 #include "message/observation/request_trace.hpp"
 #include "message/observation/simulation_observer.hpp"
 #include "message/runtime.hpp"
@@ -266,10 +268,42 @@ bool GrainActivation::hibernate()
     return try_to_hibernate(*this, incarnation_->state(), incarnation_->idle().timeout_at());
 }
 
+// For the metrics, a turn lasts from when the grain takes a message, a post or a reminder until its
+// handler returns. That includes the handler's waits and the messages that it takes with `receive`,
+// but not the commit that follows.
+void GrainActivation::note_turn_begun() noexcept
+{
+    // A dashboard may be enabling the two metrics at this moment.
+    GrainMetrics const& metrics = runtime().get<GrainMetrics>();
+    if (metrics.grain_turns.is_enabled() && metrics.grain_turn_duration.is_enabled() &&
+        turn_began_ns_ == no_turn) {
+        turn_began_ns_ = runtime().elapsed_nanoseconds();
+    }
+    ++incarnation_->state().turns_begun;
+}
+
+void GrainActivation::note_turn_ended(bool has_failed)
+{
+    std::int64_t const taken_ns =
+        runtime().elapsed_nanoseconds() - std::exchange(turn_began_ns_, no_turn);
+    GrainMetrics& metrics = runtime().get<GrainMetrics>();
+    if (turn_durations_ == nullptr) {
+        turn_durations_ = &metrics.grain_turn_duration.series(type().name);
+        ok_turns_ = &metrics.grain_turns.series(type().name, "ok");
+    }
+    if (has_failed) {
+        metrics.grain_turns.increment(type().name, "error");
+    } else {
+        ok_turns_->add(1);
+    }
+    turn_durations_->observe(nanoseconds(taken_ns));
+}
+
 GrainActivation::Step GrainActivation::before_wait(Wait wait)
 {
-    if (wait == Wait::message) {
-        turn_metrics_.on_receive(*this);
+    if (wait == Wait::message && turn_began_ns_ != no_turn &&
+        incarnation_->scheduler().is_between_handlers()) {
+        note_turn_ended(false);
     }
     return incarnation_->before_wait(wait);
 }
@@ -279,8 +313,7 @@ void GrainActivation::begin_message() noexcept
 {
     if (!has_yet_to_run(cell())) {
         incarnation_->scheduler().count_taken_message();
-        turn_metrics_.begin(*this);
-        ++incarnation_->state().turns_begun;
+        note_turn_begun();
     }
 }
 
@@ -293,7 +326,8 @@ bool GrainActivation::begin_interleaved() noexcept
 void GrainActivation::end_interleaved(bool untouched) noexcept
 {
     incarnation_->state().restore_promise(untouched);
-    GrainTurnMetrics::count_interleaved(*this);
+    // The duration of the outer turn includes the time of this message.
+    runtime().get<GrainMetrics>().grain_turns.increment(type().name, "ok");
 }
 
 CommitQueue* GrainActivation::commits() const
@@ -337,8 +371,7 @@ Behaviour GrainActivation::begin_turn()
     if (has_yet_to_run(cell())) {
         return {};
     }
-    turn_metrics_.begin(*this);
-    ++incarnation_->state().turns_begun;
+    note_turn_begun();
     return incarnation_->scheduler().begin_turn();
 }
 
@@ -415,7 +448,9 @@ std::shared_ptr<TaskEffectQueue> GrainActivation::task_effect_queue()
 
 void GrainActivation::ended(Phase phase, ExitReason const& reason)
 {
-    turn_metrics_.on_exit(*this, reason);
+    if (turn_began_ns_ != no_turn) {
+        note_turn_ended(reason.is_abnormal());
+    }
     if (route() != nullptr && !ends_unnoticed(reason)) {
         route()->ended(reason);
     }
@@ -527,7 +562,12 @@ void GrainActivation::refuse_messages(AskError const& error)
         which(error) == AskError::Case::ActiveElsewhere) {
         listeners.notify(ListenerEvent::unavailable);
     }
-    refuse_all_messages(*this, error);
+    absorb(cell());
+    while (Envelope* const envelope = cell().queue) {
+        cell().queue = envelope->next;
+        refuse_message(*this, envelope, error);
+    }
+    forget_level(cell());
 }
 
 bool is_supervised(GrainActivation const& grain)
@@ -551,14 +591,6 @@ void interrupt(GrainActivation& grain)
     if (grain.is_active()) {
         grain.request_deactivation(DeactivationReason::requested);
         grain.incarnation().idle().interrupt();
-    }
-}
-
-void deactivate_if_idle(GrainActivation& grain, Duration time)
-{
-    if (grain.is_active() && !has_message(grain.cell()) &&
-        time >= grain.incarnation().idle().timeout_at()) {
-        grain.request_deactivation(DeactivationReason::idle);
     }
 }
 

@@ -9,6 +9,7 @@
 #include <janus/cluster.hpp>
 #include <janus/detail/grain/grain_body.hpp>
 #include <janus/grain.hpp>
+#include <janus/mailbox.hpp>
 #include <janus/spawn.hpp>
 #include <janus/values/panic.hpp>
 
@@ -537,7 +538,11 @@ void GrainHost::inspect(std::uint32_t generation,
 void GrainHost::sweep(std::int64_t elapsed_milliseconds)
 {
     auto const sweep = make_call([=](Cell& cell) {
-        deactivate_if_idle(activation_of(cell), milliseconds(elapsed_milliseconds));
+        GrainActivation& grain = activation_of(cell);
+        if (grain.is_active() && !has_message(cell) &&
+            milliseconds(elapsed_milliseconds) >= grain.incarnation().idle().timeout_at()) {
+            grain.request_deactivation(DeactivationReason::idle);
+        }
     });
     for_each_cell([&](Cell& cell) { post_call(address_of(cell), sweep); });
     for (std::uint32_t const generation : hibernating()) {
