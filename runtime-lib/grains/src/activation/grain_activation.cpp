@@ -24,12 +24,26 @@
 #include "message/observation/simulation_observer.hpp"
 #include "message/runtime.hpp"
 #include "task/tasks.hpp"
+#include "values/assertion.hpp"
 
 namespace janus::detail {
 
 namespace {
 
 using ListenerEvent = ActivationListeners::Event;
+
+// A grain keeps its cell if it has work within this time.
+constexpr Duration min_time_without_cell = seconds(1);
+
+// The waiter of a grain that has hibernated, until its `run` begins.
+constinit Waiter first_wait{nullptr, true};
+
+// The state must have pending work.
+Duration time_until_work(GrainContext const& grain, GrainState const& state)
+{
+    return milliseconds(std::min(milliseconds_until(grain.cell(), state.due_time().millis()),
+                                 max_timer_delay.millis()));
+}
 
 // Returns the first waiting request, which counts as the cause of the activation.
 ReplySlot* first_request(Cell const& cell) noexcept
@@ -104,7 +118,13 @@ void GrainActivation::resume(std::unique_ptr<Hibernation> kept)
         route()->resume(std::move(hibernation.route));
     }
     incarnation_ = std::make_unique<Incarnation>(*this, std::move(kept));
-    move_into_cell(hibernation, *this);
+    hibernation.grain->set_activation(this);
+    // The cell is set up as if it were waiting for a message, so that the first message also passes
+    // through `before_wait`.
+    cell().body = hibernation.grain.release();
+    cell().next = cell().root = cell().body->run().release();
+    cell().waiter = &first_wait;
+    cell().phase.store(Phase::running, std::memory_order_relaxed);
     if (hibernation.has_pending_work()) {
         for (PartKind const* const kind : part_kinds()) {
             kind->resume_pending_work(*this);
@@ -253,19 +273,57 @@ bool GrainActivation::try_release()
     if (is_remembered) {
         return false;
     }
-    if (alarm_) {
-        return !alarm_->has_backed_off() && try_release_until_alarm(*this, alarm_->due());
+    if (!alarm_) {
+        return route() != nullptr ? route()->try_release_cell() : host().try_release(cell());
     }
-    return route() != nullptr ? route()->try_release_cell() : host().try_release(cell());
+    if (alarm_->has_backed_off() || alarm_->due() - now() < min_time_without_cell ||
+        !host().is_under_memory_pressure() || (route() != nullptr && !route()->may_hibernate())) {
+        return false;
+    }
+    auto kept = std::make_unique<PendingAlarm>();
+    kept->start(cell(), alarm_->due(), ResumeTimer::Purpose::due_work);
+    return host().try_release(cell(), [&] {
+        if (route() != nullptr) {
+            kept->route = route()->hibernate();
+        }
+        return std::move(kept);
+    });
 }
 
+// Success destroys this object. The attempt fails if a message has just arrived.
 bool GrainActivation::hibernate()
 {
     if (route() != nullptr && !route()->may_hibernate()) {
         incarnation_->idle().postpone_hibernation();
         return false;
     }
-    return try_to_hibernate(*this, incarnation_->state(), incarnation_->idle().timeout_at());
+    GrainState& state = incarnation_->state();
+    auto kept = std::make_unique<Hibernation>();
+    kept->timeout_at = incarnation_->idle().timeout_at();
+    if (state.has_pending_work()) {
+        kept->start(cell(), std::min(kept->timeout_at, now() + time_until_work(*this, state)),
+                    ResumeTimer::Purpose::due_work);
+    } else {
+        kept->start(cell(), kept->timeout_at);
+    }
+    return host().try_release(cell(), [&] {
+        JANUS_ASSERT(cell().body == state.object);
+        current().effects = nullptr;
+        destroy_frames(cell());
+        cell().body = nullptr;
+        kept->grain.reset(state.object);
+        kept->grain->set_activation(nullptr);
+        bool const is_in_snapshot =
+            type().persist != Persist::never && state.row.contents.is_small();
+        state.hidden.remove_if(
+            [&](HiddenField const& field) { return field.only_waits() && is_in_snapshot; });
+        kept->row.pack(std::move(state.row));
+        kept->hidden = std::move(state.hidden);
+        if (route() != nullptr) {
+            kept->route = route()->hibernate();
+        }
+        return std::move(kept);
+    });
 }
 
 // For the metrics, a turn lasts from when the grain takes a message, a post or a reminder until its
@@ -568,6 +626,33 @@ void GrainActivation::refuse_messages(AskError const& error)
         refuse_message(*this, envelope, error);
     }
     forget_level(cell());
+}
+
+bool is_unattached(ColdState const& cold_state)
+{
+    return cold_state.monitors.empty() && cold_state.watching.empty() && cold_state.links.empty() &&
+           !has_notices(cold_state) && cold_state.pending_callbacks.empty() &&
+           cold_state.resources.have_ended() && cold_state.full_target.cell == nullptr &&
+           !cold_state.traps_exits && !cold_state.awaits_token && !cold_state.stop_requested &&
+           !cold_state.stop_grace && !cold_state.crashes && !cold_state.loose_tasks &&
+           !cold_state.strand && cold_state.iterations == 0;
+}
+
+bool fits_hibernation(GrainContext const& grain, GrainState const& state)
+{
+    auto const has_work_in_progress = [](HiddenField const& field) {
+        return field.has_pending_work() && !field.only_waits();
+    };
+    return grain.type().hibernates && !state.must_write() &&
+           !state.hidden.any(has_work_in_progress) && state.unknown.is_empty() &&
+           state.newer_revision == 0 && state.unstored_values == UnstoredValues::none &&
+           grain.cell().waiter->ready == nullptr && is_unattached(*grain.cell().cold_state) &&
+           (!state.has_pending_work() || time_until_work(grain, state) >= min_time_without_cell);
+}
+
+bool has_yet_to_run(Cell const& cell)
+{
+    return cell.waiter == &first_wait;
 }
 
 bool is_supervised(GrainActivation const& grain)

@@ -67,6 +67,7 @@ private:
 
 class ActivationAlarm;
 class CommitQueue;
+class GrainState;
 class Incarnation;
 class RowHandover;
 struct Hibernation;
@@ -182,6 +183,13 @@ bool is_supervised(GrainActivation const& grain);
 bool holds_resources(GrainActivation const& grain);
 /// Deactivates the grain, if it is active, before its next message.
 void interrupt(GrainActivation& grain);
+
+/// Returns true if nothing refers to this particular cell or keeps state in it.
+bool is_unattached(ColdState const& cold_state);
+/// Returns true if a Hibernation can hold all that the grain and its cell need to remember.
+bool fits_hibernation(GrainContext const& grain, GrainState const& state);
+/// Returns true if the grain has been resumed, but its `run` has not yet reached its first receive.
+bool has_yet_to_run(Cell const& cell);
 
 /// The cell must belong to a grain.
 GrainActivation& activation_of(Cell& cell) noexcept;

@@ -20,9 +20,6 @@
 
 namespace janus::detail {
 
-/// A grain keeps its cell if it has work within this time.
-inline constexpr Duration min_time_without_cell = seconds(1);
-
 /// What the host of a grain keeps in place of its cell.
 struct IdleGrain : ResumeTimer {
     std::unique_ptr<HibernatingRoute> route; // null outside a cluster
@@ -34,8 +31,33 @@ struct PendingAlarm : IdleGrain {};
 /// Holds a KnownRow in less memory.
 class PackedRow {
 public:
-    void pack(KnownRow row);
-    KnownRow unpack();
+    void pack(KnownRow row)
+    {
+        if (!row.contents.is_small()) {
+            contents_ = std::make_unique<StoredState>(std::move(row.contents));
+        } else if (std::string const& bytes = row.contents.rewind();
+                   bytes.size() <= ShortSnapshot::static_capacity) {
+            contents_.emplace<ShortSnapshot>(bytes.data(), bytes.size());
+        } else {
+            contents_.emplace<std::string>(bytes); // a copy has no spare capacity
+        }
+        etag_ = row.etag;
+        epoch_ = row.epoch;
+        stored_at_ = row.stored_at;
+    }
+
+    KnownRow unpack()
+    {
+        KnownRow row{{}, etag_, epoch_, stored_at_};
+        if (auto const* const few = std::get_if<ShortSnapshot>(&contents_)) {
+            row.contents.restart(std::string(few->data(), few->size()));
+        } else if (auto* const bytes = std::get_if<std::string>(&contents_)) {
+            row.contents.restart(std::move(*bytes));
+        } else {
+            row.contents = std::move(*std::get<std::unique_ptr<StoredState>>(contents_));
+        }
+        return row;
+    }
 
 private:
     using ShortSnapshot = boost::static_string<62>; // fills the pool's block for a Hibernation
@@ -55,26 +77,6 @@ struct Hibernation : IdleGrain {
     RankedList<HiddenField> hidden;
     Duration timeout_at;
 };
-
-/// Returns true if nothing refers to this particular cell or keeps state in it.
-bool is_unattached(ColdState const& cold_state);
-
-/// Returns true if a Hibernation can hold all that the grain and its cell need to remember.
-bool fits_hibernation(GrainContext const& grain, GrainState const& state);
-
-/// Releases the grain's cell and keeps a Hibernation instead. If it returns true, the activation
-/// has been destroyed. It returns false if a message has just arrived.
-bool try_to_hibernate(GrainContext const& grain, GrainState& state, Duration timeout_at);
-
-/// Releases the cell of an inactive grain and keeps a PendingAlarm instead, if that is worthwhile.
-/// If it returns true, the activation has been destroyed.
-bool try_release_until_alarm(GrainContext const& grain, Duration alarm_at);
-
-/// Gives the object of a hibernating grain to its new cell. Call it before the cell's first turn.
-void move_into_cell(Hibernation& kept, GrainActivation& activation);
-
-/// Returns true if the grain has been resumed, but its `run` has not yet reached its first receive.
-bool has_yet_to_run(Cell const& cell);
 
 /// ActivationAlarm activates an inactive grain when one of its parts needs it. It exists until an
 /// activation has succeeded, and backs off while they fail. Only the turns of the grain's cell use
