@@ -185,13 +185,12 @@ private:
         Address last;
         auto const turn = make_call([](Cell&) {});
         for (std::uint32_t const generation : batch) {
-            bool is_waiting = false;
-            host_.inspect(generation, [&](NameRecord const& record) {
+            auto const is_waiting = [](NameRecord const& record) {
                 IdleGrain const* const idle = record.idle_grain();
-                is_waiting = idle != nullptr ? idle->fired.load()
-                                             : record.state_as<GrainActivation>() != nullptr;
-            });
-            if (is_waiting) {
+                return idle != nullptr ? idle->fired.load()
+                                       : record.state_as<GrainActivation>() != nullptr;
+            };
+            if (host_.inspect(generation, is_waiting)) {
                 last = host_.find(generation, false);
                 post_call(last, turn);
             }

@@ -125,12 +125,6 @@ void NameTable::archive_inactive()
 
 namespace {
 
-std::shared_ptr<Call> make_control_call(GrainControl note)
-{
-    return make_call(
-        [note = std::move(note)](Cell& cell) { activation_of(cell).route()->on_control(note); });
-}
-
 // Closes a cell that has neither a message nor a signal. The caller holds the shard's lock, which a
 // sender takes when it finds the cell closed. That sender thus posts to the grain's next cell
 // before it continues, so that its signals and messages keep their order.
@@ -165,8 +159,8 @@ void compare_clocks(Store& store, Runtime& runtime)
 } // namespace
 
 GrainHost::GrainHost(Runtime& runtime, Stores* stores, std::string where, std::string program)
-    : runtime_(runtime), stores_(stores), store_name_{std::move(where), std::move(program)},
-      outage_(runtime), archive_([this](std::string const& problem) {
+    : runtime_(runtime), stores_(stores), store_address_(std::move(where)),
+      program_(std::move(program)), outage_(runtime), archive_([this](std::string const& problem) {
           report_once(LogLevel::warning, problem + "; they stay in memory until TMPDIR or /var/tmp "
                                                    "is a writable folder with free space");
       })
@@ -225,17 +219,13 @@ GrainType const* find_grain_type(GrainHost const& host, std::string_view name)
 
 GrainType const& GrainHost::type_of(Address grain)
 {
-    NameTable& shard = shards_[NameTable::shard_of(grain.generation)];
-    LockGuard const guard(shard.lock);
-    return *shard.find(grain.generation).type;
+    return *inspect(grain.generation, [](NameRecord const& name) { return name.type; });
 }
 
 GrainName GrainHost::name_of(std::uint32_t generation)
 {
-    NameTable& shard = shards_[NameTable::shard_of(generation)];
-    LockGuard const guard(shard.lock);
-    NameRecord const& name = shard.find(generation);
-    return {name.type->name, name.key};
+    return inspect(generation,
+                   [](NameRecord const& name) { return GrainName{name.type->name, name.key}; });
 }
 
 std::string GrainHost::text_of(std::uint32_t generation)
@@ -257,14 +247,11 @@ Cell* GrainHost::congested_store_of(std::uint32_t generation)
     return own != nullptr ? own : store_gates_.stalled_lookups().congested_cell();
 }
 
-bool GrainHost::is_congested_store(Cell const& cell)
-{
-    return store_gates_.is_congested_cell(cell);
-}
-
 void GrainHost::tell(Address grain, GrainControl note)
 {
-    post_call(grain, make_control_call(std::move(note)));
+    post_call(grain, make_call([note = std::move(note)](Cell& cell) {
+                  activation_of(cell).route()->on_control(note);
+              }));
 }
 
 void GrainHost::accept_transferred(Address grain, OwnedEnvelope message)
@@ -345,11 +332,11 @@ Address GrainHost::address_of_name(NameTable& shard, NameRecord& name)
         activation->resume(std::move(*alarm));
     } else if (auto* const location = std::get_if<std::unique_ptr<CachedLocation>>(&name.state)) {
         activation->route()->resume(std::move(*location));
-        --counts_.cached_locations;
+        --cached_location_count_;
     }
     name.state = std::move(activation);
     shard.mark_active(name);
-    counts_.cells.fetch_add(1, std::memory_order_relaxed);
+    cell_count_.fetch_add(1, std::memory_order_relaxed);
     // The first turn parks the cell, so that a message can wake it.
     runtime_.ready(made);
     return address_of(made);
@@ -357,8 +344,7 @@ Address GrainHost::address_of_name(NameTable& shard, NameRecord& name)
 
 bool GrainHost::is_under_memory_pressure() noexcept
 {
-    return (counts_.cells.load(std::memory_order_relaxed) >
-                GrainThresholds::max_cells.as_signed() ||
+    return (cell_count_.load(std::memory_order_relaxed) > GrainThresholds::max_cells.as_signed() ||
             memory_guard.is_short() || runtime_.should_inject(Faults::Site::memory_pressure)) &&
            runtime_.observer() == nullptr && !is_stopping();
 }
@@ -382,13 +368,13 @@ bool GrainHost::try_release(Cell& cell, std::function<NameRecord::State()> const
         if (pack) {
             name.state = pack();
             if (name.state_as<CachedLocation>() != nullptr) {
-                ++counts_.cached_locations;
+                ++cached_location_count_;
             }
         } else if (!is_stopping()) { // archiving the name would be wasted during shutdown
             shard.mark_inactive(name);
         }
     }
-    counts_.cells.fetch_sub(1, std::memory_order_relaxed);
+    cell_count_.fetch_sub(1, std::memory_order_relaxed);
     cell.generation.store(activation->former_generation(), std::memory_order_release);
     dispose(cell, ExitReason{});
     return true;
@@ -401,9 +387,8 @@ Store& GrainHost::store()
     }
     LockGuard const guard(store_lock_);
     if (!store_) {
-        auto const& [where, program] = store_name_;
-        std::unique_ptr<Store> opened =
-            stores_ != nullptr ? stores_->open(where, program) : open_store(where, program);
+        std::unique_ptr<Store> opened = stores_ != nullptr ? stores_->open(store_address_, program_)
+                                                           : open_store(store_address_, program_);
         compare_clocks(*opened, runtime_);
         StoreFeatures const features = opened->features();
         if (std::ranges::any_of(types(), &GrainType::exposed)) {
@@ -425,7 +410,7 @@ Store& GrainHost::store()
         if (Faults* const faults = runtime_.faults()) {
             store_ = make_faulty(std::move(store_), *faults);
         }
-        warn_of_unread_state(runtime_.log(), *store_, program);
+        warn_of_unread_state(runtime_.log(), *store_, program_);
         if (store_->is_shared()) {
             publish_schemas(*store_, runtime_.clock().wall_nanoseconds() / 1'000'000);
         }
@@ -495,11 +480,6 @@ std::vector<std::uint32_t> GrainHost::hibernating()
     return found;
 }
 
-void GrainHost::wake_all()
-{
-    for_each_cell(&wake);
-}
-
 void GrainHost::forget_if(std::uint32_t shard_number, NameFilter const& is_forgotten)
 {
     NameTable& shard = shards_[shard_number];
@@ -513,7 +493,7 @@ void GrainHost::forget_if(std::uint32_t shard_number, NameFilter const& is_forgo
         if (name->state_as<Hibernation>() != nullptr) {
             runtime_.get<GrainMetrics>().grains.add(-1, name->type->name);
         } else if (name->state_as<CachedLocation>() != nullptr) {
-            --counts_.cached_locations;
+            --cached_location_count_;
         }
         forgotten.push_back(std::exchange(name->state, {}));
         shard.mark_inactive_quickly(*name);
@@ -525,14 +505,6 @@ void forget_grains_if(GrainHost& host, NameFilter const& is_forgotten)
     for (std::uint32_t shard = 0; shard < NameTable::shards; ++shard) {
         host.forget_if(shard, is_forgotten);
     }
-}
-
-void GrainHost::inspect(std::uint32_t generation,
-                        std::function<void(NameRecord const&)> const& visit)
-{
-    NameTable& shard = shards_[NameTable::shard_of(generation)];
-    LockGuard const guard(shard.lock);
-    visit(shard.find(generation));
 }
 
 void GrainHost::sweep(std::int64_t elapsed_milliseconds)
@@ -606,10 +578,9 @@ void activate_grain(Address grain)
 
 void deactivate_grain(Address grain)
 {
-    GrainHost const* const host =
-        grain.is_grain() ? grain.cell->runtime->find<GrainHost>() : nullptr;
+    GrainHost* const host = grain.is_grain() ? grain.cell->runtime->find<GrainHost>() : nullptr;
     if (host != nullptr && host->routes != nullptr) {
-        return post_call(grain, make_control_call(GrainControl{GrainControl::deactivate}));
+        return host->tell(grain, {GrainControl::deactivate});
     }
     post_call(grain, make_call([](Cell& cell) {
                   activation_of(cell).request_deactivation(DeactivationReason::requested);

@@ -9,6 +9,7 @@
 #include <string>
 #include <string_view>
 #include <tuple>
+#include <utility>
 #include <variant>
 #include <vector>
 
@@ -169,14 +170,17 @@ public:
     std::string text_of(std::uint32_t generation) override;
     bool lacks_store(std::uint32_t generation) override;
     Cell* congested_store_of(std::uint32_t generation) override;
-    bool is_congested_store(Cell const& cell) override;
+    bool is_congested_store(Cell const& cell) override
+    {
+        return store_gates_.is_congested_cell(cell);
+    }
     GrainType const& type_of(Address grain);
     void tell(Address grain, GrainControl note) override;
     void accept_transferred(Address grain, OwnedEnvelope message) override;
     bool try_intercept(Cell& cell, Envelope& request) override;
     std::string name_of_request(Envelope& call) override;
     /// Wakes every grain's cell, so that it checks again where the grain is hosted.
-    void wake_all();
+    void wake_all() { for_each_cell(&wake); }
     /// Calls `is_forgotten` for each grain in one shard of which this node keeps more than the
     /// name, and drops what it keeps if the result is true. A hibernating grain then ends without a
     /// hook. The function must not use the host, and must return false for a grain that has a cell.
@@ -218,7 +222,7 @@ public:
 
     /// Calls `visit` for each grain that has a cell. `visit` must not use the host.
     void for_each_cell(std::function<void(Cell&)> const& visit);
-    std::int64_t cell_count() const noexcept { return counts_.cells.load(); }
+    std::int64_t cell_count() const noexcept { return cell_count_.load(); }
     /// Returns the generations of the grains that hibernate.
     std::vector<std::uint32_t> hibernating();
     /// Calls `visit` with the grain's record, or with null if none is in memory. The grain cannot
@@ -235,10 +239,15 @@ public:
             }
         }
     }
-    std::int64_t cached_location_count() const noexcept { return counts_.cached_locations.load(); }
+    std::int64_t cached_location_count() const noexcept { return cached_location_count_.load(); }
     /// Calls `visit` with a grain's record, without giving the grain a cell. `visit` must not use
     /// the host.
-    void inspect(std::uint32_t generation, std::function<void(NameRecord const&)> const& visit);
+    template <class Visit> auto inspect(std::uint32_t generation, Visit visit)
+    {
+        NameTable& shard = shards_[NameTable::shard_of(generation)];
+        LockGuard const guard(shard.lock);
+        return visit(std::as_const(shard.find(generation)));
+    }
 
     Runtime& runtime() override { return runtime_; }
     /// Returns the grain types of the program that this node runs.
@@ -254,23 +263,16 @@ public:
 
 private:
     enum class Stage : std::uint8_t { running, stopping, closed };
-    // The arguments of `open_store`.
-    struct StoreName {
-        std::string where;
-        std::string program;
-    };
-    struct Counts {
-        std::atomic<std::int64_t> cells{0};
-        std::atomic<std::int64_t> cached_locations{0};
-    };
 
     Address address_of_name(NameTable& shard, NameRecord& name);
 
     Runtime& runtime_;
     Stores* const stores_;
-    StoreName const store_name_;
+    std::string const store_address_;
+    std::string const program_;
     std::atomic<Stage> stage_{Stage::running};
-    Counts counts_;
+    std::atomic<std::int64_t> cell_count_{0};
+    std::atomic<std::int64_t> cached_location_count_{0};
     // These two are declared before the grains, which use them until they are destroyed.
     StoreOutage outage_;
     StoreGates store_gates_{runtime_};
