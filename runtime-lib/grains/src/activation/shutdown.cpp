@@ -41,67 +41,55 @@ struct RoundResult {
     std::atomic<std::int64_t> resumed{0}; // grains that have hibernated and are still active
 };
 
-// All cells share this call. The round is over when the last of them has released it.
-class SharedCall : public Call {
-public:
-    SharedCall(Runtime& runtime, std::shared_ptr<RoundResult> result)
-        : result_(std::move(result)), runtime_(runtime)
+// The calls to all cells share a Round, which is over when the last of them has released it.
+struct Round {
+    Round(Runtime& its_runtime, Duration its_deadline)
+        : runtime(its_runtime), deadline(its_deadline)
     {}
-    ~SharedCall() override
+    ~Round()
     {
-        result_->is_over = true;
-        runtime_.nudge();
+        result->is_over = true;
+        runtime.nudge();
     }
 
-protected:
-    std::shared_ptr<RoundResult> const result_;
-
-private:
-    Runtime& runtime_;
+    Runtime& runtime;
+    Duration const deadline;
+    std::shared_ptr<RoundResult> const result = std::make_shared<RoundResult>();
 };
+
+void deactivate_in_round(std::shared_ptr<Round> const& round, Cell& cell)
+{
+    GrainActivation& grain = activation_of(cell);
+    if (grain.is_active() && grain.incarnation().begin_shutdown()) {
+        round->result->has_deactivated = true;
+        if (!has_stop_deadline(&cell)) {
+            begin_stop_grace(cell, round->deadline.millis());
+        }
+        grain.notify_when_inactive(address_of(cell), make_call([round](Cell&) {}));
+    } else if (!grain.is_active() && has_message(cell)) {
+        // The grain belongs to this round. If it lives on another node, its messages go there.
+        auto const again = [round](Cell& same) { deactivate_in_round(round, same); };
+        grain.notify_when_active(address_of(cell), make_call(again));
+    } else if (grain.route() != nullptr && grain.route()->expects_messages()) {
+        round->result->expects_messages = true;
+    }
+}
 
 // The call also wakes an idle grain, which then commits.
-class LazyGrainSearch final : public SharedCall {
-public:
-    using SharedCall::SharedCall;
-
-    void run(Cell& cell) override
-    {
-        GrainActivation& grain = activation_of(cell);
-        if (grain.type().persist == Persist::interval && grain.phase() == Phase::running &&
-            !grain.incarnation().committer().commits_every_turn()) {
-            result_->has_unsaved = true;
-        }
+void find_unsaved_in_round(std::shared_ptr<Round> const& round, Cell& cell)
+{
+    GrainActivation& grain = activation_of(cell);
+    if (grain.type().persist == Persist::interval && grain.phase() == Phase::running &&
+        !grain.incarnation().committer().commits_every_turn()) {
+        round->result->has_unsaved = true;
     }
-};
+}
 
-class Round final : public SharedCall, public std::enable_shared_from_this<Round> {
-public:
-    Round(Runtime& runtime, std::int64_t deadline, std::shared_ptr<RoundResult> result)
-        : SharedCall(runtime, std::move(result)), deadline_(deadline)
-    {}
-
-    void run(Cell& cell) override
-    {
-        GrainActivation& grain = activation_of(cell);
-        if (grain.is_active() && grain.incarnation().begin_shutdown()) {
-            result_->has_deactivated = true;
-            if (!has_stop_deadline(&cell)) {
-                begin_stop_grace(cell, deadline_);
-            }
-            grain.notify_when_inactive(address_of(cell),
-                                       make_call([round = shared_from_this()](Cell&) {}));
-        } else if (!grain.is_active() && has_message(cell)) {
-            // The grain belongs to this round. If it lives on another node, its messages go there.
-            grain.notify_when_active(address_of(cell), shared_from_this());
-        } else if (grain.route() != nullptr && grain.route()->expects_messages()) {
-            result_->expects_messages = true;
-        }
-    }
-
-private:
-    std::int64_t const deadline_;
-};
+void post_to_all_cells(GrainHost& host, std::shared_ptr<Round> const& round, auto work)
+{
+    auto const call = make_call([round, work](Cell& cell) { work(round, cell); });
+    host.for_each_cell([&](Cell& cell) { post_call(address_of(cell), call); });
+}
 
 Duration time_since_start(Runtime& runtime)
 {
@@ -158,11 +146,11 @@ std::vector<std::uint32_t> grains_to_resume(GrainHost& host)
 std::shared_ptr<RoundResult const> run_round(GrainHost& host, ShutdownTimes& times)
 {
     Runtime& runtime = host.runtime();
-    auto const result = std::make_shared<RoundResult>();
-    auto round = std::make_shared<Round>(runtime, times.deadline.millis(), result);
+    auto round = std::make_shared<Round>(runtime, times.deadline);
+    auto const result = round->result;
     // They are listed first, so that a grain which resumes in between is not missed.
     std::vector<std::uint32_t> const hibernating = grains_to_resume(host);
-    host.for_each_cell([&](Cell& cell) { post_call(address_of(cell), round); });
+    post_to_all_cells(host, round, &deactivate_in_round);
     auto const count_out = make_call([result](Cell&) { --result->resumed; });
     for (std::uint32_t const generation : hibernating) {
         while (result->resumed >= GrainThresholds::max_resumed_at_shutdown.as_signed()) {
@@ -173,7 +161,7 @@ std::shared_ptr<RoundResult const> run_round(GrainHost& host, ShutdownTimes& tim
         }
         ++result->resumed;
         post_call(host.find(generation, false), make_call([round, count_out](Cell& cell) {
-                      round->run(cell);
+                      deactivate_in_round(round, cell);
                       activation_of(cell).notify_when_inactive(address_of(cell), count_out);
                   }));
     }
@@ -206,10 +194,10 @@ void save_lazy_grains(GrainHost& host, Duration timeout)
     Runtime& runtime = host.runtime();
     std::int64_t const deadline = runtime.elapsed_milliseconds() + timeout.millis();
     while (runtime.elapsed_milliseconds() < deadline) {
-        auto const result = std::make_shared<RoundResult>();
-        auto look = std::make_shared<LazyGrainSearch>(runtime, result);
-        host.for_each_cell([&](Cell& cell) { post_call(address_of(cell), look); });
-        look.reset();
+        auto round = std::make_shared<Round>(runtime, milliseconds(deadline));
+        auto const result = round->result;
+        post_to_all_cells(host, round, &find_unsaved_in_round);
+        round.reset();
         if (!runtime.block_until([&] { return result->is_over.load(); }, deadline) ||
             !result->has_unsaved) {
             return;
