@@ -428,8 +428,12 @@ std::optional<Duration> Incarnation::end(Phase phase, ExitReason const& reason)
         observer->on_end(grain_);
     }
     auto const& commits = committer_.queue();
-    release_claim(grain_, state_.row.etag != 0 ||
-                              (commits && commits->state() != CommitQueue::State::failed));
+    bool const was_ever_stored =
+        state_.row.etag != 0 || (commits && commits->state() != CommitQueue::State::failed);
+    // A grain that was never stored has no owner while it is inactive.
+    if (grain_.type().persist != Persist::never && grain_.route() == nullptr && !was_ever_stored) {
+        grain_.host().release(row_of(grain_));
+    }
     return earliest;
 }
 

@@ -21,28 +21,6 @@ constexpr Duration handover_request_lifetime = seconds(3);
 constexpr Duration max_loan_time = seconds(3);
 constexpr Duration loan_poll_interval = milliseconds(20);
 
-// `request` takes the callback for the result.
-template <class Request>
-PolledTask<LoadResult> read_with_retries(GrainContext const& grain, Request request)
-{
-    StoreRetry retry(grain, StoreAccess::read);
-    for (;;) {
-        Completion<LoadResult> reply(grain.cell());
-        request(reply.callback());
-        LoadResult result = co_await reply;
-        if (!is_transient(result)) {
-            grain.note_store_success(StoreAccess::read);
-            co_return result;
-        }
-        grain.runtime().get<GrainMetrics>().store_errors.increment("load");
-        retry.back_off(result.failure);
-        co_await until([&] { return retry.is_due(); });
-        if (grain.host().is_stopping() && !has_message(grain.cell())) {
-            throw PropagatedExit{ExitReason{ExitReason::shutdown{}}};
-        }
-    }
-}
-
 // A store that cannot be opened is misconfigured, so waiting for it would not help.
 Store* open_or_explain(GrainHost& host, StoreFailure& failure)
 {
@@ -67,21 +45,25 @@ PolledTask<LoadedRow> load_row(GrainContext const& grain)
     if (store == nullptr) {
         co_return loaded;
     }
-    auto loading = read_with_retries(grain, [&grain, store](auto done) {
+    StoreRetry retry(grain, StoreAccess::read);
+    for (;;) {
+        Completion<LoadResult> reply(grain.cell());
         if (GrainRoute* const route = grain.route()) {
-            route->load(row_of(grain), std::move(done));
+            route->load(row_of(grain), reply.callback());
         } else {
-            store->load(row_of(grain), grain.store_gate().load().counted(std::move(done)));
+            store->load(row_of(grain), grain.store_gate().load().counted(reply.callback()));
         }
-    });
-    result = co_await loading;
-    co_return loaded;
-}
-
-void release_claim(GrainContext const& grain, bool was_ever_stored)
-{
-    if (grain.type().persist != Persist::never && grain.route() == nullptr && !was_ever_stored) {
-        grain.host().release(row_of(grain));
+        result = co_await reply;
+        if (!is_transient(result)) {
+            grain.note_store_success(StoreAccess::read);
+            co_return loaded;
+        }
+        grain.runtime().get<GrainMetrics>().store_errors.increment("load");
+        retry.back_off(result.failure);
+        co_await until([&] { return retry.is_due(); });
+        if (grain.host().is_stopping() && !has_message(grain.cell())) {
+            throw PropagatedExit{ExitReason{ExitReason::shutdown{}}};
+        }
     }
 }
 

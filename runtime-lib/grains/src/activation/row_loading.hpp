@@ -1,6 +1,6 @@
 #pragma once
-// How a grain claims and reads its row when it is activated, gives the claim up afterwards, and
-// lends the row to a tool between two activations.
+// How a grain claims and reads its row when it is activated, and lends the row to a tool between
+// two activations.
 
 #include <optional>
 
@@ -22,9 +22,6 @@ struct LoadedRow {
 /// is therefore permanent. The grain's turns poll the task. It throws PropagatedExit if the program
 /// is ending while the store is away and no message needs the grain.
 PolledTask<LoadedRow> load_row(GrainContext const& grain);
-
-/// Gives up the claim of a grain that was never stored, which has no owner while it is inactive.
-void release_claim(GrainContext const& grain, bool was_ever_stored);
 
 /// RowHandover lends the row of a grain to `janusc state`, so that an operator can repair it while
 /// the program runs. That happens between two activations, and so no activation ever has a state
