@@ -45,183 +45,6 @@ constexpr Duration quarantined_reminder_pause = seconds(10);
 // then restarts it.
 constexpr Duration max_clock_difference = hours(1);
 
-// ReminderTimer decides when the reminders of one grain fire. It outlives the grain's activations,
-// so that it can back off after a failure. Only the turns of the grain's cell may use it. All times
-// are milliseconds since 1970.
-class ReminderTimer {
-public:
-    explicit ReminderTimer(Cell& cell) : cell_(cell) {}
-
-    // Returns the reminder that should fire before the next message, if there is one. Reminders
-    // fire one at a time, and in rounds: one waiting message is handled between two rounds, so
-    // that slow or failing hooks cannot starve the mailbox.
-    std::optional<Reminder> next_to_fire(Reminders const& reminders)
-    {
-        auto const first = firing_ ? std::nullopt : first_of(reminders);
-        if (!first) {
-            return std::nullopt;
-        }
-        auto const& [time, reminder] = *first;
-        if (time > round_time_) {
-            if (std::exchange(round_has_fired_, false) && has_message(cell_)) {
-                return std::nullopt;
-            }
-            round_time_ = wall_milliseconds(cell_);
-        }
-        if (time > round_time_ && !cell_.runtime->should_inject(bugs::reminds_early)) {
-            return std::nullopt;
-        }
-        return reminder;
-    }
-
-    // Keeps the reminders of this name from firing for a while.
-    void hold(Reminder const& reminder, Duration time)
-    {
-        Failure& failure = failures_[reminder.name];
-        failure.reminder = reminder;
-        failure.until = wall_milliseconds(cell_) + time.millis();
-    }
-
-    void begin_firing(Reminder reminder)
-    {
-        firing_ = Firing{std::move(reminder)};
-        round_has_fired_ = true;
-    }
-
-    void complete_firing() { firing_->is_complete = true; }
-    // Returns true from `begin_firing` until the completion is confirmed.
-    bool is_firing() const { return firing_.has_value(); }
-    Reminder const& firing() const { return firing_->reminder; }
-
-    // Reports that no commit is in flight, which confirms a completed hook.
-    void confirm(Reminders const& reminders)
-    {
-        if (firing_ && firing_->is_complete) {
-            firing_.reset();
-        }
-        std::erase_if(failures_, [&](auto const& entry) {
-            return !reminders.contains(entry.second.reminder);
-        });
-    }
-
-    // Makes sure that the cell is woken when the next of `reminders` may fire.
-    void set_for(Reminders const& reminders)
-    {
-        // While a hook runs, its reminder is still due and would wake the cell again and again.
-        if (auto const first = firing_ ? std::nullopt : first_of(reminders)) {
-            wake_at(first->first);
-        } else {
-            wake_time_.reset();
-            disarm(timer_);
-        }
-    }
-
-    // Returns the time until the first of `reminders` may fire, which is negative if it is late.
-    std::optional<Duration> time_until_first(Reminders const& reminders) const
-    {
-        auto const first = first_of(reminders);
-        if (!first) {
-            return std::nullopt;
-        }
-        return milliseconds(
-            std::min(milliseconds_until(cell_, first->first), max_timer_delay.millis()));
-    }
-
-    struct Retry {
-        String name;
-        Duration delay;
-    };
-
-    // Stops the timer when an activation ends. An unconfirmed firing counts as a failure, and the
-    // result then says when that reminder is tried again.
-    std::optional<Retry> end_activation(bool is_commit_unknown)
-    {
-        std::int64_t const now = wall_milliseconds(cell_);
-        std::optional<Retry> retry;
-        if (std::optional<Firing> const firing = std::exchange(firing_, std::nullopt);
-            firing && (stored.contains(firing->reminder) || is_commit_unknown)) {
-            Failure& failure = failures_[firing->reminder.name];
-            failure.reminder = firing->reminder;
-            failure.until = now + failure.backoff.next_without_jitter().millis();
-            retry = Retry{failure.reminder.name, failure.backoff.last()};
-        }
-        set_for({});
-        return retry;
-    }
-
-    // Returns true while a reminder is being delayed after a failure.
-    bool is_backing_off() const
-    {
-        std::int64_t const now = wall_milliseconds(cell_);
-        return std::ranges::any_of(failures_,
-                                   [now](auto const& entry) { return now < entry.second.until; });
-    }
-
-    // Returns true until each reminder that has failed has completed or is gone.
-    bool has_failures() const { return !failures_.empty(); }
-
-    // The reminders that the next activation is expected to start with. It is empty while the
-    // grain has a restored state.
-    Reminders stored;
-
-private:
-    struct Failure {
-        Reminder reminder;
-        // A transient failure is retried soon, and a permanent one costs one log entry per minute.
-        RetryBackoff backoff{seconds(1), seconds(60)};
-        std::int64_t until = 0; // the reminder does not fire earlier
-    };
-    struct Firing {
-        Reminder reminder;
-        bool is_complete = false;
-    };
-
-    // Returns the reminder that may fire first, and when.
-    std::optional<std::pair<std::int64_t, Reminder>> first_of(Reminders const& reminders) const
-    {
-        std::optional<std::pair<std::int64_t, Reminder>> first;
-        for (ReminderList const* const list : reminders.lists()) {
-            for (auto [time, position] : list->by_time()) {
-                if (first && time >= first->first) {
-                    break;
-                }
-                Reminder const& reminder = (*list)[position];
-                if (auto const failed = failures_.find(reminder.name);
-                    failed != failures_.end() && reminders.contains(failed->second.reminder)) {
-                    time = std::max(time, failed->second.until);
-                }
-                if (!first || time < first->first) {
-                    first.emplace(time, reminder);
-                }
-            }
-        }
-        return first;
-    }
-
-    // Timers use the monotonic clock and reminders the wall clock, so a timer that has fired may
-    // have to be armed again.
-    void wake_at(std::int64_t time)
-    {
-        if (std::exchange(wake_time_, time) == time &&
-            !timer_.fired.load(std::memory_order_acquire)) {
-            return;
-        }
-        disarm(timer_);
-        std::int64_t const left =
-            std::clamp<std::int64_t>(milliseconds_until(cell_, time), 1, max_timer_delay.millis());
-        timer_.start(cell_, milliseconds(now_milliseconds(cell_) + left),
-                     ResumeTimer::Purpose::due_work_in_cell);
-    }
-
-    Cell& cell_;
-    ResumeTimer timer_;
-    std::optional<std::int64_t> wake_time_;
-    std::optional<Firing> firing_;
-    std::int64_t round_time_ = 0; // the current round fires what was due at this time
-    bool round_has_fired_ = false;
-    std::map<String, Failure> failures_; // by the name of the reminder
-};
-
 std::int64_t period_of(Option<Duration> every)
 {
     return every.is_some() ? std::max(*every, min_reminder_time).millis() : 0;
@@ -253,12 +76,14 @@ public:
     Reminders value;
 };
 
-// A type without the hook fires nothing. Its reminders stay stored for a version that has one.
+// The part outlives the grain's activations, so that it can back off after a failure. A type
+// without the hook fires nothing. Its reminders stay stored for a version that has one. All times
+// are milliseconds since 1970.
 class RemindersPart final : public GrainPart {
 public:
     static constexpr int rank = 30;
 
-    explicit RemindersPart(GrainActivation& grain) : grain_(grain), timer_(grain.cell()) {}
+    explicit RemindersPart(GrainActivation& grain) : grain_(grain) {}
 
     Reminders& reminders() const { return state().ensure_field<RemindersField>().value; }
     std::int64_t now() const { return wall_milliseconds(grain_.cell()); }
@@ -286,8 +111,8 @@ public:
     // The occurrence that is firing does not count as set, because its hook consumes it.
     void set_at(Reminder const& first)
     {
-        bool const is_firing_time = timer_.is_firing() && timer_.firing().name == first.name &&
-                                    timer_.firing().has_time_of(first);
+        bool const is_firing_time =
+            firing_ && firing_->reminder.name == first.name && firing_->reminder.has_time_of(first);
         bool const recurs = first.period > 0;
         if ((recurs || !is_firing_time) && reminders().has_series(first, start_of_schedule())) {
             return;
@@ -302,20 +127,20 @@ public:
         if (reminders().forget(name)) {
             state().require_write();
         }
-        is_firing_forgotten_ |= timer_.is_firing() && timer_.firing().name == name;
+        is_firing_forgotten_ |= firing_ && firing_->reminder.name == name;
     }
 
-    Reminders const& kept_while_inactive() const { return timer_.stored; }
+    Reminders const& kept_while_inactive() const { return stored_; }
 
-    // An inactive grain that stores nothing has its reminders only in the timer.
+    // An inactive grain that stores nothing has its reminders only in `stored_`.
     void on_restore(StoreRow const& row) override
     {
-        if (grain_.type().persist == Persist::never && !timer_.stored.is_empty()) {
-            reminders() = std::move(timer_.stored);
+        if (grain_.type().persist == Persist::never && !stored_.is_empty()) {
+            reminders() = std::move(stored_);
         } else if (has_hook() && reminders().apply_current_zone_rules()) {
             state().require_write();
         }
-        timer_.stored = {};
+        stored_ = {};
         reminders().note_stored();
         if (row.has_state && !reminders().is_empty()) {
             startup_.begin(grain_);
@@ -329,9 +154,7 @@ public:
             }
         });
         if (is_hook_quarantined()) {
-            reminders().for_each([this](Reminder const& reminder) {
-                timer_.hold(reminder, quarantined_reminder_pause);
-            });
+            reminders().for_each([this](Reminder const& reminder) { hold(reminder); });
         }
     }
 
@@ -343,10 +166,19 @@ public:
             !end.reason.is_abnormal()) {
             reminders().note_stored();
         }
-        if (field() != nullptr && timer_.stored.is_empty()) {
-            timer_.stored = field()->value.last_stored();
+        if (field() != nullptr && stored_.is_empty()) {
+            stored_ = field()->value.last_stored();
         }
-        auto const retry = timer_.end_activation(end.state == State::commit_unknown);
+        // A firing whose commit is not confirmed counts as a failure.
+        std::int64_t const time = now();
+        Failure* retry = nullptr;
+        if (std::optional<Firing> const firing = std::exchange(firing_, std::nullopt);
+            firing && (stored_.contains(firing->reminder) || end.state == State::commit_unknown)) {
+            retry = &failures_[firing->reminder.name];
+            retry->reminder = firing->reminder;
+            retry->until = time + retry->backoff.next_without_jitter().millis();
+        }
+        stop_timer();
         if (!has_hook() || grain_.host().is_stopping()) {
             return std::nullopt;
         }
@@ -354,15 +186,16 @@ public:
             grain_.runtime().log().write(
                 LogLevel::warning,
                 fmt::format("reminder '{}' of {} did not complete and will fire again in {} s",
-                            retry->name.view(), grain_.text(), retry->delay.seconds()));
+                            retry->reminder.name.view(), grain_.text(),
+                            retry->backoff.last().seconds()));
         }
-        if (end.state == State::commit_unknown || (!retry && is_due(timer_.stored))) {
+        if (end.state == State::commit_unknown || (!retry && is_due(stored_))) {
             return min_reminder_time;
         }
-        return timer_.time_until_first(timer_.stored);
+        return time_until_first(stored_);
     }
 
-    void on_leave() override { timer_.stored = {}; }
+    void on_leave() override { stored_ = {}; }
 
     // For a grain that stores nothing, the end of a turn takes the place of a write.
     void before_commit() override
@@ -378,8 +211,13 @@ public:
     Step next_step(bool is_committing) override
     {
         if (!is_committing) {
-            timer_.confirm(reminders());
-        } else if (timer_.is_firing()) {
+            if (firing_ && firing_->is_complete) {
+                firing_.reset(); // the commit of the hook is confirmed
+            }
+            std::erase_if(failures_, [&present = reminders()](auto const& entry) {
+                return !present.contains(entry.second.reminder);
+            });
+        } else if (firing_) {
             return Step::wait;
         }
         startup_.poll(grain_);
@@ -390,22 +228,26 @@ public:
             startup_.is_waiting()) {
             return Step::proceed;
         }
-        if (std::optional<Reminder> due = timer_.next_to_fire(reminders());
-            due && grain_.is_in_use()) {
+        if (std::optional<Reminder> due = next_to_fire(reminders()); due && grain_.is_in_use()) {
             return is_committing ? Step::wait : step_to_fire(*std::move(due));
         }
-        if (!timer_.is_firing()) {
+        if (!firing_) {
             attempt_ = {};
         }
-        timer_.set_for(reminders());
+        // While a hook runs, its reminder is still due and would wake the cell again and again.
+        if (auto const first = firing_ ? std::nullopt : first_of(reminders())) {
+            wake_at(first->first);
+        } else {
+            stop_timer();
+        }
         return Step::proceed;
     }
 
     Behaviour begin_turn() override
     {
-        JANUS_ASSERT(timer_.is_firing());
+        JANUS_ASSERT(firing_.has_value());
         is_firing_forgotten_ = false;
-        Reminder const& reminder = timer_.firing();
+        Reminder const& reminder = firing_->reminder;
         if (SimulationObserver* const sim_observer = grain_.runtime().sim_observer()) {
             sim_observer->reminds(grain_, reminder.due);
         }
@@ -437,17 +279,27 @@ public:
         case PartNeed::hooks:
             return has_hook() && is_due(reminders());
         case PartNeed::cell:
-            return timer_.is_firing() || !attempt_.is_empty() ||
-                   (!known().is_empty() &&
-                    (is_only_copy() || timer_.has_failures() || !has_hook()));
+            return firing_ || !attempt_.is_empty() ||
+                   (!known().is_empty() && (is_only_copy() || !failures_.empty() || !has_hook()));
         case PartNeed::to_back_off:
-            return has_hook() ? timer_.is_backing_off() : is_due(known());
+            return has_hook() ? is_backing_off() : is_due(known());
         default:
             return false;
         }
     }
 
 private:
+    struct Failure {
+        Reminder reminder;
+        // A transient failure is retried soon, and a permanent one costs one log entry per minute.
+        RetryBackoff backoff{seconds(1), seconds(60)};
+        std::int64_t until = 0; // the reminder does not fire earlier
+    };
+    struct Firing {
+        Reminder reminder;
+        bool is_complete = false;
+    };
+
     GrainState& state() const { return grain_.incarnation().state(); }
     bool is_only_copy() const
     {
@@ -458,14 +310,103 @@ private:
     {
         return grain_.is_active() ? state().hidden.find<RemindersField>() : nullptr;
     }
-    Reminders const& known() const { return field() != nullptr ? field()->value : timer_.stored; }
+    Reminders const& known() const { return field() != nullptr ? field()->value : stored_; }
     bool is_due(Reminders const& any) const
     {
-        return !any.is_empty() && *timer_.time_until_first(any) <= Duration();
+        return !any.is_empty() && *time_until_first(any) <= Duration();
+    }
+    bool is_backing_off() const
+    {
+        return std::ranges::any_of(
+            failures_, [time = now()](auto const& entry) { return time < entry.second.until; });
     }
     bool is_quarantined(String const& name) const
     {
         return listed_state(grain_, WorkKind::reminder, name.view()) == LedgerEntry::quarantined;
+    }
+
+    // Returns the reminder that should fire before the next message, if there is one. Reminders
+    // fire one at a time, and in rounds: one waiting message is handled between two rounds, so
+    // that slow or failing hooks cannot starve the mailbox.
+    std::optional<Reminder> next_to_fire(Reminders const& any)
+    {
+        auto const first = firing_ ? std::nullopt : first_of(any);
+        if (!first) {
+            return std::nullopt;
+        }
+        auto const& [time, reminder] = *first;
+        if (time > round_time_) {
+            if (std::exchange(round_has_fired_, false) && has_message(grain_.cell())) {
+                return std::nullopt;
+            }
+            round_time_ = now();
+        }
+        if (time > round_time_ && !grain_.runtime().should_inject(bugs::reminds_early)) {
+            return std::nullopt;
+        }
+        return reminder;
+    }
+
+    // Returns the reminder that may fire first, and when.
+    std::optional<std::pair<std::int64_t, Reminder>> first_of(Reminders const& any) const
+    {
+        std::optional<std::pair<std::int64_t, Reminder>> first;
+        for (ReminderList const* const list : any.lists()) {
+            for (auto [time, position] : list->by_time()) {
+                if (first && time >= first->first) {
+                    break;
+                }
+                Reminder const& reminder = (*list)[position];
+                if (auto const failed = failures_.find(reminder.name);
+                    failed != failures_.end() && any.contains(failed->second.reminder)) {
+                    time = std::max(time, failed->second.until);
+                }
+                if (!first || time < first->first) {
+                    first.emplace(time, reminder);
+                }
+            }
+        }
+        return first;
+    }
+
+    // Returns the time until the first of `any` may fire, which is negative if it is late.
+    std::optional<Duration> time_until_first(Reminders const& any) const
+    {
+        auto const first = first_of(any);
+        if (!first) {
+            return std::nullopt;
+        }
+        return milliseconds(
+            std::min(milliseconds_until(grain_.cell(), first->first), max_timer_delay.millis()));
+    }
+
+    // Timers use the monotonic clock and reminders the wall clock, so a timer that has fired may
+    // have to be armed again.
+    void wake_at(std::int64_t time)
+    {
+        if (std::exchange(wake_time_, time) == time &&
+            !timer_.fired.load(std::memory_order_acquire)) {
+            return;
+        }
+        disarm(timer_);
+        std::int64_t const left = std::clamp<std::int64_t>(milliseconds_until(grain_.cell(), time),
+                                                           1, max_timer_delay.millis());
+        timer_.start(grain_.cell(), milliseconds(now_milliseconds(grain_.cell()) + left),
+                     ResumeTimer::Purpose::due_work_in_cell);
+    }
+
+    void stop_timer()
+    {
+        wake_time_.reset();
+        disarm(timer_);
+    }
+
+    // Keeps the reminders of this name from firing for a while.
+    void hold(Reminder const& reminder)
+    {
+        Failure& failure = failures_[reminder.name];
+        failure.reminder = reminder;
+        failure.until = now() + quarantined_reminder_pause.millis();
     }
 
     // A hook that commits a successor with a new name before it ends its process would otherwise
@@ -481,7 +422,7 @@ private:
         if (std::ranges::count(quarantined_, reminder.name) == 0) {
             quarantined_.push_back(reminder.name);
         }
-        timer_.hold(reminder, quarantined_reminder_pause);
+        hold(reminder);
     }
 
     // The quarantine goes by the name, because `on_activate` may set the reminder again.
@@ -491,7 +432,7 @@ private:
             attempt_ = {};
         }
         if (attempt_.is_empty() && is_hook_quarantined()) {
-            timer_.hold(due, quarantined_reminder_pause);
+            hold(due);
             return Step::yield;
         }
         TurnWork const work{TurnCause::reminder, due.name.view(),
@@ -510,13 +451,14 @@ private:
         case AttemptVerdict::skip:
             break;
         }
-        if (has_yet_to_run(
-                grain_.cell())) { // this step is repeated once the grain is at its receive
+        if (has_yet_to_run(grain_.cell())) {
+            // This step is repeated once the grain is at its receive.
             grain_.cell().messages_left.store(1, std::memory_order_relaxed);
         } else {
             // A failed commit could not be blamed on one of two reminders.
-            JANUS_DEBUG_ASSERT(!timer_.is_firing());
-            timer_.begin_firing(std::move(due));
+            JANUS_DEBUG_ASSERT(!firing_);
+            firing_ = Firing{std::move(due)};
+            round_has_fired_ = true;
         }
         return Step::begin_turn;
     }
@@ -543,15 +485,23 @@ private:
     // Removes or advances the reminder whose hook has just returned.
     void complete()
     {
-        JANUS_ASSERT(timer_.is_firing());
-        if (!is_firing_forgotten_ && reminders().complete(timer_.firing(), now())) {
+        JANUS_ASSERT(firing_.has_value());
+        if (!is_firing_forgotten_ && reminders().complete(firing_->reminder, now())) {
             state().require_write();
         }
-        timer_.complete_firing();
+        firing_->is_complete = true;
     }
 
     GrainActivation& grain_;
-    ReminderTimer timer_;
+    // The reminders that the next activation is expected to start with. It is empty while the
+    // grain has a restored state.
+    Reminders stored_;
+    ResumeTimer timer_;
+    std::optional<std::int64_t> wake_time_;
+    std::optional<Firing> firing_; // is set until the commit of the hook is confirmed
+    std::int64_t round_time_ = 0;  // the current round fires what was due at this time
+    bool round_has_fired_ = false;
+    std::map<String, Failure> failures_; // by name, until the reminder has completed or is gone
     StartupWait startup_;
     Attempt attempt_;
     String attempted_name_;

@@ -74,24 +74,6 @@ void ReminderList::write(StateWriter& writer, std::uint32_t tag) const
     writer.write_field(tag, elements);
 }
 
-bool ReminderList::write_element(StateWriter& writer, Position position) const
-{
-    std::optional<Reminder> const& slot = slots_[position];
-    if (slot) {
-        writer.write_element(*slot);
-    }
-    return slot.has_value();
-}
-
-// A snapshot omits an empty list, so a change could not add an element to it.
-std::uint64_t ReminderList::begin_journal(bool renumber)
-{
-    if (renumber) {
-        close_gaps();
-    }
-    return slots_.empty() ? 0 : journal_.begin(by_time_.size());
-}
-
 StateParts::Part ReminderList::as_part() const
 {
     StateParts::Part part{const_cast<ReminderList*>(this), nullptr};
@@ -100,10 +82,19 @@ StateParts::Part ReminderList::as_part() const
     };
     part.journal = [](void const* list) { return &reminder_list_at(list).journal_; };
     part.write_element = [](StateWriter& writer, void const* list, std::int64_t offset) {
-        return reminder_list_at(list).write_element(writer, static_cast<Position>(offset));
+        auto const& slot = reminder_list_at(list).slots_[static_cast<Position>(offset)];
+        if (slot) {
+            writer.write_element(*slot);
+        }
+        return slot.has_value();
     };
-    part.begin_journal = [](void* list, bool renumber) {
-        return static_cast<ReminderList*>(list)->begin_journal(renumber);
+    part.begin_journal = [](void* place, bool renumber) -> std::uint64_t {
+        auto& list = *static_cast<ReminderList*>(place);
+        if (renumber) {
+            list.close_gaps();
+        }
+        // A snapshot omits an empty list, so a change could not add an element to it.
+        return list.slots_.empty() ? 0 : list.journal_.begin(list.by_time_.size());
     };
     part.offsets = [](void const* list) {
         std::vector<std::int64_t> offsets;

@@ -91,8 +91,6 @@ public:
 
 private:
     void close_gaps();
-    bool write_element(StateWriter& writer, Position position) const;
-    std::uint64_t begin_journal(bool renumber);
 
     // A removal leaves a gap, because the position is the element's number in the change log.
     std::vector<std::optional<Reminder>> slots_;
