@@ -87,21 +87,15 @@ struct GrainOfRow {
     }
 };
 
-// What a grain must do in the place of the purge if it is active.
-struct GrainCleanup {
-    std::optional<StoreRow> folded; // The row without its change log, if it has one.
-    bool prunes_marks = false;
-};
-
 // An active grain tidies its own hidden fields, but it lacks their parts after a hibernation.
-void begin_cleanup(GrainActivation& grain, GrainCleanup cleanup)
+void begin_cleanup(GrainActivation& grain, std::optional<StoreRow> folded, bool prunes_marks)
 {
     GrainState& state = grain.incarnation().state();
-    if (cleanup.folded) {
-        grain.incarnation().committer().remove_change_log(*std::move(cleanup.folded));
+    if (folded) {
+        grain.incarnation().committer().remove_change_log(*std::move(folded));
     }
     if (auto* const posts = state.hidden.find<PostState>()) {
-        posts->is_pruning_requested |= cleanup.prunes_marks;
+        posts->is_pruning_requested |= prunes_marks;
     }
     StoreRow const unchanged{.bytes = {}, .next_reminder = state.due_time()};
     for (PartKind const* const kind : part_kinds()) {
@@ -109,46 +103,6 @@ void begin_cleanup(GrainActivation& grain, GrainCleanup cleanup)
             kind->ensure(grain);
         }
     }
-}
-
-// Submits the edit at a moment in which this process does not rely on the row. The store keeps the
-// order of requests, so a later activation finds the edited row.
-void edit_while_unused(PurgeContext const& context, GrainOfRow const& grain, RowEdit change,
-                       GrainCleanup cleanup, Store::Committed const& done)
-{
-    StorePurging& purging = *context.store.features().purging;
-    if (grain.type == nullptr) { // No grain relies on the request of a tool.
-        return purging.edit(std::move(change), done);
-    }
-    bool const is_unnoticed = change.kind == RowEdit::Kind::postpone ||
-                              context.host.runtime().should_inject(bugs::purges_active_grain);
-    bool const is_submitted =
-        context.host.inspect(*grain.type, grain.key, [&](NameRecord const* name) {
-            if (!is_unnoticed && name != nullptr &&
-                (name->state_as<GrainActivation>() || name->idle_grain())) {
-                return false;
-            }
-            purging.edit(std::move(change), done);
-            return true;
-        });
-    if (is_submitted) {
-        return;
-    }
-    auto const call = make_call([&purging, change = std::move(change), cleanup = std::move(cleanup),
-                                 done](Cell& cell) mutable {
-        GrainActivation& activation = activation_of(cell);
-        if (activation.is_active() && activation.phase() == Phase::running) {
-            begin_cleanup(activation, std::move(cleanup));
-        }
-        if (activation.is_active() || activation.commits() != nullptr ||
-            (activation.route() != nullptr &&
-             !activation.route()->try_give_up_row(change.kind == RowEdit::Kind::rewrite))) {
-            done({StoreStatus::conflict});
-        } else {
-            purging.edit(change, done);
-        }
-    });
-    post_call(context.host.find(*grain.type, grain.key), call);
 }
 
 // Returns the time between two removals of expired replies from one row.
@@ -162,12 +116,6 @@ Duration trim_interval(GrainType const& type, PurgePeriod const& period)
 // grain. docs/internals/purge.md states the rules, and why they are safe.
 class RowPurge {
 public:
-    enum class Outcome : std::uint8_t {
-        edited,
-        soon_due, // The row is not worth a write that postpones it.
-        skipped   // The row is in use, or the store has failed.
-    };
-
     // `context` must outlive the object. The candidate's owner must be this process or be dead.
     RowPurge(PurgeContext const& context, GrainOfRow grain, PurgeCandidate candidate)
         : context_(context), grain_(std::move(grain)), candidate_(std::move(candidate))
@@ -175,17 +123,18 @@ public:
     RowPurge(RowPurge const&) = delete;
     RowPurge& operator=(RowPurge const&) = delete;
 
-    PolledTask<Outcome>& task() { return task_; }
+    // The task yields false if it skips the row, because that is in use or the store has failed.
+    PolledTask<bool>& task() { return task_; }
     // Returns the size of the row, or 0 until it has been read.
     std::size_t row_bytes() const { return row_bytes_; }
 
 private:
-    PolledTask<Outcome> run()
+    PolledTask<bool> run()
     {
         auto reading = read(candidate_.key);
         std::optional<StoreRow> row = co_await reading;
         if (!row || row->owner != candidate_.owner) {
-            co_return Outcome::skipped;
+            co_return false;
         }
         row_bytes_ = row->bytes.size();
         plan_ = {RowEdit::Kind::postpone, candidate_.key, *std::move(row)};
@@ -208,11 +157,11 @@ private:
         }
         if (plan_.kind == RowEdit::Kind::postpone && plan_.row.purge_at.is_set() &&
             plan_.row.purge_at <= now_ + min_row_lifetime) {
-            co_return Outcome::soon_due;
+            co_return true; // The row is not worth a write that postpones it.
         }
         PolledTask<bool> applying = apply(std::move(plan_));
         bool const is_applied = co_await applying;
-        co_return is_applied ? Outcome::edited : Outcome::skipped;
+        co_return is_applied;
     }
 
     // A row whose owner is dead first gets `orphaned_at`. A takeover writes a new location, so a
@@ -250,7 +199,7 @@ private:
         }
         if (has_change_log) {
             plan_.kind = RowEdit::Kind::rewrite;
-            seal_folded_row(cleanup_.folded.emplace(row));
+            seal_folded_row(folded_.emplace(row));
         }
         StoredPosts posts = *std::move(loaded);
         remove_expired_replies(*replies);
@@ -258,7 +207,7 @@ private:
                                 posts.outbox.is_empty() && posts.dead_letters.is_empty() &&
                                 replies->is_empty();
         bool const is_old = row.stored_at + period_ <= now_;
-        cleanup_.prunes_marks = posts.has_outcomes();
+        prunes_marks_ = posts.has_outcomes();
         PolledTask<> settling = remove_settled_marks(posts, !(is_remains && is_old));
         co_await settling;
         if (posts.has_outcomes()) {
@@ -405,7 +354,7 @@ private:
                                        bytes_per_request + row_bytes_)) {
             co_return false;
         }
-        edit_while_unused(context_, grain_, std::move(change), std::move(cleanup_), done);
+        edit_while_unused(std::move(change), done);
         CommitResult const result = co_await editing;
         if (result.status == StoreStatus::done && kind != RowEdit::Kind::postpone) {
             context_.host.runtime().get<GrainMetrics>().purged_rows.increment(
@@ -414,15 +363,57 @@ private:
         co_return result.status == StoreStatus::done;
     }
 
+    // Submits the edit at a moment in which this process does not rely on the row. The store keeps
+    // the order of requests, so a later activation finds the edited row.
+    void edit_while_unused(RowEdit change, Store::Committed const& done)
+    {
+        StorePurging& purging = *context_.store.features().purging;
+        if (grain_.type == nullptr) { // No grain relies on the request of a tool.
+            return purging.edit(std::move(change), done);
+        }
+        bool const is_unnoticed = change.kind == RowEdit::Kind::postpone ||
+                                  context_.host.runtime().should_inject(bugs::purges_active_grain);
+        bool const is_submitted =
+            context_.host.inspect(*grain_.type, grain_.key, [&](NameRecord const* name) {
+                if (!is_unnoticed && name != nullptr &&
+                    (name->state_as<GrainActivation>() || name->idle_grain())) {
+                    return false;
+                }
+                purging.edit(std::move(change), done);
+                return true;
+            });
+        if (is_submitted) {
+            return;
+        }
+        auto const call =
+            make_call([&purging, change = std::move(change), folded = std::move(folded_),
+                       prunes_marks = prunes_marks_, done](Cell& cell) mutable {
+                GrainActivation& activation = activation_of(cell);
+                if (activation.is_active() && activation.phase() == Phase::running) {
+                    begin_cleanup(activation, std::move(folded), prunes_marks);
+                }
+                if (activation.is_active() || activation.commits() != nullptr ||
+                    (activation.route() != nullptr &&
+                     !activation.route()->try_give_up_row(change.kind == RowEdit::Kind::rewrite))) {
+                    done({StoreStatus::conflict});
+                } else {
+                    purging.edit(change, done);
+                }
+            });
+        post_call(context_.host.find(*grain_.type, grain_.key), call);
+    }
+
     PurgeContext const& context_;
     GrainOfRow const grain_;
     PurgeCandidate const candidate_;
     RowTime const now_{context_.period.now()};
     Duration const period_ = context_.period.length();
     RowEdit plan_;
-    GrainCleanup cleanup_;
+    // These two say what the grain must do in the place of the purge if it is active.
+    std::optional<StoreRow> folded_; // The row without its change log, if it has one.
+    bool prunes_marks_ = false;
     std::size_t row_bytes_ = 0;
-    PolledTask<Outcome> task_ = run();
+    PolledTask<bool> task_ = run();
 };
 
 // -- the scan
@@ -601,8 +592,7 @@ private:
             bool const is_done = row.task().poll();
             round_.max_row_bytes = std::max(round_.max_row_bytes, row.row_bytes());
             if (is_done) {
-                ++(row.task().take() == RowPurge::Outcome::skipped ? round_.skipped
-                                                                   : round_.finished);
+                ++(row.task().take() ? round_.finished : round_.skipped);
             }
             return is_done;
         });
