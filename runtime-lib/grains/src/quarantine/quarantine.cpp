@@ -61,13 +61,18 @@ void Attempt::open(Cell& actor, StoreKey const& row, RecoveredWork const& work)
     if (!is_background_work(work.kind)) {
         actor.runtime->begin_pending();
     }
-    request_.reset(&actor.runtime->get<Quarantine>().open(
-        actor, {.subject = subject_of(row, work.kind, work.name),
-                .first = work.first,
-                .last = work.last,
-                .kind = static_cast<std::uint8_t>(work.kind),
-                .at = wall_milliseconds(actor),
-                .text = String(work.text)}));
+    LedgerEntry entry{.subject = subject_of(row, work.kind, work.name),
+                      .first = work.first,
+                      .last = work.last,
+                      .kind = static_cast<std::uint8_t>(work.kind),
+                      .at = wall_milliseconds(actor),
+                      .text = String(work.text)};
+    Quarantine& quarantine = actor.runtime->get<Quarantine>();
+    {
+        LockGuard const guard(quarantine.lock_);
+        request_.reset(&quarantine.queue_.add(actor, std::move(entry)));
+    }
+    quarantine.refresh();
 }
 
 AttemptVerdict Attempt::verdict() const
@@ -108,7 +113,12 @@ void Attempt::End::operator()(AttemptRequest* request) const
 {
     Runtime& runtime = *request->cell->runtime;
     bool const is_pending = !is_background_work(static_cast<WorkKind>(request->entry.kind));
-    runtime.get<Quarantine>().close(*request);
+    {
+        Quarantine& quarantine = runtime.get<Quarantine>();
+        LockGuard const guard(quarantine.lock_);
+        request->cell = nullptr;
+        quarantine.request_round();
+    }
     if (is_pending) {
         runtime.end_pending();
     }
@@ -313,16 +323,6 @@ AttemptLedger AttemptQueue::plan(AttemptLedger ledger, Times const& now)
     if (requests_.empty()) {
         remove_stale_entries(ledger, now);
     }
-    remove_ended(ledger, now.wall);
-    plan_waiting(ledger, now);
-    if (!is_stop_requested_) {
-        add_own_entries(ledger);
-    }
-    return ledger;
-}
-
-void AttemptQueue::remove_ended(AttemptLedger& ledger, Timestamp now)
-{
     for (auto next = requests_.begin(); next != requests_.end();) {
         if (auto const request = next++; request->cell == nullptr) {
             ended_.splice(ended_.end(), requests_, request);
@@ -330,9 +330,14 @@ void AttemptQueue::remove_ended(AttemptLedger& ledger, Timestamp now)
     }
     for (AttemptRequest const& request : ended_) {
         if (request.has_begun) {
-            clear_suspicion(ledger, request.entry, now);
+            clear_suspicion(ledger, request.entry, now.wall);
         }
     }
+    plan_waiting(ledger, now);
+    if (!is_stop_requested_) {
+        add_own_entries(ledger);
+    }
+    return ledger;
 }
 
 void AttemptQueue::plan_waiting(AttemptLedger& ledger, Times const& now)
@@ -516,24 +521,6 @@ void Quarantine::flush()
     }
 }
 
-AttemptRequest& Quarantine::open(Cell& grain, LedgerEntry work)
-{
-    AttemptRequest* request = nullptr;
-    {
-        LockGuard const guard(lock_);
-        request = &queue_.add(grain, std::move(work));
-    }
-    refresh();
-    return *request;
-}
-
-void Quarantine::close(AttemptRequest& request)
-{
-    LockGuard const guard(lock_);
-    request.cell = nullptr;
-    request_round();
-}
-
 // The caller holds the lock.
 void Quarantine::request_round()
 {
@@ -567,14 +554,6 @@ std::vector<LedgerEntry> Quarantine::quarantined()
     return quarantined_;
 }
 
-AttemptLedger Quarantine::plan(AttemptLedger const& stored)
-{
-    Runtime& runtime = host_.runtime();
-    LockGuard const guard(lock_);
-    return queue_.plan(stored, {milliseconds(runtime.elapsed_milliseconds()),
-                                runtime.clock().wall_time(), last_loss()});
-}
-
 // If the row is unusable for good, the work runs without a record, because it would never run else.
 Task<StoreStatus> Quarantine::run_round()
 {
@@ -585,7 +564,13 @@ Task<StoreStatus> Quarantine::run_round()
         co_return found.status;
     }
     AttemptLedger const stored = ledger_in(found.row);
-    AttemptLedger const planned = plan(stored);
+    AttemptLedger planned;
+    {
+        Runtime& runtime = host_.runtime();
+        LockGuard const guard(lock_);
+        planned = queue_.plan(stored, {milliseconds(runtime.elapsed_milliseconds()),
+                                       runtime.clock().wall_time(), last_loss()});
+    }
     CommitResult result{found.status, 0, found.failure};
     if (found.status == StoreStatus::done && !std::ranges::is_permutation(stored, planned)) {
         std::int64_t const now = wall_milliseconds(current_cell());

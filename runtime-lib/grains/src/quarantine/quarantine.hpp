@@ -131,7 +131,6 @@ public:
     bool is_own(LedgerEntry const& entry) const { return entry.process == process_; }
 
 private:
-    void remove_ended(AttemptLedger& ledger, Timestamp now);
     void plan_waiting(AttemptLedger& ledger, Times const& now);
     void add_own_entries(AttemptLedger& ledger) const;
 
@@ -162,21 +161,17 @@ public:
     /// See `AttemptQueue::waiting_count`.
     std::size_t waiting_count();
 
-    // -- For Attempt
-    AttemptRequest& open(Cell& grain, LedgerEntry work);
-    void close(AttemptRequest& request);
-
     // -- The ledger as it was last read, without the attempts of this process
     bool has_entries() const { return has_entries_.load(); }
     std::optional<LedgerEntry::State> state_of(std::uint64_t subject);
     std::vector<LedgerEntry> quarantined();
 
 private:
+    friend Attempt;
     class Recorder;
 
     void request_round();
     Task<StoreStatus> run_round();
-    AttemptLedger plan(AttemptLedger const& stored);
     void publish(AttemptLedger const& ledger);
     bool has_attempts();
 
