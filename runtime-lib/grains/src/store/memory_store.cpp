@@ -138,57 +138,6 @@ struct MemoryRows::Table {
         }
     }
 
-    CandidatePage list_candidates(CandidateQuery const& query)
-    {
-        if (std::exchange(is_index_stale, false)) {
-            for (auto const& [key, row] : rows) {
-                index(key, row);
-            }
-        }
-        CandidatePage page{StoreStatus::done};
-        auto next = candidates.upper_bound(query.after);
-        while (next != candidates.end() && next->purge_at <= query.until &&
-               page.rows.size() < query.limit) {
-            auto const found = rows.find(next->stored_key);
-            if (found == rows.end() || !is_candidate(found->second) ||
-                found->second.purge_at != next->purge_at) {
-                next = candidates.erase(next);
-            } else {
-                page.rows.push_back(
-                    {found->first, *next++, found->second.stored_at, found->second.owner});
-            }
-        }
-        return page;
-    }
-
-    CommitResult edit(RowEdit const& change)
-    {
-        auto const version = [](StoreRow const& row) {
-            return std::tie(row.owner, row.epoch, row.etag, row.write_id);
-        };
-        auto const found = rows.find(change.key);
-        if (found == rows.end() || version(found->second) != version(change.row)) {
-            return {StoreStatus::conflict};
-        }
-        StoreRow& row = found->second;
-        candidates.erase({row.purge_at, change.key});
-        if (change.kind == RowEdit::Kind::remove) {
-            rows.erase(found);
-            deleted_logical_time = std::max(deleted_logical_time.load(), change.logical_time);
-            return {StoreStatus::done};
-        }
-        if (change.kind == RowEdit::Kind::rewrite) {
-            row.bytes = change.row.bytes;
-            row.checksum = change.row.checksum;
-            row.revision = change.row.revision;
-            row.stored_at = change.row.stored_at;
-            ++row.etag;
-        }
-        row.purge_at = change.row.purge_at;
-        index(change.key, row);
-        return {StoreStatus::done};
-    }
-
     Lock lock;
     std::map<StoreKey, StoreRow> rows;
     // A listing removes the entries that no longer match their rows. A row that `load` has claimed
@@ -254,11 +203,57 @@ public:
     }
     void list_candidates(CandidateQuery query, CandidatesListed done) override
     {
-        done(locked([&] { return table_->list_candidates(query); }));
+        done(locked([&] {
+            if (std::exchange(table_->is_index_stale, false)) {
+                for (auto const& [key, row] : rows_) {
+                    table_->index(key, row);
+                }
+            }
+            CandidatePage page{StoreStatus::done};
+            auto next = table_->candidates.upper_bound(query.after);
+            while (next != table_->candidates.end() && next->purge_at <= query.until &&
+                   page.rows.size() < query.limit) {
+                auto const found = rows_.find(next->stored_key);
+                if (found == rows_.end() || !Table::is_candidate(found->second) ||
+                    found->second.purge_at != next->purge_at) {
+                    next = table_->candidates.erase(next);
+                } else {
+                    page.rows.push_back(
+                        {found->first, *next++, found->second.stored_at, found->second.owner});
+                }
+            }
+            return page;
+        }));
     }
     void edit(RowEdit change, Committed done) override
     {
-        done(locked([&] { return table_->edit(change); }));
+        done(locked([&]() -> CommitResult {
+            auto const version = [](StoreRow const& row) {
+                return std::tie(row.owner, row.epoch, row.etag, row.write_id);
+            };
+            auto const found = rows_.find(change.key);
+            if (found == rows_.end() || version(found->second) != version(change.row)) {
+                return {StoreStatus::conflict};
+            }
+            StoreRow& row = found->second;
+            table_->candidates.erase({row.purge_at, change.key});
+            if (change.kind == RowEdit::Kind::remove) {
+                rows_.erase(found);
+                table_->deleted_logical_time =
+                    std::max(table_->deleted_logical_time.load(), change.logical_time);
+                return {StoreStatus::done};
+            }
+            if (change.kind == RowEdit::Kind::rewrite) {
+                row.bytes = change.row.bytes;
+                row.checksum = change.row.checksum;
+                row.revision = change.row.revision;
+                row.stored_at = change.row.stored_at;
+                ++row.etag;
+            }
+            row.purge_at = change.row.purge_at;
+            table_->index(change.key, row);
+            return {StoreStatus::done};
+        }));
     }
     Timestamp deleted_logical_time() const override { return table_->deleted_logical_time; }
     bool try_notify_once(std::function<void()> notify) override
