@@ -48,11 +48,6 @@ bool admit_read(StoreGates& gates, StoreKey const& key, Store::Loaded& done)
     return admit_request(gate.reads(), gate.max_waiting(), done);
 }
 
-bool admit_listing(StoreGates& gates, Store::Listed& done)
-{
-    return admit_request(gates.listings(), StoreGate::max_waiting_grains, done);
-}
-
 } // namespace
 
 LimitedReads::LimitedReads(GrainHost& host) : gates_(host.store_gates()), store_(host.store()) {}
@@ -73,7 +68,7 @@ void LimitedReads::locate(StoreKey key, Store::Loaded done) const
 
 void LimitedReads::list(StoreKey from, std::size_t limit, Store::Listed done) const
 {
-    if (admit_listing(gates_, done)) {
+    if (admit_request(gates_.listings(), StoreGate::max_waiting_grains, done)) {
         store_.list(std::move(from), limit, std::move(done));
     }
 }
@@ -81,7 +76,7 @@ void LimitedReads::list(StoreKey from, std::size_t limit, Store::Listed done) co
 void LimitedReads::due(std::int64_t from, std::int64_t until, std::size_t limit,
                        Store::Listed done) const
 {
-    if (admit_listing(gates_, done)) {
+    if (admit_request(gates_.listings(), StoreGate::max_waiting_grains, done)) {
         store_.due(from, until, limit, std::move(done));
     }
 }

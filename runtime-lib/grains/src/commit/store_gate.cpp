@@ -110,13 +110,6 @@ void StoreGate::close() noexcept
     congested_cell_.store(nullptr);
 }
 
-// Each waiting grain is assumed to need as many requests as the new one. The caller holds the lock.
-StoreLoad::Need StoreGate::behind_line(std::uint64_t requests, Duration time) const noexcept
-{
-    return {requests, requests * places_.size(),
-            line_.empty() ? Duration() : time - line_.front().since};
-}
-
 // Only the work of sends counts, because admitted asks can keep the line long forever. Senders
 // continue when half of that work is gone, as they do for a full mailbox. The caller holds the
 // lock.
@@ -155,7 +148,9 @@ bool StoreGate::admit(GrainContext const& grain, ReplySlot const& request, Need 
     StoreLoad::Need whole{need.requests};
     if (need.joins_line) {
         LockGuard const guard(lock_);
-        whole = behind_line(need.requests, time);
+        // Each waiting grain is assumed to need as many requests as the new one.
+        whole.requests_ahead = need.requests * places_.size();
+        whole.waited = line_.empty() ? Duration() : time - line_.front().since;
     }
     bool const is_full = need.joins_line && waiting_count() >= max_waiting();
     Duration const delay = load_.predict(whole, time);

@@ -85,7 +85,6 @@ private:
 
     Duration now() const noexcept;
     std::size_t max_holders() const noexcept;
-    StoreLoad::Need behind_line(std::uint64_t requests, Duration time) const noexcept;
     void leave_line(Line::iterator place) noexcept;
     void update_congestion();
 
