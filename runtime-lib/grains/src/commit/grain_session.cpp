@@ -9,7 +9,7 @@
 #include "actor/failure.hpp"
 #include "codec/encoded_fields.hpp"
 #include "commit/grain_metrics.hpp"
-#include "commit/kept_fields.hpp"
+#include "commit/grain_state.hpp"
 #include "message/observation/simulation_observer.hpp"
 #include "message/runtime.hpp"
 #include "schema/state_types.hpp"

@@ -2,12 +2,13 @@
 
 #include <climits>
 
+#include <fmt/format.h>
+
 #include <janus/codec.hpp>
 #include <janus/detail/codec/state_parts.hpp>
 #include <janus/error.hpp>
 
 #include "codec/change_log.hpp"
-#include "commit/kept_fields.hpp"
 #include "schema/state_types.hpp"
 #include "store/hashes.hpp"
 #include "values/assertion.hpp"
@@ -247,6 +248,20 @@ namespace {
 // Hidden fields are encoded in the order of their ranks, before or after the grain's own fields.
 constexpr int rank_of_own_fields = 0;
 
+std::string describe_variable(StateTypes const* types, std::uint32_t tag)
+{
+    if (types != nullptr) {
+        for (LayoutType const record : {LayoutType(types->fields), LayoutType(types->session)}) {
+            auto const variables = record.members();
+            auto const found = std::ranges::find(variables, tag, &Layout::Member::tag);
+            if (found != variables.end()) {
+                return fmt::format("`{}`", found->name);
+            }
+        }
+    }
+    return "the state";
+}
+
 void follow_own_fields(GrainState& state, std::string_view own)
 {
     StateWriter outgoing;
@@ -260,9 +275,24 @@ void follow_own_fields(GrainState& state, std::string_view own)
 
 } // namespace
 
-std::string GrainState::encoded()
+UnknownFieldKeeper make_keeper(UnknownFields read, std::string known, StateTypes const* types)
 {
-    return encode(Bookkeeping::included);
+    if (types == nullptr) {
+        return {std::move(read), std::move(known)};
+    }
+    return {std::move(read), std::move(known), types->in_place};
+}
+
+void follow_or_refuse(UnknownFieldKeeper& keeper, std::string_view known, StateTypes const* types,
+                      std::string_view outgoing)
+{
+    if (auto const tag = keeper.follow(known, outgoing)) {
+        std::string const message =
+            fmt::format("{} {}, so this version cannot change, replace or move that value. The "
+                        "change was not stored. Declare those fields, or drop them in a `migrate`",
+                        describe_variable(types, *tag), refused_change_reason);
+        throw EscapedError(Error("StorageFailed", String(message)));
+    }
 }
 
 std::string GrainState::encode(Bookkeeping bookkeeping)
@@ -346,18 +376,13 @@ RowTime GrainState::due_time() const
     return time;
 }
 
-void GrainState::set_unstored_fields(std::string fields)
-{
-    unstored_fields = std::make_unique<std::string>(std::move(fields));
-}
-
 // The changes that followed an `erase` replace the row instead of leaving it erased.
 std::optional<StoreWrite> GrainState::take_write(Moment moment, bool includes_changes)
 {
     std::unique_ptr<Erasure> const erased = std::move(erased_);
     if (erased) {
         if (has_bookkeeping()) {
-            set_unstored_fields(erased->fields);
+            unstored_fields = std::make_unique<std::string>(erased->fields);
         }
         row.contents.restart(std::move(erased->fields));
         newer_revision = 0;
@@ -378,7 +403,13 @@ std::optional<StoreWrite> GrainState::take_write(Moment moment, bool includes_ch
             min_bytes += field->min_bytes();
         }
         row.contents.write(*this, moment, write.emplace(), min_bytes);
-        add_layout(*write);
+        if (types != nullptr && !write->appends) {
+            if (keeps_layout()) {
+                row.contents.add_trailer(*write, layout_trailer(kept_layout));
+            } else {
+                row.contents.add_trailer(*write, types->row_trailer);
+            }
+        }
         must_write_ = false;
         write->next_reminder = due_time();
         if (stores_only_bookkeeping() &&
@@ -419,18 +450,6 @@ std::string_view GrainState::layout() const
     return keeps_layout() ? kept_layout : types->encoded_fields;
 }
 
-void GrainState::add_layout(StoreWrite& write)
-{
-    if (types == nullptr || write.appends) {
-        return;
-    }
-    if (keeps_layout()) {
-        row.contents.add_trailer(write, layout_trailer(kept_layout));
-    } else {
-        row.contents.add_trailer(write, types->row_trailer);
-    }
-}
-
 void GrainState::roll_back()
 {
     if (auto const erased = std::move(erased_)) {
@@ -455,7 +474,7 @@ void GrainState::roll_back()
 void GrainState::note_unstored_fields()
 {
     if (has_bookkeeping() && row.stored_at.is_none()) {
-        set_unstored_fields(encode(Bookkeeping::omitted));
+        unstored_fields = std::make_unique<std::string>(encode(Bookkeeping::omitted));
     }
 }
 

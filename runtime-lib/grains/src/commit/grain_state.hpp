@@ -258,7 +258,7 @@ enum class UnstoredValues : std::uint8_t {
 /// program does not know.
 class GrainState final : public LiveState {
 public:
-    std::string encoded() override;
+    std::string encoded() override { return encode(Bookkeeping::included); }
     void show(StateParts& parts) override;
     UnknownFields const& unknown_fields() override;
     bool begins_turns_unchanged() const override { return !is_workflow; }
@@ -304,7 +304,7 @@ public:
         bool const had_bookkeeping = has_bookkeeping();
         T& field = hidden.ensure<T>();
         if (field.is_bookkeeping() && !had_bookkeeping && row.stored_at.is_none()) {
-            set_unstored_fields(row.contents.rewind());
+            unstored_fields = std::make_unique<std::string>(row.contents.rewind());
         }
         return field;
     }
@@ -352,14 +352,24 @@ private:
     enum class Bookkeeping : std::uint8_t { included, omitted };
 
     std::string encode(Bookkeeping bookkeeping);
-    void set_unstored_fields(std::string fields);
     bool keeps_layout() const;
-    void add_layout(StoreWrite& write);
 
     bool must_write_ = false;
     bool is_untouched_ = false;
     std::unique_ptr<Erasure> erased_;
 };
+
+/// Is part of the message of each error that `follow_or_refuse` throws.
+inline constexpr std::string_view refused_change_reason =
+    "holds a value with fields that only another version of the program knows";
+
+/// Creates the keeper of the fields that were just read; see its constructor. `types` is null for a
+/// grain without a schema.
+UnknownFieldKeeper make_keeper(UnknownFields read, std::string known, StateTypes const* types);
+
+/// Calls `keeper.follow`, and throws `StorageFailed` if that refuses the change.
+void follow_or_refuse(UnknownFieldKeeper& keeper, std::string_view known, StateTypes const* types,
+                      std::string_view outgoing = {});
 
 /// A StateObserver is notified of what grains load and commit, so that tests can check that nothing
 /// is left out. A real run has none. It is called in the turn of the grain concerned.

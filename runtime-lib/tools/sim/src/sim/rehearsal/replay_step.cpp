@@ -6,7 +6,6 @@
 #include "activation/grain_host.hpp"
 #include "activation/grain_types.hpp"
 #include "commit/grain_state.hpp"
-#include "commit/kept_fields.hpp"
 #include "delivery/stored_message.hpp"
 #include "program/job_runner.hpp"
 #include "sim/rehearsal/steps.hpp"

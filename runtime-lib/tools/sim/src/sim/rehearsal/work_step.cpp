@@ -9,7 +9,6 @@
 #include "activation/due_work.hpp"
 #include "activation/grain_host.hpp"
 #include "commit/grain_state.hpp"
-#include "commit/kept_fields.hpp"
 #include "delivery/stored_message.hpp"
 #include "sim/rehearsal/steps.hpp"
 #include "sim/rehearsal/successor.hpp"
