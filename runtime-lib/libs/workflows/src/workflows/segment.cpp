@@ -53,17 +53,11 @@ bool is_in_scope_at(WorkflowStep const* step, std::string_view variable)
 
 } // namespace
 
-StoredScope::StoredScope(GrainActivation& grain, WorkflowInstance& workflow)
-    : state_(grain.incarnation().state()), type_(*workflow_type_of(grain.type())),
-      workflow_(workflow)
-{}
-
-WorkflowStep const* StoredScope::open()
+// Finds the step at which the instance is. Throws WorkflowStuck if this version cannot continue
+// from there.
+void Segment::open_scope()
 {
     StoredStep const& present = stored().step;
-    if (present.kind == StepKind::start) {
-        return nullptr;
-    }
     auto const& steps = type_.table.steps;
     step_ = std::ranges::find(steps, present.name.view(), &WorkflowStep::stored_name);
     if (step_ == steps.end()) {
@@ -82,19 +76,9 @@ WorkflowStep const* StoredScope::open()
         }
     }
     require_variables(*step_);
-    return step_;
 }
 
-WorkflowStep const& StoredScope::step_named(std::string_view name) const
-{
-    auto const found = std::ranges::find(type_.table.steps, name, &WorkflowStep::name);
-    if (found == type_.table.steps.end()) {
-        panic("P004", fmt::format("the table of this workflow has no step '{}'", name));
-    }
-    return *found;
-}
-
-DeferredBlock const& StoredScope::block_named(std::string_view name) const
+DeferredBlock const& Segment::block_named(std::string_view name) const
 {
     auto const found = std::ranges::find_if(
         type_.table.deferred, [&](DeferredBlock const& block) { return has_step(block, name); });
@@ -104,7 +88,7 @@ DeferredBlock const& StoredScope::block_named(std::string_view name) const
     return *found;
 }
 
-bool StoredScope::is_registered(DeferredBlock const& block) const
+bool Segment::is_registered(DeferredBlock const& block) const
 {
     for (String const& name : stored().deferred) {
         if (has_step(block, name.view())) {
@@ -114,20 +98,20 @@ bool StoredScope::is_registered(DeferredBlock const& block) const
     return false;
 }
 
-bool StoredScope::is_pending(WorkflowStep const& step, std::string_view deferred_step) const
+bool Segment::is_pending(WorkflowStep const& step, std::string_view deferred_step) const
 {
     return std::ranges::any_of(step.pending, [&](WorkflowStep::PendingBlock const& pending) {
         return has_step(block_named(pending.name), deferred_step);
     });
 }
 
-bool StoredScope::has_value(String const& name) const
+bool Segment::has_value(String const& name) const
 {
     return stored().variables.contains(name) && !stored().foreign.contains(name);
 }
 
 // A variable that is not in scope at the first step has been declared since.
-template <class Place> void StoredScope::require_variables(Place const& place)
+template <class Place> void Segment::require_variables(Place const& place)
 {
     auto const is_missing = [&](std::string_view name) {
         return !has_value(String(name)) && is_in_scope_at(step_, name);
@@ -149,20 +133,15 @@ template <class Place> void StoredScope::require_variables(Place const& place)
                 report_missing_variable(stored(), name);
             }
             if (!is_set_aside) {
-                set_to_null(name);
+                type_.clear_variables(*state_.object,
+                                      {[&](std::string_view member) { return member == name; }});
             }
             define(name);
         }
     }
 }
 
-void StoredScope::set_to_null(std::string_view name)
-{
-    type_.clear_variables(*state_.object,
-                          {[&](std::string_view member) { return member == name; }});
-}
-
-void StoredScope::define(std::string_view name)
+void Segment::define(std::string_view name)
 {
     if (String const key(name); !has_value(key)) {
         workflow_.field().edit().variables.insert(key);
@@ -173,7 +152,7 @@ void StoredScope::define(std::string_view name)
 
 // The code that registers a block needs its variables, so they have values even if the instance has
 // lacked them in an earlier iteration of a loop. That iteration may also have left retired steps.
-void StoredScope::register_block(std::string_view name)
+void Segment::register_block(std::string_view name)
 {
     DeferredBlock const& block = block_named(name);
     Set<String>& deferred = workflow_.field().edit().deferred;
@@ -190,7 +169,7 @@ void StoredScope::register_block(std::string_view name)
     }
 }
 
-bool StoredScope::prepare_block(std::string_view name)
+bool Segment::prepare_block(std::string_view name)
 {
     DeferredBlock const& block = block_named(name);
     if (!is_registered(block)) {
@@ -200,7 +179,9 @@ bool StoredScope::prepare_block(std::string_view name)
     return true;
 }
 
-void StoredScope::close(WorkflowStep const* next)
+// Clears what is not in scope at the step that the instance has entered, or everything for null.
+// Until then, the variables of other versions are set aside, because they may go out of date.
+void Segment::close_scope(WorkflowStep const* next)
 {
     StoredWorkflow& workflow = workflow_.field().edit();
     for (Set<String> const registered = workflow.deferred; String const& name : registered) {
@@ -238,7 +219,8 @@ void StoredScope::close(WorkflowStep const* next)
     }
 }
 
-CodeHashes StoredScope::hashes_at(WorkflowStep const& step) const
+// Returns this version's hashes for the instance at the step.
+CodeHashes Segment::hashes_at(WorkflowStep const& step) const
 {
     CodeHashes hashes{type_.table.hash, step.hashes.before, step.hashes.step, step.hashes.after};
     for (WorkflowStep::PendingBlock const& pending : step.pending) {
@@ -252,9 +234,9 @@ CodeHashes StoredScope::hashes_at(WorkflowStep const& step) const
 
 Segment::Segment(GrainActivation& grain, WorkflowInstance& workflow,
                  std::function<void()> assign_input)
-    : grain_(grain), workflow_(workflow), before_(workflow.stored()),
-      resets_before_(workflow.field().resets), assign_input_(std::move(assign_input)),
-      scope_(grain, workflow)
+    : grain_(grain), state_(grain.incarnation().state()), type_(*workflow_type_of(grain.type())),
+      workflow_(workflow), before_(workflow.stored()), resets_before_(workflow.field().resets),
+      assign_input_(std::move(assign_input))
 {
     if (is_probe()) {
         return;
@@ -266,35 +248,40 @@ Segment::Segment(GrainActivation& grain, WorkflowInstance& workflow,
 
 bool Segment::has_outcome() const
 {
-    return !is_probe() && workflow_.stored().is_live() && entered_ == nullptr &&
-           workflow_.stored().step.phase == StepPhase::ended;
+    return !is_probe() && stored().is_live() && entered_ == nullptr &&
+           stored().step.phase == StepPhase::ended;
 }
 
 std::size_t Segment::choose_position()
 {
-    WorkflowStep const* const step = scope_.open();
-    if (step == nullptr) {
+    if (stored().step.kind == StepKind::start) {
         return 0;
     }
+    open_scope();
     bool const repeats_step = before_.stuck.is_some() && before_.stuck->repeats_step;
-    restarts_ = step->kind == StepKind::run ? is_probe()
-                                            : step->can_restart() && repeats_step && !is_probe();
-    proof_ = prove_continuation(before_.step.hashes, scope_.hashes_at(*step), restarts_);
-    auto const& steps = workflow_type_of(grain_.type())->table.steps;
+    restarts_ = step_->kind == StepKind::run ? is_probe()
+                                             : step_->can_restart() && repeats_step && !is_probe();
+    proof_ = prove_continuation(before_.step.hashes, hashes_at(*step_), restarts_);
+    auto const& steps = type_.table.steps;
     auto const earlier =
-        restarts_ ? std::count_if(steps.begin(), step, std::mem_fn(&WorkflowStep::can_restart))
-                  : step - steps.begin();
+        restarts_ ? std::count_if(steps.begin(), step_, std::mem_fn(&WorkflowStep::can_restart))
+                  : step_ - steps.begin();
     return 1 + (restarts_ ? steps.size() : 0) + static_cast<std::size_t>(earlier);
 }
 
 bool Segment::enter(std::string_view name, StoredStep details)
 {
-    bool const is_again = is_restarting();
+    // The code may be on its way to enter the present step again.
+    bool const is_again = restarts_ && entered_ == nullptr;
     if (!is_again && !has_outcome()) {
         panic("P004", "the workflow cannot enter a step, because its step has not ended or its "
                       "state has been erased");
     }
-    entered_ = &scope_.step_named(name);
+    auto const found = std::ranges::find(type_.table.steps, name, &WorkflowStep::name);
+    if (found == type_.table.steps.end()) {
+        panic("P004", fmt::format("the table of this workflow has no step '{}'", name));
+    }
+    entered_ = &*found;
     details.name = String(entered_->stored_name());
     details.new_name = String(entered_->was.empty() ? "" : entered_->name);
     details.kind = entered_->kind;
@@ -309,7 +296,7 @@ Task<> Segment::run()
     if (std::optional<SpanContext> const span = trace_of_workflow(grain_, before_)) {
         scope.emplace(*span);
     }
-    Task<> code = workflow_type_of(grain_.type())->resume(*grain_.incarnation().state().object);
+    Task<> code = type_.resume(*state_.object);
     co_await code;
     record_progress();
     check_result();
@@ -321,13 +308,13 @@ void Segment::record_progress()
         throw WorkflowStuck{"`on_run` cannot call `erase()`, which would reset its "
                             "variables; use `@lifecycle(expiry: …)` to remove a workflow"};
     }
-    if (!is_probe() && (entered_ != nullptr || workflow_.stored().has_ended())) {
-        scope_.close(entered_);
+    if (!is_probe() && (entered_ != nullptr || stored().has_ended())) {
+        close_scope(entered_);
     }
     if (entered_ != nullptr) {
-        CodeHashes hashes = scope_.hashes_at(*entered_);
+        CodeHashes hashes = hashes_at(*entered_);
         hashes.before = proof_ == Proof::as_running ? hashes.before : 0;
-        if (hashes != workflow_.stored().step.hashes) {
+        if (hashes != stored().step.hashes) {
             workflow_.field().edit().step.hashes = hashes;
         }
     }
@@ -337,12 +324,10 @@ void Segment::finish(std::exception_ptr const& failure)
 {
     if (failure) {
         get_stuck(failure);
-    } else if (auto const& stuck = workflow_.stored().stuck;
-               stuck.is_some() && !stuck->blames_step) {
+    } else if (auto const& stuck = stored().stuck; stuck.is_some() && !stuck->blames_step) {
         workflow_.field().edit().stuck.reset();
     }
-    if (!failure && proof_ == Proof::none &&
-        (entered_ != nullptr || workflow_.stored().has_ended())) {
+    if (!failure && proof_ == Proof::none && (entered_ != nullptr || stored().has_ended())) {
         workflow_.report_missing_proof(before_.step);
     }
     EffectBuffer& effects = grain_.incarnation().committer().effects();
@@ -357,7 +342,7 @@ void Segment::check_result() const
     }
     if (checks_encoding) {
         StateWriter writer;
-        grain_.incarnation().state().object->encode(writer);
+        state_.object->encode(writer);
         if (writer.failed()) {
             throw WorkflowStuck{"a variable or a field nests too deeply to be stored, "
                                 "or holds an enum value without a case"};
@@ -365,7 +350,7 @@ void Segment::check_result() const
     }
     // This throws if the commit would, because the code has changed a value of a newer version.
     try {
-        grain_.incarnation().state().unknown_fields();
+        state_.unknown_fields();
     } catch (EscapedError const&) {
         throw WorkflowStuck{describe_failure(std::current_exception()).text,
                             StuckCause::refused_change};

@@ -11,55 +11,15 @@
 
 namespace janus::detail {
 
-// StoredScope keeps track of the variables and deferred blocks that an instance has, while one
-// segment takes it from a step to the next. Generated code does not report its declarations. They
-// follow from the tables of the two steps, because each variable that the second step needs is
-// either needed by the first or declared in between.
-class StoredScope {
-public:
-    StoredScope(GrainActivation& grain, WorkflowInstance& workflow);
-
-    /// Returns the step at which the instance is, or null before the first. Throws WorkflowStuck
-    /// if this version cannot continue from there.
-    WorkflowStep const* open();
-    /// Returns the step with this name in the source. Panics if there is none.
-    WorkflowStep const& step_named(std::string_view name) const;
-
-    void register_block(std::string_view name);
-    /// Returns whether the instance has registered the block. Throws WorkflowStuck if it has, but
-    /// lacks a variable of the block.
-    bool prepare_block(std::string_view name);
-
-    /// Clears what is not in scope at the step that the instance has entered, or everything for
-    /// null. Until then, the variables of other versions are set aside, because they may go out of
-    /// date.
-    void close(WorkflowStep const* next);
-
-    /// Returns this version's hashes for the instance at the step.
-    CodeHashes hashes_at(WorkflowStep const& step) const;
-
-private:
-    StoredWorkflow const& stored() const { return workflow_.stored(); }
-    DeferredBlock const& block_named(std::string_view name) const;
-    bool is_registered(DeferredBlock const& block) const;
-    bool is_pending(WorkflowStep const& step, std::string_view deferred_step) const;
-    template <class Place> void require_variables(Place const& place);
-    bool has_value(String const& name) const;
-    void set_to_null(std::string_view name);
-    void define(std::string_view name);
-
-    GrainState& state_;
-    WorkflowType const& type_;
-    WorkflowInstance& workflow_;
-    WorkflowStep const* step_ = nullptr; // at which the segment has begun
-};
-
 /// Thrown by `workflow_stuck` and `workflow_deferred_failed`.
 struct WorkflowStuck {
     std::string reason;
     StuckCause cause = StuckCause::code;
 };
 
+// A segment also keeps track of the variables and deferred blocks that the instance has. Generated
+// code does not report its declarations. They follow from the tables of the two steps, because each
+// variable that the second step needs is either needed by the first or declared in between.
 class Segment : public Pooled {
 public:
     /// `assign_input` is set if `Start` has yet to be committed.
@@ -77,32 +37,45 @@ public:
     /// waiting for its condition, or has ended the workflow.
     bool has_outcome() const;
     WorkflowInstance& workflow() const { return workflow_; }
-    StoredScope& scope() { return scope_; }
 
     /// Implements `workflow_position`.
     std::size_t choose_position();
-    /// Returns true while the code is on its way to enter the present step again.
-    bool is_restarting() const { return restarts_ && entered_ == nullptr; }
     /// Enters the step with this name in the source, or enters the present step again. `details`
     /// has the members that depend on its arguments. Returns false if the step has failed at once.
     bool enter(std::string_view name, StoredStep details);
+    void register_block(std::string_view name);
+    /// Returns whether the instance has registered the block. Throws WorkflowStuck if it has, but
+    /// lacks a variable of the block.
+    bool prepare_block(std::string_view name);
 
     std::unique_ptr<StepEffect> effect; ///< The closure that the code has offered, if any.
     bool has_repeated = false;    ///< The code has ended an iteration of a `loop` or a `while`.
     bool checks_encoding = false; ///< A state that cannot be stored then counts as a panic.
 
 private:
+    StoredWorkflow const& stored() const { return workflow_.stored(); }
+    void open_scope();
+    DeferredBlock const& block_named(std::string_view name) const;
+    bool is_registered(DeferredBlock const& block) const;
+    bool is_pending(WorkflowStep const& step, std::string_view deferred_step) const;
+    bool has_value(String const& name) const;
+    template <class Place> void require_variables(Place const& place);
+    void define(std::string_view name);
+    void close_scope(WorkflowStep const* next);
+    CodeHashes hashes_at(WorkflowStep const& step) const;
     void record_progress();
     void check_result() const;
     void get_stuck(std::exception_ptr const& failure);
 
     GrainActivation& grain_;
+    GrainState& state_;
+    WorkflowType const& type_;
     WorkflowInstance& workflow_;
     StoredWorkflow const before_; // the row may not have it yet
     std::uint32_t const resets_before_;
     std::function<void()> const assign_input_;
-    EffectBuffer earlier_effects_; // undoing the turn must not drop them
-    StoredScope scope_;
+    EffectBuffer earlier_effects_;       // undoing the turn must not drop them
+    WorkflowStep const* step_ = nullptr; // at which the segment has begun, or null before the first
     WorkflowStep const* entered_ = nullptr;
     bool restarts_ = false;
     Proof proof_ = Proof::as_running;

@@ -1113,12 +1113,12 @@ void workflow_require_success()
 
 void workflow_defer(std::string_view name)
 {
-    detail::own_segment().scope().register_block(name);
+    detail::own_segment().register_block(name);
 }
 
 bool workflow_is_deferred(std::string_view name)
 {
-    return detail::own_segment().scope().prepare_block(name);
+    return detail::own_segment().prepare_block(name);
 }
 
 void workflow_repeat()
