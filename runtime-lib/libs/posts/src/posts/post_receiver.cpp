@@ -1,6 +1,7 @@
 #include "posts/post_receiver.hpp"
 
 #include <algorithm>
+#include <utility>
 #include <vector>
 
 #include <fmt/format.h>
@@ -55,19 +56,14 @@ void PostReceiver::prepare_turn()
 {
     examine_deliveries();
     if (has_parked() && (!has_turn() || ++turns_since_unparking_ >= parked_.size())) {
-        unpark();
-        examine_deliveries();
-    }
-}
-
-void PostReceiver::unpark()
-{
-    turns_since_unparking_ = 0;
-    for (auto next = parked_.begin(); next != parked_.end();) {
-        if (auto const delivery = next++; !delivery->attempt.is_waiting()) {
-            parked_by_sender_.remove(delivery->sender);
-            deliveries_.splice(deliveries_.end(), parked_, delivery);
+        turns_since_unparking_ = 0;
+        for (auto next = parked_.begin(); next != parked_.end();) {
+            if (auto const delivery = next++; !delivery->attempt.is_waiting()) {
+                parked_by_sender_.remove(delivery->sender);
+                deliveries_.splice(deliveries_.end(), parked_, delivery);
+            }
         }
+        examine_deliveries();
     }
 }
 
@@ -164,7 +160,10 @@ std::optional<PostReceipt> PostReceiver::examine_new_post(DeliveredPost const& p
                                                           PostNumber mark)
 {
     chosen_ = &post;
-    if (!post.is_recalled && crashed_.is_uncounted(deliveries_.front().sender, post)) {
+    // The post's count of crashes may lack the latest one.
+    if (Option<PostRun> const failed = std::as_const(crashed_).get(deliveries_.front().sender);
+        !post.is_recalled && failed.is_some() && failed->number == post.number &&
+        failed->crashes >= post.crashes) {
         return crash_receipt();
     }
     // The receiver decides to give up, because the sender cannot know whether a late copy of the
@@ -307,7 +306,7 @@ PostReceipt PostReceiver::crash_receipt() const
 void PostReceiver::count_crash(BegunPost const& post)
 {
     grain_.runtime().get<GrainMetrics>().posts.increment("crashed");
-    crashed_.add(post.sender, post.run);
+    crashed_.set(post.sender, post.run);
 }
 
 void PostReceiver::note_encoded(std::uint64_t write_id)

@@ -17,30 +17,16 @@
 
 namespace janus::detail {
 
-// CrashedPosts remembers which posts have crashed a grain, until their senders have counted that.
-// It outlives the incarnation, because the first receipt may be lost. It always is if a grain has
-// posted to itself.
-class CrashedPosts {
-public:
-    /// Identifies one run of the handler of a sender's post.
-    struct Run {
-        PostNumber number = {};
-        std::uint32_t crashes = 0; ///< Before this run.
-    };
-
-    void add(GrainId const& sender, Run run) { runs_.set(sender, run); }
-    bool is_empty() const { return runs_.is_empty(); }
-    void remove(GrainId const& sender) { runs_.remove(sender); }
-    /// Returns true if the post's count of crashes lacks the latest one.
-    bool is_uncounted(GrainId const& sender, DeliveredPost const& post) const
-    {
-        Option<Run> const failed = runs_.get(sender);
-        return failed.is_some() && failed->number == post.number && failed->crashes >= post.crashes;
-    }
-
-private:
-    HashMap<GrainId, Run> runs_;
+/// Identifies one run of the handler of a sender's post.
+struct PostRun {
+    PostNumber number = {};
+    std::uint32_t crashes = 0; ///< Before this run.
 };
+
+/// The posts that have crashed a grain, by sender, until their senders have counted that. The map
+/// outlives the incarnation, because the first receipt may be lost. It always is if a grain has
+/// posted to itself.
+using CrashedPosts = HashMap<GrainId, PostRun>;
 
 // PostReceiver decides which delivered posts a grain must handle, records them in its marks, and
 // sends the receipts. It works on one delivery at a time.
@@ -87,7 +73,7 @@ private:
     };
     struct BegunPost {
         GrainId sender;
-        CrashedPosts::Run run;
+        PostRun run;
         std::uint64_t write_id = 0;
     };
     // A sender that has been told to raise its clock, and has yet to come back.
@@ -103,7 +89,6 @@ private:
     void finish_turn(TurnOutcome outcome);
     PostReceipt give_up();
     void examine_deliveries();
-    void unpark();
     bool expects_stale_sender() const;
     Reply<PostNumber> request_report() const;
     void forget_first_delivery();
