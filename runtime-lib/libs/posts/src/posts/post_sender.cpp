@@ -66,7 +66,7 @@ SequenceWaker::Alarm::Alarm(SequenceWaker& waker, GrainId const& receiver, Durat
           waker.alarms_.end(), milliseconds(waker.grain_.now().millis() + time.millis() + 1), this))
 {
     if (!waker.timer_ || entry_->first.millis() < waker.timer_->due) {
-        waker.arm_timer(entry_->first);
+        arm(waker.timer_.emplace(), waker.grain_.cell(), entry_->first.millis());
     }
 }
 
@@ -115,13 +115,8 @@ void SequenceWaker::take_ready(std::vector<GrainId>& receivers)
         receivers.push_back(alarm.receiver_);
     }
     if (!alarms_.empty()) {
-        arm_timer(alarms_.begin()->first);
+        arm(timer_.emplace(), grain_.cell(), alarms_.begin()->first.millis());
     }
-}
-
-void SequenceWaker::arm_timer(Duration due)
-{
-    arm(timer_.emplace(), grain_.cell(), due.millis());
 }
 
 void SequenceWaker::stop_timer()
@@ -147,9 +142,9 @@ constexpr Duration min_logged_delay = minutes(1);
 
 } // namespace
 
-PostSequence::PostSequence(Sender sender, GrainId const& receiver)
-    : grain_(sender.grain), state_(sender.state), progress_(sender.progress), waker_(sender.waker),
-      receiver_(receiver), timeout_(min_delivery_timeout),
+PostSequence::PostSequence(PostSender& sender, GrainId const& receiver)
+    : grain_(sender.grain_), state_(sender.state_), progress_(sender.progress_),
+      waker_(sender.waker_), receiver_(receiver), timeout_(min_delivery_timeout),
       backoff_(min_delivery_backoff, max_delivery_backoff), task_(deliver_all())
 {}
 
@@ -177,9 +172,16 @@ PolledTask<> PostSequence::deliver_all()
                 failure = on_receipt(*receipt, last);
                 is_undeliverable = receipt->kind == PostReceipt::blocked;
             } else {
-                failure = on_failure(receipt.error());
-                is_undeliverable = which(receipt.error()) == AskError::Case::ActorDead ||
-                                   which(receipt.error()) == AskError::Case::NoCapableNode;
+                AskError const& error = receipt.error();
+                if (holds<AskError::Timeout>(error)) {
+                    timeout_ = exponential_delay(timeout_, max_delivery_timeout, 1);
+                }
+                bool const is_unknown_type = holds<AskError::ActorDead>(error);
+                failure =
+                    is_unknown_type
+                        ? String("this program has no such grain type")
+                        : String(fmt::format("the delivery fails with {}", error.name().view()));
+                is_undeliverable = is_unknown_type || holds<AskError::NoCapableNode>(error);
             }
         }
         if (is_undeliverable) {
@@ -304,20 +306,6 @@ Option<String> PostSequence::on_receipt(PostReceipt const& receipt, PostNumber l
     timeout_ = min_delivery_timeout;
     backoff_.reset();
     return none;
-}
-
-String PostSequence::on_failure(AskError const& error)
-{
-    switch (which(error)) {
-    case AskError::Case::Timeout:
-        timeout_ = exponential_delay(timeout_, max_delivery_timeout, 1);
-        break;
-    case AskError::Case::ActorDead:
-        return String("this program has no such grain type");
-    default:
-        break;
-    }
-    return String(fmt::format("the delivery fails with {}", error.name().view()));
 }
 
 void PostSequence::report_delay()
@@ -454,8 +442,7 @@ void PostSender::distribute_new_posts()
             continue;
         }
         GrainId const& receiver = post.receiver;
-        auto const [sequence, is_new] = sequences_.try_emplace(
-            receiver, PostSequence::Sender{grain_, state_, progress_, waker_}, receiver);
+        auto const [sequence, is_new] = sequences_.try_emplace(receiver, *this, receiver);
         sequence->second.append(number);
         if (is_new) {
             unstarted_.push_back(receiver);

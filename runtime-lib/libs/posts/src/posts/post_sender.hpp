@@ -27,6 +27,7 @@
 
 namespace janus::detail {
 
+class PostSender;
 struct DeadPostEvent;
 
 // SequenceWaker wakes a sender, and tells it which of its PostSequences can continue. The cost of a
@@ -72,7 +73,6 @@ private:
     struct EventStack;
 
     std::shared_ptr<EventStack> const& events();
-    void arm_timer(Duration due);
 
     GrainContext const& grain_;
     std::shared_ptr<EventStack> events_; // null until the first request
@@ -94,16 +94,8 @@ struct DeliveryProgress {
 // delivery in flight at a time, which begins with the oldest post that is not acknowledged.
 class PostSequence {
 public:
-    /// The objects of the sender, which must outlive the sequence.
-    struct Sender {
-        GrainContext const& grain;
-        PostState& state;
-        DeliveryProgress& progress;
-        SequenceWaker& waker;
-    };
-
-    /// `receiver` identifies the sequence to the waker.
-    PostSequence(Sender sender, GrainId const& receiver);
+    /// The sender must outlive the sequence. `receiver` identifies the sequence to the waker.
+    PostSequence(PostSender& sender, GrainId const& receiver);
     PostSequence(PostSequence const&) = delete;
     PostSequence& operator=(PostSequence const&) = delete;
 
@@ -123,7 +115,6 @@ private:
     PostDelivery next_delivery(bool follows_failure) const;
     StoredPost const& oldest() const { return state_.stored().outbox.at(pending().front()); }
     Option<String> on_receipt(PostReceipt const& receipt, PostNumber last_delivered);
-    String on_failure(AskError const& error);
     PolledTask<> return_recalled_posts();
     void acknowledge(PostNumber number, TurnOutcome const& outcome);
     void report_delay();
@@ -173,6 +164,8 @@ public:
     OutboxReport report_for(OutboxQuery const& query);
 
 private:
+    friend PostSequence;
+
     struct ByKey {
         bool operator()(GrainId const& a, GrainId const& b) const
         {
