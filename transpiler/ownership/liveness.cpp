@@ -18,6 +18,8 @@ using namespace semantics;
 
 // -- Move paths
 
+namespace {
+
 /// The numbers of a place and of all its parts. The first number stands for the parts that have
 /// none of their own. The range is empty for a place without a path.
 struct PathRange {
@@ -87,6 +89,32 @@ private:
     std::vector<std::uint64_t> words_;
 };
 
+bool is_unaliased(Local const& local)
+{
+    return local.kind <= LocalKind::parameter && !local.reference && !local.shared_cell &&
+           !local.has_alias && !local.stands_for && !(local.self && local.assigned);
+}
+
+bool has_path(Local const& local)
+{
+    return local.type && !is_scalar(local.type) && is_unaliased(local);
+}
+
+/// Returns whether the key selects the same entry until one of its locals is bound again.
+bool is_unchanging_key(Expr& key)
+{
+    auto const is_constant = [](Access const& access) {
+        Local const* const local = access.path.local;
+        if (!local || !access.path.is_fixed()) {
+            return false;
+        }
+        return is_unaliased(*local) && !local->mutable_ && !local->assigned && !local->self;
+    };
+    return (is_scalar(key.type) || is_library_type(key.type, {"String"})) &&
+           is_same_expression(key, key) &&
+           std::ranges::all_of(accesses_of(key).places, is_constant);
+}
+
 /// Numbers the places of one body that can be moved separately: its locals, their fields, and the
 /// entries that it replaces under an unchanging key. Locals that other code can reach through a
 /// reference, a view or a shared cell have no path.
@@ -118,36 +146,6 @@ private:
     std::multimap<Local const*, Steps> keyed_by_;
     std::vector<Local const*> deferred_;
 };
-
-namespace {
-
-bool is_unaliased(Local const& local)
-{
-    return local.kind <= LocalKind::parameter && !local.reference && !local.shared_cell &&
-           !local.has_alias && !local.stands_for && !(local.self && local.assigned);
-}
-
-bool has_path(Local const& local)
-{
-    return local.type && !is_scalar(local.type) && is_unaliased(local);
-}
-
-/// Returns whether the key selects the same entry until one of its locals is bound again.
-bool is_unchanging_key(Expr& key)
-{
-    auto const is_constant = [](Access const& access) {
-        Local const* const local = access.path.local;
-        if (!local || !access.path.is_fixed()) {
-            return false;
-        }
-        return is_unaliased(*local) && !local->mutable_ && !local->assigned && !local->self;
-    };
-    return (is_scalar(key.type) || is_library_type(key.type, {"String"})) &&
-           is_same_expression(key, key) &&
-           std::ranges::all_of(accesses_of(key).places, is_constant);
-}
-
-} // namespace
 
 class MovePaths::Collector final : public Visitor {
 public:
@@ -285,9 +283,6 @@ PathSet MovePaths::entries_keyed_by(Local const& local) const
 
 // -- The paths that code needs
 
-// Finds the paths whose values a piece of code needs while it runs, in whatever order C++
-// evaluates it. Pure; any thread.
-
 /// What is live where a `break` or a `continue` of one loop arrives.
 struct LoopExits {
     PathSet after;
@@ -295,8 +290,7 @@ struct LoopExits {
 };
 using OpenLoops = std::map<Stmt const*, LoopExits>;
 
-namespace {
-
+/// Collects the paths whose values code needs while it runs, in whatever order C++ evaluates it.
 struct NeededPaths final : Visitor {
     NeededPaths(MovePaths const& all, OpenLoops const& open) : paths(all), loops(open) {}
 
@@ -325,12 +319,10 @@ struct NeededPaths final : Visitor {
     PathSet found;
 };
 
-} // namespace
-
 /// Returns the paths that an `Expr`, a `Stmt` or a `Pattern` names, and those that are live where
 /// its jumps arrive.
 template <class Node>
-static PathSet needed_paths(Node& node, MovePaths const& paths, OpenLoops const& loops)
+PathSet needed_paths(Node& node, MovePaths const& paths, OpenLoops const& loops)
 {
     NeededPaths needed(paths, loops);
     Node* root = &node;
@@ -340,7 +332,7 @@ static PathSet needed_paths(Node& node, MovePaths const& paths, OpenLoops const&
 
 /// Returns whether the names of a pattern may be references into the matched value. Lowering copies
 /// a temporary value, and the parts of a variable that can change, unless `&mut` borrows it.
-static bool is_bound_by_reference(Expr const& value, Pattern& pattern)
+bool is_bound_by_reference(Expr const& value, Pattern& pattern)
 {
     if (is_borrowed_subject(value) && !bindings_of(pattern).empty()) {
         return true; // Only the names that are not borrowed remain in the pattern.
@@ -352,16 +344,12 @@ static bool is_bound_by_reference(Expr const& value, Pattern& pattern)
 }
 
 /// Returns whether a loop over this value certainly refers to no variable.
-static bool is_fresh_sequence(Expr const& iterable)
+bool is_fresh_sequence(Expr const& iterable)
 {
     return iterable.kind == ExprKind::range ||
            library_method(iterable, {"keys", "values", "entries"}) ||
            (iterable.kind == ExprKind::call && !is_native(*as<Call>(iterable).function));
 }
-
-// -- Liveness
-
-namespace {
 
 struct OperandList final : Visitor {
     using Visitor::visit;
@@ -371,6 +359,8 @@ struct OperandList final : Visitor {
 };
 
 } // namespace
+
+// -- Liveness
 
 /// Each `visit` turns `live_` from the paths that are live after the node into those that are live
 /// before it.

@@ -26,8 +26,7 @@ std::string_view why_not_moved(Expr const& read)
     }
     if (local->shared_cell || local->has_alias) {
         return "A closure, a slice or a reference uses this variable, so it is not moved. Change "
-               "it "
-               "in place, or pass it as `&mut`.";
+               "it in place, or pass it as `&mut`.";
     }
     return "The old value may still be read, by later code, a `defer` or the handler of an error. "
            "Change it in place, or assign the result to it.";

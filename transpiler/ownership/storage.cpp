@@ -356,13 +356,15 @@ static std::optional<Append> split_concatenation(Expr* value)
                                                                : std::optional(append);
 }
 
-/// Returns whether an element can be looked up after the tail, which must therefore neither change
+/// Returns whether an element can be looked up after the tails, which must therefore neither change
 /// the key nor run any code that the panic for a missing element would prevent.
-static bool can_precede_lookup(Program const& program, Expr& tail)
+static bool can_precede_lookup(Program const& program, std::vector<Expr*> const& tails)
 {
-    Accesses const all = with_indirect_calls(program, accesses_of(tail));
-    return !writes_anything(all) && !all.waits && !all.calls_values && !leaves(tail) &&
-           all.effects.is_within({EffectKind::clock});
+    return std::ranges::all_of(tails, [&](Expr* tail) {
+        Accesses const all = with_indirect_calls(program, accesses_of(*tail));
+        return !writes_anything(all) && !all.waits && !all.calls_values && !leaves(*tail) &&
+               all.effects.is_within({EffectKind::clock});
+    });
 }
 
 static std::optional<Append> as_append(Program const& program, EntryAccess const& write)
@@ -382,8 +384,7 @@ static std::optional<Append> as_append(Program const& program, EntryAccess const
         is_same_expression(*read->key, *write.key) &&
         (append->head->kind == ExprKind::index ? !absent
                                                : is_empty_literal(absent ? absent : read->value));
-    auto const can_precede = [&](Expr* tail) { return can_precede_lookup(program, *tail); };
-    return is_same_entry && std::ranges::all_of(append->tails, can_precede) ? append : std::nullopt;
+    return is_same_entry && can_precede_lookup(program, append->tails) ? append : std::nullopt;
 }
 
 std::optional<Append> as_append(Program const& program, Call const& call)
@@ -403,8 +404,7 @@ std::optional<Append> as_append(Program const& program, Assign const& assignment
         return std::nullopt;
     }
     if (has_index(target)) {
-        auto const can_precede = [&](Expr* tail) { return can_precede_lookup(program, *tail); };
-        return std::ranges::all_of(append->tails, can_precede) ? append : std::nullopt;
+        return can_precede_lookup(program, append->tails) ? append : std::nullopt;
     }
     append->restores_head = std::ranges::any_of(
         append->tails, [&](Expr* tail) { return may_change(program, accesses_of(*tail), target); });

@@ -49,8 +49,10 @@ std::vector<semantics::Local const*> movable_bindings(semantics::Pattern& patter
 /// Returns the locals that the expression names, also inside closures.
 std::vector<semantics::Local const*> locals_named_in(semantics::Expr& code);
 
-// Finds the types whose destruction a program cannot observe. Such a type is *plain*, and only
-// plain values may be released earlier or later than their variables. Pure; any thread.
+// -- Resources
+
+// A type is *plain* if a program cannot observe its destruction. Only plain values may be released
+// earlier or later than their variables.
 
 /// Says which resources, such as files, replies or C++ objects, a value may hold.
 enum class Resources : std::uint8_t {
@@ -66,8 +68,10 @@ bool may_be_plain(semantics::TypeRef type);
 /// Returns whether a part of this list may keep the other elements alive. False for other types.
 bool can_share_parts(semantics::TypeRef list);
 
-// Recognises statements that can change a value where it is. The place never loses its value, so
-// it may be state, or any other variable that code can see after a panic. Pure; any thread.
+// -- Changes in place
+
+// The place never loses its value, so it may be state, or any other variable that code can see
+// after a panic.
 
 /// The assignment `place = head ++ tails[0] ++ tails[1] …`, where `head` is the same place.
 struct Append {
@@ -80,7 +84,7 @@ struct Append {
 /// has the same effect.
 std::optional<Append> as_append(semantics::Program const& program,
                                 semantics::Assign const& assignment);
-/// Does the same for a call of a map's `set`.
+/// Works like the other overload, for a call of a map's `set`.
 std::optional<Append> as_append(semantics::Program const& program, semantics::Call const& call);
 
 /// Returns whether a call is a map's `update` whose function neither waits nor uses the map.

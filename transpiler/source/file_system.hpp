@@ -1,3 +1,4 @@
+//! The interface through which the compiler reads files, and an implementation for tests.
 #pragma once
 
 #include <map>

@@ -1,7 +1,6 @@
 #include "source/source_file.hpp"
 
 #include <algorithm>
-#include <cstring>
 #include <utility>
 
 namespace janus::source {
@@ -11,15 +10,8 @@ namespace {
 std::vector<std::uint32_t> find_line_begins(std::string_view text)
 {
     std::vector<std::uint32_t> begins{0};
-    char const* const first = text.data();
-    char const* const last = first + text.size();
-    for (char const* at = first; at != last;) {
-        void const* const found = std::memchr(at, '\n', static_cast<std::size_t>(last - at));
-        if (found == nullptr) {
-            break;
-        }
-        at = static_cast<char const*>(found) + 1;
-        begins.push_back(static_cast<std::uint32_t>(at - first));
+    for (std::size_t at = text.find('\n'); at != text.npos; at = text.find('\n', at + 1)) {
+        begins.push_back(static_cast<std::uint32_t>(at + 1));
     }
     return begins;
 }

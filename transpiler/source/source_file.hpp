@@ -1,3 +1,4 @@
+//! The source files of a compilation, and the lines and columns of their byte offsets.
 #pragma once
 
 #include "source/span.hpp"

@@ -1,5 +1,7 @@
+//! Ranges of source text, by which tokens, nodes and diagnostics refer to their files.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 
 namespace janus::source {
@@ -26,8 +28,7 @@ struct Span {
 /// Returns the smallest span that covers both spans, which must be in the same file.
 [[nodiscard]] constexpr Span join(Span first, Span second) noexcept
 {
-    return {first.file, first.begin < second.begin ? first.begin : second.begin,
-            first.end > second.end ? first.end : second.end};
+    return {first.file, std::min(first.begin, second.begin), std::max(first.end, second.end)};
 }
 
 } // namespace janus::source

@@ -1,3 +1,4 @@
+//! UTF-8 helpers for the lexer and the diagnostics. They are pure, so any thread may call them.
 #pragma once
 
 #include <cstddef>
@@ -7,8 +8,6 @@
 #include <string_view>
 
 namespace janus::source {
-
-/// UTF-8 helpers for the lexer and the diagnostics. They are pure, so any thread may call them.
 
 /// Returns the offset of the first byte that does not belong to valid UTF-8, if there is one.
 [[nodiscard]] std::optional<std::size_t> find_invalid_utf8(std::string_view text) noexcept;
