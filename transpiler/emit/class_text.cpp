@@ -57,6 +57,15 @@ std::string members_text(std::vector<cpp::Field> const& constants,
     return text;
 }
 
+std::string prototypes_text(std::vector<cpp::Function> const& functions)
+{
+    std::string text;
+    for (cpp::Function const& function : functions) {
+        text += optional_line(function.template_head) + signature_text(function, false, ";", 4);
+    }
+    return text;
+}
+
 std::string class_text(std::string const& name, std::string const& base, std::string const& open,
                        std::string const& hidden)
 {
@@ -74,9 +83,25 @@ std::string joined_groups(std::string const& first, std::string const& second)
     return first + (first.empty() || second.empty() ? "" : "\n") + second;
 }
 
-/// Returns a declaration like `static constexpr std::array<std::string_view, 1> name{"a"};`.
+/// Declares a constant of a traits class, unless `value` is empty.
+std::string constant_text(std::string_view type, std::string_view name, std::string const& value)
+{
+    return value.empty() ? "" : fmt::format("static constexpr {} {} = {};\n", type, name, value);
+}
+
+/// Declares a `bool` of a traits class if it is true, because false is the default.
+std::string flag_text(std::string_view name, bool is_set)
+{
+    return constant_text("bool", name, is_set ? "true" : "");
+}
+
+/// Returns a declaration like `static constexpr std::array<std::string_view, 1> name{"a"};`, or
+/// an empty string if there are no names.
 std::string names_text(std::string const& name, std::vector<std::string> const& names)
 {
+    if (names.empty()) {
+        return {};
+    }
     std::vector<std::string> items;
     for (std::string const& one : names) {
         items.push_back(fmt::format("\"{}\"", one));
@@ -120,18 +145,11 @@ std::string stored_name_text(cpp::Actor const& actor)
                                              : fmt::format("\"{}\"", actor.stored_name);
 }
 
-std::string capabilities_trait(cpp::Actor const& actor)
-{
-    return actor.capabilities.empty() ? ""
-                                      : names_text("requires_capabilities", actor.capabilities);
-}
-
 /// Returns the traits that the users of the class need.
 std::string interface_traits(cpp::Actor const& actor)
 {
-    std::string facts =
-        alias_text("message", actor.traits_message) +
-        fmt::format("static constexpr std::string_view name = {};\n", stored_name_text(actor));
+    std::string facts = alias_text("message", actor.traits_message) +
+                        constant_text("std::string_view", "name", stored_name_text(actor));
     std::string const parameters = fmt::format("std::tuple<{}>", actor.parameter_types);
     if (actor.grain) {
         return facts + alias_text("key", parameters);
@@ -145,9 +163,9 @@ std::string interface_traits(cpp::Actor const& actor)
                 ? fmt::format("\"{}\"", actor.signature)
                 : fmt::format("janus::generic_name<\"{}\", {}", actor.signature,
                               actor.template_arguments.substr(1));
-        facts += fmt::format("static constexpr std::string_view signature = {};\n", signature);
+        facts += constant_text("std::string_view", "signature", signature);
     }
-    return facts + capabilities_trait(actor);
+    return facts + names_text("requires_capabilities", actor.capabilities);
 }
 
 std::string grain_traits(cpp::Actor const& actor)
@@ -156,26 +174,20 @@ std::string grain_traits(cpp::Actor const& actor)
         return {};
     }
     bool const is_workflow = !actor.workflow.empty();
-    std::string facts;
-    if (!is_workflow) {
-        facts += "static constexpr bool hibernates = true;\n";
-    }
-    facts += capabilities_trait(actor);
+    std::string facts = flag_text("hibernates", !is_workflow);
+    facts += names_text("requires_capabilities", actor.capabilities);
     if (!actor.secret_key.empty()) {
         facts += list_text("static constexpr bool secret_key[]{", actor.secret_key, "};", 4);
     }
     // The first revision is the default. A view names it, but a workflow inherits the name.
     if (actor.revision != "1" || (actor.view && !is_workflow)) {
-        facts += fmt::format("static constexpr std::uint32_t revision = {};\n", actor.revision);
+        facts += constant_text("std::uint32_t", "revision", actor.revision);
     }
     if (!actor.persist.empty()) {
         facts += fmt::format("static constexpr janus::Persist persist = janus::Persist::{};\n",
                              actor.persist);
     }
-    if (!actor.persist_interval_ms.empty()) {
-        facts += fmt::format("static constexpr std::int64_t persist_interval_ms = {};\n",
-                             actor.persist_interval_ms);
-    }
+    facts += constant_text("std::int64_t", "persist_interval_ms", actor.persist_interval_ms);
     if (actor.refuses_unknown) {
         facts += "static constexpr janus::Unknown evolve = janus::Unknown::refuse;\n";
     }
@@ -187,23 +199,13 @@ std::string grain_traits(cpp::Actor const& actor)
 
 std::string post_traits(cpp::Actor const& actor)
 {
-    std::string facts;
-    if (!actor.workflow.empty()) {
-        facts += alias_text("workflow", actor.workflow);
-    } else if (actor.posts) {
-        facts += "static constexpr bool posts = true;\n";
-    }
+    std::string facts = actor.workflow.empty() ? flag_text("posts", actor.posts)
+                                               : alias_text("workflow", actor.workflow);
     if (!actor.returned.empty()) {
         facts += fmt::format("using returned = {};\n", actor.returned);
     }
-    if (!actor.max_post_attempts.empty()) {
-        facts += fmt::format("static constexpr std::uint32_t max_post_attempts = {};\n",
-                             actor.max_post_attempts);
-    }
-    if (!actor.key_retention_ms.empty()) {
-        facts += fmt::format("static constexpr std::int64_t key_retention_ms = {};\n",
-                             actor.key_retention_ms);
-    }
+    facts += constant_text("std::uint32_t", "max_post_attempts", actor.max_post_attempts);
+    facts += constant_text("std::int64_t", "key_retention_ms", actor.key_retention_ms);
     return facts;
 }
 
@@ -226,24 +228,16 @@ std::string api_traits(cpp::Actor const& actor)
     }
     cpp::Api const& api = *actor.api;
     return fmt::format("static constexpr std::string_view api_name = \"{}\";\n", api.name) +
-           (api.calls.empty() ? "" : names_text("exposed_calls", api.calls)) +
-           (api.views.empty() ? "" : names_text("exposed_views", api.views)) +
+           names_text("exposed_calls", api.calls) + names_text("exposed_views", api.views) +
            (api.error_fields.empty()
                 ? ""
                 : list_text("using error_fields = std::tuple<", api.error_fields, ">;", 4)) +
-           (api.authorizes_after_activation
-                ? "static constexpr bool authorizes_after_activation = true;\n"
-                : "");
+           flag_text("authorizes_after_activation", api.authorizes_after_activation);
 }
 
 std::string inbox_parameter(cpp::Actor const& actor)
 {
     return fmt::format("janus::Mailbox<{}>& {}", actor.message, actor.inbox);
-}
-
-std::string block(std::string text)
-{
-    return text.empty() ? text : std::move(text) + "\n";
 }
 
 /// Returns `janus_view`, through which the runtime runs the arm of a view outside any message.
@@ -339,9 +333,9 @@ std::string actor_class_text(cpp::Actor const& actor)
 {
     std::string open;
     if (!actor.aliased_message.empty()) {
-        open = block(alias_text(actor.message, actor.aliased_message));
+        open = optional_line(alias_text(actor.message, actor.aliased_message));
     }
-    open += block(constructor_text(actor.name, actor.parameters, actor.constants));
+    open += optional_line(constructor_text(actor.name, actor.parameters, actor.constants));
     if (!actor.loop.empty()) {
         open += list_text("janus::Behaviour run(", {inbox_parameter(actor)}, ");", 4);
     }
@@ -361,15 +355,9 @@ std::string actor_class_text(cpp::Actor const& actor)
     if (actor.api && !actor.api->views.empty()) {
         open += view_entry_text(actor);
     }
-    std::string functions;
-    for (cpp::Function const& function : actor.functions) {
-        if (!function.template_head.empty()) {
-            functions += function.template_head + "\n";
-        }
-        functions += signature_text(function, false, ";", 4);
-    }
+    std::string const functions = prototypes_text(actor.functions);
     std::string const members = members_text(actor.constants, actor.state);
-    std::string const head = actor.template_head.empty() ? "" : actor.template_head + "\n";
+    std::string const head = optional_line(actor.template_head);
     std::string const base =
         base_text("class " + actor.name, actor.base.empty() ? "" : "public " + actor.base);
     return head + class_text(actor.name, base, open, joined_groups(functions, members));
@@ -419,43 +407,20 @@ std::string actor_traits_text(cpp::Actor const& actor)
         facts +=
             list_text("static constexpr janus::MailboxOptions mailbox{", actor.mailbox, "};", 4);
     }
-    if (!actor.reductions.empty()) {
-        facts += fmt::format("static constexpr std::uint32_t reductions = {};\n", actor.reductions);
-    }
-    if (actor.shares_variables) {
-        facts += "static constexpr bool shares_variables = true;\n";
-    }
+    facts += constant_text("std::uint32_t", "reductions", actor.reductions);
+    facts += flag_text("shares_variables", actor.shares_variables);
     if (!actor.pledges.empty()) {
         facts += list_text("static constexpr janus::Pledge pledge{", actor.pledges, "};", 4);
     }
-    if (!actor.reentrant.empty()) {
-        facts += names_text("reentrant", actor.reentrant);
-    }
-    if (actor.has_transient_state) {
-        facts += "static constexpr bool has_transient_state = true;\n";
-    }
-    if (actor.initial_state_varies) {
-        facts += "static constexpr bool initial_state_varies = true;\n";
-    }
-    if (actor.upgraded_state_varies) {
-        facts += "static constexpr bool upgraded_state_varies = true;\n";
-    }
-    if (actor.is_movable) {
-        facts += "static constexpr bool is_movable = true;\n";
-    }
-    if (actor.is_pinned) {
-        facts += "static constexpr bool is_pinned = true;\n";
-    }
-    if (!actor.writing_messages.empty()) {
-        facts += names_text("writing_messages", actor.writing_messages);
-    }
-    if (!actor.idle_timeout_ms.empty()) {
-        facts += fmt::format("static constexpr std::int64_t idle_timeout_ms = {};\n",
-                             actor.idle_timeout_ms);
-    }
-    if (!actor.expiry_ms.empty()) {
-        facts += fmt::format("static constexpr std::int64_t expiry_ms = {};\n", actor.expiry_ms);
-    }
+    facts += names_text("reentrant", actor.reentrant);
+    facts += flag_text("has_transient_state", actor.has_transient_state);
+    facts += flag_text("initial_state_varies", actor.initial_state_varies);
+    facts += flag_text("upgraded_state_varies", actor.upgraded_state_varies);
+    facts += flag_text("is_movable", actor.is_movable);
+    facts += flag_text("is_pinned", actor.is_pinned);
+    facts += names_text("writing_messages", actor.writing_messages);
+    facts += constant_text("std::int64_t", "idle_timeout_ms", actor.idle_timeout_ms);
+    facts += constant_text("std::int64_t", "expiry_ms", actor.expiry_ms);
     return traits_text(actor, facts);
 }
 
@@ -480,8 +445,8 @@ std::string actor_run_text(cpp::Actor const& actor)
 
 std::string supervisor_class_text(cpp::Supervisor const& supervisor)
 {
-    std::string open =
-        block(constructor_text(supervisor.name, supervisor.parameters, supervisor.constants));
+    std::string open = optional_line(
+        constructor_text(supervisor.name, supervisor.parameters, supervisor.constants));
     for (cpp::Function const& function : supervisor.overrides) {
         std::string signature = signature_text(function, false, "", 4);
         signature.pop_back();
@@ -497,13 +462,7 @@ std::string supervisor_class_text(cpp::Supervisor const& supervisor)
         open += fits ? " }\n" : "}\n";
     }
     open += "janus::List<janus::ChildSpec> children() const override;\n";
-    std::string functions;
-    for (cpp::Function const& function : supervisor.functions) {
-        if (!function.template_head.empty()) {
-            functions += function.template_head + "\n";
-        }
-        functions += signature_text(function, false, ";", 4);
-    }
+    std::string const functions = prototypes_text(supervisor.functions);
     std::string const members = members_text(supervisor.constants, {});
     return class_text(supervisor.name, " final : public janus::Supervisor", open,
                       joined_groups(functions, members));

@@ -2,19 +2,22 @@
 
 #include <algorithm>
 #include <array>
+#include <optional>
 #include <utility>
 
 #include <fmt/format.h>
 
 namespace janus::emit {
 
+namespace cpp = lowering::cpp;
+
 // -- Expressions
 
 namespace {
 
-using lowering::cpp::Expr;
-using lowering::cpp::ExprKind;
-using lowering::cpp::Lambda;
+using cpp::Expr;
+using cpp::ExprKind;
+using cpp::Lambda;
 
 constexpr int postfix_level = 15;
 constexpr int prefix_level = 14;
@@ -91,6 +94,9 @@ bool needs_parentheses_for_clarity(Expr const& outer, Expr const& inner)
     bool const comparisons = is_comparison(level) && is_comparison(level_of(inner));
     return (bits && inner.text != outer.text) || or_over_and || comparisons;
 }
+
+/// Adds the expression, with parentheses where precedence needs them.
+void add_expression(Layout& layout, Expr const& expression);
 
 void add_in_parentheses(Layout& layout, Expr const& inner)
 {
@@ -175,6 +181,19 @@ void add_chain(Layout& layout, Expr const& expression, int level)
     add_operand(layout, expression, expression.parts[1], level + 1);
 }
 
+/// Adds the value after a `=`, with a space or a line break before it.
+void add_assigned(Layout& layout, Expr const& value)
+{
+    if (value.kind == ExprKind::call || value.kind == ExprKind::construct) {
+        layout.open_hanging();
+    } else {
+        layout.open_group();
+    }
+    layout.soft_break(" ");
+    add_expression(layout, value);
+    layout.close();
+}
+
 void add_binary(Layout& layout, Expr const& expression)
 {
     int const level = level_of(expression);
@@ -201,6 +220,19 @@ void add_conditional(Layout& layout, Expr const& expression)
     layout.text(": ");
     add_operand(layout, expression, expression.parts[2], conditional_level);
     layout.close();
+}
+
+/// With `may_be_unused`, an unused parameter gets `[[maybe_unused]]`, which only definitions need.
+void add_parameter(Layout& layout, cpp::Parameter const& parameter, bool may_be_unused)
+{
+    if (parameter.maybe_unused && may_be_unused) {
+        layout.text("[[maybe_unused]] ");
+    }
+    layout.text(parameter.type);
+    if (!parameter.name.empty()) {
+        layout.text(" ");
+        layout.text(parameter.name);
+    }
 }
 
 /// Adds the lambda up to its opening brace. Only a lambda with parameters can break into lines.
@@ -276,7 +308,7 @@ void add_prefix(Layout& layout, Expr const& expression)
 {
     Expr const& inner = expression.parts[0];
     layout.text(expression.text);
-    // - -x, not --x.
+    // Two negations must not be printed as the decrement operator.
     bool const separate = expression.text == "-" && expression_text(inner).starts_with('-');
     if (separate) {
         add_in_parentheses(layout, inner);
@@ -284,8 +316,6 @@ void add_prefix(Layout& layout, Expr const& expression)
         add_operand(layout, expression, inner, prefix_level);
     }
 }
-
-} // namespace
 
 void add_expression(Layout& layout, Expr const& expression)
 {
@@ -321,17 +351,7 @@ void add_expression(Layout& layout, Expr const& expression)
     }
 }
 
-void add_assigned(Layout& layout, Expr const& value)
-{
-    if (value.kind == ExprKind::call || value.kind == ExprKind::construct) {
-        layout.open_hanging();
-    } else {
-        layout.open_group();
-    }
-    layout.soft_break(" ");
-    add_expression(layout, value);
-    layout.close();
-}
+} // namespace
 
 std::string expression_text(Expr const& expression)
 {
@@ -340,37 +360,24 @@ std::string expression_text(Expr const& expression)
     return layout.flat();
 }
 
-std::string parameter_text(lowering::cpp::Parameter const& parameter)
+std::string parameter_text(cpp::Parameter const& parameter)
 {
     Layout layout;
     add_parameter(layout, parameter, true);
     return layout.flat();
 }
 
-void add_parameter(Layout& layout, lowering::cpp::Parameter const& parameter, bool may_be_unused)
-{
-    if (parameter.maybe_unused && may_be_unused) {
-        layout.text("[[maybe_unused]] ");
-    }
-    layout.text(parameter.type);
-    if (parameter.name.empty()) {
-        return;
-    }
-    layout.text(" ");
-    layout.text(parameter.name);
-}
-
 // -- Statements
 
 namespace {
 
-using lowering::cpp::Stmt;
-using lowering::cpp::StmtKind;
-using lowering::cpp::SwitchCase;
+using cpp::Stmt;
+using cpp::StmtKind;
+using cpp::SwitchCase;
 
-class Text {
+class StatementPrinter {
 public:
-    Text(Lines& lines, std::size_t indent) : lines_(lines), indent_(indent) {}
+    StatementPrinter(Lines& lines, std::size_t indent) : lines_(lines), indent_(indent) {}
 
     void add(Stmt const& statement)
     {
@@ -390,11 +397,8 @@ public:
         layout_.column = indent_ + spaces();
         add_kind(statement);
         lines_.set_place(place);
-        if (lines_.count() == first) {
-            return;
-        }
-        if (trails) {
-            lines_.set_trailing(mark_ ? *mark_ : lines_.count() - 1, statement.trailing);
+        if (trails && lines_.count() != first) {
+            lines_.set_trailing(head_line_.value_or(lines_.count() - 1), statement.trailing);
         }
     }
 
@@ -408,7 +412,7 @@ private:
         statement.otherwise.clear();
         statement.cases.clear();
         Lines trial;
-        Text(trial, indent_ + spaces()).add_kind(statement);
+        StatementPrinter(trial, indent_ + spaces()).add_kind(statement);
         if (trial.count() == 0 || (trial.count() > 1 && trial.text(1) != "}")) {
             return false;
         }
@@ -446,25 +450,15 @@ private:
 
     void body(std::vector<Stmt> const& statements)
     {
-        std::size_t const outer = mark_value_;
-        bool const had = mark_ != nullptr;
+        auto const head_line = head_line_;
         source::Span const place = lines_.place();
         ++depth_;
         for (Stmt const& statement : statements) {
-            mark_ = nullptr;
             add(statement);
         }
         --depth_;
         lines_.set_place(place);
-        mark_value_ = outer;
-        mark_ = had ? &mark_value_ : nullptr;
-    }
-
-    /// The trailing comment of a compound statement belongs on its first line.
-    void mark()
-    {
-        mark_value_ = lines_.count() - 1;
-        mark_ = &mark_value_;
+        head_line_ = head_line;
     }
 
     /// Completes the head of a compound statement, which the layout begins, and prints its body.
@@ -472,15 +466,13 @@ private:
                          std::vector<Stmt> const& statements)
     {
         wrapped(value, tail);
-        std::size_t const first = lines_.count() - 1;
+        head_line_ = lines_.count() - 1;
         body(statements);
-        mark_value_ = first;
-        mark_ = &mark_value_;
     }
 
     void add_kind(Stmt const& statement)
     {
-        mark_ = nullptr;
+        head_line_.reset();
         if (statement.unrolled) {
             line("JANUS_UNROLLED");
         }
@@ -555,7 +547,7 @@ private:
     {
         layout_.text(head);
         block_with_head(statement.value, ") {", statement.body);
-        std::size_t const first = mark_value_;
+        auto const head_line = head_line_;
         std::vector<Stmt> const& otherwise = statement.otherwise;
         bool const chain = otherwise.size() == 1 && otherwise[0].kind == StmtKind::if_ &&
                            otherwise[0].comments.empty();
@@ -571,8 +563,7 @@ private:
         } else {
             line("}");
         }
-        mark_value_ = first;
-        mark_ = &mark_value_;
+        head_line_ = head_line;
     }
 
     void add_count(Stmt const& statement)
@@ -599,8 +590,7 @@ private:
     void add_switch(Stmt const& statement)
     {
         layout_.text("switch (");
-        wrapped(statement.value, ") {");
-        mark();
+        block_with_head(statement.value, ") {", {});
         for (SwitchCase const& entry : statement.cases) {
             add_case(entry);
         }
@@ -612,10 +602,7 @@ private:
         for (std::string const& comment : entry.comments) {
             comment_line(comment);
         }
-        bool scope = false;
-        for (Stmt const& statement : entry.body) {
-            scope = scope || statement.kind == StmtKind::declare;
-        }
+        bool const scope = cpp::declares_variables(entry.body);
         std::string_view const end = scope ? ": {" : ":";
         if (!entry.jump_label.empty()) {
             line(entry.jump_label, entry.labels.empty() ? end : ":");
@@ -625,10 +612,7 @@ private:
         for (std::size_t i = 0; i < entry.labels.size(); ++i) {
             line("case ", entry.labels[i], i + 1 == entry.labels.size() ? end : ":");
         }
-        std::size_t const first = mark_value_;
         body(entry.body);
-        mark_value_ = first;
-        mark_ = &mark_value_;
         if (scope) {
             line("}");
         }
@@ -638,43 +622,33 @@ private:
     Layout layout_; // the line that is being built
     std::size_t indent_;
     std::size_t depth_ = 0;
-    std::size_t mark_value_ = 0;
-    std::size_t* mark_ = nullptr;
+    // The head of the latest compound statement, on which its trailing comment belongs.
+    std::optional<std::size_t> head_line_;
 };
 
 } // namespace
 
-/// Prints the statements as lines. `indent` is the number of columns the lines will be moved to the
-/// right; the lines themselves start at column 0.
-static void add_statements(std::vector<Stmt> const& statements, std::size_t indent, Lines& lines)
-{
-    Text text(lines, indent);
-    for (Stmt const& statement : statements) {
-        text.add(statement);
-    }
-}
-
 Lines body_lines(std::vector<Stmt> const& statements, std::size_t indent)
 {
     Lines lines;
-    add_statements(statements, indent, lines);
+    StatementPrinter printer(lines, indent);
+    for (Stmt const& statement : statements) {
+        printer.add(statement);
+    }
     return lines;
 }
 
 std::string body_text(std::vector<Stmt> const& statements)
 {
-    Lines const lines = body_lines(statements);
-    std::string text;
-    for (std::size_t line = 0; line < lines.count(); ++line) {
-        lines.copy(line, text);
-        text += '\n';
-    }
-    return text;
+    return body_lines(statements).joined();
 }
 
 // -- Signatures and lists
 
-namespace cpp = lowering::cpp;
+std::string optional_line(std::string const& text)
+{
+    return text.empty() ? text : text + "\n";
+}
 
 std::string lines_text(std::vector<std::string> const& lines)
 {

@@ -12,23 +12,19 @@
 
 namespace janus::emit {
 
-/// Adds the expression, with parentheses where precedence needs them.
-void add_expression(Layout& layout, lowering::cpp::Expr const& expression);
-/// Adds the value after a `=`, with a space or a line break before it.
-void add_assigned(Layout& layout, lowering::cpp::Expr const& value);
 /// Returns the expression on one line, whatever its length.
 std::string expression_text(lowering::cpp::Expr const& expression);
-
 std::string parameter_text(lowering::cpp::Parameter const& parameter);
-/// With `may_be_unused`, an unused parameter gets `[[maybe_unused]]`, which only definitions need.
-void add_parameter(Layout& layout, lowering::cpp::Parameter const& parameter, bool may_be_unused);
 
-/// Returns the lines of a lambda's body.
+/// Returns the statements as lines that start at column 0. The caller indents them by `indent`.
 Lines body_lines(std::vector<lowering::cpp::Stmt> const& statements, std::size_t indent = 8);
 /// Returns the statements as text, with a line end after each line.
 std::string body_text(std::vector<lowering::cpp::Stmt> const& statements);
 
 // -- Signatures and lists, which headers and source files share
+
+/// Returns the text with a line end, or an empty string if the text is empty.
+std::string optional_line(std::string const& text);
 
 /// Joins the lines, with a line end after each.
 std::string lines_text(std::vector<std::string> const& lines);

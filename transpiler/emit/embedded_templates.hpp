@@ -1,6 +1,5 @@
-// The files of templates/cpp as text inside the program, so that janusc needs no data folder and
-// may be moved anywhere. The definitions are written at build time by cmake/EmbedTemplates.cmake.
-// Pure functions of constants: any thread may call them.
+//! The files of templates/cpp as text inside the program, so that janusc needs no data folder and
+//! may be moved anywhere. cmake/EmbedTemplates.cmake writes the definitions at build time.
 #pragma once
 
 #include <span>
@@ -8,11 +7,10 @@
 
 namespace janus::emit {
 
-// The file names, such as "actor.cpp.in", sorted.
+/// Returns the sorted file names, such as "class.hpp.in".
 std::span<std::string_view const> embedded_template_names();
 
-// The text of one file. An unknown name gives a view whose data() is null, which even an empty
-// file's is not.
+/// Returns the text of one file. The `data()` of the result is null only for an unknown name.
 std::string_view embedded_template(std::string_view name);
 
 } // namespace janus::emit

@@ -37,11 +37,6 @@ HeaderText header_text(lowering::cpp::Unit const& unit, source::SourceSet const&
 /// Writes the member functions of an actor. For a generic actor, `writer` is that of the header.
 void define_members(Writer& writer, lowering::cpp::Actor const& actor);
 
-/// Prints the source file of a module, with the classes of its actors and all bodies, in the order
-/// of the Janus file.
-std::string source_text(lowering::cpp::Unit const& unit, source::SourceSet const& sources,
-                        LineNames const& lines, HeaderText const& header, std::string_view version);
-
 struct UnitText {
     HeaderText header;
     std::string source;

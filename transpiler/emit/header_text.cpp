@@ -131,8 +131,8 @@ private:
     {
         for (cpp::Function const& function : unit_.functions) {
             if (function.declared && !function.is_private) {
-                std::string const& head = function.template_head;
-                add(head + (head.empty() ? "" : "\n") + signature_text(function, false, ";", 0), {})
+                add(optional_line(function.template_head) + signature_text(function, false, ";", 0),
+                    {})
                     .run = Run::prototypes;
                 attribute_to(function);
             }
@@ -247,7 +247,7 @@ private:
         }
     }
 
-    /// Inserts the anonymous structs that the other parts name before those, and returns how many.
+    /// Prepends the anonymous structs that the other parts name, and returns their number.
     std::size_t anonymous_structs()
     {
         std::vector<HeaderPart> named;

@@ -33,6 +33,16 @@ void Lines::copy(std::size_t line, std::string& to) const
     }
 }
 
+std::string Lines::joined() const
+{
+    std::string text;
+    for (std::size_t line = 0; line < count(); ++line) {
+        copy(line, text);
+        text += '\n';
+    }
+    return text;
+}
+
 /// Prints one layout that does not fit on a line.
 class LayoutPrinter {
 public:
@@ -90,7 +100,7 @@ private:
         return part.end - from + mode.rest;
     }
 
-    /// Returns whether all from the soft break `at` to the part's next one fits on this line.
+    /// Returns whether the text from the soft break `at` to the next break fits on this line.
     [[nodiscard]] bool piece_fits(std::size_t at, Part const& part, Mode const& mode) const
     {
         std::size_t end = part.end + mode.rest;
@@ -262,13 +272,7 @@ std::string Layout::lines(std::size_t indent) const
 {
     Lines printed;
     print(printed, 0, indent);
-    std::string text;
-    text.reserve(text_.size() + 5 * printed.count());
-    for (std::size_t line = 0; line < printed.count(); ++line) {
-        printed.copy(line, text);
-        text += '\n';
-    }
-    return text;
+    return printed.joined();
 }
 
 } // namespace janus::emit

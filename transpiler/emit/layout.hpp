@@ -41,6 +41,8 @@ public:
     [[nodiscard]] std::size_t size(std::size_t line) const;
     /// Appends the line, with its comment.
     void copy(std::size_t line, std::string& to) const;
+    /// Returns all lines, with a line end after each.
+    [[nodiscard]] std::string joined() const;
     /// Returns whether the line ends in a comment, so that no code can follow on it.
     [[nodiscard]] bool has_comment(std::size_t line) const
     {

@@ -1,4 +1,5 @@
-//! Prints the source file of a module.
+//! Prints the source file of a module, with the classes of its actors and all bodies, in the order
+//! of the Janus file. `emit`, which prints both files, is at the end.
 
 #include <algorithm>
 #include <string>
@@ -19,9 +20,9 @@ namespace janus::emit {
 
 namespace cpp = lowering::cpp;
 
-// -- Comments on the header's declarations
-
 namespace {
+
+// -- Comments on the header's declarations
 
 /// Returns the name of a declaration and its indented comments, or nothing if it has none.
 std::string comment_entry(std::string const& name, cpp::Lines const& comments,
@@ -46,12 +47,10 @@ std::string field_comments(std::string const& owner, std::vector<cpp::Field> con
     return text;
 }
 
-} // namespace
-
 /// Prints the program's comments on the declarations in a module's header. They go into the source
 /// file, because a build system recompiles every user of a header that changes in any way. Returns
 /// a block of comments that begins with a blank line, or nothing if there are none.
-static std::string header_comments_text(cpp::Unit const& unit)
+std::string header_comments_text(cpp::Unit const& unit)
 {
     std::string text;
     for (cpp::DataType const& type : unit.types) {
@@ -80,9 +79,96 @@ static std::string header_comments_text(cpp::Unit const& unit)
                                       unit.module_path, text);
 }
 
-// -- The source file
+// -- Definitions
 
-namespace {
+void define(Writer& writer, cpp::Function const& function)
+{
+    writer.blank();
+    writer.text(lines_text(function.comments) + lines_text(function.doc));
+    std::string const head =
+        optional_line(function.class_head) + optional_line(function.template_head);
+    writer.function(head + signature_text(function, true, "", 0), function.body, function.written);
+}
+
+void define(Writer& writer, cpp::Actor const& actor)
+{
+    if (actor.is_opaque()) {
+        writer.text(fmt::format("\n// {}\n{}{}{}", actor.section, lines_text(actor.comments),
+                                lines_text(actor.doc), actor_class_text(actor)));
+        define_members(writer, actor);
+    }
+}
+
+void define(Writer& writer, cpp::Supervisor const& supervisor)
+{
+    writer.blank();
+    writer.text(fmt::format("// {}\n{}{}", supervisor.section, lines_text(supervisor.comments),
+                            lines_text(supervisor.doc)));
+    writer.text(supervisor_children_text(supervisor));
+    for (cpp::Function const& function : supervisor.functions) {
+        define(writer, function);
+    }
+}
+
+/// Defines the functions through which the module calls C++. Few readers want to see their checks.
+void define_extern_wrappers(Writer& writer, cpp::Unit const& unit)
+{
+    if (unit.extern_wrappers.empty()) {
+        return;
+    }
+    writer.text(fmt::format("\n// Each `extern func` checks the types of its C++ function, and "
+                            "then calls it.\nnamespace {} {{\n",
+                            unit.name_space));
+    for (std::size_t const index : unit.extern_wrappers) {
+        define(writer, unit.functions[index]);
+    }
+    writer.text("\n}  // namespace " + unit.name_space + "\n");
+}
+
+// -- Tables for the runtime
+
+/// Returns the code that registers the module's tests.
+std::string tests_text(cpp::Unit const& unit, std::string const& source_name)
+{
+    std::string tests;
+    for (cpp::Test const& test : unit.tests) {
+        std::string functions = "&" + test.function;
+        for (std::string const& settings : test.settings) {
+            functions += ", &" + settings;
+        }
+        tests +=
+            fmt::format("        janus::test_case({}, {}, {}, {}),\n", lowering::quoted(test.title),
+                        lowering::quoted(source_name), test.line, functions);
+    }
+    return render("tests.cpp.in", {{"namespace", unit.name_space},
+                                   {"number", std::to_string(unit.number)},
+                                   {"tests", tests}});
+}
+
+/// Returns the code that registers the C++ functions which the simulator cannot run.
+std::string not_simulable_text(cpp::Unit const& unit)
+{
+    std::string functions;
+    for (std::string const& function : unit.not_simulable) {
+        functions += (functions.empty() ? "" : ", ") + lowering::quoted(function);
+    }
+    return render("not_simulable.cpp.in",
+                  {{"namespace", unit.name_space}, {"functions", functions}});
+}
+
+/// Returns the code that registers the module's variables, of which each node has its own copy.
+std::string module_variables_text(cpp::Unit const& unit)
+{
+    std::string variables;
+    for (cpp::Global const& global : unit.globals) {
+        if (global.is_per_node) {
+            variables += (variables.empty() ? "&" : ", &") + global.name;
+        }
+    }
+    return variables.empty() ? variables
+                             : render("module_variables.cpp.in",
+                                      {{"namespace", unit.name_space}, {"variables", variables}});
+}
 
 /// Joins the short lines of a schema, such as those of its fields and columns.
 std::string join_json_rows(std::string json)
@@ -134,97 +220,6 @@ std::string wrap_json(std::string json)
     return json;
 }
 
-void define(Writer& writer, cpp::Function const& function)
-{
-    writer.blank();
-    writer.text(lines_text(function.comments) + lines_text(function.doc));
-    std::string head;
-    for (std::string const* line : {&function.class_head, &function.template_head}) {
-        if (!line->empty()) {
-            head += *line + "\n";
-        }
-    }
-    writer.function(head + signature_text(function, true, "", 0), function.body, function.written);
-}
-
-void define(Writer& writer, cpp::Actor const& actor)
-{
-    if (actor.is_opaque()) {
-        writer.text(fmt::format("\n// {}\n{}{}{}", actor.section, lines_text(actor.comments),
-                                lines_text(actor.doc), actor_class_text(actor)));
-        define_members(writer, actor);
-    }
-}
-
-void define(Writer& writer, cpp::Supervisor const& supervisor)
-{
-    writer.blank();
-    writer.text(fmt::format("// {}\n{}{}", supervisor.section, lines_text(supervisor.comments),
-                            lines_text(supervisor.doc)));
-    writer.text(supervisor_children_text(supervisor));
-    for (cpp::Function const& function : supervisor.functions) {
-        define(writer, function);
-    }
-}
-
-/// Defines the functions through which the module calls C++. Few readers want to see their checks.
-void define_extern_wrappers(Writer& writer, cpp::Unit const& unit)
-{
-    if (unit.extern_wrappers.empty()) {
-        return;
-    }
-    writer.text(fmt::format("\n// Each `extern func` checks the types of its C++ function, and "
-                            "then calls it.\nnamespace {} {{\n",
-                            unit.name_space));
-    for (std::size_t const index : unit.extern_wrappers) {
-        define(writer, unit.functions[index]);
-    }
-    writer.text("\n}  // namespace " + unit.name_space + "\n");
-}
-
-/// Returns the code that registers the module's tests.
-std::string tests_text(cpp::Unit const& unit, std::string const& source_name)
-{
-    std::string tests;
-    for (cpp::Test const& test : unit.tests) {
-        std::string functions = "&" + test.function;
-        for (std::string const& settings : test.settings) {
-            functions += ", &" + settings;
-        }
-        tests +=
-            fmt::format("        janus::test_case({}, {}, {}, {}),\n", lowering::quoted(test.title),
-                        lowering::quoted(source_name), test.line, functions);
-    }
-    return render("tests.cpp.in", {{"namespace", unit.name_space},
-                                   {"number", std::to_string(unit.number)},
-                                   {"tests", tests}});
-}
-
-/// Returns the code that registers the C++ functions which the simulator cannot run.
-std::string not_simulable_text(cpp::Unit const& unit)
-{
-    std::string functions;
-    for (std::string const& function : unit.not_simulable) {
-        functions += (functions.empty() ? "" : ", ") + lowering::quoted(function);
-    }
-    return render("not_simulable.cpp.in",
-                  {{"namespace", unit.name_space}, {"functions", functions}});
-}
-
-/// Returns the code that registers the module's variables, of which each node has its own copy.
-std::string module_variables_text(cpp::Unit const& unit)
-{
-    std::string variables;
-    for (cpp::Global const& global : unit.globals) {
-        if (global.is_per_node) {
-            variables += (variables.empty() ? "&" : ", &") + global.name;
-        }
-    }
-    return variables.empty() ? variables
-                             : render("module_variables.cpp.in",
-                                      {{"namespace", unit.name_space}, {"variables", variables}});
-}
-
 /// Returns the tables with which the runtime serialises messages, creates actors and stores grains.
 std::string tables_text(cpp::Unit const& unit)
 {
@@ -265,6 +260,8 @@ std::string tables_text(cpp::Unit const& unit)
     }
     return text;
 }
+
+// -- The whole file
 
 /// Returns the anonymous structs that the header lacks, and the frames of workflows. Each type
 /// begins with a blank line.
@@ -339,26 +336,6 @@ std::string header_lines_text(cpp::Unit const& unit, std::string const& source_n
                    {"lines", pairs}});
 }
 
-} // namespace
-
-void define_members(Writer& writer, cpp::Actor const& actor)
-{
-    if (actor.step_table) {
-        writer.text("\n" + step_table_text(actor));
-    }
-    if (!actor.loop.empty()) {
-        writer.text("\n" + actor_run_text(actor));
-    }
-    for (cpp::Function const& hook : actor.hooks) {
-        define(writer, hook);
-    }
-    for (cpp::Function const& function : actor.functions) {
-        define(writer, function);
-    }
-}
-
-namespace {
-
 std::string source_text_with(std::string const& includes, cpp::Unit const& unit,
                              source::SourceSet const& sources, LineNames const& lines,
                              HeaderText const& header, std::string_view version,
@@ -423,23 +400,33 @@ std::string source_text_with(std::string const& includes, cpp::Unit const& unit,
 
 } // namespace
 
-std::string source_text(cpp::Unit const& unit, source::SourceSet const& sources,
-                        LineNames const& lines, HeaderText const& header, std::string_view version)
+void define_members(Writer& writer, cpp::Actor const& actor)
 {
-    std::string const tables = tables_text(unit);
-    std::string text = source_text_with("", unit, sources, lines, header, version, tables);
-    // Inserting the includes would shift the `#line` directives, so the file is printed again.
-    std::string const includes = runtime_includes(unit, text, header.text);
-    return includes.empty()
-               ? text
-               : source_text_with(includes, unit, sources, lines, header, version, tables);
+    if (actor.step_table) {
+        writer.text("\n" + step_table_text(actor));
+    }
+    if (!actor.loop.empty()) {
+        writer.text("\n" + actor_run_text(actor));
+    }
+    for (cpp::Function const& hook : actor.hooks) {
+        define(writer, hook);
+    }
+    for (cpp::Function const& function : actor.functions) {
+        define(writer, function);
+    }
 }
 
-UnitText emit(lowering::cpp::Unit const& unit, source::SourceSet const& sources,
-              LineNames const& lines, std::string_view version, Build build)
+UnitText emit(cpp::Unit const& unit, source::SourceSet const& sources, LineNames const& lines,
+              std::string_view version, Build build)
 {
     HeaderText header = header_text(unit, sources, lines, version, build);
-    std::string source = source_text(unit, sources, lines, header, version);
+    std::string const tables = tables_text(unit);
+    std::string source = source_text_with("", unit, sources, lines, header, version, tables);
+    // Inserting the includes would shift the `#line` directives, so the file is printed again.
+    if (std::string const includes = runtime_includes(unit, source, header.text);
+        !includes.empty()) {
+        source = source_text_with(includes, unit, sources, lines, header, version, tables);
+    }
     return {std::move(header), std::move(source)};
 }
 

@@ -25,12 +25,10 @@ std::string arguments_text(cpp::Function const& method, std::string first)
     return first;
 }
 
-/// Returns a function whose body returns `statement`.
-std::string function_text(std::string signature, std::string const& indent,
-                          std::string const& statement)
+/// Returns a member function whose body returns `value`.
+std::string function_text(std::string const& signature, std::string const& value)
 {
-    return fmt::format("{}{}{{\n{}    return {};\n{}}}\n", std::move(signature), indent, indent,
-                       statement, indent);
+    return fmt::format("{}    {{\n        return {};\n    }}\n", signature, value);
 }
 
 /// Returns the virtual function behind a method, whose own name belongs to the static function.
@@ -41,12 +39,10 @@ cpp::Function member_of(cpp::Function const& method)
     return member;
 }
 
-} // namespace
-
+/// Returns the abstract class behind `&dyn Trait`, with a static function for each method.
 std::string trait_text(cpp::DataType const& trait)
 {
-    std::string const head = trait.template_head.empty() ? "" : trait.template_head + "\n";
-    std::string text = head;
+    std::string text = optional_line(trait.template_head);
     text += fmt::format(
         "struct {} {{\n    template <class {}> struct Of;\n\n    virtual ~{}() = default;\n",
         trait.name, trait.held, trait.name);
@@ -62,15 +58,17 @@ std::string trait_text(cpp::DataType const& trait)
         call.parameters.insert(call.parameters.begin(),
                                {fmt::format("janus::Dyn<{}> const&", trait.name), "self", false});
         text +=
-            function_text("\n    " + signature_text(call, false, "", 4), "    ",
+            function_text("\n    " + signature_text(call, false, "", 4),
                           fmt::format("self->{}_({})", method.name, arguments_text(method, "")));
     }
     return text + "};\n";
 }
 
+} // namespace
+
 std::string trait_object_text(cpp::DataType const& trait)
 {
-    std::string const head = trait.template_head.empty() ? "" : trait.template_head + "\n";
+    std::string const head = optional_line(trait.template_head);
     std::string const name = trait.name + trait.template_arguments;
     std::string text =
         fmt::format("{}template <class {}> struct {}::Of final : {} {{\n    explicit "
@@ -80,7 +78,7 @@ std::string trait_object_text(cpp::DataType const& trait)
         cpp::Function const& method = trait.methods[at];
         cpp::Function member = member_of(method);
         member.suffix = " override";
-        text += function_text("    " + signature_text(member, false, "", 4), "    ",
+        text += function_text("    " + signature_text(member, false, "", 4),
                               fmt::format("{}::{}({})", trait.method_impls[at], method.name,
                                           arguments_text(method, "*object")));
     }
@@ -116,24 +114,22 @@ std::string default_functions_text(std::vector<cpp::Field> const& fields)
 
 bool is_comparable(std::vector<cpp::Field> const& fields)
 {
-    return std::none_of(fields.begin(), fields.end(), [](cpp::Field const& field) {
+    return std::ranges::none_of(fields, [](cpp::Field const& field) {
         return field.type.find("janus::Function<") != std::string::npos;
     });
 }
 
 std::string equality_text(std::string const& name, bool comparable)
 {
-    if (!comparable) {
-        return {};
-    }
-    return fmt::format("friend bool operator==({} const&, {} const&) = default;", name, name);
+    return comparable
+               ? fmt::format("friend bool operator==({0} const&, {0} const&) = default;", name)
+               : "";
 }
 
 /// Returns `name` with enough underscores that a parameter of that name hides no field.
 std::string name_unused_by_fields(std::string name, std::vector<cpp::Field> const& fields)
 {
-    while (std::any_of(fields.begin(), fields.end(),
-                       [&](cpp::Field const& field) { return field.name == name; })) {
+    while (std::ranges::count(fields, name, &cpp::Field::name) != 0) {
         name += '_';
     }
     return name;
@@ -184,7 +180,7 @@ std::string recursion_marker(bool is_recursive)
     return is_recursive ? "using janus_recursive = void;\n" : "";
 }
 
-/// `indent` is the column of the members.
+/// Returns the struct of a type or a case, whose members are at column `indent`.
 std::string record_text(std::string const& name, std::string const& head,
                         std::vector<cpp::Field> const& fields, std::string equality,
                         std::string const& more, std::size_t indent)
@@ -234,8 +230,8 @@ std::string first_case_text(cpp::DataType const& type)
 {
     bool const begins_with_defaults =
         !type.cases.empty() &&
-        std::any_of(type.cases[0].fields.begin(), type.cases[0].fields.end(),
-                    [](cpp::Field const& field) { return field.initial.has_value(); });
+        std::ranges::any_of(type.cases[0].fields,
+                            [](cpp::Field const& field) { return field.initial.has_value(); });
     return begins_with_defaults ? " value = " + type.cases[0].name + "{};" : " value;";
 }
 
@@ -499,7 +495,7 @@ std::string type_text(cpp::DataType const& type)
     case cpp::DataKind::enumeration:
         return enum_text(type);
     case cpp::DataKind::unique: {
-        std::string const head = type.template_head.empty() ? "" : type.template_head + "\n";
+        std::string const head = optional_line(type.template_head);
         std::string const tag = type.name + "_tag";
         return fmt::format("{}struct {} {{\n    static constexpr std::string_view name = "
                            "{};\n}};\n{}using {} = janus::Unique<{}, {}{}>;\n",

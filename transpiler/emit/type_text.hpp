@@ -7,15 +7,13 @@
 
 namespace janus::emit {
 
-/// Returns the abstract class behind `&dyn Trait`, with a static function for each method.
-std::string trait_text(lowering::cpp::DataType const& trait);
 /// Returns the template `Of`, which must follow the declarations of the functions that it calls.
 std::string trait_object_text(lowering::cpp::DataType const& trait);
 
 /// Returns the definition of the type, which belongs inside the module's namespace.
 std::string type_text(lowering::cpp::DataType const& type);
 
-/// Returns `type_info`, which belongs outside of it, or an empty string.
+/// Returns `type_info`, which belongs outside of the namespace, or an empty string.
 std::string type_facts_text(lowering::cpp::DataType const& type);
 
 /// Returns the definition of a message's `wire` or an error's `codec`, or an empty string.
@@ -32,9 +30,11 @@ std::string stored_text(std::vector<lowering::cpp::Field> const& fields);
 
 /// Returns `serialize` with these statements, for a class whose members are at column `indent`.
 std::string serialize_text(std::string const& statements, std::size_t indent);
-/// Returns a type in its namespace, followed by its facts.
+
+/// Returns a type in its namespace, followed by its `type_info`.
 std::string standalone_type_text(lowering::cpp::DataType const& type);
-/// Returns the same within a guard, because every module that uses an anonymous struct defines it.
+/// Returns `standalone_type_text` within a guard, because every module that uses an anonymous
+/// struct defines it.
 std::string anonymous_struct_text(lowering::cpp::DataType const& type);
 
 /// Returns the specialisation of `janus::Impl`, which belongs outside of every namespace.

@@ -49,7 +49,6 @@ public:
     void function(std::string const& head, std::vector<lowering::cpp::Stmt> const& statements,
                   source::Span written);
 
-    [[nodiscard]] bool is_empty() const { return text_.empty(); }
     std::string take();
     /// Returns the marks of a header. Line 1 is the first line of this writer's text.
     std::vector<MarkedLine> take_marked() { return std::move(marked_); }

@@ -1,8 +1,19 @@
 #include "lowering/cpp_code.hpp"
 
 #include <algorithm>
+#include <iterator>
 
 namespace janus::lowering::cpp {
+
+void append(std::vector<Stmt>& statements, std::vector<Stmt> more)
+{
+    std::ranges::move(more, std::back_inserter(statements));
+}
+
+bool declares_variables(std::vector<Stmt> const& statements)
+{
+    return std::ranges::count(statements, StmtKind::declare, &Stmt::kind) != 0;
+}
 
 static bool mentions(Expr const& value, std::string_view variable)
 {

@@ -53,23 +53,28 @@ struct Expr {
 
 inline Expr name(std::string text)
 {
-    return Expr{ExprKind::name, std::move(text), {}, nullptr, Literal::none};
+    return Expr{ExprKind::name, std::move(text), {}, nullptr};
 }
 inline Expr literal(std::string text, Literal literal)
 {
     return Expr{ExprKind::name, std::move(text), {}, nullptr, literal};
 }
+/// Returns an integer literal, which takes its type from its context.
+template <class Integer> Expr number(Integer value)
+{
+    return literal(std::to_string(value), Literal::number);
+}
 /// Moves the parts in one by one, because an initialiser list would copy the trees.
 template <class... Parts> Expr with_parts(ExprKind kind, std::string text, Parts... parts)
 {
-    Expr made{kind, std::move(text), {}, nullptr, Literal::none};
+    Expr made{kind, std::move(text), {}, nullptr};
     made.parts.reserve(sizeof...(parts));
     (made.parts.push_back(std::move(parts)), ...);
     return made;
 }
 inline Expr call(Expr callee, std::vector<Expr> arguments)
 {
-    Expr made{ExprKind::call, {}, {}, nullptr, Literal::none};
+    Expr made{ExprKind::call, {}, {}, nullptr};
     made.parts.reserve(1 + arguments.size());
     made.parts.push_back(std::move(callee));
     for (Expr& argument : arguments) {
@@ -83,7 +88,7 @@ inline Expr call(std::string callee, std::vector<Expr> arguments)
 }
 inline Expr construct(std::string type, std::vector<Expr> elements)
 {
-    return Expr{ExprKind::construct, std::move(type), std::move(elements), nullptr, Literal::none};
+    return Expr{ExprKind::construct, std::move(type), std::move(elements), nullptr};
 }
 inline Expr member(Expr base, std::string member)
 {
@@ -97,20 +102,17 @@ inline Expr prefix(std::string operation, Expr operand)
 {
     return with_parts(ExprKind::prefix, std::move(operation), std::move(operand));
 }
-inline Expr method(Expr base, std::string function, std::vector<Expr> arguments)
-{
-    // (*x).f() reads as x->f().
-    if (base.kind == ExprKind::prefix && base.text == "*") {
-        return call(arrow(std::move(base.parts[0]), std::move(function)), std::move(arguments));
-    }
-    return call(member(std::move(base), std::move(function)), std::move(arguments));
-}
+/// Works like `member`, but writes `(*x).name` as `x->name`.
 inline Expr field(Expr base, std::string name)
 {
     if (base.kind == ExprKind::prefix && base.text == "*") {
         return arrow(std::move(base.parts[0]), std::move(name));
     }
     return member(std::move(base), std::move(name));
+}
+inline Expr method(Expr base, std::string function, std::vector<Expr> arguments)
+{
+    return call(field(std::move(base), std::move(function)), std::move(arguments));
 }
 inline Expr binary(std::string operation, Expr left, Expr right)
 {
@@ -216,6 +218,12 @@ inline Stmt declare(std::string type, std::string name)
     made.name = std::move(name);
     return made;
 }
+/// Returns the declaration without its `=`, or without `{}` if it has no value.
+inline Stmt braced(Stmt declaration)
+{
+    declaration.braced = true;
+    return declaration;
+}
 inline Stmt assign(Expr target, Expr value)
 {
     return expression(binary("=", std::move(target), std::move(value)));
@@ -239,6 +247,12 @@ inline Stmt if_(Expr condition, std::vector<Stmt> then, std::vector<Stmt> otherw
     made.value = std::move(condition);
     made.body = std::move(then);
     made.otherwise = std::move(otherwise);
+    return made;
+}
+inline Stmt block(std::vector<Stmt> body)
+{
+    Stmt made = statement(StmtKind::block);
+    made.body = std::move(body);
     return made;
 }
 inline Stmt go_to(std::string label)
@@ -270,11 +284,14 @@ struct Lambda {
 
 inline Expr lambda(Lambda made)
 {
-    Expr expression{ExprKind::lambda, {}, {}, nullptr, Literal::none};
+    Expr expression{ExprKind::lambda, {}, {}, nullptr};
     expression.lambda = std::make_shared<Lambda const>(std::move(made));
     return expression;
 }
 
+void append(std::vector<Stmt>& statements, std::vector<Stmt> more);
+/// Returns whether one of the statements is a declaration. Nested blocks are not searched.
+bool declares_variables(std::vector<Stmt> const& statements);
 /// Returns whether the code uses the variable. The capture lists of lambdas are not searched.
 bool mentions(std::vector<Stmt> const& statements, std::string_view variable);
 

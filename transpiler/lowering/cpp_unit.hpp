@@ -272,7 +272,7 @@ struct ImportedSchema {
 };
 
 struct Unit {
-    std::string module_path;                // "chat/room.jan"
+    std::string module_path;                // "chat/room"
     std::string name_space;                 // "chat::room"
     Lines doc;                              // the `//!` comments of the module
     std::vector<std::string> includes;      // modules whose headers the header needs
@@ -302,7 +302,6 @@ struct Unit {
     bool runs_tests = false; // `int main` runs the tests
     std::string readiness;   // a case of `janus::Readiness`, or empty for the default
     std::vector<Test> tests;
-    bool compares = false;                  // an assertion shows the values it compared
     std::vector<std::string> not_simulable; // C++ functions that the simulator cannot run
     std::uint32_t number = 0;               // the number of the file, which orders the tests
     std::string program_name;

@@ -22,11 +22,11 @@
 
 namespace janus::lowering {
 
-// -- Readiness of a node
+using namespace semantics;
 
 namespace {
 
-using namespace semantics;
+// -- Readiness of a node
 
 bool waits_until_end(Expr& node)
 {
@@ -95,11 +95,9 @@ struct ReadySearch final : Visitor {
     bool is_found = false;
 };
 
-} // namespace
-
 /// Returns the name of the `janus::Readiness` that decides when the program's node begins to serve,
 /// or an empty string for the default. See docs/guides/node-lifecycle.md.
-static std::string_view readiness_of(Program const& program, Function const& main)
+std::string_view readiness_of(Program const& program, Function const& main)
 {
     ReadySearch ready;
     for_each_root(const_cast<Program&>(program), ready); // the search replaces no node
@@ -112,12 +110,10 @@ static std::string_view readiness_of(Program const& program, Function const& mai
     return WaitSearch(WaitSearch::Closures::searched).finds_wait_in(main) ? "at_first_server" : "";
 }
 
-// -- Modules
+// -- Private names
 
-namespace {
-
-/// Finds the functions and variables that only the source file of a module can name. The answer
-/// does not depend on the importers. It goes by names, so a header has all overloads or none.
+/// Finds the functions and variables that only the source file of a module can name. The result
+/// does not depend on the importers. It compares names, so a header has all overloads or none.
 class PrivateNames final : Visitor {
 public:
     PrivateNames(Program const& program, Module const& module, source::SourceFile const* file)
@@ -264,6 +260,8 @@ private:
     bool marks_exports_ = false; // a file without `pub` exports everything
 };
 
+// -- Modules
+
 class ModuleLowering {
 public:
     ModuleLowering(Program const& program, Module const& module, EntityNames const& names,
@@ -316,16 +314,13 @@ public:
         lower_anonymous_structs(module_, unit_);
         remove_unused_rows();
         unit_.closing_comments = module_.comments.take_outside_tests(from_, ~std::uint32_t{0});
-        unit_.compares = module_.compares;
         unit_.runs_tests = options_.tests && options_.main && module.entry;
         if (module.main && options_.main) {
             unit_.main = fmt::format("{}::{}", unit_.name_space, module_.names.simple(module.main));
             unit_.readiness = readiness_of(module_.program, *module.main);
         }
         if (!unit_.main.empty() || unit_.runs_tests) {
-            std::size_t const slash = module.path.find_last_of('/');
-            unit_.program_name =
-                slash == std::string::npos ? module.path : module.path.substr(slash + 1);
+            unit_.program_name = module.path.substr(module.path.rfind('/') + 1); // npos + 1 is 0
         }
         return std::move(unit_);
     }
@@ -464,11 +459,6 @@ private:
                                     entity.declaration.begin);
     }
 
-    void add(cpp::Definition::Kind kind, std::size_t index)
-    {
-        unit_.definitions.push_back({kind, index});
-    }
-
     /// Defines the functions of a type, and keeps its remaining comments.
     template <class Type> void type(Type const& entity)
     {
@@ -495,9 +485,9 @@ private:
     void methods(std::vector<Function*> const& all)
     {
         for (Function* method : all) {
-            // Otherwise, an impl elsewhere adds it.
+            // A method of another module is defined by the impl in that module.
             bool const own = method->module == &module_.module;
-            if (own && method->body && done_.insert(method).second) {
+            if (own && method->body && defined_methods_.insert(method).second) {
                 function(*method, is_written_here(*method) ? leading(*method) : cpp::Lines{});
             }
         }
@@ -564,12 +554,10 @@ private:
 
     void define(cpp::Function made)
     {
-        std::size_t const index = unit_.functions.size();
-        bool const in_header = made.in_header;
-        unit_.functions.push_back(std::move(made));
-        if (!in_header) {
-            add(cpp::Definition::Kind::function, index);
+        if (!made.in_header) {
+            unit_.definitions.push_back({cpp::Definition::Kind::function, unit_.functions.size()});
         }
+        unit_.functions.push_back(std::move(made));
     }
 
     void global(Global& declared)
@@ -597,9 +585,8 @@ private:
                 module_.comments.doc(declared.declaration.begin, declared.declaration.end),
                 std::back_inserter(made.comments));
         }
-        std::size_t const index = unit_.actors.size();
+        unit_.definitions.push_back({cpp::Definition::Kind::actor, unit_.actors.size()});
         unit_.actors.push_back(std::move(made));
-        add(cpp::Definition::Kind::actor, index);
     }
 
     void supervisor(Supervisor& declared)
@@ -609,9 +596,8 @@ private:
         made.doc = doc(declared);
         made.comments = std::move(comments);
         made.comments.insert(made.comments.end(), made.closing.begin(), made.closing.end());
-        std::size_t const index = unit_.supervisors.size();
+        unit_.definitions.push_back({cpp::Definition::Kind::supervisor, unit_.supervisors.size()});
         unit_.supervisors.push_back(std::move(made));
-        add(cpp::Definition::Kind::supervisor, index);
     }
 
     ModuleContext module_;
@@ -620,8 +606,8 @@ private:
     PrivateNames const private_names_;
     cpp::Unit unit_;
     std::map<std::string, std::vector<std::size_t>> types_by_name_;
-    std::set<Function const*> done_;
-    std::uint32_t from_ = 0;
+    std::set<Function const*> defined_methods_;
+    std::uint32_t from_ = 0; // the end of the latest declaration, from which comments are taken
     bool main_seen_ = false;
 };
 

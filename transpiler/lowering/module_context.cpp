@@ -1,6 +1,5 @@
 #include "lowering/module_context.hpp"
 
-#include "ownership/storage.hpp"
 #include <fmt/format.h>
 
 #include "lowering/spelling/names.hpp"
@@ -85,7 +84,7 @@ std::string ModuleContext::spell_function(Function const& function) const
         return spell(function);
     }
     // Other arguments would make C++ consider functions such as `janus::add` too.
-    return std::ranges::all_of(function.parameters, is_small, &Local::type)
+    return std::ranges::all_of(function.parameters, is_scalar, &Local::type)
                ? spell_in(function.module, names.simple(&function))
                : with_namespace(function.module, names.simple(&function));
 }
@@ -111,19 +110,7 @@ std::string ModuleContext::qualified(Entity const& entity) const
 
 std::string ModuleContext::text_of(source::Span span) const
 {
-    std::string text;
-    if (!file || span.end > file->text().size() || span.begin > span.end) {
-        return text;
-    }
-    for (char const letter : file->text().substr(span.begin, span.size())) {
-        bool const space = letter == ' ' || letter == '\n' || letter == '\r' || letter == '\t';
-        if (!space) {
-            text += letter;
-        } else if (!text.empty() && text.back() != ' ') {
-            text += ' ';
-        }
-    }
-    return text;
+    return file && span.end <= file->text().size() ? comments.text(span) : "";
 }
 
 std::string ModuleContext::spell_global(TypeRef type) const
@@ -146,7 +133,7 @@ std::string ModuleContext::spell_parameter(TypeRef type) const
     if (type->kind == TypeKind::reference) {
         return spell(type);
     }
-    return is_small(type) ? spell(type) : spell(type) + " const&";
+    return is_scalar(type) ? spell(type) : spell(type) + " const&";
 }
 
 std::string ModuleContext::spell_arguments(std::span<TypeRef const> arguments) const
@@ -216,8 +203,7 @@ std::string ModuleContext::spell(TypeRef type) const
         }
         return spell(*type->structure, arguments);
     case TypeKind::variants:
-        return spell(*type->variants) +
-               (arguments.empty() ? "" : fmt::format("<{}>", spell_arguments(arguments)));
+        return spell(*type->variants, arguments);
     case TypeKind::open_error:
         return "janus::Error";
     case TypeKind::unique:
@@ -295,11 +281,6 @@ std::string field_name(Field const& field)
 bool is_void(TypeRef type)
 {
     return !type || type->kind == TypeKind::void_ || type->kind == TypeKind::never;
-}
-
-bool is_small(TypeRef type)
-{
-    return ownership::is_scalar(type);
 }
 
 } // namespace janus::lowering

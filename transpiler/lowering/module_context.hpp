@@ -7,6 +7,7 @@
 #include "lowering/spelling/comments.hpp"
 #include "lowering/spelling/entity_names.hpp"
 #include "ownership/consumption.hpp"
+#include "ownership/storage.hpp"
 #include "semantics/program/program.hpp"
 #include "source/source_file.hpp"
 
@@ -30,9 +31,8 @@ struct ModuleContext {
     diagnostics::Diagnostics& diagnostics;
     Comments comments;
     ownership::Consumption consumption{program};
-    bool wrap;             // integer arithmetic wraps around instead of panicking
-    bool tests = false;    // failed assertions show the values they compared
-    bool compares = false; // at least one assertion shows its values
+    bool wrap;          // integer arithmetic wraps around instead of panicking
+    bool tests = false; // failed assertions show the values they compared
     /// Whether each call of a foreign function first looks for a stand-in.
     bool has_stand_ins = false;
     source::SourceFile const* file;
@@ -74,12 +74,11 @@ struct ModuleContext {
     /// Returns the name for a call of a Janus function. It includes the namespace if an argument
     /// could make C++ consider functions of other namespaces, such as `std::move`.
     std::string spell_callee(semantics::Function const& function) const;
-    /// Returns the class with the methods that implement `trait` for `type`: "janus::Impl<Shape,
-    /// T>".
+    /// Returns the class with the methods that implement `trait` for `type`, a `janus::Impl`.
     std::string spell_impl(semantics::TypeRef trait, semantics::TypeRef type) const;
     /// Returns the `janus::Task` for a result type.
     std::string spell_task(semantics::TypeRef result) const;
-    /// Returns the type as a parameter: small types by value, and all others by `const&`.
+    /// Returns the type as a parameter: scalars by value, and all others by `const&`.
     std::string spell_parameter(semantics::TypeRef type) const;
 
     /// Returns the C++ member name of a field.
@@ -98,8 +97,8 @@ private:
     std::string spell_arguments(std::span<semantics::TypeRef const> arguments) const;
 };
 
-/// Returns whether the type is copied like a number: it has no destructor and is at most two words.
-bool is_small(semantics::TypeRef type);
+using ownership::is_scalar;
+
 bool is_void(semantics::TypeRef type);
 /// Returns the default C++ name of a field. The fields of a tuple payload are item0, item1, …
 std::string field_name(semantics::Field const& field);

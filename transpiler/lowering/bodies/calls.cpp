@@ -23,7 +23,7 @@ using namespace semantics;
 
 // -- Arguments of library functions
 
-// They are arranged as a C++ programmer would pass them: options by name, and no default arguments.
+// Arguments are passed as a C++ programmer would pass them: options by name, and no defaults.
 
 /// Appends the designated initialiser for `path`, such as "tls" or "limits.timeout".
 static void add_option(cpp::Expr& options, std::string_view path, cpp::Expr value)
@@ -119,6 +119,8 @@ static std::string library_method_name(Call const& call, std::string const& name
 
 // -- Foreign functions
 
+namespace {
+
 /// The call of an `extern func`, which may run on the blocking pool or have a stand-in.
 struct ForeignCall {
     Function const& function;
@@ -127,6 +129,8 @@ struct ForeignCall {
     /// The types of the arguments and then of the result, which matter for a generic function.
     std::vector<TypeRef> types;
 };
+
+} // namespace
 
 static cpp::Expr real_foreign_call(ForeignCall const& call, std::vector<cpp::Expr> arguments)
 {
@@ -197,7 +201,7 @@ static cpp::Expr lower_foreign_call(ModuleContext const& module, LocalNames& nam
         "call", std::move(call.arguments));
 }
 
-/// Does the same for a call of an `extern func`, or of a free function of the library.
+/// Lowers a call of an `extern func`, or of a free function of the library.
 static cpp::Expr lower_native_call(ModuleContext const& module, LocalNames& names, Call const& call,
                                    std::string const& callee, std::vector<cpp::Expr> arguments)
 {
@@ -279,8 +283,7 @@ void Calls::name_task(Call const& call, ResultVariable& wanted)
     auto const waits_inside = [](Expr const* argument) {
         return argument->kind == ExprKind::closure && as<Closure>(*argument).function->suspends;
     };
-    if (call.function->suspends &&
-        std::any_of(call.arguments.begin(), call.arguments.end(), waits_inside)) {
+    if (call.function->suspends && std::ranges::any_of(call.arguments, waits_inside)) {
         wanted.task = names_.make(AwaitNames::of_call(call.function->name).awaitable);
     }
 }
@@ -401,7 +404,7 @@ cpp::Expr Calls::call(Expr& expression)
     }
     // A method that waits keeps a reference to its receiver, which would outlive a temporary.
     if (function.suspends && function.owner && !function.is_static &&
-        !is_small(made.arguments[0]->type) && !is_stored(*made.arguments[0]) &&
+        !is_scalar(made.arguments[0]->type) && !is_stored(*made.arguments[0]) &&
         arguments[0].kind != cpp::ExprKind::name && !function.mutates_self &&
         !module_.consumption.takes_by_value(function, *function.parameters[0])) {
         arguments[0] =
@@ -413,7 +416,8 @@ cpp::Expr Calls::call(Expr& expression)
     }
     // The variable of the result shows the type, if there is a result. An impl that binds a trait's
     // parameter to `void` returns a `Task<>`, which must be converted for a generic caller.
-    TypeRef const result = function_result(made);
+    TypeRef const result =
+        made.type && made.type->kind != TypeKind::never ? made.type : function.result;
     bool const may_convert = is_trait_method(function) && result->kind == TypeKind::parameter;
     std::string const task = is_void(result) || may_convert ? module_.spell_task(result) : "auto";
     return awaited(std::move(called), task_type(made, task), AwaitNames::of_call(function.name),
@@ -488,11 +492,6 @@ std::string Calls::foreign_name(Function const& function, std::span<TypeRef cons
         name.insert(name.size() - 1, module_.spell(types[0]));
     }
     return name;
-}
-
-TypeRef Calls::function_result(Call const& call) const
-{
-    return call.type && call.type->kind != TypeKind::never ? call.type : call.function->result;
 }
 
 /// Returns whether slices have this method. For any other method, the slice is copied to a list.

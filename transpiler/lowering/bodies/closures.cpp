@@ -1,3 +1,5 @@
+//! Lowers closures to lambdas.
+
 #include "lowering/bodies/parts.hpp"
 
 #include "lowering/bodies/body.hpp"
@@ -37,19 +39,19 @@ std::string Closures::capture_text(Closure const& closure, Local const& local,
         return "&" + name;
     }
     TypeRef const type = local.type;
-    bool const scalar = is_integer(type) || type->kind == TypeKind::boolean ||
-                        type->kind == TypeKind::character ||
-                        (type->kind == TypeKind::variants && type->variants->payload_free);
-    return scalar && !local.assigned && !local.shared_cell ? fmt::format("{} = {}", name, name)
-                                                           : name;
+    bool const is_integral = is_integer(type) || type->kind == TypeKind::boolean ||
+                             type->kind == TypeKind::character ||
+                             (type->kind == TypeKind::variants && type->variants->payload_free);
+    return is_integral && !local.assigned && !local.shared_cell ? fmt::format("{} = {}", name, name)
+                                                                : name;
 }
 
 namespace {
 
 /// Finds out whether a function uses its own name as a value, rather than only calling it.
-class OwnName final : public Visitor {
+class OwnValueFinder final : public Visitor {
 public:
-    explicit OwnName(Local const* itself) : itself_(itself) {}
+    explicit OwnValueFinder(Local const* itself) : itself_(itself) {}
 
     using Visitor::visit;
     void visit(Expr*& slot) override
@@ -83,10 +85,10 @@ private:
 
 bool is_own_value(Function const& function, Local const* itself)
 {
-    OwnName name(itself);
+    OwnValueFinder finder(itself);
     Expr* body = function.body;
-    name.visit(body);
-    return name.is_value;
+    finder.visit(body);
+    return finder.is_value;
 }
 
 } // namespace
@@ -144,11 +146,7 @@ std::vector<cpp::Parameter> Closures::closure_parameters(Function& function, Bod
                                  : borrows_entry      ? module_.spell(parameter->type) + "&&"
                                  : is_owned           ? module_.spell(parameter->type)
                                                       : module_.spell_parameter(parameter->type);
-        bool const used = usage.uses(parameter);
-        std::string const hint = parameter->name.empty() || parameter->name == "_"
-                                     ? std::string("argument")
-                                     : std::string(parameter->name);
-        std::string const name = used ? names_.take(hint) : std::string();
+        std::string const name = usage.uses(parameter) ? names_.take(parameter->name) : "";
         inner.bind(parameter, cpp::name(name), is_owned);
         if (borrows_entry) {
             inner.extend_entry(parameter);

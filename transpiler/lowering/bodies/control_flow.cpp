@@ -34,7 +34,6 @@ void Targets::finish_unit(Target const& target)
 {
     switch (target.kind) {
     case Target::Kind::discard:
-        return;
     case Target::Kind::assign:
         return;
     case Target::Kind::declare:
@@ -61,7 +60,7 @@ static Local const* returned_local(Expr const& value)
         return returned_local(*as<Convert>(value).operand);
     }
     Local const* const local = value.kind == ExprKind::local ? as<LocalRef>(value).local : nullptr;
-    return local && !is_small(local->type) ? local : nullptr;
+    return local && !is_scalar(local->type) ? local : nullptr;
 }
 
 void Targets::finish(cpp::Expr value, Expr const& from, Target const& target)
@@ -89,7 +88,7 @@ void Targets::finish(cpp::Expr value, Expr const& from, Target const& target)
         // Return a copy, because a `defer` runs afterwards. It must neither see the local moved
         // from nor change the returned value.
         if (from.kind == ExprKind::local && body_.deferred.contains(as<LocalRef>(from).local) &&
-            !is_small(from.type)) {
+            !is_scalar(from.type)) {
             value = cpp::call(module_.spell(from.type), {std::move(value)});
         } else if (Local const* const viewed = returned_local(from);
                    viewed && (viewed->has_alias || body_.deferred.contains(viewed)) &&
@@ -208,7 +207,7 @@ bool Targets::into_converted(Convert& made, Target const& target)
     return true;
 }
 
-std::vector<cpp::Stmt> Targets::into_block(Expr& expression, Target const& target)
+Stmts Targets::into_block(Expr& expression, Target const& target)
 {
     return block_of([&] {
         body_.fresh_scope = true;
@@ -226,20 +225,7 @@ void Targets::scoped_block(Expr& expression, Target const& target)
         return parts_.control_flow.block(expression, target);
     }
     Target const inner = valued ? declare_first(target) : target;
-    Stmts statements = into_block(expression, inner);
-    bool const declares =
-        std::any_of(statements.begin(), statements.end(), [](cpp::Stmt const& statement) {
-            return statement.kind == cpp::StmtKind::declare;
-        });
-    if (!declares) {
-        for (cpp::Stmt& statement : statements) {
-            add(std::move(statement));
-        }
-        return;
-    }
-    cpp::Stmt scope = cpp::statement(cpp::StmtKind::block);
-    scope.body = std::move(statements);
-    add(std::move(scope));
+    add_scoped(into_block(expression, inner));
 }
 
 cpp::Expr Targets::through_local(Expr& expression, std::string_view hint)
@@ -251,7 +237,7 @@ cpp::Expr Targets::through_local(Expr& expression, std::string_view hint)
     return cpp::name(temporary(hint, expression.type, std::move(made)));
 }
 
-bool Targets::is_simple(Expr& expression) const
+bool is_simple(Expr& expression)
 {
     if (expression.type && expression.type->kind == TypeKind::never) {
         return false;
@@ -284,16 +270,12 @@ bool Targets::is_simple(Expr& expression) const
             return false;
         }
     }
-    class Check final : public Visitor {
-    public:
-        explicit Check(Targets const& outer) : targets(outer) {}
+    struct Check final : Visitor {
         using Visitor::visit;
-        void visit(Expr*& slot) override { simple = simple && targets.is_simple(*slot); }
+        void visit(Expr*& slot) override { simple = simple && is_simple(*slot); }
 
-        Targets const& targets;
         bool simple = true;
-    };
-    Check check(*this);
+    } check;
     for_each_child(expression, check);
     return check.simple;
 }
@@ -315,7 +297,7 @@ void ControlFlow::if_(Expr& expression, Target const& target)
                                    is_mutable_place(*made.condition));
         condition = all_of(bindings.conditions);
     } else {
-        condition = operands({{made.condition, use_read}}, OperandOrder::unspecified)[0];
+        condition = operands({{made.condition, use_read}})[0];
     }
     if (made.is_let_else) {
         add(cpp::if_(cpp::negate(std::move(condition)),
@@ -426,8 +408,7 @@ cpp::Expr ControlFlow::attempt(Expr& operand, std::string& name)
     if (ownership::resources_of(operand.type) == ownership::Resources::of_type_arguments) {
         made = return_operand(std::move(made)); // A temporary copy could keep a resource alive.
     }
-    bool const held = made.kind == cpp::ExprKind::name;
-    if (held && made.parts.empty()) {
+    if (made.kind == cpp::ExprKind::name) {
         name = made.text;
     } else if (made.kind == cpp::ExprKind::call && made.parts.size() == 2 &&
                made.parts[0].text == "std::move" && is_temporary(made.parts[1])) {
@@ -437,7 +418,7 @@ cpp::Expr ControlFlow::attempt(Expr& operand, std::string& name)
             temporary(temporary_name(name_hint(operand), "result"), operand.type, std::move(made));
     }
     TypeRef const content = operand.type->arguments[0];
-    bool const moves = body_.temporaries.contains(name) && !is_small(content) && !is_void(content);
+    bool const moves = body_.temporaries.contains(name) && !is_scalar(content) && !is_void(content);
     return cpp::prefix("*", moves ? cpp::move(cpp::name(name)) : cpp::name(name));
 }
 
@@ -470,7 +451,7 @@ void ControlFlow::leave_with_error(Propagate const& propagate, std::string const
     parts_.regions.leave(as_failure(cpp::move(std::move(error)), result));
 }
 
-cpp::Expr ControlFlow::propagate(Expr& expression, Use)
+cpp::Expr ControlFlow::propagate(Expr& expression)
 {
     auto& made = as<Propagate>(expression);
     std::string name;
@@ -493,9 +474,7 @@ cpp::Expr ControlFlow::none_result() const
                             : cpp::name("janus::none");
 }
 
-namespace {
-
-bool does_nothing(Expr& expression)
+static bool does_nothing(Expr& expression)
 {
     if (expression.kind != ExprKind::block) {
         return effect_of(expression) == Effect::none;
@@ -503,8 +482,6 @@ bool does_nothing(Expr& expression)
     auto& block = as<Block>(expression);
     return block.statements.empty() && (!block.value || does_nothing(*block.value));
 }
-
-} // namespace
 
 void ControlFlow::catch_(Expr& expression, Target const& target)
 {
@@ -539,9 +516,7 @@ void ControlFlow::catch_(Expr& expression, Target const& target)
         }
         return;
     }
-    Stmts success;
-    success.push_back(cpp::assign(branch.place, content));
-    add(cpp::if_(cpp::method(cpp::name(name), "is_ok", {}), std::move(success),
+    add(cpp::if_(cpp::method(cpp::name(name), "is_ok", {}), {cpp::assign(branch.place, content)},
                  std::move(failure)));
 }
 
@@ -573,10 +548,8 @@ void ControlFlow::coalesce(Expr& expression, Target const& target)
         return parts_.targets.finish(content, expression, target);
     }
     Target const branch = parts_.targets.declare_first(target);
-    Stmts success;
-    success.push_back(cpp::assign(branch.place, content));
     Stmts otherwise = parts_.targets.into_block(*made.otherwise, branch);
-    add(cpp::if_(cpp::name(name), std::move(success), std::move(otherwise)));
+    add(cpp::if_(cpp::name(name), {cpp::assign(branch.place, content)}, std::move(otherwise)));
 }
 
 /// Returns whether the rest of a `?.` chain calls a method that changes the option's content.
@@ -621,7 +594,7 @@ void ControlFlow::option_chain(Expr& expression, Target const& target)
     }
     Target const branch = target.kind == Target::Kind::discard || is_void(expression.type)
                               ? Target{}
-                              : option_target(target);
+                              : parts_.targets.declare_first(target);
     Stmts present = parts_.targets.into_block(*made.body, branch);
     Stmts absent;
     if (target.kind == Target::Kind::assign) {
@@ -632,11 +605,6 @@ void ControlFlow::option_chain(Expr& expression, Target const& target)
     if (target.kind == Target::Kind::return_) {
         parts_.regions.leave(none_result());
     }
-}
-
-Target ControlFlow::option_target(Target const& target)
-{
-    return target.kind == Target::Kind::return_ ? target : parts_.targets.declare_first(target);
 }
 
 } // namespace janus::lowering

@@ -15,9 +15,12 @@ namespace janus::lowering {
 
 using namespace semantics;
 
+// -- Dispatch, and calls of the library
+
 namespace {
 
-std::string_view printer(Intrinsic which)
+/// Returns the runtime function that takes the arguments as they are, or an empty string.
+std::string_view runtime_function_of(Intrinsic which)
 {
     switch (which) {
     case Intrinsic::print:
@@ -70,10 +73,10 @@ cpp::Expr Intrinsics::milliseconds(Expr& expression)
 
 cpp::Expr Intrinsics::stored_key(std::string_view name) const
 {
-    return text_literal(stored_name_of_old_field(*shape_.actor, name), false, false);
+    return text_literal(stored_name_of_old_field(*shape_.actor, name));
 }
 
-cpp::Expr Intrinsics::intrinsic(Expr& expression, Use)
+cpp::Expr Intrinsics::intrinsic(Expr& expression)
 {
     auto& made = as<IntrinsicCall>(expression);
     switch (made.intrinsic) {
@@ -153,36 +156,36 @@ cpp::Expr Intrinsics::library_call(IntrinsicCall& made)
                               made.intrinsic == Intrinsic::forget;
         wanted.push_back({argument, converts && literal ? use_pass : use_read});
     }
-    if (std::string_view const name = printer(made.intrinsic); !name.empty()) {
+    if (std::string_view const name = runtime_function_of(made.intrinsic); !name.empty()) {
         return cpp::call(std::string(name), operands(wanted, OperandOrder::unspecified, &made));
     }
     switch (made.intrinsic) {
     case Intrinsic::cache_get:
-        return cached("get", operands(wanted, OperandOrder::unspecified));
+        return cached("get", operands(wanted));
     case Intrinsic::cache_put:
-        return cached("put", operands(wanted, OperandOrder::unspecified));
+        return cached("put", operands(wanted));
     case Intrinsic::cache_drop:
-        return cached("drop", operands(wanted, OperandOrder::unspecified));
+        return cached("drop", operands(wanted));
     case Intrinsic::format_text: {
-        auto parts = operands(wanted, OperandOrder::unspecified);
-        parts.push_back(text_literal(made.text, false, false));
+        auto parts = operands(wanted);
+        parts.push_back(text_literal(made.text));
         return cpp::call("janus::format_text", std::move(parts));
     }
     case Intrinsic::open_error: {
-        std::vector<cpp::Expr> parts{text_literal(made.text, false, false)};
-        auto arguments = operands(wanted, OperandOrder::unspecified);
+        std::vector<cpp::Expr> parts{text_literal(made.text)};
+        auto arguments = operands(wanted);
         if (!arguments.empty()) {
             parts.push_back(cpp::call("janus::concat", std::move(arguments)));
         }
         return cpp::construct("janus::Error", std::move(parts));
     }
     case Intrinsic::flags_has:
-        return cpp::call("janus::flags_has", operands(wanted, OperandOrder::unspecified));
+        return cpp::call("janus::flags_has", operands(wanted));
     case Intrinsic::remind_cron:
-        return cpp::call("janus::grain_remind_cron", operands(wanted, OperandOrder::unspecified));
+        return cpp::call("janus::grain_remind_cron", operands(wanted));
     case Intrinsic::remind:
     case Intrinsic::forget: {
-        auto parts = operands(wanted, OperandOrder::unspecified);
+        auto parts = operands(wanted);
         for (std::size_t at = 1; at < parts.size(); ++at) {
             parts[at] = as_time(*wanted[at].expression, parts[at]);
         }
@@ -194,17 +197,16 @@ cpp::Expr Intrinsics::library_call(IntrinsicCall& made)
             return cpp::method(cpp::name("old"), "has",
                                {stored_key(as<Text>(*made.arguments[0]).value)});
         }
-        return cpp::method(cpp::name("old"), "has", operands(wanted, OperandOrder::unspecified));
+        return cpp::method(cpp::name("old"), "has", operands(wanted));
     case Intrinsic::old_field:
         return cpp::method(cpp::name("old"), fmt::format("get<{}>", module_.spell(made.type)),
                            {stored_key(made.text)});
     case Intrinsic::deactivate:
-        return cpp::call("janus::deactivate", operands(wanted, OperandOrder::unspecified));
+        return cpp::call("janus::deactivate", operands(wanted));
     case Intrinsic::whereis: {
         TypeRef const actor = made.type->arguments[0];
         std::string const message = module_.spell(actor->arguments[0]);
-        return cpp::call(fmt::format("janus::whereis<{}>", message),
-                         operands(wanted, OperandOrder::unspecified));
+        return cpp::call(fmt::format("janus::whereis<{}>", message), operands(wanted));
     }
     default:
         module_.unsupported(made.span, "this built-in function");
@@ -221,6 +223,30 @@ cpp::Expr Intrinsics::cached(std::string_view function, std::vector<cpp::Expr> a
     return cpp::method(std::move(cache), std::string(function), std::move(arguments));
 }
 
+cpp::Expr Intrinsics::log(Expr& expression)
+{
+    auto& made = as<IntrinsicCall>(expression);
+    std::vector<Operand> wanted{{made.arguments[0], use_pass}};
+    for (std::size_t i = 2; i < made.arguments.size(); i += 2) {
+        wanted.push_back({made.arguments[i], use_read});
+    }
+    TypeRef const type = made.arguments[0]->type;
+    bool const text = type->kind == TypeKind::structure && type->structure->name == "String";
+    auto parts = operands(wanted, OperandOrder::unspecified, &made);
+    std::vector<cpp::Expr> arguments{text ? parts[0] : cpp::call("janus::to_text", {parts[0]})};
+    std::vector<cpp::Expr> fields;
+    for (std::size_t i = 1; i < parts.size(); ++i) {
+        auto const& key = as<Text>(*made.arguments[2 * i - 1]);
+        fields.push_back(cpp::construct("", {text_literal(key.value), parts[i]}));
+    }
+    if (!fields.empty()) {
+        arguments.push_back(cpp::construct("", std::move(fields)));
+    }
+    return cpp::call("janus::log::" + std::string(made.text), std::move(arguments));
+}
+
+// -- Assertions
+
 std::string Intrinsics::assertion_text(IntrinsicCall const& made) const
 {
     std::string const condition =
@@ -230,9 +256,7 @@ std::string Intrinsics::assertion_text(IntrinsicCall const& made) const
 
 cpp::Expr Intrinsics::compared_assertion(IntrinsicCall& made, Binary& comparison)
 {
-    module_.compares = true;
-    auto parts = operands({{comparison.left, use_read}, {comparison.right, use_read}},
-                          OperandOrder::unspecified);
+    auto parts = operands({{comparison.left, use_read}, {comparison.right, use_read}});
     auto const held = [&](cpp::Expr& part, Expr& operand, std::string_view hint) {
         bool const stays = part.kind == cpp::ExprKind::name && effect_of(operand) != Effect::any;
         if (!stays) {
@@ -245,7 +269,7 @@ cpp::Expr Intrinsics::compared_assertion(IntrinsicCall& made, Binary& comparison
         [&] {
             cpp::Expr text = made.arguments.size() > 1
                                  ? value(*made.arguments[1], use_pass)
-                                 : text_literal(module_.text_of(comparison.span), false, false);
+                                 : text_literal(module_.text_of(comparison.span));
             add(cpp::expression(
                 cpp::call("janus::comparison_failed", {std::move(text), parts[0], parts[1]})));
         },
@@ -264,16 +288,16 @@ cpp::Expr Intrinsics::assertion(IntrinsicCall& made)
     cpp::Expr condition = value(*made.arguments[0], use_read);
     Stmts failure = collected_separately(
         [&] {
-            cpp::Expr text = made.arguments.size() > 1
-                                 ? value(*made.arguments[1], use_pass)
-                                 : text_literal(assertion_text(made), false, false);
-            add(cpp::expression(
-                cpp::call("janus::panic", {text_literal("P004", false, false), text})));
+            cpp::Expr text = made.arguments.size() > 1 ? value(*made.arguments[1], use_pass)
+                                                       : text_literal(assertion_text(made));
+            add(panic_statement("P004", std::move(text)));
         },
         made.span);
     add(cpp::if_(cpp::negate(std::move(condition)), std::move(failure)));
     return cpp::name("");
 }
+
+// -- Starting actors and supervisors
 
 cpp::Expr Intrinsics::spawn(Expr& expression)
 {
@@ -283,12 +307,14 @@ cpp::Expr Intrinsics::spawn(Expr& expression)
     for (Expr* argument : made.arguments) {
         arguments.push_back({argument, use_take});
     }
-    auto parts = operands(arguments, OperandOrder::unspecified);
+    auto parts = operands(arguments);
+    auto const call = [&](std::string_view function) {
+        std::string const actor = module_.spell(*made.actor, made.type_arguments);
+        return cpp::call(fmt::format("{}<{}>", function, actor), std::move(parts));
+    };
     switch (made.intrinsic) {
     case Intrinsic::spawn_actor:
-        return cpp::call(
-            fmt::format("janus::spawn<{}>", module_.spell(*made.actor, made.type_arguments)),
-            std::move(parts));
+        return call("janus::spawn");
     case Intrinsic::spawn_remote:
         if (made.text.empty()) {
             std::rotate(parts.begin(), parts.end() - 1, parts.end());
@@ -297,64 +323,18 @@ cpp::Expr Intrinsics::spawn(Expr& expression)
             parts.insert(parts.begin(),
                          cpp::call(fmt::format("janus::NodeChoice::{}", made.text), {}));
         }
-        return parts_.calls.awaited(
-            cpp::call(
-                fmt::format("janus::spawn_on<{}>", module_.spell(*made.actor, made.type_arguments)),
-                std::move(parts)),
-            "auto", AwaitNames::of_call("spawn"), expression.type, wanted);
+        return parts_.calls.awaited(call("janus::spawn_on"), "auto", AwaitNames::of_call("spawn"),
+                                    expression.type, wanted);
     case Intrinsic::grain_reference:
-        return cpp::call(
-            fmt::format("janus::grain<{}>", module_.spell(*made.actor, made.type_arguments)),
-            std::move(parts));
+        return call("janus::grain");
     case Intrinsic::activate_grain:
-        return cpp::call(
-            fmt::format("janus::activate<{}>", module_.spell(*made.actor, made.type_arguments)),
-            std::move(parts));
+        return call("janus::activate");
     default:
         return parts_.calls.awaited(
             cpp::call(fmt::format("janus::start<{}>", module_.spell(*made.supervisor)),
                       std::move(parts)),
             "auto", AwaitNames::of_call("start"), expression.type, wanted);
     }
-}
-
-cpp::Expr Intrinsics::receive_message(Expr& expression)
-{
-    auto& made = as<IntrinsicCall>(expression);
-    ResultVariable const result = parts_.calls.take_result_variable();
-    TypeRef const message = made.arguments.empty() ? made.type : made.type->arguments[0];
-    std::string const inner = names_.make("inner");
-    std::vector<cpp::Expr> time;
-    if (!made.arguments.empty()) {
-        time.push_back(milliseconds(*made.arguments[0]));
-    }
-    bool const limited = !time.empty();
-    add(cpp::declare(fmt::format("janus::InnerReceive<{}>", module_.spell(message)), inner));
-    return parts_.calls.awaited(
-        cpp::method(cpp::name(inner), limited ? "message_for" : "message", std::move(time)), "auto",
-        {"receiving", "received"}, expression.type, result);
-}
-
-cpp::Expr Intrinsics::log(Expr& expression)
-{
-    auto& made = as<IntrinsicCall>(expression);
-    std::vector<Operand> wanted{{made.arguments[0], use_pass}};
-    for (std::size_t i = 2; i < made.arguments.size(); i += 2) {
-        wanted.push_back({made.arguments[i], use_read});
-    }
-    TypeRef const type = made.arguments[0]->type;
-    bool const text = type->kind == TypeKind::structure && type->structure->name == "String";
-    auto parts = operands(wanted, OperandOrder::unspecified, &made);
-    std::vector<cpp::Expr> arguments{text ? parts[0] : cpp::call("janus::to_text", {parts[0]})};
-    std::vector<cpp::Expr> fields;
-    for (std::size_t i = 1; i < parts.size(); ++i) {
-        auto const& key = as<Text>(*made.arguments[2 * i - 1]);
-        fields.push_back(cpp::construct("", {text_literal(key.value, false, false), parts[i]}));
-    }
-    if (!fields.empty()) {
-        arguments.push_back(cpp::construct("", std::move(fields)));
-    }
-    return cpp::call("janus::log::" + std::string(made.text), std::move(arguments));
 }
 
 cpp::Expr Intrinsics::child(Expr& expression)
@@ -364,8 +344,7 @@ cpp::Expr Intrinsics::child(Expr& expression)
     bool const is_remote = made.intrinsic == Intrinsic::start_remote_child;
     bool const starts = is_remote || made.intrinsic == Intrinsic::start_child;
     if (expression.type->kind == TypeKind::supervisor_ref && !starts) {
-        auto parts = operands({{made.arguments[0], use_read}, {made.arguments[1], use_pass}},
-                              OperandOrder::unspecified);
+        auto parts = operands({{made.arguments[0], use_read}, {made.arguments[1], use_pass}});
         return cpp::method(parts[0], "supervisor", {parts[1]});
     }
     bool const computed = expression.type->kind == TypeKind::option;
@@ -378,7 +357,7 @@ cpp::Expr Intrinsics::child(Expr& expression)
     for (std::size_t i = 2; i < made.arguments.size(); ++i) {
         list.push_back({made.arguments[i], use_take});
     }
-    auto parts = operands(list, OperandOrder::unspecified);
+    auto parts = operands(list);
     if (is_remote) {
         return parts_.calls.awaited(
             cpp::call(fmt::format("janus::start_child_on<{}>", which), std::move(parts)), "auto",
@@ -397,6 +376,81 @@ cpp::Expr Intrinsics::child(Expr& expression)
     }
     return parts_.calls.awaited(std::move(called), "auto", AwaitNames::of_call("start_child"),
                                 expression.type, wanted);
+}
+
+// -- Messages and queries
+
+/// C++ evaluates the receiver of a method first, but several arguments in any order.
+static OperandOrder order_of_sending(std::vector<Operand> const& wanted)
+{
+    return wanted.size() > 2 ? OperandOrder::unspecified : OperandOrder::left_to_right;
+}
+
+cpp::Expr Intrinsics::send(Expr& expression)
+{
+    auto& made = as<IntrinsicCall>(expression);
+    if (is_durable_call(made)) {
+        body_.bare_case = made.arguments[1];
+        cpp::Expr step =
+            cpp::call("janus::workflow_ask", operands({{made.arguments[2], use_pass},
+                                                       {made.arguments[0], use_read},
+                                                       {made.arguments[1], use_take}}));
+        step.workflow_call = cpp::WorkflowCall::other;
+        return step;
+    }
+    std::vector<Operand> wanted;
+    for (Expr* argument : made.arguments) {
+        wanted.push_back({argument, argument == made.arguments.back() ? use_take : use_read});
+    }
+    // The case is sent by itself, without the variant around it.
+    body_.bare_case = made.arguments.back();
+    auto parts = operands(wanted, order_of_sending(wanted));
+    if (made.intrinsic == Intrinsic::send_after) {
+        parts[0] = as_time(*made.arguments[0], parts[0]);
+        return cpp::call("janus::send_after", std::move(parts));
+    }
+    if (made.intrinsic == Intrinsic::try_send) {
+        return cpp::method(parts[0], "try_send", {parts[1]});
+    }
+    if (made.intrinsic == Intrinsic::post) {
+        return cpp::method(parts[0], "post", {parts[1]});
+    }
+    std::string const method(made.text.empty() ? "send" : made.text);
+    if (!made.in_loop) {
+        return cpp::method(parts[0], method, {parts[1]});
+    }
+    return parts_.calls.awaited(cpp::method(parts[0], method + "_when_ready", {parts[1]}), "auto",
+                                {temporary_name(name_hint(*made.arguments[1]), "send")},
+                                expression.type, {});
+}
+
+cpp::Expr Intrinsics::ask(Expr& expression)
+{
+    auto& made = as<IntrinsicCall>(expression);
+    ResultVariable const reply_value = parts_.calls.take_result_variable();
+    std::vector<Operand> wanted{{made.arguments[0], use_read}, {made.arguments[1], use_take}};
+    bool const has_key = made.arguments.size() > 3;
+    if (has_key) {
+        wanted.push_back({made.arguments[3], use_pass});
+    }
+    Expr* const timeout = made.arguments.size() > 2 ? made.arguments[2] : nullptr;
+    if (timeout) {
+        wanted.push_back({timeout, use_pass});
+    }
+    body_.bare_case = made.arguments[1];
+    auto parts = operands(wanted, order_of_sending(wanted));
+    if (timeout) {
+        parts.back() = as_time(*timeout, parts.back());
+    }
+    if (has_key) {
+        return parts_.calls.awaited(cpp::call("janus::ask_with_key", std::move(parts)), "auto",
+                                    AwaitNames::of_request(name_hint(*made.arguments[1])),
+                                    expression.type, reply_value);
+    }
+    std::vector<cpp::Expr> arguments(parts.begin() + 1, parts.end());
+    return parts_.calls.awaited(cpp::method(parts[0], "ask", std::move(arguments)), "auto",
+                                AwaitNames::of_request(name_hint(*made.arguments[1])),
+                                expression.type, reply_value);
 }
 
 cpp::Expr Intrinsics::send_reply(Call& made)
@@ -450,80 +504,21 @@ cpp::Expr Intrinsics::send_reply(Call& made)
     return cpp::name("");
 }
 
-// -- Messages and queries
-
-/// C++ evaluates the receiver of a method first, but several arguments in any order.
-static OperandOrder order_of_sending(std::vector<Operand> const& wanted)
-{
-    return wanted.size() > 2 ? OperandOrder::unspecified : OperandOrder::left_to_right;
-}
-
-cpp::Expr Intrinsics::send(Expr& expression)
+cpp::Expr Intrinsics::receive_message(Expr& expression)
 {
     auto& made = as<IntrinsicCall>(expression);
-    if (is_durable_call(made)) {
-        body_.bare_case = made.arguments[1];
-        cpp::Expr step = cpp::call("janus::workflow_ask", operands({{made.arguments[2], use_pass},
-                                                                    {made.arguments[0], use_read},
-                                                                    {made.arguments[1], use_take}},
-                                                                   OperandOrder::unspecified));
-        step.workflow_call = cpp::WorkflowCall::other;
-        return step;
+    ResultVariable const result = parts_.calls.take_result_variable();
+    TypeRef const message = made.arguments.empty() ? made.type : made.type->arguments[0];
+    std::string const inner = names_.make("inner");
+    std::vector<cpp::Expr> time;
+    if (!made.arguments.empty()) {
+        time.push_back(milliseconds(*made.arguments[0]));
     }
-    std::vector<cpp::Expr> parts;
-    std::vector<Operand> wanted;
-    for (Expr* argument : made.arguments) {
-        wanted.push_back({argument, argument == made.arguments.back() ? use_take : use_read});
-    }
-    // The case is sent by itself, without the variant around it.
-    body_.bare_case = made.arguments.back();
-    parts = operands(wanted, order_of_sending(wanted));
-    if (made.intrinsic == Intrinsic::send_after) {
-        parts[0] = as_time(*made.arguments[0], parts[0]);
-        return cpp::call("janus::send_after", std::move(parts));
-    }
-    if (made.intrinsic == Intrinsic::try_send) {
-        return cpp::method(parts[0], "try_send", {parts[1]});
-    }
-    if (made.intrinsic == Intrinsic::post) {
-        return cpp::method(parts[0], "post", {parts[1]});
-    }
-    std::string const method(made.text.empty() ? "send" : made.text);
-    if (!made.in_loop) {
-        return cpp::method(parts[0], method, {parts[1]});
-    }
-    return parts_.calls.awaited(cpp::method(parts[0], method + "_when_ready", {parts[1]}), "auto",
-                                {temporary_name(name_hint(*made.arguments[1]), "send")},
-                                expression.type, {});
-}
-
-cpp::Expr Intrinsics::ask(Expr& expression)
-{
-    auto& made = as<IntrinsicCall>(expression);
-    ResultVariable const reply_value = parts_.calls.take_result_variable();
-    std::vector<Operand> wanted{{made.arguments[0], use_read}, {made.arguments[1], use_take}};
-    bool const has_key = made.arguments.size() > 3;
-    if (has_key) {
-        wanted.push_back({made.arguments[3], use_pass});
-    }
-    Expr* const timeout = made.arguments.size() > 2 ? made.arguments[2] : nullptr;
-    if (timeout) {
-        wanted.push_back({timeout, use_pass});
-    }
-    body_.bare_case = made.arguments[1];
-    auto parts = operands(wanted, order_of_sending(wanted));
-    if (timeout) {
-        parts.back() = as_time(*timeout, parts.back());
-    }
-    if (has_key) {
-        return parts_.calls.awaited(cpp::call("janus::ask_with_key", std::move(parts)), "auto",
-                                    AwaitNames::of_request(name_hint(*made.arguments[1])),
-                                    expression.type, reply_value);
-    }
-    std::vector<cpp::Expr> arguments(parts.begin() + 1, parts.end());
-    return parts_.calls.awaited(cpp::method(parts[0], "ask", std::move(arguments)), "auto",
-                                AwaitNames::of_request(name_hint(*made.arguments[1])),
-                                expression.type, reply_value);
+    bool const limited = !time.empty();
+    add(cpp::declare(fmt::format("janus::InnerReceive<{}>", module_.spell(message)), inner));
+    return parts_.calls.awaited(
+        cpp::method(cpp::name(inner), limited ? "message_for" : "message", std::move(time)), "auto",
+        {"receiving", "received"}, expression.type, result);
 }
 
 cpp::Expr Intrinsics::query(IntrinsicCall& made)
@@ -540,7 +535,7 @@ cpp::Expr Intrinsics::query(IntrinsicCall& made)
         }
     }
     std::ranges::sort(written, {}, [](Operand const& one) { return one.expression->span.begin; });
-    std::vector<cpp::Expr> const values = operands(written, OperandOrder::unspecified);
+    std::vector<cpp::Expr> const values = operands(written);
     std::vector<cpp::Expr> initialisers;
     for (std::size_t at = 0; at < made.arguments.size(); ++at) {
         auto const given = std::ranges::find(written, made.arguments[at], &Operand::expression);
@@ -560,7 +555,7 @@ cpp::Expr Intrinsics::query(IntrinsicCall& made)
     add(cpp::declare(type + " const", selection, cpp::construct("", std::move(initialisers))));
     cpp::Expr task = cpp::call(
         fmt::format("janus::grain_query<{}>", module_.spell(*made.actor, made.type_arguments)),
-        {text_literal(made.text, false, false), cpp::name(selection)});
+        {text_literal(made.text), cpp::name(selection)});
     return parts_.calls.awaited(std::move(task), "auto", AwaitNames::of_call(method), made.type,
                                 rows);
 }

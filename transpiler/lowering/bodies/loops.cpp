@@ -44,7 +44,7 @@ std::string view_for(Expr const& iterable, For const& loop)
     auto const& call = as<Call>(iterable);
     auto const has_positions = [](Expr const* argument) { return is_indexed(argument->type); };
     if (call.function->module || !call.function->owner ||
-        !std::all_of(call.arguments.begin(), call.arguments.end(), has_positions)) {
+        !std::ranges::all_of(call.arguments, has_positions)) {
         return {};
     }
     std::string_view const name = call.function->name;
@@ -91,7 +91,7 @@ bool runs_at_most_once(For const& loop)
 }
 
 /// Returns whether a loop in the body may end the turn. Loops inside closures do not count.
-bool has_counted_loop(Expr& body)
+bool has_yielding_loop(Expr& body)
 {
     return any_node(body, nullptr, [](Stmt& node) { return may_yield(node); });
 }
@@ -100,18 +100,16 @@ bool has_counted_loop(Expr& body)
 
 void Loops::begin_turn(Expr& body)
 {
-    if (!shape_.coroutine || !(shape_.counts_calls || has_counted_loop(body))) {
+    if (!shape_.coroutine || !(shape_.counts_calls || has_yielding_loop(body))) {
         return;
     }
     body_.turn = names_.make("turn");
     if (shape_.reductions) {
-        cpp::Expr limit = cpp::literal(std::to_string(*shape_.reductions), cpp::Literal::number);
+        cpp::Expr limit = cpp::number(*shape_.reductions);
         add(declaration("janus::LimitedTurn", body_.turn,
                         cpp::construct("janus::LimitedTurn", {std::move(limit)})));
     } else {
-        cpp::Stmt turn = cpp::declare("janus::FairTurn", body_.turn);
-        turn.braced = true;
-        add(std::move(turn));
+        add(cpp::braced(cpp::declare("janus::FairTurn", body_.turn)));
     }
     if (shape_.counts_calls) {
         add(await_turn());
@@ -123,7 +121,7 @@ cpp::Stmt Loops::await_turn() const
     return cpp::expression(cpp::prefix("co_await ", cpp::name(body_.turn)));
 }
 
-std::vector<cpp::Stmt> Loops::loop_body(Stmt& loop, Expr& body)
+Stmts Loops::loop_body(Stmt& loop, Expr& body)
 {
     body_.loop_stack.push_back(&loop);
     Stmts made = parts_.targets.into_block(body, Target{});
@@ -136,10 +134,8 @@ std::vector<cpp::Stmt> Loops::loop_body(Stmt& loop, Expr& body)
         return made;
     }
     // The body gets its own block, because a `goto` must not jump past its declarations.
-    cpp::Stmt inner = cpp::statement(cpp::StmtKind::block);
-    inner.body = std::move(made);
     Stmts labelled;
-    labelled.push_back(std::move(inner));
+    labelled.push_back(cpp::block(std::move(made)));
     labelled.push_back(cpp::label(next));
     return labelled;
 }
@@ -170,9 +166,8 @@ void Loops::while_(Stmt& statement)
         }
         plain = body_.out->empty() && bindings.locals.empty() && !(in_strips && made.condition);
         if (!plain) {
-            Stmts leave;
-            leave.push_back(cpp::statement(cpp::StmtKind::break_));
-            add(cpp::if_(cpp::negate(std::move(condition)), std::move(leave)));
+            add(cpp::if_(cpp::negate(std::move(condition)),
+                         {cpp::statement(cpp::StmtKind::break_)}));
             parts_.matches.declare_bindings(bindings, true, body_.usage);
         }
         add_all(loop_body(statement, *made.body));
@@ -236,8 +231,7 @@ bool Loops::for_range(For& loop)
             return false;
         }
     }
-    auto bounds =
-        operands({{range.low, use_pass}, {range.high, use_pass}}, OperandOrder::unspecified);
+    auto bounds = operands({{range.low, use_pass}, {range.high, use_pass}});
     std::string const type = module_.spell(loop.pattern->type);
     cpp::Expr end = bounds[1];
     bool const is_invariant =
@@ -324,7 +318,7 @@ cpp::Expr Loops::iterated(Expr& iterable, For& loop, bool is_viewed)
 std::string Loops::loop_variable(For& loop, std::string& type, Stmts& before)
 {
     Pattern& pattern = *loop.pattern;
-    bool const small = pattern.type && is_small(pattern.type);
+    bool const small = pattern.type && is_scalar(pattern.type);
     auto const used = [&](Local const* local) { return body_.usage.uses(local); };
     if (pattern.kind == PatternKind::binding && !as<BindingPattern>(pattern).inner) {
         Local const* local = as<BindingPattern>(pattern).local;
@@ -373,19 +367,15 @@ void Loops::for_each(For& loop)
 {
     cpp::Expr items = iterated(*loop.iterable, loop, parts_.tight_loops.is_strip_mined(loop));
     cpp::Stmt made = cpp::statement(cpp::StmtKind::range_for);
-    Stmts before;
     TightLoop tight = parts_.tight_loops.open_loop(loop);
-    made.name = loop_variable(loop, made.type, before);
+    made.name = loop_variable(loop, made.type, made.body);
     made.value = std::move(items);
-    made.body = std::move(before);
     IntegerFacts::Mark const mark = body_.facts.mark();
     if (loop.iterable->kind == ExprKind::range && as<RangeValue>(*loop.iterable).exclusive &&
         loop.pattern->kind == PatternKind::binding && !tight.strips.empty()) {
         body_.facts.learn(*as<BindingPattern>(*loop.pattern).local, as<RangeValue>(*loop.iterable));
     }
-    for (cpp::Stmt& one : loop_body(loop, *loop.body)) {
-        made.body.push_back(std::move(one));
-    }
+    cpp::append(made.body, loop_body(loop, *loop.body));
     body_.facts.forget(mark);
     parts_.tight_loops.add_loop(std::move(made), std::move(tight));
 }
@@ -432,8 +422,8 @@ bool is_end(Program const& program, Call const& call)
 {
     std::string_view const name = method_of(call);
     if (name == "fold") {
-        return effect_of(*call.arguments[1]) == Effect::none && is_small(call.arguments[1]->type) &&
-               is_pure_function(program, *call.arguments[2]);
+        return effect_of(*call.arguments[1]) == Effect::none &&
+               is_scalar(call.arguments[1]->type) && is_pure_function(program, *call.arguments[2]);
     }
     return call.arguments.size() == 1 &&
            (name == "sum" || name == "len" || name == "count" || name == "to_list");

@@ -196,7 +196,7 @@ void Reuse::append(ownership::Append const& parts)
         if ((parts.tails.size() > 1 || parts.restores_head || !path.is_fixed()) &&
             effect_of(added) != Effect::none && !is_temporary(made) && !is_void(added.type)) {
             made = cpp::name(temporary(hint_for(added), added.type, std::move(made)));
-            made = &added == tail || is_small(added.type) ? made : cpp::move(made);
+            made = &added == tail || is_scalar(added.type) ? made : cpp::move(made);
         }
         tails.push_back(std::move(made));
     }
@@ -290,8 +290,8 @@ cpp::Expr Reuse::method(Call const& call, cpp::Expr receiver, std::string const&
                                 parts_.moves.is_owned(self) && ownership::may_be_plain(entry);
     if (name == "update" && ownership::is_isolated_update(module_.program, call)) {
         // A `janus::Function` around an appending closure would take the entry before it runs.
-        if (is_small(entry) || (arguments.back().kind == cpp::ExprKind::lambda &&
-                                borrowing_.contains(named_function(*call.arguments.back())))) {
+        if (is_scalar(entry) || (arguments.back().kind == cpp::ExprKind::lambda &&
+                                 borrowing_.contains(named_function(*call.arguments.back())))) {
             return cpp::method(std::move(receiver), "update_in_place", std::move(arguments));
         }
         if (can_take_entry && ownership::holds_storage(entry)) {
@@ -318,7 +318,7 @@ cpp::Expr Reuse::method(Call const& call, cpp::Expr receiver, std::string const&
     }
     if (only_first_.contains(&call) && is_map(self.type) &&
         ownership::library_method(call, {"keys", "values", "entries"})) {
-        arguments.push_back(cpp::literal("1", cpp::Literal::number));
+        arguments.push_back(cpp::number(1));
     }
     return cpp::method(std::move(receiver), name, std::move(arguments));
 }

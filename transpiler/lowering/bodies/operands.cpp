@@ -44,7 +44,7 @@ bool is_passed_by_value(Expr const& operation, Expr const& operand)
 /// type is a reference whatever its type argument is.
 bool is_passed_as_scalar(Expr const& operation, Expr const& operand)
 {
-    if (!is_small(operand.type)) {
+    if (!is_scalar(operand.type)) {
         return false;
     }
     if (operation.kind != ExprKind::call) {
@@ -136,7 +136,7 @@ void Operands::keep(Operand const& operand, Lowered& lowered)
     std::string const spelled = is_case ? lowered.text.text : module_.spell(type);
     body_.temporaries.insert(held.text);
     add(declaration(spelled, held.text, std::move(lowered.text)));
-    lowered = {operand.use.taken && !is_small(type) ? cpp::move(held) : held};
+    lowered = {operand.use.taken && !is_scalar(type) ? cpp::move(held) : held};
 }
 
 /// Returns whether the operand is a variable with storage that no other operand changes. Keeping a
@@ -248,7 +248,7 @@ bool Operands::must_keep(std::vector<Operand> const& wanted, std::vector<Lowered
         Expr const* const changed = wanted[other].expression;
         bool const is_changed =
             lowered[other].can_move && (wanted[other].borrows || lowered[other].is_lent);
-        if (!is_changed || is_small(expression.type) || is_void(expression.type) ||
+        if (!is_changed || is_scalar(expression.type) || is_void(expression.type) ||
             is_temporary(lowered[at].text)) {
             continue;
         }
@@ -425,13 +425,13 @@ cpp::Expr Places::slice(Expr& expression)
     if (made.high) {
         wanted.push_back({made.high, made.exclusive ? use_pass : use_read});
     }
-    auto parts = operands(wanted, OperandOrder::unspecified);
+    auto parts = operands(wanted);
     std::vector<cpp::Expr> bounds;
-    bounds.push_back(made.low ? parts[1] : cpp::literal("0", cpp::Literal::number));
+    bounds.push_back(made.low ? parts[1] : cpp::number(0));
     if (made.high) {
         cpp::Expr end = parts.back();
         if (!made.exclusive) {
-            end = cpp::call("janus::add", {end, cpp::literal("1", cpp::Literal::number)});
+            end = cpp::call("janus::add", {end, cpp::number(1)});
         }
         bounds.push_back(std::move(end));
     }
@@ -456,7 +456,7 @@ cpp::Expr Places::slice(Expr& expression)
 void Places::save_indices(Expr& place)
 {
     auto const save = [&](Expr* index) {
-        if (!index || (effect_of(*index) == Effect::none && is_small(index->type))) {
+        if (!index || (effect_of(*index) == Effect::none && is_scalar(index->type))) {
             return;
         }
         body_.evaluated.erase(index); // The expression around it may be lowered a second time.

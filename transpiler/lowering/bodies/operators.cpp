@@ -1,3 +1,5 @@
+//! Lowers unary and binary operators, and conversions.
+
 #include "lowering/bodies/parts.hpp"
 
 #include "lowering/declarations/data_types.hpp"
@@ -13,23 +15,9 @@ namespace janus::lowering {
 
 using namespace semantics;
 
-namespace {
+// -- Operators
 
-/// Converts the lowered operand to `type`. A grain that is named in place and keeps all its
-/// protocols becomes `janus::grain_ref<T>(key…)`.
-cpp::Expr grain_ref_from(cpp::Expr operand, Convert const& conversion, std::string const& type)
-{
-    constexpr std::string_view callee = "janus::grain<";
-    bool const is_named = conversion.operand->kind == ExprKind::intrinsic &&
-                          operand.kind == cpp::ExprKind::call &&
-                          operand.parts[0].text.starts_with(callee);
-    Actor const* const grain = is_named ? as<IntrinsicCall>(*conversion.operand).actor : nullptr;
-    if (!grain || grain->message != conversion.type->arguments[0]) {
-        return cpp::call(type, {std::move(operand)});
-    }
-    operand.parts[0].text.replace(0, callee.size(), "janus::grain_ref<");
-    return operand;
-}
+namespace {
 
 struct Spelling {
     BinaryOp op;
@@ -76,6 +64,24 @@ bool is_literal(Expr const& expression)
 bool is_narrow(TypeRef type)
 {
     return is_any_number(type) || (is_integer(type) && integer_bits(type) < 32);
+}
+
+/// Returns whether both sides are the same variable or case, of a type whose equality is reflexive.
+bool has_equal_sides(Binary const& made)
+{
+    TypeRef const type = made.left->type;
+    bool const plain = is_integer(type) || type->kind == TypeKind::boolean ||
+                       type->kind == TypeKind::character ||
+                       (type->kind == TypeKind::variants && type->variants->payload_free &&
+                        has_built_in_comparisons(*type->variants));
+    if (!plain || made.left->kind != made.right->kind) {
+        return false;
+    }
+    if (made.left->kind == ExprKind::local) {
+        return as<LocalRef>(*made.left).local == as<LocalRef>(*made.right).local;
+    }
+    return made.left->kind == ExprKind::enum_case &&
+           as<EnumCase>(*made.left).case_ == as<EnumCase>(*made.right).case_;
 }
 
 } // namespace
@@ -136,28 +142,6 @@ cpp::Expr Operators::compute(BinaryOp op, cpp::Expr left, cpp::Expr right, TypeR
     return made;
 }
 
-namespace {
-
-/// Returns whether both sides are the same variable or case, of a type whose equality is reflexive.
-bool has_equal_sides(Binary const& made)
-{
-    TypeRef const type = made.left->type;
-    bool const plain = is_integer(type) || type->kind == TypeKind::boolean ||
-                       type->kind == TypeKind::character ||
-                       (type->kind == TypeKind::variants && type->variants->payload_free &&
-                        has_built_in_comparisons(*type->variants));
-    if (!plain || made.left->kind != made.right->kind) {
-        return false;
-    }
-    if (made.left->kind == ExprKind::local) {
-        return as<LocalRef>(*made.left).local == as<LocalRef>(*made.right).local;
-    }
-    return made.left->kind == ExprKind::enum_case &&
-           as<EnumCase>(*made.left).case_ == as<EnumCase>(*made.right).case_;
-}
-
-} // namespace
-
 cpp::Expr Operators::binary(Expr& expression)
 {
     auto& made = as<Binary>(expression);
@@ -201,6 +185,8 @@ cpp::Expr Operators::logical(Expr& expression)
     add(cpp::if_(conjunction ? open : cpp::negate(open), std::move(more)));
     return cpp::name(name);
 }
+
+// -- Conversions
 
 bool may_look_like_error(TypeRef type)
 {
@@ -265,6 +251,23 @@ cpp::Expr Operators::convert(Expr& expression, Use use)
     default:
         return convert_nominal(made, use);
     }
+}
+
+/// Converts the lowered operand to `type`. A grain that is named in place and keeps all its
+/// protocols becomes `janus::grain_ref<T>(key…)`.
+static cpp::Expr grain_ref_from(cpp::Expr operand, Convert const& conversion,
+                                std::string const& type)
+{
+    constexpr std::string_view callee = "janus::grain<";
+    bool const is_named = conversion.operand->kind == ExprKind::intrinsic &&
+                          operand.kind == cpp::ExprKind::call &&
+                          operand.parts[0].text.starts_with(callee);
+    Actor const* const grain = is_named ? as<IntrinsicCall>(*conversion.operand).actor : nullptr;
+    if (!grain || grain->message != conversion.type->arguments[0]) {
+        return cpp::call(type, {std::move(operand)});
+    }
+    operand.parts[0].text.replace(0, callee.size(), "janus::grain_ref<");
+    return operand;
 }
 
 cpp::Expr Operators::convert_nominal(Convert& made, Use use)
@@ -392,15 +395,11 @@ cpp::Expr Operators::convert_result(Convert& made)
         add(cpp::assign(cpp::name(wide),
                         as_failure(widened_error(error, from, to, made.span), made.type)));
     });
-    Stmts success;
-    if (!is_void(made.type->arguments[0])) {
-        success.push_back(cpp::assign(cpp::name(wide), content));
-    }
-    if (success.empty()) {
+    if (is_void(made.type->arguments[0])) {
         add(cpp::if_(cpp::method(cpp::name(name), "is_error", {}), std::move(failure)));
     } else {
-        add(cpp::if_(cpp::method(cpp::name(name), "is_ok", {}), std::move(success),
-                     std::move(failure)));
+        add(cpp::if_(cpp::method(cpp::name(name), "is_ok", {}),
+                     {cpp::assign(cpp::name(wide), content)}, std::move(failure)));
     }
     return cpp::name(wide);
 }

@@ -2,6 +2,7 @@
 
 #include "lowering/bodies/parts.hpp"
 #include "lowering/spelling/names.hpp"
+#include "lowering/values/literals.hpp"
 #include "semantics/analyse/aliasing/overlap.hpp"
 
 namespace janus::lowering {
@@ -33,6 +34,21 @@ cpp::Expr return_operand(cpp::Expr value)
     return moved ? value.parts[1] : value;
 }
 
+cpp::Expr immediately_invoked(Stmts statements, cpp::Expr value, std::string type)
+{
+    cpp::Lambda lambda;
+    lambda.captures.push_back("&");
+    lambda.result = std::move(type);
+    lambda.body = std::move(statements);
+    lambda.body.push_back(cpp::jump("return", return_operand(std::move(value))));
+    return cpp::call(cpp::lambda(std::move(lambda)), {});
+}
+
+cpp::Stmt panic_statement(std::string_view code, cpp::Expr message)
+{
+    return cpp::expression(cpp::call("janus::panic", {text_literal(code), std::move(message)}));
+}
+
 void BodyPart::add(cpp::Stmt statement)
 {
     if (!body_.pending.span.empty()) {
@@ -50,10 +66,14 @@ void BodyPart::add(cpp::Stmt statement)
     body_.out->push_back(std::move(statement));
 }
 
-void BodyPart::add_all(Stmts statements)
+void BodyPart::add_scoped(Stmts statements)
 {
-    body_.out->insert(body_.out->end(), std::make_move_iterator(statements.begin()),
-                      std::make_move_iterator(statements.end()));
+    if (cpp::declares_variables(statements)) {
+        return add(cpp::block(std::move(statements)));
+    }
+    for (cpp::Stmt& statement : statements) {
+        add(std::move(statement));
+    }
 }
 
 std::string BodyPart::hint_for(Expr const& value) const

@@ -160,6 +160,10 @@ struct Parts;
 cpp::Stmt declaration(std::string type, std::string name, cpp::Expr value);
 /// Removes `std::move` around a local, because `return` moves the local by itself.
 cpp::Expr return_operand(cpp::Expr value);
+/// Returns the call of a lambda that runs the statements and returns `value` as a `type`.
+cpp::Expr immediately_invoked(Stmts statements, cpp::Expr value, std::string type);
+/// Returns the statement that panics with a code such as "P005".
+cpp::Stmt panic_statement(std::string_view code, cpp::Expr message);
 
 /// The base class of the parts that lower a body. It collects the C++ statements, declares
 /// temporaries, and reaches the other parts through `parts_`.
@@ -173,13 +177,16 @@ protected:
     // Shorthands for the members of the same name of `Values`, `Targets` and `Operands`.
     cpp::Expr value(semantics::Expr& expression, Use use = use_read);
     void into(semantics::Expr& expression, Target const& target);
-    std::vector<cpp::Expr> operands(std::vector<Operand> const& wanted, OperandOrder order,
+    std::vector<cpp::Expr> operands(std::vector<Operand> const& wanted,
+                                    OperandOrder order = OperandOrder::unspecified,
                                     semantics::Expr const* operation = nullptr);
 
     /// Appends a statement, and gives it the pending source position and comments.
     void add(cpp::Stmt statement);
     /// Appends the statements unchanged.
-    void add_all(Stmts statements);
+    void add_all(Stmts statements) { cpp::append(*body_.out, std::move(statements)); }
+    /// Appends the statements with `add`, in a block of their own if they declare a variable.
+    void add_scoped(Stmts statements);
     /// Returns the statements that `make` adds, instead of appending them.
     template <class Make> Stmts collected(Make const& make)
     {

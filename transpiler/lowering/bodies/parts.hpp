@@ -31,6 +31,9 @@ private:
 /// value even if its type is `void`.
 bool is_stored_value(semantics::Expr const& expression);
 
+/// Returns whether the expression can be lowered without branching statements or waits.
+bool is_simple(semantics::Expr& expression);
+
 /// Sends the value of an expression to its `Target`, as statements where C++ has no suitable
 /// expression.
 class Targets : BodyPart {
@@ -50,8 +53,6 @@ public:
     Target declare_first(Target const& target);
     /// Returns the value as a plain name, and stores it in a temporary if necessary.
     cpp::Expr through_local(semantics::Expr& expression, std::string_view hint);
-    /// Returns whether the expression can be lowered without branching statements or waits.
-    bool is_simple(semantics::Expr& expression) const;
 
 private:
     /// Lowers a block among other statements, with braces if it declares something.
@@ -91,7 +92,7 @@ public:
     void if_(semantics::Expr& expression, Target const& target);
     void block(semantics::Expr& expression, Target const& target);
     void jump(semantics::Expr& expression);
-    cpp::Expr propagate(semantics::Expr& expression, Use use);
+    cpp::Expr propagate(semantics::Expr& expression);
     /// Evaluates a result or an option into a variable, whose name it stores in `name`. Returns the
     /// expression for the content, which is valid only after a check for success.
     cpp::Expr attempt(semantics::Expr& operand, std::string& name);
@@ -103,7 +104,6 @@ private:
     void return_(semantics::Jump& jump);
     void throw_error(cpp::Expr error);
     void leave_with_error(semantics::Propagate const& propagate, std::string const& attempt);
-    Target option_target(Target const& target);
     cpp::Expr none_result() const;
 };
 
@@ -165,20 +165,21 @@ private:
     /// Declares a reference to each case of which several fields are used, and returns the bindings
     /// in terms of those references.
     Bindings with_named_cases(Bindings bindings, LocalUsage const& used);
-    bool can_switch(semantics::Match const& match) const;
     void match_switch(semantics::Match& match, cpp::Expr const& subject, Target const& target);
     void match_chain(semantics::Match& match, cpp::Expr const& subject, Target const& target);
     /// Lowers an arm whose guard may leave the function, and so needs statements before its test.
     Stmts guard_with_jump(semantics::MatchArm& arm, Bindings const& bindings, bool copy,
                           Target const& target, std::string& taken);
-    /// Appends the arms after a `guard_with_jump`, which run only if its arm was not taken.
-    static void append_remaining_arms(Stmts& chain, Stmts rest, std::string const& taken);
     Stmts case_body(semantics::MatchArm& arm, cpp::Expr const& subject, bool copy,
                     Target const& target);
     /// Declares `auto const& [a, b] = payload;` and returns true if every field has a name.
     bool declare_structured(semantics::CasePattern const& pattern, cpp::Expr const& payload,
                             bool copy);
 };
+
+/// Returns whether the statement is a `defer` that a C++ destructor cannot run, because it waits,
+/// returns, or runs only after an error.
+bool needs_region(semantics::Stmt const& statement);
 
 /// Lowers the blocks that have work to do at their end: nurseries, `errdefer`, and a `defer` that
 /// waits.
@@ -192,9 +193,6 @@ public:
     /// Lowers a `break` or `continue` that leaves the innermost region. Returns false for other
     /// jumps.
     bool leave_loop(semantics::Jump const& jump);
-    /// Returns whether the statement is a `defer` that a C++ destructor cannot run, because it
-    /// waits or runs only after an error.
-    bool needs_region(semantics::Stmt const& statement) const;
     void deferred_region(semantics::Defer& deferred, std::span<semantics::Stmt* const> rest,
                          semantics::Expr* last, source::Span around, Target const& target);
     void nursery(semantics::Expr& expression, Target const& target);
@@ -370,9 +368,7 @@ public:
     std::optional<cpp::Expr> simple_branching(semantics::Expr& expression, Use use);
 
 private:
-    cpp::Expr global(semantics::Global const& read) const;
     cpp::Expr local(semantics::Expr const& expression, Use use);
-    cpp::Expr field(semantics::Expr& expression, Use use);
     cpp::Expr interpolation(semantics::Expr& expression);
     cpp::Expr record(semantics::Expr& expression);
     cpp::Expr enum_case(semantics::Expr& expression);
@@ -487,7 +483,6 @@ private:
     /// Lowers a static function of a library type, such as `Channel[T].buffered(3)`.
     cpp::Expr static_builtin(semantics::Call const& made, std::string const& name,
                              std::vector<cpp::Expr> arguments) const;
-    semantics::TypeRef function_result(semantics::Call const& call) const;
     std::vector<Operand> arguments_of(semantics::Function const& function,
                                       std::span<semantics::Expr* const> arguments) const;
     std::string type_arguments(std::span<semantics::TypeRef const> arguments) const;
@@ -537,7 +532,7 @@ class Intrinsics : BodyPart {
 public:
     using BodyPart::BodyPart;
 
-    cpp::Expr intrinsic(semantics::Expr& expression, Use use);
+    cpp::Expr intrinsic(semantics::Expr& expression);
     /// Lowers a duration, or a number of milliseconds, to a `janus::Duration`.
     cpp::Expr milliseconds(semantics::Expr& expression);
     /// Lowers `reply.send(…)` to `send` for a success and to `fail` for an error.
@@ -723,8 +718,7 @@ private:
     std::set<semantics::Function const*> borrowing_;
 };
 
-/// The parts that lower one body, one for each area of the language. They call each other, because
-/// any expression may appear inside any other.
+/// Holds one instance of each part for a body.
 struct Parts {
     explicit Parts(BodyState& state) : body(state) {}
     Parts(Parts const&) = delete;

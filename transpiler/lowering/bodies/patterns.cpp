@@ -17,24 +17,10 @@ using namespace semantics;
 
 // -- Patterns
 
-namespace {
-
-cpp::Expr number(std::size_t value)
-{
-    return cpp::literal(std::to_string(value), cpp::Literal::number);
-}
-
-cpp::Expr content(cpp::Expr subject)
+static cpp::Expr content(cpp::Expr subject)
 {
     return cpp::prefix("*", std::move(subject));
 }
-
-void append(std::vector<cpp::Expr>& conditions, cpp::Expr condition)
-{
-    conditions.push_back(std::move(condition));
-}
-
-} // namespace
 
 cpp::Expr all_of(std::vector<cpp::Expr> conditions)
 {
@@ -88,12 +74,12 @@ void Patterns::test(Pattern& pattern, cpp::Expr const& subject, Bindings& bindin
     case PatternKind::case_:
         return test_case(as<CasePattern>(pattern), subject, bindings);
     case PatternKind::none:
-        return append(bindings.conditions, cpp::method(subject, "is_none", {}));
+        return bindings.conditions.push_back(cpp::method(subject, "is_none", {}));
     case PatternKind::some:
-        append(bindings.conditions, cpp::method(subject, "is_some", {}));
+        bindings.conditions.push_back(cpp::method(subject, "is_some", {}));
         return test(*as<ManyPattern>(pattern).elements[0], content(subject), bindings);
     case PatternKind::ok: {
-        append(bindings.conditions, cpp::method(subject, "is_ok", {}));
+        bindings.conditions.push_back(cpp::method(subject, "is_ok", {}));
         auto& made = as<ManyPattern>(pattern);
         if (!made.elements.empty() && made.elements[0]) {
             test(*made.elements[0], content(subject), bindings);
@@ -101,7 +87,7 @@ void Patterns::test(Pattern& pattern, cpp::Expr const& subject, Bindings& bindin
         return;
     }
     case PatternKind::error:
-        append(bindings.conditions, cpp::method(subject, "is_error", {}));
+        bindings.conditions.push_back(cpp::method(subject, "is_error", {}));
         return test(*as<ManyPattern>(pattern).elements[0], cpp::method(subject, "error", {}),
                     bindings);
     case PatternKind::structure: {
@@ -129,21 +115,21 @@ void Patterns::test_literal(LiteralPattern& pattern, cpp::Expr const& subject, B
 {
     auto& conditions = bindings.conditions;
     if (pattern.kind == PatternKind::range) {
-        append(conditions, cpp::binary(">=", subject, value(*pattern.value, use_pass)));
-        append(conditions, cpp::binary(pattern.exclusive ? "<" : "<=", subject,
-                                       value(*pattern.high, use_pass)));
+        conditions.push_back(cpp::binary(">=", subject, value(*pattern.value, use_pass)));
+        conditions.push_back(
+            cpp::binary(pattern.exclusive ? "<" : "<=", subject, value(*pattern.high, use_pass)));
         return;
     }
     bool const positive = pattern.kind == PatternKind::literal;
     if (pattern.value->kind == ExprKind::boolean) {
         bool const wanted = (as<Integer>(*pattern.value).low != 0) == positive;
-        return append(conditions, wanted ? subject : cpp::negate(subject));
+        return conditions.push_back(wanted ? subject : cpp::negate(subject));
     }
     if (pattern.value->kind == ExprKind::none) {
-        return append(conditions, cpp::method(subject, positive ? "is_none" : "is_some", {}));
+        return conditions.push_back(cpp::method(subject, positive ? "is_none" : "is_some", {}));
     }
-    append(conditions,
-           cpp::binary(positive ? "==" : "!=", subject, value(*pattern.value, use_pass)));
+    conditions.push_back(
+        cpp::binary(positive ? "==" : "!=", subject, value(*pattern.value, use_pass)));
 }
 
 cpp::Expr Patterns::own_value(CasePattern const& pattern, cpp::Expr const& whole)
@@ -161,25 +147,25 @@ void Patterns::test_case(CasePattern& pattern, cpp::Expr const& whole, Bindings&
 {
     cpp::Expr const subject = own_value(pattern, whole);
     if (pattern.protocol) {
-        append(bindings.conditions,
-               cpp::call(fmt::format("janus::holds<{}>", module_.spell(pattern.type)), {whole}));
+        bindings.conditions.push_back(
+            cpp::call(fmt::format("janus::holds<{}>", module_.spell(pattern.type)), {whole}));
     }
     TypeRef const owner = pattern.error ? pattern.error : pattern.type;
     std::string const type = module_.spell(owner);
     if (pattern.error) {
-        append(bindings.conditions,
-               cpp::call(fmt::format("janus::is_error_of<{}>", type), {whole}));
+        bindings.conditions.push_back(
+            cpp::call(fmt::format("janus::is_error_of<{}>", type), {whole}));
     }
     std::string const name = case_name(*pattern.case_, *owner->variants);
     if (owner->variants->payload_free) {
         cpp::Expr const wanted = cpp::name(fmt::format("{}::{}", type, name));
-        return append(bindings.conditions,
-                      has_built_in_comparisons(*owner->variants)
-                          ? cpp::binary("==", subject, wanted)
-                          : cpp::call("janus::is_same_case", {subject, wanted}));
+        return bindings.conditions.push_back(
+            has_built_in_comparisons(*owner->variants)
+                ? cpp::binary("==", subject, wanted)
+                : cpp::call("janus::is_same_case", {subject, wanted}));
     }
-    append(bindings.conditions, cpp::binary("==", cpp::call("janus::which", {subject}),
-                                            cpp::name(fmt::format("{}::Case::{}", type, name))));
+    bindings.conditions.push_back(cpp::binary("==", cpp::call("janus::which", {subject}),
+                                              cpp::name(fmt::format("{}::Case::{}", type, name))));
     cpp::Expr const payload = cpp::call(
         fmt::format("janus::as<{}>", case_type(module_, owner, *pattern.case_)), {subject});
     test_fields(pattern, payload, bindings);
@@ -205,27 +191,27 @@ void Patterns::test_list(ListPattern& pattern, cpp::Expr const& subject, Binding
     bool const array = pattern.type->kind == TypeKind::array;
     cpp::Expr const length = cpp::method(subject, array ? "size" : "len", {});
     if (!array && (!pattern.has_rest || front + back > 0)) {
-        append(bindings.conditions,
-               cpp::binary(pattern.has_rest ? ">=" : "==", length, number(front + back)));
+        bindings.conditions.push_back(
+            cpp::binary(pattern.has_rest ? ">=" : "==", length, cpp::number(front + back)));
     }
     auto const element = [&](cpp::Expr at) { // The non-const `[]` of a list would unshare it.
         return is_list(pattern.type) ? cpp::method(subject, "at", {std::move(at)})
                                      : cpp::index(subject, std::move(at));
     };
     for (std::size_t i = 0; i < front; ++i) {
-        test(*pattern.front[i], element(number(i)), bindings);
+        test(*pattern.front[i], element(cpp::number(i)), bindings);
     }
     for (std::size_t i = 0; i < back; ++i) {
-        test(*pattern.back[i], element(cpp::binary("-", length, number(back - i))), bindings);
+        test(*pattern.back[i], element(cpp::binary("-", length, cpp::number(back - i))), bindings);
     }
     if (!pattern.rest) {
         return;
     }
-    std::vector<cpp::Expr> bounds{number(front)};
+    std::vector<cpp::Expr> bounds{cpp::number(front)};
     if (ownership::can_share_parts(pattern.type)) {
         bounds.insert(bounds.begin(), subject);
         if (back > 0) {
-            bounds.push_back(number(back));
+            bounds.push_back(cpp::number(back));
         }
         bindings.locals.emplace_back(
             pattern.rest, cpp::call(optimisation("rest_of", pattern.type), std::move(bounds)));
@@ -233,7 +219,7 @@ void Patterns::test_list(ListPattern& pattern, cpp::Expr const& subject, Binding
     }
     bool const view = pattern.type->kind == TypeKind::slice;
     if (back > 0) {
-        bounds.push_back(cpp::binary("-", length, number(back)));
+        bounds.push_back(cpp::binary("-", length, cpp::number(back)));
     } else if (view) {
         bounds.push_back(length);
     }
@@ -248,21 +234,22 @@ void Patterns::test_bits(BitsPattern const& pattern, cpp::Expr const& subject, B
         total += static_cast<std::size_t>(part.width);
     }
     std::size_t const bytes = total / 8;
-    append(bindings.conditions, cpp::binary(pattern.has_rest ? ">=" : "==",
-                                            cpp::method(subject, "len", {}), number(bytes)));
+    bindings.conditions.push_back(cpp::binary(
+        pattern.has_rest ? ">=" : "==", cpp::method(subject, "len", {}), cpp::number(bytes)));
     std::size_t first = 0;
     for (BitsPart const& part : pattern.parts) {
         auto const width = static_cast<std::size_t>(part.width);
-        cpp::Expr bits = cpp::method(subject, "bits", {number(first), number(width)});
+        cpp::Expr bits = cpp::method(subject, "bits", {cpp::number(first), cpp::number(width)});
         if (part.constant) {
-            append(bindings.conditions, cpp::binary("==", bits, value(*part.constant, use_pass)));
+            bindings.conditions.push_back(cpp::binary("==", bits, value(*part.constant, use_pass)));
         } else if (part.local) {
             bindings.locals.emplace_back(part.local, std::move(bits));
         }
         first += width;
     }
     if (pattern.rest) {
-        bindings.locals.emplace_back(pattern.rest, cpp::method(subject, "slice", {number(bytes)}));
+        bindings.locals.emplace_back(pattern.rest,
+                                     cpp::method(subject, "slice", {cpp::number(bytes)}));
     }
 }
 
@@ -291,14 +278,14 @@ void Patterns::test_either(ManyPattern& pattern, cpp::Expr const& subject, Bindi
     for (std::size_t i = 1; i < conditions.size(); ++i) {
         any = cpp::binary("||", std::move(any), conditions[i]);
     }
-    append(bindings.conditions, std::move(any));
+    bindings.conditions.push_back(std::move(any));
 }
 
 // -- Matches
 
 namespace {
 
-bool is_plain(Pattern const* pattern)
+bool is_name_or_wildcard(Pattern const* pattern)
 {
     return !pattern || pattern->kind == PatternKind::wildcard ||
            (pattern->kind == PatternKind::binding && !as<BindingPattern>(*pattern).inner);
@@ -310,12 +297,12 @@ bool is_switchable(Pattern const& pattern, std::set<Case const*>& seen)
 {
     if (pattern.kind == PatternKind::either) {
         auto const& elements = as<ManyPattern>(pattern).elements;
-        return std::all_of(elements.begin(), elements.end(), [&](Pattern const* one) {
+        return std::ranges::all_of(elements, [&](Pattern const* one) {
             if (one->kind != PatternKind::case_) {
                 return false;
             }
             auto const& fields = as<CasePattern>(*one).elements;
-            bool const names = std::any_of(fields.begin(), fields.end(), [](Pattern const* field) {
+            bool const names = std::ranges::any_of(fields, [](Pattern const* field) {
                 return field && field->kind != PatternKind::wildcard;
             });
             return !names && is_switchable(*one, seen);
@@ -326,7 +313,27 @@ bool is_switchable(Pattern const& pattern, std::set<Case const*>& seen)
     }
     auto const& made = as<CasePattern>(pattern);
     return !made.error && seen.insert(made.case_).second &&
-           std::all_of(made.elements.begin(), made.elements.end(), is_plain);
+           std::ranges::all_of(made.elements, is_name_or_wildcard);
+}
+
+bool can_switch(Match const& match)
+{
+    if (match.value->type->kind != TypeKind::variants ||
+        match.value->type->variants->kind == VariantsKind::flags) {
+        return false;
+    }
+    std::set<Case const*> seen;
+    for (std::size_t i = 0; i < match.arms.size(); ++i) {
+        MatchArm const& arm = match.arms[i];
+        bool const last = i + 1 == match.arms.size();
+        if (arm.guard || breaks_out(*arm.body)) {
+            return false;
+        }
+        if (!(last && is_name_or_wildcard(arm.pattern)) && !is_switchable(*arm.pattern, seen)) {
+            return false;
+        }
+    }
+    return !seen.empty();
 }
 
 /// Returns whether the pattern never needs a tuple as a whole.
@@ -345,7 +352,7 @@ bool is_matched_as_path(Expr& subject)
            effect_of(subject) != Effect::any;
 }
 
-bool ends(std::vector<cpp::Stmt> const& body)
+bool ends_with_jump(std::vector<cpp::Stmt> const& body)
 {
     if (body.empty()) {
         return false;
@@ -387,7 +394,7 @@ cpp::Expr Matches::tuple_elements(Expr& tuple, bool is_changed)
                 continue;
             }
             cpp::Expr made = value(*element, use_store);
-            bool const is_constant = element->kind == ExprKind::local && is_small(element->type) &&
+            bool const is_constant = element->kind == ExprKind::local && is_scalar(element->type) &&
                                      effect_of(*element) == Effect::none;
             elements.push_back(
                 is_constant ? made : cpp::name(temporary(hint_for(*element), element->type, made)));
@@ -401,7 +408,7 @@ cpp::Expr Matches::tuple_elements(Expr& tuple, bool is_changed)
     for (std::size_t at = 0; at < tuple.type->arguments.size(); ++at) {
         std::string const name =
             names_.make(unused_hint(at < std::size(ordinals) ? ordinals[at] : "element"));
-        add(cpp::declare(is_small(tuple.type->arguments[at]) ? "auto const&" : "auto&", name,
+        add(cpp::declare(is_scalar(tuple.type->arguments[at]) ? "auto const&" : "auto&", name,
                          cpp::call(fmt::format("std::get<{}>", at), {whole})));
         elements.push_back(cpp::name(name));
     }
@@ -417,26 +424,6 @@ bool Matches::changes_subject(Expr& code, Expr& matched)
     return std::ranges::any_of(as<Many>(matched).elements, [&](Expr* element) {
         return element->is_matched_in_place && may_change(code, *element);
     });
-}
-
-bool Matches::can_switch(Match const& match) const
-{
-    if (match.value->type->kind != TypeKind::variants ||
-        match.value->type->variants->kind == VariantsKind::flags) {
-        return false;
-    }
-    std::set<Case const*> seen;
-    for (std::size_t i = 0; i < match.arms.size(); ++i) {
-        MatchArm const& arm = match.arms[i];
-        bool const last = i + 1 == match.arms.size();
-        if (arm.guard || breaks_out(*arm.body)) {
-            return false;
-        }
-        if (!(last && is_plain(arm.pattern)) && !is_switchable(*arm.pattern, seen)) {
-            return false;
-        }
-    }
-    return !seen.empty();
 }
 
 void Matches::match(Expr& expression, Target const& target)
@@ -481,8 +468,7 @@ void Matches::match(Expr& expression, Target const& target)
     parts_.moves.end_match(made, *made.value, target);
 }
 
-std::vector<cpp::Stmt> Matches::arm_body(Expr& body, Bindings const& bindings, bool copy,
-                                         Target const& target)
+Stmts Matches::arm_body(Expr& body, Bindings const& bindings, bool copy, Target const& target)
 {
     return block_of([&] {
         declare_bindings(bindings, copy, local_usage_in(body));
@@ -533,7 +519,7 @@ void Matches::declare_bindings(Bindings const& bindings, bool copy, LocalUsage c
             bind(local, path);
             continue;
         }
-        bool const small = is_small(local->type);
+        bool const small = is_scalar(local->type);
         std::string const name = names_.take(local->name.empty() ? "value" : local->name);
         std::string const type = module_.spell(local->type);
         if (local->shared_cell) {
@@ -580,8 +566,7 @@ bool Matches::declare_structured(CasePattern const& pattern, cpp::Expr const& pa
     return true;
 }
 
-std::vector<cpp::Stmt> Matches::case_body(MatchArm& arm, cpp::Expr const& subject, bool copy,
-                                          Target const& target)
+Stmts Matches::case_body(MatchArm& arm, cpp::Expr const& subject, bool copy, Target const& target)
 {
     return block_of([&] {
         Bindings bindings;
@@ -628,7 +613,7 @@ void Matches::match_switch(Match& match, cpp::Expr const& subject, Target const&
         covered += entry.labels.size();
         otherwise = otherwise || entry.labels.empty();
         entry.body = case_body(arm, subject, copy, target);
-        if (!ends(entry.body)) {
+        if (!ends_with_jump(entry.body)) {
             entry.body.push_back(cpp::statement(cpp::StmtKind::break_));
         }
         choice.cases.push_back(std::move(entry));
@@ -644,13 +629,12 @@ void Matches::match_switch(Match& match, cpp::Expr const& subject, Target const&
     bool const must = target.kind != Target::Kind::discard;
     bool const leaves = match.type->kind == TypeKind::never || target.kind == Target::Kind::return_;
     if (!otherwise && (leaves || (must && !all))) {
-        add(cpp::expression(cpp::call("janus::panic", {text_literal("P005", false, false),
-                                                       text_literal("no match", false, false)})));
+        add(panic_statement("P005", text_literal("no match")));
     }
 }
 
-std::vector<cpp::Stmt> Matches::guard_with_jump(MatchArm& arm, Bindings const& bindings, bool copy,
-                                                Target const& target, std::string& taken)
+Stmts Matches::guard_with_jump(MatchArm& arm, Bindings const& bindings, bool copy,
+                               Target const& target, std::string& taken)
 {
     if (taken.empty() && target.kind != Target::Kind::return_) {
         taken = names_.make("taken");
@@ -662,21 +646,18 @@ std::vector<cpp::Stmt> Matches::guard_with_jump(MatchArm& arm, Bindings const& b
         if (!taken.empty()) {
             body.push_back(cpp::assign(cpp::name(taken), cpp::name("true")));
         }
-        for (cpp::Stmt& statement : arm_body(*arm.body, bindings, copy, target)) {
-            body.push_back(std::move(statement));
-        }
+        cpp::append(body, arm_body(*arm.body, bindings, copy, target));
         add(cpp::if_(std::move(condition), std::move(body), {}));
     });
 }
 
-void Matches::append_remaining_arms(Stmts& chain, Stmts rest, std::string const& taken)
+/// Appends the arms after a `guard_with_jump`, which run only if its arm was not taken.
+static void append_remaining_arms(Stmts& chain, Stmts rest, std::string const& taken)
 {
     if (!taken.empty() && !rest.empty()) {
-        chain.push_back(cpp::if_(cpp::negate(cpp::name(taken)), std::move(rest), {}));
-        return;
-    }
-    for (cpp::Stmt& statement : rest) {
-        chain.push_back(std::move(statement));
+        chain.push_back(cpp::if_(cpp::negate(cpp::name(taken)), std::move(rest)));
+    } else {
+        cpp::append(chain, std::move(rest));
     }
 }
 
@@ -726,9 +707,7 @@ void Matches::match_chain(Match& match, cpp::Expr const& subject, Target const& 
     Stmts tail;
     bool const open = !branches.back().conditions.empty() || branches.back().passes;
     if (open && target.kind != Target::Kind::discard) {
-        tail.push_back(
-            cpp::expression(cpp::call("janus::panic", {text_literal("P005", false, false),
-                                                       text_literal("no match", false, false)})));
+        tail.push_back(panic_statement("P005", text_literal("no match")));
     }
     for (auto branch = branches.rbegin(); branch != branches.rend(); ++branch) {
         Stmts outer;
@@ -743,17 +722,7 @@ void Matches::match_chain(Match& match, cpp::Expr const& subject, Target const& 
         }
         tail = std::move(outer);
     }
-    bool const declares = std::any_of(tail.begin(), tail.end(), [](cpp::Stmt const& statement) {
-        return statement.kind == cpp::StmtKind::declare;
-    });
-    if (declares) {
-        cpp::Stmt block = cpp::statement(cpp::StmtKind::block);
-        block.body = std::move(tail);
-        return add(std::move(block));
-    }
-    for (cpp::Stmt& statement : tail) {
-        add(std::move(statement));
-    }
+    add_scoped(std::move(tail));
 }
 
 } // namespace janus::lowering

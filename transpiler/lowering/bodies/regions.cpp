@@ -1,5 +1,7 @@
 //! Lowers the blocks that may wait at their end, such as nurseries, and the waits on channels.
 
+#include <algorithm>
+
 #include <fmt/format.h>
 
 #include "lowering/bodies/parts.hpp"
@@ -68,16 +70,14 @@ bool Regions::leave_loop(Jump const& jump)
             return false;
         }
     }
-    std::size_t exit_number = 0;
-    while (exit_number < region.jumps.size() && (region.jumps[exit_number].loop != jump.loop ||
-                                                 region.jumps[exit_number].kind != jump.kind ||
-                                                 region.jumps[exit_number].value != jump.value)) {
-        ++exit_number;
-    }
-    if (exit_number == region.jumps.size()) {
+    auto const known = std::ranges::find_if(region.jumps, [&](Jump const& other) {
+        return other.loop == jump.loop && other.kind == jump.kind && other.value == jump.value;
+    });
+    auto const exit_number = known - region.jumps.begin();
+    if (known == region.jumps.end()) {
         region.jumps.push_back(jump);
     }
-    record_exit(region, cpp::literal(std::to_string(exit_number + 2), cpp::Literal::number));
+    record_exit(region, cpp::number(exit_number + 2));
     return true;
 }
 
@@ -86,12 +86,8 @@ void Regions::open_region()
     Region region;
     region.leaving = names_.make("scope_exit");
     region.loops = body_.loop_stack.size();
-    bool const valued = !is_void(shape_.result);
-    cpp::Stmt declared = cpp::declare(
-        fmt::format("janus::ScopeExit<{}>", valued ? module_.spell(shape_.result) : std::string()),
-        region.leaving);
-    declared.braced = true;
-    add(std::move(declared));
+    std::string const result = is_void(shape_.result) ? "" : module_.spell(shape_.result);
+    add(cpp::braced(cpp::declare(fmt::format("janus::ScopeExit<{}>", result), region.leaving)));
     regions_.push_back(std::move(region));
 }
 
@@ -121,8 +117,7 @@ void Regions::dispatch_exits(Region const& region, bool ends)
     };
     for (std::size_t at = 0; at < region.jumps.size(); ++at) {
         Jump again = region.jumps[at];
-        branch(cpp::literal(std::to_string(at + 2), cpp::Literal::number),
-               [&] { parts_.control_flow.jump(again); });
+        branch(cpp::number(at + 2), [&] { parts_.control_flow.jump(again); });
     }
     if (region.returns) {
         branch(cpp::name("janus::BlockExit::by_return"), [&] {
@@ -138,17 +133,13 @@ void Regions::dispatch_exits(Region const& region, bool ends)
     }
 }
 
-namespace {
-
-bool waits_inside(Expr& body)
+static bool waits_inside(Expr& body)
 {
     return any_node(
         body, [](Expr& node) { return waits(node); }, [](Stmt& node) { return receives(node); });
 }
 
-} // namespace
-
-bool Regions::needs_region(Stmt const& statement) const
+bool needs_region(Stmt const& statement)
 {
     if (statement.kind != StmtKind::defer) {
         return false;
@@ -191,19 +182,14 @@ void Regions::deferred_region(Defer& deferred, std::span<Stmt* const> rest, Expr
         block_of([&] { ends = parts_.statements.statements(rest, last, around, inner); });
     Region const region = close_region(std::move(inside));
     Stmts work;
-    bool const waiting = waits_inside(*deferred.body);
-    if (waiting) {
+    if (waits_inside(*deferred.body)) {
         work.push_back(cpp::declare("janus::Shield const", names_.make("shield")));
     }
-    for (cpp::Stmt& one : deferred_work(*deferred.body, region)) {
-        work.push_back(std::move(one));
-    }
+    cpp::append(work, deferred_work(*deferred.body, region));
     if (deferred.on_error) {
         add(cpp::if_(cpp::method(cpp::name(region.leaving), "is_error", {}), std::move(work)));
     } else {
-        cpp::Stmt block = cpp::statement(cpp::StmtKind::block);
-        block.body = std::move(work);
-        add(std::move(block));
+        add(cpp::block(std::move(work)));
     }
     // A value at the end of the function has already been returned, so control cannot fall through.
     bool const returned = last && target.kind == Target::Kind::return_;
@@ -311,9 +297,8 @@ void Channels::for_channel(For& loop)
         std::string const type =
             fmt::format("janus::Result<{}, janus::ChannelError>", module_.spell(element));
         add(cpp::declare(type, received, cpp::prefix("co_await ", cpp::name(receiving))));
-        Stmts leave_loop;
-        leave_loop.push_back(cpp::statement(cpp::StmtKind::break_));
-        add(cpp::if_(cpp::method(cpp::name(received), "is_error", {}), std::move(leave_loop)));
+        add(cpp::if_(cpp::method(cpp::name(received), "is_error", {}),
+                     {cpp::statement(cpp::StmtKind::break_)}));
         Bindings bindings;
         parts_.patterns.test(*loop.pattern, cpp::prefix("*", cpp::name(received)), bindings);
         parts_.matches.declare_bindings(bindings, true, body_.usage);
@@ -359,9 +344,7 @@ void Channels::select(Expr& expression, Target const& target)
     bool const valued = !is_void(expression.type) && target.kind != Target::Kind::discard;
     Target const branch = valued ? parts_.targets.declare_first(target) : Target{};
     // The block ends the lifetime of the values that the cases hold.
-    cpp::Stmt scope = cpp::statement(cpp::StmtKind::block);
-    scope.body = block_of([&] { select_inside(made, branch); });
-    add(std::move(scope));
+    add(cpp::block(block_of([&] { select_inside(made, branch); })));
     if (expression.type->kind == TypeKind::never) {
         add(cpp::expression(cpp::call("janus::reached_unreachable", {})));
     } else if (!valued) {
@@ -390,10 +373,8 @@ void Channels::select_inside(Select& made, Target const& target)
         timeout = parts_.intrinsics.milliseconds(*made.timeout);
     }
     std::string const selecting = names_.make("selecting");
-    cpp::Stmt declared =
-        cpp::declare("janus::Selecting", selecting, cpp::construct("", std::move(given)));
-    declared.braced = true;
-    add(std::move(declared));
+    add(cpp::braced(
+        cpp::declare("janus::Selecting", selecting, cpp::construct("", std::move(given)))));
     cpp::Expr const select = cpp::name(selecting);
     if (made.default_body) {
         add(cpp::expression(cpp::method(select, "set_default", {})));
@@ -405,17 +386,12 @@ void Channels::select_inside(Select& made, Target const& target)
     cpp::Expr waiting = cpp::prefix("co_await ", select);
     add(chosen.empty() ? cpp::expression(std::move(waiting))
                        : cpp::declare("int const", chosen, std::move(waiting)));
-    Stmts tail;
-    if (made.default_body) {
-        tail = parts_.targets.into_block(*made.default_body, target);
-    } else if (made.timeout_body) {
-        tail = parts_.targets.into_block(*made.timeout_body, target);
-    } else {
-        tail = parts_.targets.into_block(*made.closed, target);
-    }
+    Expr* const otherwise = made.default_body   ? made.default_body
+                            : made.timeout_body ? made.timeout_body
+                                                : made.closed;
+    Stmts tail = parts_.targets.into_block(*otherwise, target);
     for (std::size_t at = made.cases.size(); at-- > 0;) {
-        cpp::Expr is_it = cpp::binary("==", cpp::name(chosen),
-                                      cpp::literal(std::to_string(at), cpp::Literal::number));
+        cpp::Expr is_it = cpp::binary("==", cpp::name(chosen), cpp::number(at));
         Stmts branch;
         branch.push_back(cpp::if_(std::move(is_it),
                                   select_body(made.cases[at], operations[at], target),

@@ -20,14 +20,14 @@ using namespace semantics;
 
 static bool awaits(std::vector<cpp::Stmt> const& statements)
 {
-    return std::any_of(statements.begin(), statements.end(), [](cpp::Stmt const& statement) {
+    return std::ranges::any_of(statements, [](cpp::Stmt const& statement) {
         bool const here =
             statement.keyword == "co_return" || (statement.value.kind == cpp::ExprKind::prefix &&
                                                  statement.value.text.starts_with("co_await"));
         return here || awaits(statement.first) || awaits(statement.body) ||
                awaits(statement.otherwise) ||
-               std::any_of(statement.cases.begin(), statement.cases.end(),
-                           [](cpp::SwitchCase const& one) { return awaits(one.body); });
+               std::ranges::any_of(statement.cases,
+                                   [](cpp::SwitchCase const& one) { return awaits(one.body); });
     });
 }
 
@@ -40,12 +40,10 @@ void FunctionBodies::check_stack(Expr const& body)
         return;
     }
     body_.pending.span = found->second;
-    cpp::Stmt check = cpp::declare("janus::StackCheck const", names_.make("stack_check"));
-    check.braced = true;
-    add(std::move(check));
+    add(cpp::braced(cpp::declare("janus::StackCheck const", names_.make("stack_check"))));
 }
 
-std::vector<cpp::Stmt> FunctionBodies::lower(Expr& body, LocalUsage usage)
+Stmts FunctionBodies::lower(Expr& body, LocalUsage usage)
 {
     Stmts statements;
     body_.out = &statements;
@@ -53,11 +51,10 @@ std::vector<cpp::Stmt> FunctionBodies::lower(Expr& body, LocalUsage usage)
     body_.usage = std::move(usage);
     check_stack(body);
     parts_.loops.begin_turn(body);
-    bool const counts =
-        std::any_of(body_.usage.bound.begin(), body_.usage.bound.end(), [](Local const* local) {
-            return is_integer(local->type) && integer_bits(local->type) == 64;
-        });
-    if (counts) {
+    bool const may_have_counters = std::ranges::any_of(body_.usage.bound, [](Local const* local) {
+        return is_integer(local->type) && integer_bits(local->type) == 64;
+    });
+    if (may_have_counters) {
         body_.facts.learn_counters(body);
     }
     bool const returns = !is_void(shape_.result);
@@ -108,15 +105,11 @@ cpp::Expr FunctionBodies::lower_guard(Expr& expression)
         return lowered;
     }
     // A guard never waits, so an immediately invoked lambda can hold its statements.
-    cpp::Lambda lambda;
-    lambda.captures.push_back("&");
-    lambda.result = module_.spell(expression.type);
-    lambda.body = std::move(before);
-    lambda.body.push_back(cpp::jump("return", return_operand(std::move(lowered))));
-    return cpp::call(cpp::lambda(std::move(lambda)), {});
+    return immediately_invoked(std::move(before), std::move(lowered),
+                               module_.spell(expression.type));
 }
 
-std::vector<cpp::Stmt> FunctionBodies::lower_guard_with_jump(Expr& expression, Stmts passed)
+Stmts FunctionBodies::lower_guard_with_jump(Expr& expression, Stmts passed)
 {
     body_.usage = local_usage_in(expression);
     return collected([&] {
@@ -172,7 +165,7 @@ bool Statements::statements(std::span<Stmt* const> list, Expr* last, Span around
         Stmt* const one = list[at];
         std::size_t const before = body_.out->size();
         begin(one->span);
-        if (parts_.regions.needs_region(*one)) {
+        if (needs_region(*one)) {
             Span const rest{around.file, one->span.end, around.end};
             parts_.regions.deferred_region(as<Defer>(*one), list.subspan(at + 1), last, rest,
                                            target);
@@ -283,7 +276,7 @@ void Statements::let(Stmt& statement)
                              : made.value ? hint_for(*made.value)
                                           : "value";
     std::string const name = names_.take(hint);
-    bool const constant = !local.mutable_ && !local.assigned && is_small(local.type) && made.value;
+    bool const constant = !local.mutable_ && !local.assigned && is_scalar(local.type) && made.value;
     std::string const type =
         (used ? "" : "[[maybe_unused]] ") + module_.spell(local.type) + (constant ? " const" : "");
     if (!made.value) {
@@ -332,11 +325,9 @@ void Statements::let_pattern(Let& let)
     parts_.patterns.test(*let.pattern, whole, bindings);
     parts_.moves.plan_bindings(*let.value, *let.pattern, true);
     if (!bindings.conditions.empty()) {
-        Stmts otherwise;
-        otherwise.push_back(cpp::expression(cpp::call(
-            "janus::panic", {text_literal("P005", false, false),
-                             text_literal("the list does not match the pattern", false, false)})));
-        add(cpp::if_(cpp::negate(all_of(bindings.conditions)), std::move(otherwise)));
+        add(cpp::if_(
+            cpp::negate(all_of(bindings.conditions)),
+            {panic_statement("P005", text_literal("the list does not match the pattern"))}));
     }
     parts_.matches.declare_bindings(bindings, true, body_.usage);
 }
@@ -373,9 +364,9 @@ void Statements::assign(Stmt& statement)
                          is_map(as<Index>(*made.target).base->type);
     if (inserts) {
         auto& entry = as<Index>(*made.target);
-        auto parts = operands(
-            {{entry.base, use_read, true, true}, {entry.index, use_store}, {made.value, use_store}},
-            OperandOrder::unspecified);
+        auto parts = operands({{entry.base, use_read, true, true},
+                               {entry.index, use_store},
+                               {made.value, use_store}});
         return add(cpp::expression(cpp::method(parts[0], "set", {parts[1], parts[2]})));
     }
     cpp::Expr const target = parts_.places.place(*made.target, effect_of(*made.value));
@@ -390,7 +381,7 @@ void Statements::assign(Stmt& statement)
             ? disturbance(module_.program, accesses_of(*made.value), *path_of(*made.target))
             : Disturbance{};
     // The right side may hold a copy of the collection, which must end before the write.
-    bool const ends_first = is_small(made.value->type)
+    bool const ends_first = is_scalar(made.value->type)
                                 ? disturbed.moves && disturbed.shares
                                 : disturbed || (!is_call && lookup_order_matters(made));
     if (!is_void(made.value->type) && (ends_first || has_deferred_code(made.value))) {
@@ -400,7 +391,7 @@ void Statements::assign(Stmt& statement)
         return add(cpp::assign(target, cpp::move(std::move(early))));
     }
     // Without a copy, C++ would read `tree.children[0]` while it overwrites `tree`.
-    if (!is_small(made.value->type) && !is_void(made.value->type) &&
+    if (!is_scalar(made.value->type) && !is_void(made.value->type) &&
         semantics::may_change(module_.program, accesses_during(made), *made.value)) {
         cpp::Expr copy =
             cpp::call(module_.spell(made.value->type), {value(*made.value, use_store)});
@@ -421,7 +412,7 @@ void Statements::compound_assign(Assign& made, cpp::Expr const& target)
     bool const reads_first = lookup_order_matters(made);
     bool const joins = type->kind == TypeKind::structure &&
                        (made.op == BinaryOp::add || made.op == BinaryOp::concatenate);
-    if (may_change(*made.value, *made.target) || (reads_first && is_small(type))) {
+    if (may_change(*made.value, *made.target) || (reads_first && is_scalar(type))) {
         cpp::Expr old = cpp::name(temporary("before", type, target));
         cpp::Expr operand = value(*made.value, use_pass);
         if (joins && ownership::holds_storage(type)) {
@@ -475,9 +466,7 @@ void Statements::defer(Stmt& statement)
     shape_ = shape;
     std::string const name = names_.make("deferred");
     cpp::Expr cleanup = cpp::construct("", {cpp::lambda(std::move(lambda))});
-    cpp::Stmt guard = cpp::declare("janus::Deferred const", name, std::move(cleanup));
-    guard.braced = true;
-    add(std::move(guard));
+    add(cpp::braced(cpp::declare("janus::Deferred const", name, std::move(cleanup))));
 }
 
 } // namespace janus::lowering

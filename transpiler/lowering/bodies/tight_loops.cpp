@@ -1,4 +1,6 @@
-//! A tight loop checks for the end of the turn and for shared lists outside of its iterations.
+//! Optimises loops whose iterations only compute, in constant time. Such a tight loop checks for
+//! the end of the turn and for shared lists outside of its iterations.
+
 #include "lowering/bodies/parts.hpp"
 
 #include <algorithm>
@@ -29,7 +31,7 @@ bool has_aliases(Computation const& iteration)
         bool const is_reference = local->reference || local->self;
         refers = refers || is_reference;
         changing +=
-            is_reference || (!is_small(local->type) && (local->mutable_ || local->assigned));
+            is_reference || (!is_scalar(local->type) && (local->mutable_ || local->assigned));
     }
     return refers && changing > 1;
 }
@@ -66,29 +68,6 @@ std::optional<ListPath> invariant_path(Index const& element, Computation const& 
     return path;
 }
 
-bool uses_name(std::vector<cpp::Stmt> const& statements, std::string const& name);
-
-bool uses_name(cpp::Expr const& expression, std::string const& name)
-{
-    if (expression.kind == cpp::ExprKind::name) {
-        return expression.text == name;
-    }
-    if (expression.lambda) {
-        return uses_name(expression.lambda->body, name);
-    }
-    return std::ranges::any_of(expression.parts, [&](auto& part) { return uses_name(part, name); });
-}
-
-bool uses_name(std::vector<cpp::Stmt> const& statements, std::string const& name)
-{
-    return std::ranges::any_of(statements, [&](cpp::Stmt const& one) {
-        return uses_name(one.value, name) || uses_name(one.first, name) ||
-               uses_name(one.body, name) || uses_name(one.otherwise, name) ||
-               std::ranges::any_of(one.cases,
-                                   [&](auto& entry) { return uses_name(entry.body, name); });
-    });
-}
-
 /// Returns the capture list of an outlined loop. A constant that only selects a hoisted row does
 /// not appear in `body`, and clang would warn about its capture.
 std::vector<std::string> outlined_captures(std::vector<std::string> const& constants,
@@ -96,7 +75,7 @@ std::vector<std::string> outlined_captures(std::vector<std::string> const& const
 {
     std::vector<std::string> captures{"&"};
     for (std::string const& name : constants) {
-        if (uses_name(body, name)) {
+        if (cpp::mentions(body, name)) {
             captures.push_back(fmt::format("{} = {}", name, name));
         }
     }
@@ -221,7 +200,7 @@ std::vector<HoistedList> TightLoops::hoist(Computation const& iteration, bool al
     }
     // C++ compilers optimise a loop that only reads well enough outside of a coroutine.
     if (!also_to_read &&
-        std::none_of(found.begin(), found.end(), [](auto& one) { return one.second.is_written; })) {
+        std::ranges::none_of(found, [](auto& one) { return one.second.is_written; })) {
         return {};
     }
     std::vector<HoistedList> made;
@@ -326,8 +305,8 @@ Stmts TightLoops::with_hoisted_lists(cpp::Stmt loop, TightLoop const& tight)
         if (list.row) {
             parts.push_back(*list.row);
         }
-        made.push_back(cpp::declare("janus::Hoisted", list.name, cpp::construct("", parts)));
-        made.back().braced = true;
+        made.push_back(
+            cpp::braced(cpp::declare("janus::Hoisted", list.name, cpp::construct("", parts))));
         for (auto const& index : list.indices) {
             checks.push_back(cpp::method(cpp::name(list.name), index ? "has" : "has_all",
                                          {index ? *index : *tight.positions}));
@@ -371,8 +350,7 @@ void TightLoops::add_loop(cpp::Stmt made, TightLoop tight)
     if (in_strips && tight.is_outlined) {
         outer.body.push_back(run_strip(std::move(made), tight));
     } else {
-        std::ranges::move(with_hoisted_lists(std::move(made), tight),
-                          std::back_inserter(outer.body));
+        cpp::append(outer.body, with_hoisted_lists(std::move(made), tight));
     }
     names_.close();
     body_.hoisted.clear();

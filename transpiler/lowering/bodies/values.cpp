@@ -47,7 +47,7 @@ std::string case_name(Case const& one, Variants const& owner)
 static bool depends_on_parameter(TypeRef type)
 {
     return type->kind == TypeKind::parameter ||
-           std::any_of(type->arguments.begin(), type->arguments.end(), depends_on_parameter);
+           std::ranges::any_of(type->arguments, depends_on_parameter);
 }
 
 std::string case_type(ModuleContext const& module, TypeRef owner, Case const& one)
@@ -99,8 +99,11 @@ cpp::Expr Values::written(Expr& expression, Use use)
                          : cpp::name("janus::none");
     case ExprKind::local:
         return local(expression, use);
-    case ExprKind::global:
-        return global(*as<GlobalRef>(expression).global);
+    case ExprKind::global: {
+        Global const& global = *as<GlobalRef>(expression).global;
+        return global.deferred ? cpp::method(global_variable(global), "value", {})
+                               : global_variable(global);
+    }
     case ExprKind::function_reference:
         return parts_.closures.confined(expression, parts_.calls.function_value(expression));
     case ExprKind::self_reference:
@@ -109,8 +112,10 @@ cpp::Expr Values::written(Expr& expression, Use use)
         return parts_.loans.end_loans(expression, parts_.calls.call(expression));
     case ExprKind::call_value:
         return parts_.loans.end_loans(expression, parts_.calls.call_value(expression));
-    case ExprKind::field:
-        return field(expression, use);
+    case ExprKind::field: {
+        auto& access = as<FieldAccess>(expression);
+        return parts_.places.field_of(access, value(*access.base));
+    }
     case ExprKind::tuple_element: {
         auto& element = as<TupleElement>(expression);
         return cpp::call(fmt::format("std::get<{}>", element.index),
@@ -210,8 +215,7 @@ cpp::Expr Values::composed_value(Expr& expression, Use use)
                           OperandOrder::left_to_right);
     case ExprKind::repeat: {
         auto& made = as<Repeat>(expression);
-        auto parts =
-            operands({{made.value, use_store}, {made.count, use_pass}}, OperandOrder::unspecified);
+        auto parts = operands({{made.value, use_store}, {made.count, use_pass}});
         if (expression.type->kind == TypeKind::array) {
             return cpp::call(fmt::format("janus::filled<{}>", module_.spell(expression.type)),
                              {parts[0]});
@@ -222,8 +226,7 @@ cpp::Expr Values::composed_value(Expr& expression, Use use)
         return map(expression);
     case ExprKind::range: {
         auto& made = as<RangeValue>(expression);
-        auto parts =
-            operands({{made.low, use_read}, {made.high, use_pass}}, OperandOrder::unspecified);
+        auto parts = operands({{made.low, use_read}, {made.high, use_pass}});
         return cpp::call(made.exclusive ? "janus::range_until" : "janus::range", parts);
     }
     case ExprKind::closure:
@@ -231,9 +234,9 @@ cpp::Expr Values::composed_value(Expr& expression, Use use)
     case ExprKind::interpolation:
         return interpolation(expression);
     case ExprKind::intrinsic:
-        return parts_.intrinsics.intrinsic(expression, use);
+        return parts_.intrinsics.intrinsic(expression);
     case ExprKind::propagate:
-        return parts_.control_flow.propagate(expression, use);
+        return parts_.control_flow.propagate(expression);
     case ExprKind::spawn_task:
         return parts_.regions.spawn_task(expression);
     case ExprKind::if_:
@@ -250,6 +253,8 @@ cpp::Expr Values::composed_value(Expr& expression, Use use)
         return cpp::name("");
     }
 }
+
+// -- Branches as values
 
 cpp::Expr Values::branching_value(Expr& expression, Use use)
 {
@@ -270,11 +275,12 @@ cpp::Expr Values::branching_value(Expr& expression, Use use)
     body_.temporaries.insert(target.name);
     into(expression, target);
     cpp::Expr made = cpp::name(target.name);
-    return use.taken && !is_small(expression.type) ? cpp::move(made) : made;
+    return use.taken && !is_scalar(expression.type) ? cpp::move(made) : made;
 }
 
 namespace {
 
+/// Returns whether the `else` branch is another `if`.
 bool is_chain(Expr const& otherwise)
 {
     if (otherwise.kind == ExprKind::if_) {
@@ -311,10 +317,10 @@ bool is_safe_in_conditional(Expr const& branch)
     TypeRef const type = branch.type;
     bool const text = type->kind == TypeKind::structure && type->structure->builtin &&
                       type->structure->name == "String";
-    bool const there = branch.kind == ExprKind::local || branch.kind == ExprKind::field ||
-                       branch.kind == ExprKind::tuple_element || branch.kind == ExprKind::index ||
-                       branch.kind == ExprKind::global || branch.kind == ExprKind::call;
-    return text || there || is_small(type);
+    bool const exists = branch.kind == ExprKind::local || branch.kind == ExprKind::field ||
+                        branch.kind == ExprKind::tuple_element || branch.kind == ExprKind::index ||
+                        branch.kind == ExprKind::global || branch.kind == ExprKind::call;
+    return text || exists || is_scalar(type);
 }
 
 } // namespace
@@ -322,8 +328,7 @@ bool is_safe_in_conditional(Expr const& branch)
 std::optional<cpp::Expr> Values::simple_branching(Expr& expression, Use use)
 {
     Use const part{true, use.taken};
-    if (expression.kind == ExprKind::if_ && !is_void(expression.type) &&
-        parts_.targets.is_simple(expression)) {
+    if (expression.kind == ExprKind::if_ && !is_void(expression.type) && is_simple(expression)) {
         auto& choice = as<If>(expression);
         if (choice.pattern || !choice.otherwise || is_chain(*choice.otherwise) ||
             never_ends(*choice.then) || never_ends(*choice.otherwise) ||
@@ -348,12 +353,11 @@ std::optional<cpp::Expr> Values::simple_branching(Expr& expression, Use use)
     if (expression.kind == ExprKind::coalesce) {
         auto& made = as<Coalesce>(expression);
         if (effect_of(*made.otherwise) > Effect::reads || made.otherwise->type != expression.type ||
-            expression.type->kind == TypeKind::option ||
-            !parts_.targets.is_simple(*made.otherwise)) {
+            expression.type->kind == TypeKind::option || !is_simple(*made.otherwise)) {
             return std::nullopt;
         }
         auto parts = operands(
-            {{made.operand, is_small(made.type) ? use_read : part}, {made.otherwise, use_store}},
+            {{made.operand, is_scalar(made.type) ? use_read : part}, {made.otherwise, use_store}},
             OperandOrder::left_to_right);
         return cpp::method(parts[0], "unwrap_or", {parts[1]});
     }
@@ -361,7 +365,7 @@ std::optional<cpp::Expr> Values::simple_branching(Expr& expression, Use use)
         auto& made = as<Catch>(expression);
         if (is_void(expression.type) || made.handler->type != expression.type ||
             made.operand->type->arguments[0] != expression.type ||
-            effect_of(*made.handler) > Effect::reads || !parts_.targets.is_simple(*made.handler)) {
+            effect_of(*made.handler) > Effect::reads || !is_simple(*made.handler)) {
             return std::nullopt;
         }
         auto parts = operands({{made.operand, use_read}, {made.handler, use_store}},
@@ -370,6 +374,8 @@ std::optional<cpp::Expr> Values::simple_branching(Expr& expression, Use use)
     }
     return std::nullopt;
 }
+
+// -- Variables
 
 cpp::Expr Values::spelled(Local const& local, Span span)
 {
@@ -404,11 +410,15 @@ cpp::Expr Values::local(Expr const& expression, Use use)
     return made;
 }
 
-cpp::Expr Values::field(Expr& expression, Use)
+cpp::Expr Values::global_variable(Global const& variable) const
 {
-    auto& access = as<FieldAccess>(expression);
-    return parts_.places.field_of(access, value(*access.base, use_read));
+    cpp::Expr name = variable.is_on_demand ? on_demand_value(module_, variable)
+                                           : cpp::name(module_.spell(variable));
+    bool const changes = variable.mutable_ || variable.deferred;
+    return changes ? cpp::call("janus::node_local", {std::move(name)}) : name;
 }
+
+// -- Interpolations and constructors
 
 cpp::Expr Values::interpolation(Expr& expression)
 {
@@ -424,15 +434,14 @@ cpp::Expr Values::interpolation(Expr& expression)
     std::size_t next = 0;
     for (InterpolationPart& part : made.parts) {
         if (!part.text.empty()) {
-            texts.push_back(text_literal(part.text, false, false));
+            texts.push_back(text_literal(part.text));
         }
         if (!part.value) {
             continue;
         }
         cpp::Expr piece = parts[next++];
         if (!part.format.empty()) {
-            piece = cpp::call("janus::format_text",
-                              {std::move(piece), text_literal(part.format, false, false)});
+            piece = cpp::call("janus::format_text", {std::move(piece), text_literal(part.format)});
         }
         texts.push_back(std::move(piece));
     }
@@ -476,7 +485,7 @@ cpp::Expr Values::map(Expr& expression)
         wanted.push_back({entry, use_store});
     }
     // The constructor of an entry takes references, so the operands count as unordered.
-    auto parts = operands(wanted, OperandOrder::unspecified);
+    auto parts = operands(wanted);
     std::vector<cpp::Expr> pairs;
     for (std::size_t i = 0; i + 1 < parts.size(); i += 2) {
         pairs.push_back(cpp::construct("", {parts[i], parts[i + 1]}));
@@ -525,20 +534,6 @@ cpp::Expr Values::construct_case(Expr& expression, bool whole)
     cpp::Expr payload =
         cpp::construct(case_type(module_, expression.type, *made.case_), std::move(fields));
     return whole ? cpp::construct(type, {std::move(payload)}) : payload;
-}
-
-cpp::Expr Values::global_variable(Global const& variable) const
-{
-    cpp::Expr name = variable.is_on_demand ? on_demand_value(module_, variable)
-                                           : cpp::name(module_.spell(variable));
-    bool const changes = variable.mutable_ || variable.deferred;
-    return changes ? cpp::call("janus::node_local", {std::move(name)}) : name;
-}
-
-cpp::Expr Values::global(Global const& read) const
-{
-    cpp::Expr name = global_variable(read);
-    return read.deferred ? cpp::method(std::move(name), "value", {}) : name;
 }
 
 } // namespace janus::lowering

@@ -20,11 +20,11 @@ namespace janus::lowering {
 
 using namespace semantics;
 
+namespace {
+
 // -- Names of arms
 
 // runtime-lib/gdb/lines.py maps these names back to the cases.
-
-namespace {
 
 /// The length at which a part of a name is cut off, so that a call still fits on a line.
 constexpr std::size_t max_phrase_length = 40;
@@ -100,12 +100,10 @@ std::string condition_of_arm(ModuleContext const& module, Arm const& arm)
     return phrase_of(pattern.substr(std::min(pattern.find_first_of("({"), pattern.size())));
 }
 
-} // namespace
-
 /// Returns a name for each arm, such as `on_Pay` or `on_Pay_or_Deposit`. If a later arm would have
 /// the same name, the condition is added: `on_Pay_when_amount_above_balance`. The caller must still
 /// make the names unique.
-static std::vector<std::string> arm_names(ModuleContext const& module, Actor const& actor)
+std::vector<std::string> arm_names(ModuleContext const& module, Actor const& actor)
 {
     std::vector<std::string> names(actor.arms.size());
     NameSet later;
@@ -137,12 +135,10 @@ struct HandlerNames {
 };
 
 /// Returns whether the arm may get a message that has a `Reply`.
-static bool matches_reply_field(Arm const& arm)
+bool matches_reply_field(Arm const& arm)
 {
     return std::ranges::any_of(arm.cases, [](Case const* one) { return one->reply_field >= 0; });
 }
-
-namespace {
 
 bool is_plain_binding(Pattern const* pattern)
 {
@@ -171,6 +167,7 @@ struct Subject {
     std::string const& message;
 };
 
+/// Generates the body of an actor's `handle`, which chooses the arm for a message.
 class Dispatch {
 public:
     Dispatch(ModuleContext& module, Actor const& actor, std::vector<LoweredArm> const& arms,
@@ -200,7 +197,7 @@ public:
         if (actor_.protocols.size() == 1) {
             body = choose_case(actor_.message, names_.message, falls);
         } else if (protocols.size() == 1) {
-            std::ranges::move(choose_case_of(protocols[0], falls), std::back_inserter(body));
+            cpp::append(body, choose_case_of(protocols[0], falls));
         } else {
             body.push_back(choose_protocol(protocols, falls));
         }
@@ -234,17 +231,13 @@ private:
         return {cpp::jump("return", std::move(handling))};
     }
 
-    cpp::Expr unhandled(std::string const& message) const
-    {
-        if (actor_.has_effects_in_guards) {
-            return cpp::call("janus::unhandled", {cpp::name(message), cpp::name("true")});
-        }
-        return cpp::call("janus::unhandled", {cpp::name(message)});
-    }
-
     void add_unhandled(Stmts& body) const
     {
-        body.push_back(cpp::expression(unhandled(names_.message)));
+        std::vector<cpp::Expr> arguments{cpp::name(names_.message)};
+        if (actor_.has_effects_in_guards) {
+            arguments.push_back(cpp::name("true"));
+        }
+        body.push_back(cpp::expression(cpp::call("janus::unhandled", std::move(arguments))));
         if (names_.waits) {
             body.push_back(nothing_to_await());
         }
@@ -311,7 +304,7 @@ private:
             body.push_back(std::move(choice));
             return body;
         }
-        // All messages take the same way, so there is nothing to switch on.
+        // All messages reach the same code, so there is nothing to switch on.
         body = std::move(choice.cases[0].body);
         if (body.back().kind == cpp::StmtKind::break_) {
             body.pop_back();
@@ -319,7 +312,7 @@ private:
         return body;
     }
 
-    /// Does the same as `choose_case` for one of several protocols.
+    /// Works like `choose_case`, for one of several protocols.
     Stmts choose_case_of(TypeRef protocol, bool& falls)
     {
         locals_.open();
@@ -388,7 +381,7 @@ private:
             cpp::call(fmt::format("janus::as<{}>", type), {cpp::name(subject.message)});
         std::vector<cpp::Expr> fields;
         std::string names_text;
-        if (structured(one, matching)) {
+        if (binds_all_fields(one, matching)) {
             auto const& pattern = as<CasePattern>(*matching[0]->arm->pattern);
             for (Pattern const* element : pattern.elements) {
                 std::string const name = locals_.take(as<BindingPattern>(*element).local->name);
@@ -441,14 +434,14 @@ private:
     }
 
     /// Returns whether the case has a single arm, and that arm binds every field to a name.
-    static bool structured(Case const& one, std::vector<LoweredArm const*> const& matching)
+    static bool binds_all_fields(Case const& one, std::vector<LoweredArm const*> const& matching)
     {
         Pattern const& pattern = *matching[0]->arm->pattern;
         if (matching.size() != 1 || pattern.kind != PatternKind::case_ || one.fields.empty()) {
             return false;
         }
         auto const& elements = as<CasePattern>(pattern).elements;
-        return std::all_of(elements.begin(), elements.end(), is_plain_binding);
+        return std::ranges::all_of(elements, is_plain_binding);
     }
 
     void bind_payload(Subject const& subject, Pattern& pattern, cpp::Expr const& payload,
@@ -513,7 +506,7 @@ private:
             bool const made =
                 is_rest_of_list(value) ||
                 (value.kind == cpp::ExprKind::call && value.parts[0].kind == cpp::ExprKind::member);
-            bool const keep = is_small(parameter->type) || whole || made;
+            bool const keep = is_scalar(parameter->type) || whole || made;
             arguments.push_back(keep ? value : cpp::move(value));
         }
         if (takes_any_reply) {
@@ -526,9 +519,7 @@ private:
             calling = tester.lower_guard_with_jump(*arm.guard, std::move(calling));
         }
         if (bindings.conditions.empty()) {
-            for (cpp::Stmt& statement : calling) {
-                body.push_back(std::move(statement));
-            }
+            cpp::append(body, std::move(calling));
             return !guard_leaves;
         }
         body.push_back(cpp::if_(all_of(std::move(bindings.conditions)), std::move(calling)));
@@ -576,19 +567,7 @@ private:
     LocalNames& locals_;
 };
 
-} // namespace
-
-/// Generates the body of an actor's `handle`, which chooses the arm for a message.
-static std::vector<cpp::Stmt> dispatch_message(ModuleContext& module, Actor const& actor,
-                                               std::vector<LoweredArm> const& arms,
-                                               HandlerNames const& names, LocalNames& locals)
-{
-    return Dispatch(module, actor, arms, names, locals).run();
-}
-
 // -- The member functions
-
-namespace {
 
 class Handler {
 public:
@@ -622,9 +601,7 @@ public:
         if (actor_.after_body) {
             add_after();
         }
-        for (cpp::Function& function : functions_) {
-            made_.functions.push_back(std::move(function));
-        }
+        std::ranges::move(functions_, std::back_inserter(made_.functions));
         loop();
     }
 
@@ -653,7 +630,6 @@ private:
         lowered.arm = &arm;
         lowered.function = free_name(spell_name(function));
         LocalNames names = names_around(module_, &actor_);
-        names.open();
         cpp::Function made;
         made.owner = made_.name;
         made.name = lowered.function;
@@ -706,10 +682,9 @@ private:
         made.parameters.push_back({type, name, !usage.uses(&local)});
         lowered.parameters.push_back(&local);
         body.bind(&local, cpp::name(name), true);
-        if (!local.shared_cell) {
-            return;
+        if (local.shared_cell) {
+            module_.unsupported(local.span, "changing a pattern's variable in a closure");
         }
-        module_.unsupported(local.span, "changing a pattern's variable in a closure");
     }
 
     cpp::Function handle()
@@ -724,7 +699,6 @@ private:
         }
         LocalNames names = names_around(module_, &actor_);
         names.around(taken_);
-        names.open();
         std::string const message = names.make("message");
         made.parameters.push_back({made_.message + "&", message, false});
         std::string acknowledgement;
@@ -733,8 +707,8 @@ private:
             made.parameters.push_back({"janus::Reply<void>", acknowledgement, false});
         }
         made.place = actor_.arms.front().span.begin;
-        made.body =
-            dispatch_message(module_, actor_, arms_, {message, acknowledgement, waits_}, names);
+        HandlerNames const handler_names{message, acknowledgement, waits_};
+        made.body = Dispatch(module_, actor_, arms_, handler_names, names).run();
         for (cpp::Parameter& parameter : made.parameters) {
             parameter.maybe_unused = !cpp::mentions(made.body, parameter.name);
         }
@@ -744,7 +718,6 @@ private:
     cpp::Function message_function()
     {
         LocalNames names = names_around(module_, &actor_);
-        names.open();
         cpp::Function made;
         made.owner = made_.name;
         made.name = "handle";
@@ -768,7 +741,6 @@ private:
     void add_after()
     {
         LocalNames names = names_around(module_, &actor_);
-        names.open();
         cpp::Function made;
         made.owner = made_.name;
         made.name = after_ = free_name("on_timeout");
@@ -787,7 +759,6 @@ private:
     void loop()
     {
         LocalNames names = names_around(module_, &actor_);
-        names.open();
         made_.inbox = names.make("inbox");
         std::string const message = names.make("message");
         bool const handles = !actor_.arms.empty() || actor_.message_body;
@@ -837,11 +808,9 @@ private:
     {
         Body timeout(module_, names, {nullptr, true, true, &actor_});
         bind_members(module_, actor_, timeout);
-        std::vector<cpp::Stmt> before;
+        Stmts before;
         cpp::Expr limit = timeout.lower_value(*actor_.after_timeout, before);
-        for (cpp::Stmt& statement : before) {
-            body.push_back(std::move(statement));
-        }
+        cpp::append(body, std::move(before));
         cpp::Expr waiting = cpp::method(cpp::name(made_.inbox), "receive_for",
                                         {as_time(*actor_.after_timeout, std::move(limit))});
         body.push_back(cpp::declare(fmt::format("janus::Option<{}>", made_.message), option,

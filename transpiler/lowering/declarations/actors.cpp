@@ -28,10 +28,8 @@ using namespace semantics;
 
 // -- What a grain declares for its clients
 
-namespace {
-
 /// Returns the instances of generic types that the grain's arms mention.
-std::vector<TypeRef> generic_types_in_arms(Program const& program, Actor const& grain)
+static std::vector<TypeRef> generic_types_in_arms(Program const& program, Actor const& grain)
 {
     std::vector<Expr*> code{grain.message_body};
     std::ranges::transform(grain.arms, std::back_inserter(code), &Arm::body);
@@ -49,8 +47,6 @@ std::vector<TypeRef> generic_types_in_arms(Program const& program, Actor const& 
     });
     return found;
 }
-
-} // namespace
 
 /// Returns nothing for a grain that exposes no case.
 static std::optional<cpp::Api> lower_api(ModuleContext const& module, Actor const& grain)
@@ -81,7 +77,6 @@ static std::optional<cpp::Api> lower_api(ModuleContext const& module, Actor cons
 static cpp::Function lower_authorization(ModuleContext& module, Actor& grain, Hook& hook)
 {
     LocalNames names = names_around(module, &grain);
-    names.open();
     cpp::Function made;
     made.owner = module.names.simple(&grain);
     made.name = "on_authorize";
@@ -134,12 +129,18 @@ static void lower_parameters(ModuleContext const& module, std::vector<Local*> co
         member.name = name;
         member.stored_name = std::string(parameter->name);
         member.initial =
-            is_small(parameter->type) ? cpp::name(argument) : cpp::move(cpp::name(argument));
+            is_scalar(parameter->type) ? cpp::name(argument) : cpp::move(cpp::name(argument));
         members.push_back(std::move(member));
     }
 }
 
 namespace {
+
+/// Returns the digits of an option, or an empty string if the option is not set.
+template <class Number> std::string optional_number(std::optional<Number> const& option)
+{
+    return option ? std::to_string(*option) : "";
+}
 
 class ActorLowering {
 public:
@@ -182,12 +183,11 @@ public:
         for (Function* function : actor_.functions) {
             made_.functions.push_back(method(*function));
         }
-        for (cpp::Function& initial : initials_) {
-            made_.functions.push_back(std::move(initial));
-        }
+        std::ranges::move(initials_, std::back_inserter(made_.functions));
         traits();
         module_.hidden.clear();
-        sort_by_place();
+        // The sort is stable, so that `handle` stays before the arms.
+        std::ranges::stable_sort(made_.functions, {}, &cpp::Function::place);
         make_generic();
         return std::move(made_);
     }
@@ -218,7 +218,7 @@ private:
         member.is_secret = field.is_secret;
         member.session = actor_.grain && is_session_field(field);
         member.initial = initial(field, member);
-        if (!field.mutable_ && is_small(field.type)) {
+        if (!field.mutable_ && is_scalar(field.type)) {
             member.type += " const";
         }
         made_.durable = made_.durable || (actor_.grain && member.stored);
@@ -260,13 +260,11 @@ private:
             return zero_value(field.type);
         }
         LocalNames names = names_around(module_, &actor_);
-        names.open();
         Body body(module_, names, {field.type, false, true, &actor_});
         bind_members(module_, actor_, body);
-        std::vector<cpp::Stmt> before;
+        Stmts before;
         cpp::Expr value = body.lower_value(*field.initial, before);
-        // An initialiser that runs user code becomes a function, so that it can have
-        // statements.
+        // An initialiser that runs user code becomes a function, so that it can have statements.
         if (before.empty() && effect_of(*field.initial) != Effect::any) {
             bool const zero = value.kind == cpp::ExprKind::construct && value.parts.empty() &&
                               value.text == member.type;
@@ -313,7 +311,6 @@ private:
     cpp::Function lower_hook(Hook& hook)
     {
         LocalNames names = names_around(module_, &actor_);
-        names.open();
         cpp::Function made;
         made.owner = made_.name;
         made.name =
@@ -375,7 +372,6 @@ private:
     cpp::Function migration_step(Migration& migration)
     {
         LocalNames names = names_around(module_, &actor_);
-        names.open();
         cpp::Function made;
         made.owner = made_.name;
         made.name = names.make("migrate_from_" + std::to_string(migration.from));
@@ -440,9 +436,7 @@ private:
         for (std::string_view const pledge : actor_.options.pledges) {
             made_.pledges.push_back("janus::Pledge::" + std::string(pledge));
         }
-        if (actor_.options.reductions) {
-            made_.reductions = std::to_string(*actor_.options.reductions);
-        }
+        made_.reductions = optional_number(actor_.options.reductions);
         made_.shares_variables = actor_.shares_variables;
         made_.grain = actor_.grain;
         module_.hidden.clear();
@@ -477,12 +471,8 @@ private:
 
     void grain_traits()
     {
-        if (actor_.options.idle_timeout_ms) {
-            made_.idle_timeout_ms = std::to_string(*actor_.options.idle_timeout_ms);
-        }
-        if (actor_.options.expiry_ms) {
-            made_.expiry_ms = std::to_string(*actor_.options.expiry_ms);
-        }
+        made_.idle_timeout_ms = optional_number(actor_.options.idle_timeout_ms);
+        made_.expiry_ms = optional_number(actor_.options.expiry_ms);
         made_.schema = schema_of(module_.program, actor_);
         made_.stored_types = stored_types_of(module_.program, actor_);
         if (std::ranges::any_of(actor_.parameters, holds_secret)) {
@@ -502,9 +492,7 @@ private:
             made_.workflow = module_.spell_global(actor_.workflow->protocol);
         }
         made_.revision = std::to_string(actor_.options.revision);
-        if (actor_.options.persist_interval_ms) {
-            made_.persist_interval_ms = std::to_string(*actor_.options.persist_interval_ms);
-        }
+        made_.persist_interval_ms = optional_number(actor_.options.persist_interval_ms);
         made_.initial_state_varies = actor_.state_variation == StateVariation::initial;
         made_.upgraded_state_varies = actor_.state_variation == StateVariation::upgraded;
         made_.is_movable = actor_.options.is_movable;
@@ -564,29 +552,19 @@ private:
         if (actor_.returned) {
             made_.returned = module_.spell_global(actor_.returned);
         }
-        if (actor_.options.key_retention_ms) {
-            made_.key_retention_ms = std::to_string(*actor_.options.key_retention_ms);
-        }
-        if (actor_.options.max_post_attempts) {
-            made_.max_post_attempts = std::to_string(*actor_.options.max_post_attempts);
-        }
+        made_.key_retention_ms = optional_number(actor_.options.key_retention_ms);
+        made_.max_post_attempts = optional_number(actor_.options.max_post_attempts);
     }
 
     /// Turns a generic actor into a template, whose functions are defined in the header.
     void make_generic()
     {
-        std::vector<std::string> names;
-        for (TypeParameter const& parameter : actor_.generics) {
-            names.push_back(module_.names.type_parameter(parameter.name));
-        }
-        made_.template_head = template_head(names);
-        for (std::string const& name : names) {
-            made_.template_arguments += (made_.template_arguments.empty() ? "<" : ", ") + name;
-        }
-        if (names.empty()) {
+        if (actor_.generics.empty()) {
             return;
         }
-        made_.template_arguments += ">";
+        std::vector<std::string> const names = type_parameters(module_.names, actor_.generics);
+        made_.template_head = template_head(names);
+        made_.template_arguments = template_arguments(names);
         for (auto* group : {&made_.hooks, &made_.functions}) {
             for (cpp::Function& function : *group) {
                 function.class_head = made_.template_head;
@@ -594,15 +572,6 @@ private:
                 function.in_header = true;
             }
         }
-    }
-
-    /// Sorts the definitions into source order. The sort is stable, so `handle` stays before the
-    /// arms.
-    void sort_by_place()
-    {
-        std::stable_sort(
-            made_.functions.begin(), made_.functions.end(),
-            [](cpp::Function const& a, cpp::Function const& b) { return a.place < b.place; });
     }
 
     ModuleContext& module_;
@@ -690,20 +659,15 @@ private:
     cpp::Expr value(Expr& expression)
     {
         LocalNames names = names_around(module_, &supervisor_);
-        names.open();
         Body body(module_, names, {});
         bind_members(module_, supervisor_, body);
-        std::vector<cpp::Stmt> before;
+        Stmts before;
         cpp::Expr made = body.lower_value(expression, before);
         if (before.empty()) {
             return made;
         }
-        cpp::Lambda lambda;
-        lambda.captures.push_back("&");
-        lambda.result = module_.spell(expression.type);
-        lambda.body = std::move(before);
-        lambda.body.push_back(cpp::jump("return", return_operand(std::move(made))));
-        return cpp::call(cpp::lambda(std::move(lambda)), {});
+        return immediately_invoked(std::move(before), std::move(made),
+                                   module_.spell(expression.type));
     }
 
     cpp::Expr time(std::string_view unit, Expr& expression)
@@ -776,17 +740,14 @@ private:
 
     cpp::Expr child_spec(ChildSpec& child)
     {
-        std::vector<cpp::Expr> arguments{text_literal(child.id, false, false)};
+        std::vector<cpp::Expr> arguments{text_literal(child.id)};
         LocalNames names = names_around(module_, &supervisor_);
-        names.open();
         Body body(module_, names, {});
         bind_members(module_, supervisor_, body);
         for (Expr* argument : child.arguments) {
-            std::vector<cpp::Stmt> before;
+            Stmts before;
             arguments.push_back(body.lower_argument(*argument, before));
-            for (cpp::Stmt& statement : before) {
-                made_.children.body.push_back(std::move(statement));
-            }
+            cpp::append(made_.children.body, std::move(before));
         }
         if (child.pool) {
             arguments.resize(1);
@@ -794,7 +755,7 @@ private:
         if (child.is_remote) {
             arguments.insert(arguments.begin(), node_choice(child.node));
         }
-        cpp::Expr made = cpp::call(maker(child), std::move(arguments));
+        cpp::Expr made = cpp::call(spec_function(child), std::move(arguments));
         if (child.restart != RestartPolicy::permanent) {
             bool const transient = child.restart == RestartPolicy::transient;
             made = cpp::method(
@@ -817,7 +778,7 @@ private:
                    : cpp::call(fmt::format("janus::NodeChoice::{}", node.word), {});
     }
 
-    std::string maker(ChildSpec const& child) const
+    std::string spec_function(ChildSpec const& child) const
     {
         if (!child.actor && !child.supervisor) {
             return "janus::os_process";

@@ -11,11 +11,11 @@ namespace janus::lowering {
 /// arm, and `run` to receive messages.
 cpp::Actor lower_actor(ModuleContext& module, semantics::Actor& actor);
 
-/// Returns the name that logs and stores use, such as "chat.room.Room".
-std::string stored_name(ModuleContext const& module, std::string_view name);
-
 /// Lowers a supervisor to a class that lists its children.
 cpp::Supervisor lower_supervisor(ModuleContext& module, semantics::Supervisor& supervisor);
+
+/// Returns the name that logs and stores use, such as "chat.room.Room".
+std::string stored_name(ModuleContext const& module, std::string_view name);
 
 /// Binds state and constructor parameters to the members of the class.
 inline void bind_members(ModuleContext const& module, semantics::Actor const& actor, Body& body)

@@ -24,26 +24,26 @@
 
 namespace janus::lowering {
 
+using namespace semantics;
+
+namespace {
+
 // -- The order of types
 
-// Orders types for C++. Each type comes after the types that it holds by value, and after forward
+// Each type comes after the types that it holds by value, and after forward
 // declarations of the types that it only refers to.
 
 struct OrderedType {
-    semantics::Declaration const* declaration = nullptr;
-    semantics::Module const* module = nullptr; // the module that declares the type
+    Declaration const* declaration = nullptr;
+    Module const* module = nullptr; // the module that declares the type
     bool forward = false;
     /// At this position, a type that is needed to compare the fields is still incomplete.
     bool defers_equality = false;
 };
 
-namespace {
-
-using namespace semantics;
-
-class Order {
+class TypeOrder {
 public:
-    explicit Order(std::vector<Module const*> const& modules)
+    explicit TypeOrder(std::vector<Module const*> const& modules)
     {
         for (Module const* module : modules) {
             for (Declaration const& entry : module->declarations) {
@@ -157,16 +157,16 @@ private:
             return false;
         }
         auto const all = parts(from);
-        return std::any_of(all.begin(), all.end(),
-                           [&](Part const& part) { return leads_to(part.type, to, seen); });
+        return std::ranges::any_of(all,
+                                   [&](Part const& part) { return leads_to(part.type, to, seen); });
     }
 
     bool leads_to(TypeRef type, Declaration const& to, std::set<Declaration const*>& seen) const
     {
         Declaration const* entry = find(type);
         return entry == &to || (entry && leads_to(*entry, to, seen)) ||
-               std::any_of(type->arguments.begin(), type->arguments.end(),
-                           [&](TypeRef argument) { return leads_to(argument, to, seen); });
+               std::ranges::any_of(type->arguments,
+                                   [&](TypeRef argument) { return leads_to(argument, to, seen); });
     }
 
     /// Returns whether comparing the type needs a type that is still incomplete. To compare a
@@ -175,7 +175,7 @@ private:
     bool needs_incomplete_type(TypeRef type, Declaration const& owner) const
     {
         bool const looked_into = !is_container(type) && !type->arguments.empty();
-        return std::any_of(type->arguments.begin(), type->arguments.end(), [&](TypeRef argument) {
+        return std::ranges::any_of(type->arguments, [&](TypeRef argument) {
             Declaration const* entry = find(argument);
             bool const open =
                 entry && !placed_.contains(entry) && (entry != &owner || owner.variants);
@@ -219,21 +219,19 @@ private:
     std::vector<OrderedType> order_;
 };
 
-} // namespace
-
-static std::vector<OrderedType> ordered_types(std::vector<Module const*> const& modules)
-{
-    return Order(modules).run();
-}
-
 // -- Trait objects
 
-namespace {
+void make_generic(ModuleContext const& module, cpp::DataType& made,
+                  std::vector<TypeParameter> const& generics)
+{
+    std::vector<std::string> const names = type_parameters(module.names, generics);
+    made.template_head = template_head(names);
+    made.template_arguments = template_arguments(names);
+}
 
 cpp::Function virtual_method(ModuleContext& module, Function const& method)
 {
     LocalNames names = names_around(module);
-    names.open();
     names.take("object");
     names.take("self");
     cpp::Function made;
@@ -265,11 +263,9 @@ void bind_supertraits(ModuleContext& module, Trait const& trait)
     }
 }
 
-} // namespace
-
 /// Lowers a trait to the abstract class behind `&dyn Trait`. The class has a virtual function for
 /// each method that can be called dynamically.
-static cpp::DataType lower_trait(ModuleContext& module, Trait const& trait)
+cpp::DataType lower_trait(ModuleContext& module, Trait const& trait)
 {
     module.place = trait.span;
     cpp::DataType made;
@@ -284,7 +280,7 @@ static cpp::DataType lower_trait(ModuleContext& module, Trait const& trait)
         return module.names.type_parameter(parameter.name) == made.held;
     };
     while (module.names.declared(&module.module).contains(made.held) ||
-           std::any_of(trait.generics.begin(), trait.generics.end(), is_parameter)) {
+           std::ranges::any_of(trait.generics, is_parameter)) {
         made.held += "_";
     }
     module.hidden = {made.held, "Of", "object"};
@@ -304,12 +300,211 @@ static cpp::DataType lower_trait(ModuleContext& module, Trait const& trait)
     return made;
 }
 
-// -- Data types
+// -- Default values of fields
+
+// Each default is a member initialiser, so that `T{}` is right everywhere: in variables, arrays,
+// state, and rows that were stored without the field. A default that names something declared after
+// the types is computed by a static member function, which does not run for a placeholder; see
+// janus/values/placeholder.hpp.
+
+/// Returns the C++ type of a field. A recursive field is held in a `janus::Box`.
+std::string field_type(ModuleContext const& module, Field const& field)
+{
+    std::string type = module.spell(field.type);
+    return field.boxed ? fmt::format("janus::Box<{}>", type) : type;
+}
+
+template <class Fields> NameSet field_names(ModuleContext const& module, Fields const& fields)
+{
+    NameSet names;
+    for (Field const& field : fields) {
+        names.insert(module.field(field));
+    }
+    return names;
+}
+
+/// Returns the names that the class of an enum with payloads declares, which its cases can see.
+NameSet names_of_cases(Variants const& variants)
+{
+    NameSet names{"Case", "value"};
+    for (Case const& one : variants.cases) {
+        names.insert(case_name(one, variants));
+    }
+    return names;
+}
+
+/// Returns whether the value can be written inside the type's definition, because it consists of
+/// literals. A struct qualifies only if it is `held` by value, because other types may be
+/// incomplete.
+bool is_self_contained(Expr const& value, bool held)
+{
+    auto const all = [](std::span<Expr* const> parts, bool held_too) {
+        return std::ranges::all_of(
+            parts, [held_too](Expr const* part) { return is_self_contained(*part, held_too); });
+    };
+    switch (value.kind) {
+    case ExprKind::integer:
+    case ExprKind::floating:
+    case ExprKind::boolean:
+    case ExprKind::string:
+    case ExprKind::bytes:
+    case ExprKind::none:
+    case ExprKind::enum_case:
+        return true;
+    case ExprKind::convert: {
+        Conversion const conversion = as<Convert>(value).conversion;
+        bool const plain = conversion == Conversion::some || conversion == Conversion::widen ||
+                           conversion == Conversion::wrap_unique;
+        return plain && is_self_contained(*as<Convert>(value).operand, held);
+    }
+    case ExprKind::tuple:
+        return all(as<Many>(value).elements, held);
+    case ExprKind::construct:
+        return held && all(as<Construct>(value).fields, true);
+    case ExprKind::list:
+        return all(as<Many>(value).elements, false);
+    case ExprKind::map:
+        return all(as<MapLiteral>(value).entries, false);
+    case ExprKind::call: { // 5.seconds
+        Call const& call = as<Call>(value);
+        return call.function->kind == FunctionKind::builtin && call.arguments.size() == 1 &&
+               call.arguments[0]->kind == ExprKind::integer &&
+               is_library_type(value.type, {"Duration"});
+    }
+    default:
+        return false;
+    }
+}
+
+/// Returns whether the value is an empty collection such as `Set.new()`.
+bool is_new_collection(Expr const& value)
+{
+    constexpr std::array<std::string_view, 6> collections{"List",  "HashMap",   "Set",
+                                                          "Deque", "SortedMap", "PriorityQueue"};
+    if (value.kind != ExprKind::call || value.type->kind != TypeKind::structure) {
+        return false;
+    }
+    Struct const& made = *value.type->structure;
+    return as<Call>(value).function->kind == FunctionKind::builtin &&
+           as<Call>(value).arguments.empty() && made.builtin &&
+           std::find(collections.begin(), collections.end(), made.name) != collections.end();
+}
+
+/// Returns whether the value equals a default-constructed member, and so needs no initialiser.
+bool is_empty(Expr const& value)
+{
+    return value.kind == ExprKind::none || is_new_collection(value) ||
+           (value.kind == ExprKind::list && as<Many>(value).elements.empty()) ||
+           (value.kind == ExprKind::map && as<MapLiteral>(value).entries.empty());
+}
+
+/// Returns whether a function computes the default. A boxed field needs one, because its content
+/// may be an incomplete type.
+bool needs_function(Field const& field)
+{
+    if (!field.initial || field.initial->kind == ExprKind::none) {
+        return false;
+    }
+    return field.boxed || !(is_empty(*field.initial) || is_self_contained(*field.initial, true));
+}
+
+/// Returns whether the C++ default constructor may reach a computed default. `entered` holds the
+/// declarations that have been searched, whose type parameters are covered by the type's arguments.
+bool may_compute_default(TypeRef type, bool is_in_declaration, std::set<void const*>& entered)
+{
+    if (type->kind == TypeKind::parameter) {
+        return !is_in_declaration && !is_any_number(type);
+    }
+    if (starts_empty(type) || type->kind == TypeKind::function || type->kind == TypeKind::dyn) {
+        return false;
+    }
+    auto const in_field = [&](Field const& field) {
+        return needs_function(field) ||
+               (!field.initial && may_compute_default(field.type, true, entered));
+    };
+    if (type->structure && entered.insert(type->structure).second &&
+        std::ranges::any_of(type->structure->fields, in_field)) {
+        return true;
+    }
+    if (type->variants && !type->variants->cases.empty() && entered.insert(type->variants).second &&
+        std::ranges::any_of(type->variants->cases.front().fields, in_field)) {
+        return true;
+    }
+    return std::ranges::any_of(type->arguments, [&](TypeRef part) {
+        return may_compute_default(part, is_in_declaration, entered);
+    });
+}
+
+std::string function_name(ModuleContext const& module, Field const& field, NameSet const& siblings)
+{
+    std::string name = "initial_" + module.field(field);
+    while (siblings.contains(name) || module.hidden.contains(name) ||
+           module.names.declared(&module.module).contains(name)) {
+        name += '_';
+    }
+    return name;
+}
+
+/// Adds the functions that compute the defaults of the fields. `owner` is the type that contains
+/// the fields, as the definition of a member function names it.
+template <class Fields>
+void add_functions(ModuleContext& module, Fields const& fields, std::string const& owner,
+                   std::string const& head, std::vector<cpp::Function>& functions)
+{
+    NameSet const siblings = field_names(module, fields);
+    NameSet const outer = module.hidden;
+    module.hidden.insert(siblings.begin(), siblings.end());
+    for (Field const& field : fields) {
+        if (!needs_function(field)) {
+            continue;
+        }
+        module.place = field.span;
+        cpp::Function made;
+        made.owner = owner;
+        made.template_head = head;
+        made.in_header = !head.empty();
+        made.declared = false; // The type declares the function.
+        made.name = function_name(module, field, siblings);
+        made.result = field_type(module, field);
+        LocalNames names = names_around(module);
+        names.around(siblings);
+        Body body(module, names, {field.type, false, false, nullptr});
+        Stmts before;
+        cpp::Expr value = field.boxed ? body.lower_argument(*field.initial, before)
+                                      : body.lower_value(*field.initial, before);
+        made.body = std::move(before);
+        made.body.push_back(cpp::jump("return", return_operand(std::move(value))));
+        made.body.front().span = field.initial->span;
+        functions.push_back(std::move(made));
+    }
+    module.hidden = outer;
+}
+
+/// Sets the initialiser of the member if the field has a default. `siblings` are the names of all
+/// fields of the type.
+void lower_default(ModuleContext& module, Field const& field, NameSet const& siblings,
+                   cpp::Field& made)
+{
+    if (needs_function(field)) {
+        made.default_function = function_name(module, field, siblings);
+        made.initial =
+            cpp::call(made.stored ? "janus::field_default" : "janus::local_field_default",
+                      {cpp::name(made.default_function)});
+    } else if (field.boxed && field.initial) {
+        made.initial = cpp::call(made.type + "::of_default", {});
+    } else if (field.initial && !is_empty(*field.initial)) {
+        LocalNames names;
+        Stmts before;
+        made.initial = Body(module, names, {}).lower_value(*field.initial, before);
+    }
+}
+
+} // namespace
 
 std::optional<cpp::Expr> zero_value(TypeRef type)
 {
     if (is_integer(type)) {
-        return cpp::literal("0", cpp::Literal::number);
+        return cpp::number(0);
     }
     switch (type->kind) {
     case TypeKind::f64:
@@ -333,11 +528,50 @@ std::optional<cpp::Expr> zero_value(TypeRef type)
     }
 }
 
+cpp::Stmt declare_placeholder(ModuleContext const& module, TypeRef type, std::string spelled,
+                              std::string name)
+{
+    std::set<void const*> entered;
+    if (!may_compute_default(type, false, entered)) {
+        return cpp::declare(std::move(spelled), std::move(name));
+    }
+    return cpp::declare(std::move(spelled), std::move(name),
+                        cpp::call(fmt::format("janus::placeholder<{}>", module.spell(type)), {}));
+}
+
+std::vector<cpp::Function> default_functions(ModuleContext& module, Struct const& declared)
+{
+    cpp::DataType type;
+    make_generic(module, type, declared.generics);
+    std::vector<cpp::Function> functions;
+    add_functions(module, declared.fields, module.names.simple(&declared) + type.template_arguments,
+                  type.template_head, functions);
+    return functions;
+}
+
+std::vector<cpp::Function> default_functions(ModuleContext& module, Variants const& declared)
+{
+    cpp::DataType type;
+    make_generic(module, type, declared.generics);
+    module.hidden = names_of_cases(declared);
+    std::vector<cpp::Function> functions;
+    for (Case const& one : declared.cases) {
+        add_functions(module, one.fields,
+                      fmt::format("{}{}::{}", module.names.simple(&declared),
+                                  type.template_arguments, case_name(one, declared)),
+                      type.template_head, functions);
+    }
+    module.hidden.clear();
+    return functions;
+}
+
+// -- Data types
+
 namespace {
 
-class Types {
+class TypeLowering {
 public:
-    Types(ModuleContext& module, cpp::Unit& unit) : module_(module), unit_(unit) {}
+    TypeLowering(ModuleContext& module, cpp::Unit& unit) : module_(module), unit_(unit) {}
 
     cpp::DataType structure(Struct const& declared)
     {
@@ -552,16 +786,16 @@ void lower_data_types(ModuleContext& module, std::vector<Module const*> const& t
     for (Module const* one : shown) {
         for (Declaration const& declared : one->declarations) {
             if (declared.trait) {
-                Types(context(one), unit).forward(*declared.trait, declared.trait->generics);
+                TypeLowering(context(one), unit).forward(*declared.trait, declared.trait->generics);
             }
         }
     }
-    for (OrderedType const& entry : ordered_types(shown)) {
+    for (OrderedType const& entry : TypeOrder(shown).run()) {
         Declaration const& declared = *entry.declaration;
         if (is_omitted_workflow_type(module.program, declared)) {
             continue;
         }
-        Types types(context(entry.module), unit);
+        TypeLowering types(context(entry.module), unit);
         if (entry.forward) {
             types.forward(declared);
         } else if (declared.structure) {
@@ -590,235 +824,12 @@ void lower_data_types(ModuleContext& module, std::vector<Module const*> const& t
 void lower_anonymous_structs(ModuleContext& module, cpp::Unit& unit)
 {
     for (auto const& [name, declared] : module.anonymous_structs) {
-        cpp::DataType made = Types(module, unit).structure(*declared);
+        cpp::DataType made = TypeLowering(module, unit).structure(*declared);
         made.name_space = module.names.name_space(nullptr);
         made.stored_name = std::string(declared->prefix).append(declared->name);
         made.defers_equality = true;
         unit.anonymous_structs.push_back(std::move(made));
     }
-}
-
-// -- Default values of fields
-
-namespace {
-
-/// Returns whether the value can be written inside the type's definition, because it consists of
-/// literals. A struct qualifies only if it is `held` by value, because other types may be
-/// incomplete.
-bool is_self_contained(Expr const& value, bool held)
-{
-    auto const all = [](std::span<Expr* const> parts, bool held_too) {
-        return std::all_of(parts.begin(), parts.end(), [held_too](Expr const* part) {
-            return is_self_contained(*part, held_too);
-        });
-    };
-    switch (value.kind) {
-    case ExprKind::integer:
-    case ExprKind::floating:
-    case ExprKind::boolean:
-    case ExprKind::string:
-    case ExprKind::bytes:
-    case ExprKind::none:
-    case ExprKind::enum_case:
-        return true;
-    case ExprKind::convert: {
-        Conversion const conversion = as<Convert>(value).conversion;
-        bool const plain = conversion == Conversion::some || conversion == Conversion::widen ||
-                           conversion == Conversion::wrap_unique;
-        return plain && is_self_contained(*as<Convert>(value).operand, held);
-    }
-    case ExprKind::tuple:
-        return all(as<Many>(value).elements, held);
-    case ExprKind::construct:
-        return held && all(as<Construct>(value).fields, true);
-    case ExprKind::list:
-        return all(as<Many>(value).elements, false);
-    case ExprKind::map:
-        return all(as<MapLiteral>(value).entries, false);
-    case ExprKind::call: { // 5.seconds
-        Call const& call = as<Call>(value);
-        return call.function->kind == FunctionKind::builtin && call.arguments.size() == 1 &&
-               call.arguments[0]->kind == ExprKind::integer &&
-               is_library_type(value.type, {"Duration"});
-    }
-    default:
-        return false;
-    }
-}
-
-/// Returns whether the value is an empty collection such as `Set.new()`.
-bool is_new_collection(Expr const& value)
-{
-    constexpr std::array<std::string_view, 6> collections{"List",  "HashMap",   "Set",
-                                                          "Deque", "SortedMap", "PriorityQueue"};
-    if (value.kind != ExprKind::call || value.type->kind != TypeKind::structure) {
-        return false;
-    }
-    Struct const& made = *value.type->structure;
-    return as<Call>(value).function->kind == FunctionKind::builtin &&
-           as<Call>(value).arguments.empty() && made.builtin &&
-           std::find(collections.begin(), collections.end(), made.name) != collections.end();
-}
-
-/// Returns whether the value equals a default-constructed member, and so needs no initialiser.
-bool is_empty(Expr const& value)
-{
-    return value.kind == ExprKind::none || is_new_collection(value) ||
-           (value.kind == ExprKind::list && as<Many>(value).elements.empty()) ||
-           (value.kind == ExprKind::map && as<MapLiteral>(value).entries.empty());
-}
-
-/// Returns whether a function computes the default. A boxed field needs one, because its content
-/// may be an incomplete type.
-bool needs_function(Field const& field)
-{
-    if (!field.initial || field.initial->kind == ExprKind::none) {
-        return false;
-    }
-    return field.boxed || !(is_empty(*field.initial) || is_self_contained(*field.initial, true));
-}
-
-/// Returns whether the C++ default constructor may reach a computed default. `entered` holds the
-/// declarations that have been searched, whose type parameters are covered by the type's arguments.
-bool may_compute_default(TypeRef type, bool is_in_declaration, std::set<void const*>& entered)
-{
-    if (type->kind == TypeKind::parameter) {
-        return !is_in_declaration && !is_any_number(type);
-    }
-    if (starts_empty(type) || type->kind == TypeKind::function || type->kind == TypeKind::dyn) {
-        return false;
-    }
-    auto const in_field = [&](Field const& field) {
-        return needs_function(field) ||
-               (!field.initial && may_compute_default(field.type, true, entered));
-    };
-    if (type->structure && entered.insert(type->structure).second &&
-        std::ranges::any_of(type->structure->fields, in_field)) {
-        return true;
-    }
-    if (type->variants && !type->variants->cases.empty() && entered.insert(type->variants).second &&
-        std::ranges::any_of(type->variants->cases.front().fields, in_field)) {
-        return true;
-    }
-    return std::ranges::any_of(type->arguments, [&](TypeRef part) {
-        return may_compute_default(part, is_in_declaration, entered);
-    });
-}
-
-std::string function_name(ModuleContext const& module, Field const& field, NameSet const& siblings)
-{
-    std::string name = "initial_" + module.field(field);
-    while (siblings.contains(name) || module.hidden.contains(name) ||
-           module.names.declared(&module.module).contains(name)) {
-        name += '_';
-    }
-    return name;
-}
-
-/// `owner` is the type that contains the fields, as the definition of a member function names it.
-template <class Fields>
-void add_functions(ModuleContext& module, Fields const& fields, std::string const& owner,
-                   std::string const& head, std::vector<cpp::Function>& functions)
-{
-    NameSet const siblings = field_names(module, fields);
-    NameSet const outer = module.hidden;
-    module.hidden.insert(siblings.begin(), siblings.end());
-    for (Field const& field : fields) {
-        if (!needs_function(field)) {
-            continue;
-        }
-        module.place = field.span;
-        cpp::Function made;
-        made.owner = owner;
-        made.template_head = head;
-        made.in_header = !head.empty();
-        made.declared = false; // The type declares the function.
-        made.name = function_name(module, field, siblings);
-        made.result = field_type(module, field);
-        LocalNames names = names_around(module);
-        names.around(siblings);
-        names.open();
-        Body body(module, names, {field.type, false, false, nullptr});
-        std::vector<cpp::Stmt> before;
-        cpp::Expr value = field.boxed ? body.lower_argument(*field.initial, before)
-                                      : body.lower_value(*field.initial, before);
-        made.body = std::move(before);
-        made.body.push_back(cpp::jump("return", return_operand(std::move(value))));
-        made.body.front().span = field.initial->span;
-        functions.push_back(std::move(made));
-    }
-    module.hidden = outer;
-}
-
-} // namespace
-
-std::string field_type(ModuleContext const& module, Field const& field)
-{
-    std::string type = module.spell(field.type);
-    return field.boxed ? fmt::format("janus::Box<{}>", type) : type;
-}
-
-cpp::Stmt declare_placeholder(ModuleContext const& module, TypeRef type, std::string spelled,
-                              std::string name)
-{
-    std::set<void const*> entered;
-    if (!may_compute_default(type, false, entered)) {
-        return cpp::declare(std::move(spelled), std::move(name));
-    }
-    return cpp::declare(std::move(spelled), std::move(name),
-                        cpp::call(fmt::format("janus::placeholder<{}>", module.spell(type)), {}));
-}
-
-NameSet names_of_cases(Variants const& variants)
-{
-    NameSet names{"Case", "value"};
-    for (Case const& one : variants.cases) {
-        names.insert(case_name(one, variants));
-    }
-    return names;
-}
-
-void lower_default(ModuleContext& module, Field const& field, NameSet const& siblings,
-                   cpp::Field& made)
-{
-    if (needs_function(field)) {
-        made.default_function = function_name(module, field, siblings);
-        made.initial =
-            cpp::call(made.stored ? "janus::field_default" : "janus::local_field_default",
-                      {cpp::name(made.default_function)});
-    } else if (field.boxed && field.initial) {
-        made.initial = cpp::call(made.type + "::of_default", {});
-    } else if (field.initial && !is_empty(*field.initial)) {
-        LocalNames names;
-        std::vector<cpp::Stmt> before;
-        made.initial = Body(module, names, {}).lower_value(*field.initial, before);
-    }
-}
-
-std::vector<cpp::Function> default_functions(ModuleContext& module, Struct const& declared)
-{
-    cpp::DataType type;
-    make_generic(module, type, declared.generics);
-    std::vector<cpp::Function> functions;
-    add_functions(module, declared.fields, module.names.simple(&declared) + type.template_arguments,
-                  type.template_head, functions);
-    return functions;
-}
-
-std::vector<cpp::Function> default_functions(ModuleContext& module, Variants const& declared)
-{
-    cpp::DataType type;
-    make_generic(module, type, declared.generics);
-    module.hidden = names_of_cases(declared);
-    std::vector<cpp::Function> functions;
-    for (Case const& one : declared.cases) {
-        add_functions(module, one.fields,
-                      fmt::format("{}{}::{}", module.names.simple(&declared),
-                                  type.template_arguments, case_name(one, declared)),
-                      type.template_head, functions);
-    }
-    module.hidden.clear();
-    return functions;
 }
 
 } // namespace janus::lowering

@@ -14,9 +14,48 @@ namespace janus::lowering {
 
 using namespace semantics;
 
-// -- C++
-
 namespace {
+
+cpp::Expr quoted_literal(std::string_view content)
+{
+    return cpp::name(lowering::quoted(content));
+}
+
+/// Returns the statement that follows the call of a foreign function with the result `never`.
+cpp::Stmt panic_after_return(Function const& function)
+{
+    return panic_statement(
+        "P005", quoted_literal(fmt::format("`{}` returned; remove its `-> never`", function.name)));
+}
+
+/// Returns the statement that checks the enums and characters in all that a foreign function can
+/// have written: its `&mut` parameters, and the variable `result`. Returns null if there are none.
+std::optional<cpp::Stmt> check_of_cases(Function const& function,
+                                        std::vector<cpp::Parameter> const& parameters,
+                                        std::string const& result)
+{
+    auto const has_cases = [](TypeRef type) {
+        return any_part(type, [](TypeRef part) {
+            return part->kind == TypeKind::character ||
+                   (part->variants && part->variants->payload_free);
+        });
+    };
+    std::vector<cpp::Expr> arguments{quoted_literal(function.name)};
+    for (std::size_t at = 0; at < function.parameters.size(); ++at) {
+        if (borrows(function, at) && has_cases(function.parameters[at]->type)) {
+            arguments.push_back(cpp::name(parameters[at].name));
+        }
+    }
+    if (has_cases(function.result)) {
+        arguments.push_back(cpp::name(result));
+    }
+    if (arguments.size() == 1) {
+        return std::nullopt;
+    }
+    return cpp::expression(cpp::call("janus::require_known_cases", std::move(arguments)));
+}
+
+// -- C++, whose compiler checks each declaration against its Janus types
 
 /// Returns whether C++ has an implicit conversion that changes values of the type.
 bool can_be_narrowed(TypeRef type)
@@ -34,6 +73,7 @@ bool holds_cpp_object(TypeRef type)
     });
 }
 
+/// Makes the function with Janus's types through which all calls of a C++ function go.
 class CppWrapper {
 public:
     CppWrapper(ModuleContext& module, Function const& function)
@@ -58,8 +98,6 @@ public:
     }
 
 private:
-    static cpp::Expr text(std::string_view content) { return cpp::name(lowering::quoted(content)); }
-
     void add(cpp::Stmt statement)
     {
         statement.span = function_.span;
@@ -68,12 +106,12 @@ private:
 
     void require(cpp::Expr condition, std::string const& problem)
     {
-        add(cpp::expression(cpp::call("static_assert", {std::move(condition), text(problem)})));
+        add(cpp::expression(
+            cpp::call("static_assert", {std::move(condition), quoted_literal(problem)})));
     }
 
     void declare()
     {
-        names_.open();
         probe_ = names_.take("probe");
         std::vector<std::string> const generics = type_parameters(module_, function_);
         if (callee_.ends_with("<>") && !generics.empty()) {
@@ -86,9 +124,9 @@ private:
         made_.result = function_.blocking ? module_.spell_result(function_.result)
                                           : result_type(module_, function_);
         for (Local const* const parameter : function_.parameters) {
-            char const* const passing = parameter->reference                  ? "&"
-                                        : waits_ || is_small(parameter->type) ? " const"
-                                                                              : " const&";
+            char const* const passing = parameter->reference                   ? "&"
+                                        : waits_ || is_scalar(parameter->type) ? " const"
+                                                                               : " const&";
             arguments_.push_back(names_.take(parameter->name));
             made_.parameters.push_back(
                 {module_.spell(parameter->type) + passing, arguments_.back(), false});
@@ -169,7 +207,7 @@ private:
         }
         cpp::Expr result =
             cpp::call(fmt::format("janus::extern_result<{}>", module_.spell(function_.result)),
-                      {text(function_.name), call});
+                      {quoted_literal(function_.name), call});
         if (check) {
             add(cpp::declare("auto", name, std::exchange(result, cpp::name(name))));
             add(*check);
@@ -187,83 +225,7 @@ private:
     cpp::Function made_;
 };
 
-} // namespace
-
-cpp::Stmt panic_after_return(Function const& function)
-{
-    std::string const problem = fmt::format("`{}` returned; remove its `-> never`", function.name);
-    return cpp::expression(
-        cpp::call("janus::panic", {cpp::name("\"P005\""), cpp::name(lowering::quoted(problem))}));
-}
-
-std::optional<cpp::Stmt> check_of_cases(Function const& function,
-                                        std::vector<cpp::Parameter> const& parameters,
-                                        std::string const& result)
-{
-    auto const has_cases = [](TypeRef type) {
-        return any_part(type, [](TypeRef part) {
-            return part->kind == TypeKind::character ||
-                   (part->variants && part->variants->payload_free);
-        });
-    };
-    std::vector<cpp::Expr> arguments{cpp::name(lowering::quoted(function.name))};
-    for (std::size_t at = 0; at < function.parameters.size(); ++at) {
-        if (borrows(function, at) && has_cases(function.parameters[at]->type)) {
-            arguments.push_back(cpp::name(parameters[at].name));
-        }
-    }
-    if (has_cases(function.result)) {
-        arguments.push_back(cpp::name(result));
-    }
-    if (arguments.size() == 1) {
-        return std::nullopt;
-    }
-    return cpp::expression(cpp::call("janus::require_known_cases", std::move(arguments)));
-}
-
-/// Adds the function with Janus's types through which all calls of a C++ function go.
-static void wrap_cpp_function(ModuleContext& module, Function const& function, cpp::Unit& unit)
-{
-    unit.functions.push_back(CppWrapper(module, function).run());
-    if (!unit.functions.back().in_header) {
-        unit.extern_wrappers.push_back(unit.functions.size() - 1);
-    }
-}
-
-void check_cpp_types(ModuleContext const& module, cpp::Unit& unit)
-{
-    auto const require = [&](Entity const& type, std::string const& condition,
-                             std::string_view wanted) {
-        std::string const problem = fmt::format("`{}` must be {}", type.cpp_name, wanted);
-        unit.checks.push_back(
-            {type.span, fmt::format("namespace {} {{ static_assert({}, {}); }}", unit.name_space,
-                                    condition, lowering::quoted(problem))});
-    };
-    for (ExternType const& type : module.program.extern_types) {
-        if (type.module == &module.module && !type.is_handle()) {
-            require(type, fmt::format("std::is_object_v<{}>", type.cpp_name),
-                    "the type of an object");
-        }
-    }
-    for (Declaration const& declared : module.module.declarations) {
-        Variants const* const type = declared.variants;
-        if (!type || type->cpp_name.empty()) {
-            continue;
-        }
-        std::vector<std::string> cases;
-        for (Case const& one : type->cases) {
-            cases.push_back(fmt::format("{}::{}", type->cpp_name, case_name(one, *type)));
-        }
-        require(*type,
-                fmt::format("janus::are_distinct_cases<{}>({{{}}})", type->cpp_name,
-                            fmt::join(cases, ", ")),
-                "an enum in which these cases differ");
-    }
-}
-
-// -- C and Zig
-
-namespace {
+// -- C and Zig, whose symbols are declared and wrapped in functions with Janus's types
 
 /// Makes the inline function that calls one C or Zig symbol.
 class ForeignWrapper {
@@ -271,7 +233,6 @@ public:
     ForeignWrapper(ModuleContext& module, Function const& function, cpp::Unit& unit)
         : module_(module), function_(function), unit_(unit), names_(names_around(module))
     {
-        names_.open();
         made_.name = module.names.simple(&function);
         made_.result = module.spell_result(function.result);
         for (Local const* const parameter : function.parameters) {
@@ -286,7 +247,7 @@ public:
     void call_zig()
     {
         std::vector<cpp::Expr> arguments{
-            text(function_.name),
+            quoted_literal(function_.name),
             cpp::name(declare(made_.name + "_in_zig", function_.cpp_name, "char const*",
                               {{"janus::ZigFrame*", "frame"}}))};
         for (std::size_t at = 0; at < count(); ++at) {
@@ -327,7 +288,6 @@ public:
 
 private:
     static bool is_pointer(TypeRef type) { return c_shape_of(type) > CShape::record; }
-    static cpp::Expr text(std::string_view content) { return cpp::name(lowering::quoted(content)); }
     /// Unlike `extern "C"`, a label cannot conflict with a declaration in a system header.
     static std::string label(std::string_view symbol)
     {
@@ -372,7 +332,7 @@ private:
     {
         std::string const name = declare(wanted, symbol, std::move(result), std::move(parameters));
         compare_with_headers(name, symbol);
-        return cpp::call(fmt::format("janus::CFunction<{}>", name), {text(symbol)});
+        return cpp::call(fmt::format("janus::CFunction<{}>", name), {quoted_literal(symbol)});
     }
 
     /// C++ looks for `::symbol` in a namespace that is used only if no header declares the symbol.
@@ -420,14 +380,14 @@ private:
             if (c_shape_of(local(at).type) != CShape::handle || local(at).reference) {
                 continue;
             }
-            std::vector<cpp::Expr> parts{text(local(at).name), variable(at)};
+            std::vector<cpp::Expr> parts{quoted_literal(local(at).name), variable(at)};
             if (CMarks::Use const use = c_use_of(function_, at); use != CMarks::Use::used) {
                 parts.push_back(cpp::name(
                     fmt::format("janus::CArgument::{}", uses[static_cast<std::size_t>(use)])));
             }
             handles.push_back(cpp::construct("", std::move(parts)));
         }
-        std::vector<cpp::Expr> arguments{text(function_.name)};
+        std::vector<cpp::Expr> arguments{quoted_literal(function_.name)};
         if (!handles.empty()) {
             arguments.push_back(cpp::construct("", std::move(handles)));
         }
@@ -451,10 +411,11 @@ private:
         }
         for (cpp::Expr const& length : lengths) {
             add(cpp::expression(
-                on_call("require_length", {text(local(at).name), variable(at), length})));
+                on_call("require_length", {quoted_literal(local(at).name), variable(at), length})));
         }
         if (lengths.empty() && c_shape_of(local(at).type) == CShape::text) {
-            add(cpp::expression(on_call("require_no_nul", {text(local(at).name), variable(at)})));
+            add(cpp::expression(
+                on_call("require_no_nul", {quoted_literal(local(at).name), variable(at)})));
         }
     }
 
@@ -559,12 +520,47 @@ private:
 
 } // namespace
 
+// -- The declarations of a module
+
+void check_cpp_types(ModuleContext const& module, cpp::Unit& unit)
+{
+    auto const require = [&](Entity const& type, std::string const& condition,
+                             std::string_view wanted) {
+        std::string const problem = fmt::format("`{}` must be {}", type.cpp_name, wanted);
+        unit.checks.push_back(
+            {type.span, fmt::format("namespace {} {{ static_assert({}, {}); }}", unit.name_space,
+                                    condition, lowering::quoted(problem))});
+    };
+    for (ExternType const& type : module.program.extern_types) {
+        if (type.module == &module.module && !type.is_handle()) {
+            require(type, fmt::format("std::is_object_v<{}>", type.cpp_name),
+                    "the type of an object");
+        }
+    }
+    for (Declaration const& declared : module.module.declarations) {
+        Variants const* const type = declared.variants;
+        if (!type || type->cpp_name.empty()) {
+            continue;
+        }
+        std::vector<std::string> cases;
+        for (Case const& one : type->cases) {
+            cases.push_back(fmt::format("{}::{}", type->cpp_name, case_name(one, *type)));
+        }
+        require(*type,
+                fmt::format("janus::are_distinct_cases<{}>({{{}}})", type->cpp_name,
+                            fmt::join(cases, ", ")),
+                "an enum in which these cases differ");
+    }
+}
+
 void lower_foreign_function(ModuleContext& module, Function const& function, cpp::Unit& unit)
 {
     if (is_undeclared_c_function(function)) {
         ForeignWrapper{module, function, unit}.call_c();
     } else if (!is_zig_function(function)) {
-        wrap_cpp_function(module, function, unit);
+        if (!unit.functions.emplace_back(CppWrapper(module, function).run()).in_header) {
+            unit.extern_wrappers.push_back(unit.functions.size() - 1);
+        }
     } else if (!function.module->graft->refusals.contains(function.name)) {
         ForeignWrapper{module, function, unit}.call_zig();
     }

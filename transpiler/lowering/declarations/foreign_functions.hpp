@@ -8,21 +8,8 @@
 
 namespace janus::lowering {
 
-// -- C++, whose compiler holds each declaration to its Janus types
-
-/// Returns the statement that follows the call of a foreign function with the result `never`.
-cpp::Stmt panic_after_return(semantics::Function const& function);
-
 /// Adds the checks of the module's C++ classes and enums.
 void check_cpp_types(ModuleContext const& module, cpp::Unit& unit);
-
-/// Returns the statement that checks the enums and characters in all that a foreign function can
-/// have written: its `&mut` parameters, and the variable `result`. Returns null if there are none.
-std::optional<cpp::Stmt> check_of_cases(semantics::Function const& function,
-                                        std::vector<cpp::Parameter> const& parameters,
-                                        std::string const& result);
-
-// -- C and Zig, whose symbols are declared and wrapped in functions with Janus's types
 
 /// Adds what an `extern func` needs to the unit.
 void lower_foreign_function(ModuleContext& module, semantics::Function const& function,

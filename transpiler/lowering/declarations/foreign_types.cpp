@@ -59,9 +59,6 @@ class ForeignTypeCollector final : public Visitor {
 public:
     ForeignTypeCollector(Module const& module, EntityNames const& names)
         : module_(module), names_(names)
-    {}
-
-    void run()
     {
         for (Declaration const& entry : module_.declarations) {
             declaration(entry);
@@ -149,8 +146,7 @@ private:
         if (by_value) {
             held.insert(entity.module);
         }
-        bool const known = std::find(named.begin(), named.end(), &entity) != named.end();
-        if (!known) {
+        if (std::ranges::count(named, &entity) == 0) {
             named.push_back(&entity);
         }
     }
@@ -282,16 +278,10 @@ private:
     EntityNames const& names_;
 };
 
-std::string declaration_of(Entity const& entity, EntityNames const& names, bool is_struct)
+std::string declaration_of(Entity const& entity, std::vector<TypeParameter> const& generics,
+                           EntityNames const& names)
 {
-    std::vector<TypeParameter> const& generics =
-        is_struct ? static_cast<Struct const&>(entity).generics
-                  : static_cast<Variants const&>(entity).generics;
-    std::vector<std::string> parameters;
-    for (TypeParameter const& parameter : generics) {
-        parameters.push_back(names.type_parameter(parameter.name));
-    }
-    std::string const head = template_head(parameters);
+    std::string const head = template_head(type_parameters(names, generics));
     return fmt::format("namespace {} {{ {}{}struct {}; }}", names.name_space(entity.module), head,
                        head.empty() ? "" : " ", names.simple(&entity));
 }
@@ -300,10 +290,10 @@ void declare(Entity const& entity, EntityNames const& names, std::vector<std::st
 {
     for (Declaration const& entry : entity.module->declarations) {
         if (entry.structure == &entity) {
-            declarations.push_back(declaration_of(entity, names, true));
+            declarations.push_back(declaration_of(entity, entry.structure->generics, names));
         }
         if (entry.variants == &entity && !entry.variants->payload_free) {
-            declarations.push_back(declaration_of(entity, names, false));
+            declarations.push_back(declaration_of(entity, entry.variants->generics, names));
         }
     }
 }
@@ -319,7 +309,6 @@ public:
         auto const [entry, added] = held_.try_emplace(module);
         if (added) {
             ForeignTypeCollector collector(*module, names_);
-            collector.run();
             entry->second = std::move(collector.held);
         }
         return entry->second;
@@ -376,12 +365,11 @@ std::set<Module const*> add_includes(Module const& module, Headers& headers, For
         if (other == &module || (!leads && other == together.front())) {
             continue;
         }
-        bool const returns = cyclic.contains(other);
         // The first module defines the types of all, so it needs the includes of all.
         bool wanted = false;
         for (Module const* user : together) {
             bool const direct = std::ranges::count(imports_and_siblings(*user), other) != 0;
-            bool const uses = returns ? headers.held(user).contains(other) : direct;
+            bool const uses = cyclic.contains(other) ? headers.held(user).contains(other) : direct;
             wanted = wanted || (uses && (leads || user == &module));
         }
         bool const apart = std::find(together.begin(), together.end(), other) == together.end();
@@ -405,7 +393,6 @@ std::vector<std::string> late_includes(Module const& module,
         return paths;
     }
     ForeignTypeCollector collector(module, names);
-    collector.run();
     for (Module const* const other : together) {
         if (other != together.front() && collector.used.contains(other)) {
             paths.push_back(other->path);
@@ -438,7 +425,6 @@ ForeignNeeds foreign_needs(Program const& program, Module const& module, EntityN
             continue;
         }
         ForeignTypeCollector collector(*user, names);
-        collector.run();
         for (Entity const* entity : collector.named) {
             if (cyclic.contains(entity->module) && declared.insert(entity).second) {
                 declare(*entity, names, needs.declarations);

@@ -32,27 +32,14 @@ LocalNames names_around(ModuleContext const& module, Entity const* owner)
 
 std::string template_head(std::vector<std::string> const& parameters)
 {
-    std::string text;
-    for (std::string const& parameter : parameters) {
-        text += (text.empty() ? "template <class " : ", class ") + parameter;
-    }
-    return text.empty() ? text : text + ">";
+    return parameters.empty()
+               ? ""
+               : fmt::format("template <class {}>", fmt::join(parameters, ", class "));
 }
 
-void make_generic(ModuleContext const& module, cpp::DataType& made,
-                  std::vector<TypeParameter> const& generics)
+std::string template_arguments(std::vector<std::string> const& parameters)
 {
-    std::vector<std::string> names;
-    for (TypeParameter const& parameter : generics) {
-        names.push_back(module.names.type_parameter(parameter.name));
-    }
-    made.template_head = template_head(names);
-    for (std::string const& name : names) {
-        made.template_arguments += (made.template_arguments.empty() ? "<" : ", ") + name;
-    }
-    if (!names.empty()) {
-        made.template_arguments += ">";
-    }
+    return parameters.empty() ? "" : fmt::format("<{}>", fmt::join(parameters, ", "));
 }
 
 std::string result_type(ModuleContext const& module, Function const& function)
@@ -85,12 +72,23 @@ std::vector<std::string> type_parameters(ModuleContext const& module, Function c
     return names;
 }
 
+std::vector<std::string> type_parameters(EntityNames const& names,
+                                         std::vector<TypeParameter> const& generics)
+{
+    std::vector<std::string> spelled;
+    for (TypeParameter const& parameter : generics) {
+        spelled.push_back(names.type_parameter(parameter.name));
+    }
+    return spelled;
+}
+
 static bool is_changed_in_place(Function const& function, Local const& parameter)
 {
     return parameter.reference || (parameter.self && (function.mutates_self || parameter.assigned));
 }
 
-std::string parameter_type(ModuleContext& module, Function const& function, Local const& parameter)
+static std::string parameter_type(ModuleContext& module, Function const& function,
+                                  Local const& parameter)
 {
     if (is_changed_in_place(function, parameter)) {
         return module.spell(parameter.type) + "&";
@@ -111,7 +109,6 @@ cpp::Function lower_function(ModuleContext& module, Function& function)
     Supervisor const* supervisor = member ? function.supervisor : nullptr;
     module.place = function.span;
     LocalNames names = supervisor ? names_around(module, supervisor) : names_around(module, actor);
-    names.open();
     cpp::Function made;
     made.name = module.names.simple(&function);
     made.template_head = template_head(type_parameters(module, function));
@@ -154,8 +151,8 @@ cpp::Function lower_function(ModuleContext& module, Function& function)
 static bool zero_runs_nothing(TypeRef type)
 {
     std::vector<Expr*> const defaults = defaults_in_zero(type);
-    return std::all_of(defaults.begin(), defaults.end(),
-                       [](Expr* value) { return effect_of(*value) == Effect::none; });
+    return std::ranges::all_of(defaults,
+                               [](Expr* value) { return effect_of(*value) == Effect::none; });
 }
 
 /// Returns the name of the function that computes the variable's initial value.
@@ -191,8 +188,7 @@ void lower_global(ModuleContext& module, Global& global, bool is_private, cpp::U
         return unit.globals.push_back(std::move(made));
     }
     LocalNames names = names_around(module);
-    names.open();
-    std::vector<cpp::Stmt> before;
+    Stmts before;
     Body body(module, names, {global.type, false, false, nullptr});
     made.value =
         global.initial ? body.lower_value(*global.initial, before) : cpp::construct(made.type, {});
@@ -203,7 +199,7 @@ void lower_global(ModuleContext& module, Global& global, bool is_private, cpp::U
                         : zero_runs_nothing(global.type));
     // Another variable that the value names may be known only at run time.
     bool const names_variable = global.initial && !accesses_of(*global.initial).places.empty();
-    bool const is_ready_at_load = literal && !names_variable && is_small(global.type);
+    bool const is_ready_at_load = literal && !names_variable && is_scalar(global.type);
     made.constant = is_ready_at_load && !global.mutable_;
     // Any other variable must be in the header, to be initialised before those of importers.
     made.is_private = is_private && is_ready_at_load;
@@ -220,11 +216,8 @@ void lower_global(ModuleContext& module, Global& global, bool is_private, cpp::U
         made.value = global.is_on_demand
                          ? on_demand_value(module, global)
                          : cpp::call("janus::first_value", {cpp::name(initial.name)});
-        cpp::Definition definition;
-        definition.kind = cpp::Definition::Kind::function;
-        definition.index = unit.functions.size();
+        unit.definitions.push_back({cpp::Definition::Kind::function, unit.functions.size()});
         unit.functions.push_back(std::move(initial));
-        unit.definitions.push_back(std::move(definition));
     }
     if (!global.mutable_ && !made.constant) {
         made.type += " const";
@@ -237,27 +230,14 @@ void lower_global(ModuleContext& module, Global& global, bool is_private, cpp::U
 
 // -- Impls
 
-namespace {
-
-std::vector<std::string> parameter_names(ModuleContext const& module,
-                                         std::vector<TypeParameter> const& generics)
-{
-    std::vector<std::string> names;
-    for (TypeParameter const& parameter : generics) {
-        names.push_back(module.names.type_parameter(parameter.name));
-    }
-    return names;
-}
-
-/// The signature of `function` under the name of the trait's method `declared`.
-cpp::Function signature_in_impl(ModuleContext& module, Function const& declared,
-                                Function const& function)
+/// Returns the signature of `function` under the name of the trait's method `declared`.
+static cpp::Function signature_in_impl(ModuleContext& module, Function const& declared,
+                                       Function const& function)
 {
     LocalNames names;
-    names.open();
     cpp::Function made;
     made.name = module.names.simple(&declared);
-    made.template_head = template_head(parameter_names(module, function.generics));
+    made.template_head = template_head(type_parameters(module.names, function.generics));
     made.result = function.suspends ? module.spell_task(function.result)
                                     : module.spell_result(function.result);
     for (Local const* const parameter : function.parameters) {
@@ -267,23 +247,19 @@ cpp::Function signature_in_impl(ModuleContext& module, Function const& declared,
     return made;
 }
 
-} // namespace
-
 cpp::Impl lower_impl(ModuleContext& module, Impl const& impl)
 {
     return module.globally([&] {
         cpp::Impl made;
         made.template_head = impl.generics.empty()
                                  ? "template <>"
-                                 : template_head(parameter_names(module, impl.generics));
+                                 : template_head(type_parameters(module.names, impl.generics));
         made.specialisation = module.spell_impl(impl.as_trait, impl.type);
         for (std::size_t at = 0; at < impl.methods.size(); ++at) {
             Function const& declared = *impl.trait->methods[at];
             Function const& own = *impl.methods[at];
-            std::string target = module.spell(own);
-            if (auto const arguments = type_parameters(module, own); !arguments.empty()) {
-                target += fmt::format("<{}>", fmt::join(arguments, ", "));
-            }
+            std::string const target =
+                module.spell(own) + template_arguments(type_parameters(module, own));
             bool const lacks_value = !own.suspends && is_void(own.result) && declared.result &&
                                      !is_void(declared.result);
             using Form = cpp::ImplMethod::Form;
@@ -297,7 +273,7 @@ cpp::Impl lower_impl(ModuleContext& module, Impl const& impl)
 cpp::Impl lower_impl_of_dyn(ModuleContext& module, Trait const& trait)
 {
     return module.globally([&] {
-        std::vector<std::string> parameters = parameter_names(module, trait.generics);
+        std::vector<std::string> parameters = type_parameters(module.names, trait.generics);
         std::string subtrait = module.names.type_parameter("Subtrait");
         while (std::ranges::count(parameters, subtrait) != 0) {
             subtrait += "_";
@@ -331,11 +307,10 @@ namespace {
 
 /// Returns the signature `inline result name(T const& self, …)`, and sets `call` to the call of the
 /// method with the same arguments.
-cpp::Function forward(ModuleContext& module, Function const& method, std::string result,
-                      std::string name, cpp::Expr& call)
+cpp::Function forwarding_function(ModuleContext& module, Function const& method, std::string result,
+                                  std::string name, cpp::Expr& call)
 {
     LocalNames names = names_around(module);
-    names.open();
     cpp::Function made;
     made.name = std::move(name);
     made.template_head = template_head(type_parameters(module, method));
@@ -369,17 +344,12 @@ std::vector<std::string> ordering_operators(TypeRef type)
 cpp::Function derived_comparison(ModuleContext& module, Impl const& impl)
 {
     LocalNames names = names_around(module);
-    names.open();
     cpp::Expr const left = cpp::name(names.take("left"));
     cpp::Expr const right = cpp::name(names.take("right"));
     std::string const type = module.spell(impl.type);
-    std::vector<std::string> generics;
-    for (TypeParameter const& parameter : impl.generics) {
-        generics.push_back(module.names.type_parameter(parameter.name));
-    }
     cpp::Function made;
     made.name = "operator<=>";
-    made.template_head = template_head(generics);
+    made.template_head = template_head(type_parameters(module.names, impl.generics));
     made.result = "inline std::strong_ordering";
     made.in_header = true;
     made.parameters = {{type + " const&", left.text, false}, {type + " const&", right.text, false}};
@@ -421,7 +391,8 @@ std::vector<cpp::Function> lower_operations(ModuleContext& module, Impl const& i
     auto const add = [&](Function const& method, std::string result, std::string name,
                          std::string const& operation = {}) {
         cpp::Expr value;
-        cpp::Function made = forward(module, method, std::move(result), std::move(name), value);
+        cpp::Function made =
+            forwarding_function(module, method, std::move(result), std::move(name), value);
         if (!operation.empty()) {
             value = cpp::binary(operation, std::move(value), cpp::name("0"));
         }
@@ -449,7 +420,7 @@ std::vector<cpp::Function> lower_operations(ModuleContext& module, Impl const& i
 
 bool has_custom_equality(std::vector<Function*> const& methods)
 {
-    return std::any_of(methods.begin(), methods.end(), [](Function const* method) {
+    return std::ranges::any_of(methods, [](Function const* method) {
         return method->implements && is_built_in(*method->implements) && method->name == "eq";
     });
 }

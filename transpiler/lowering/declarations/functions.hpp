@@ -15,8 +15,8 @@ LocalNames names_around(ModuleContext const& module, semantics::Entity const* ow
 
 /// Returns "template <class T, class U>", or an empty string if there are no parameters.
 std::string template_head(std::vector<std::string> const& parameters);
-void make_generic(ModuleContext const& module, cpp::DataType& made,
-                  std::vector<semantics::TypeParameter> const& generics);
+/// Returns "<T, U>", or an empty string if there are no parameters.
+std::string template_arguments(std::vector<std::string> const& parameters);
 /// Returns the C++ result type of a function, which is a task if the function suspends.
 std::string result_type(ModuleContext const& module, semantics::Function const& function);
 /// Returns the type parameters of the function's owner, followed by its own.
@@ -24,13 +24,11 @@ std::vector<semantics::TypeRef> template_parameters(semantics::Function const& f
 /// Returns the C++ names of `template_parameters`.
 std::vector<std::string> type_parameters(ModuleContext const& module,
                                          semantics::Function const& function);
+std::vector<std::string> type_parameters(EntityNames const& names,
+                                         std::vector<semantics::TypeParameter> const& generics);
 
 /// Lowers a free function, a function of an actor, or a method, whose first parameter is `self`.
 cpp::Function lower_function(ModuleContext& module, semantics::Function& function);
-
-/// Returns the C++ type of a parameter, as `lower_function` declares it.
-std::string parameter_type(ModuleContext& module, semantics::Function const& function,
-                           semantics::Local const& parameter);
 
 /// Adds a variable to the unit. An initialiser that runs code becomes a function in the source
 /// file. `is_private` says that only the source file names the variable.

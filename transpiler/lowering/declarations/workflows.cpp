@@ -114,7 +114,7 @@ bool is_workflow_frame(Struct const& type)
            });
 }
 
-// -- The body of `janus resume`
+// -- The body of `janus_resume`
 
 namespace {
 
@@ -160,11 +160,6 @@ void tidy_jumps(std::vector<cpp::Stmt>& code, JumpCounts& counts)
     }
 }
 
-bool declares_variables(cpp::SwitchCase const& entry)
-{
-    return std::ranges::count(entry.body, cpp::StmtKind::declare, &cpp::Stmt::kind) != 0;
-}
-
 /// Lets each state fall into the next one instead of jumping there, and removes the labels that
 /// nothing jumps to.
 void fall_through(std::vector<cpp::SwitchCase>& states, JumpCounts& counts)
@@ -179,9 +174,10 @@ void fall_through(std::vector<cpp::SwitchCase>& states, JumpCounts& counts)
             --counts[state.jump_label];
         } else if (is_next && counts[state.jump_label] > 1) {
             kept.back().body.pop_back();
-        } else if (is_next && !(declares_variables(kept.back()) && declares_variables(state))) {
+        } else if (is_next && !(cpp::declares_variables(kept.back().body) &&
+                                cpp::declares_variables(state.body))) {
             kept.back().body.pop_back();
-            std::ranges::move(state.body, std::back_inserter(kept.back().body));
+            cpp::append(kept.back().body, std::move(state.body));
             continue;
         }
         state.jump_label = counts[state.jump_label] == 0 ? "" : state.jump_label;
@@ -194,7 +190,7 @@ void fall_through(std::vector<cpp::SwitchCase>& states, JumpCounts& counts)
 
 } // namespace
 
-// Loops and regions have labels such as `next_1`.
+// The label must differ from those of loops and regions, such as `next_1`.
 std::string label_of_position(Case const& position, Variants const& type)
 {
     std::string const name = case_name(position, type);

@@ -1,7 +1,6 @@
 //! The global names of the C headers that generated code sees through <janus/actor.hpp>. A
 //! namespace cannot share a name with one of them, and nothing can share a name with a macro. Both
-//! lists are sorted; a test compares them with what the compiler's preprocessor says. Pure; any
-//! thread.
+//! lists are sorted; a test compares them with the output of the compiler's preprocessor.
 #pragma once
 
 #include <span>

@@ -11,9 +11,8 @@ namespace {
 /// Returns the index of the first comment at or after `from`. The comments are sorted by position.
 std::size_t first_from(std::vector<ast::Comment> const& all, std::uint32_t from)
 {
-    auto const first = std::lower_bound(
-        all.begin(), all.end(), from,
-        [](ast::Comment const& comment, std::uint32_t at) { return comment.span.begin < at; });
+    auto const first = std::ranges::partition_point(
+        all, [from](ast::Comment const& comment) { return comment.span.begin < from; });
     return static_cast<std::size_t>(first - all.begin());
 }
 
@@ -55,10 +54,10 @@ void Comments::add_lines(ast::Comment const& comment, std::string_view mark,
             line = begin == std::string_view::npos ? std::string_view{} : line.substr(begin);
         }
         // A backslash at the end would swallow the next line.
-        bool const glue = line.ends_with('\\');
+        bool const joins_next_line = line.ends_with('\\');
         std::string_view const gap = line.empty() || line.starts_with(' ') ? "" : " ";
         lines.push_back(std::string(mark) + std::string(gap) + std::string(line) +
-                        (glue ? "." : ""));
+                        (joins_next_line ? "." : ""));
         if (end == std::string_view::npos) {
             return;
         }
@@ -82,7 +81,7 @@ std::vector<std::string> Comments::take(std::uint32_t from, std::uint32_t to)
         add_lines(all[i], "//", lines);
         std::uint32_t const end = i + 1 < all.size() ? std::min(all[i + 1].span.begin, to) : to;
         if (all[i].span.end < end && end < file_->text().size() &&
-            is_empty_line(all[i].span.end, end)) {
+            has_empty_line(all[i].span.end, end)) {
             lines.emplace_back();
         }
     }
@@ -152,7 +151,7 @@ std::vector<std::string> Comments::take_opening()
     std::uint32_t end = first.span.begin;
     auto const& all = module_->comments;
     for (std::size_t i = first_from(all, end);
-         first.statement && i > 0 && !is_empty_line(all[i - 1].span.end, end); --i) {
+         first.statement && i > 0 && !has_empty_line(all[i - 1].span.end, end); --i) {
         end = all[i - 1].span.begin;
     }
     std::vector<std::string> lines = take(0, end);
@@ -163,7 +162,7 @@ std::vector<std::string> Comments::take_opening()
 }
 
 /// Returns whether the range holds only white space and contains an empty line.
-bool Comments::is_empty_line(std::uint32_t from, std::uint32_t to) const
+bool Comments::has_empty_line(std::uint32_t from, std::uint32_t to) const
 {
     std::string_view const between = file_->text().substr(from, to - from);
     return between.find_first_not_of(" \t\r\n") == std::string_view::npos &&

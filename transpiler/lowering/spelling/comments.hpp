@@ -49,7 +49,7 @@ public:
 
 private:
     std::uint32_t start_with_annotations(std::uint32_t at) const;
-    bool is_empty_line(std::uint32_t from, std::uint32_t to) const;
+    bool has_empty_line(std::uint32_t from, std::uint32_t to) const;
     void add_lines(ast::Comment const& comment, std::string_view mark,
                    std::vector<std::string>& lines) const;
 

@@ -14,6 +14,8 @@ namespace janus::lowering {
 
 using namespace semantics;
 
+// -- Choosing the names
+
 /// Returns whether templates of the runtime or of its libraries call a function of this name
 /// without a namespace. Argument-dependent lookup would let such a call choose a function of the
 /// program instead. tests/compiler/names compares the list with the public headers.
@@ -153,49 +155,6 @@ void EntityNames::add_capitalised_names(Program const& program)
     }
 }
 
-std::string EntityNames::type_parameter(std::string_view name) const
-{
-    // Generated names begin with a small letter, and renamed ones have an underscore.
-    std::string spelled(name);
-    if (!is_capitalised(name) || name.find('_') != name.npos || spell_name(name) != name) {
-        spelled = fmt::format("T_{}_t", name);
-    }
-    while (capitalised_.contains(spelled)) {
-        spelled += "_t";
-    }
-    return spelled;
-}
-
-std::string const& EntityNames::simple(Entity const* entity) const
-{
-    auto const found = names_.find(entity);
-    if (found == names_.end()) {
-        throw std::logic_error("no C++ name for " + std::string(entity->name));
-    }
-    return found->second;
-}
-
-std::string const& EntityNames::simple_unique(TypeRef unique) const
-{
-    return uniques_.at(unique->number).name;
-}
-
-Module const* EntityNames::module_of_unique(TypeRef unique) const
-{
-    auto const found = uniques_.find(unique->number);
-    return found == uniques_.end() ? nullptr : found->second.module;
-}
-
-std::string const& EntityNames::name_space(Module const* module) const
-{
-    return spaces_.at(module).name;
-}
-
-NameSet const& EntityNames::declared(Module const* module) const
-{
-    return spaces_.at(module).declared;
-}
-
 std::string EntityNames::choose_exclusive(Module const& module, std::string name)
 {
     Space& space = spaces_[&module];
@@ -309,12 +268,6 @@ void EntityNames::add_function(Module const& module, Function const& function)
     names_[&function] = std::move(name);
 }
 
-std::string EntityNames::renamed(Field const& field) const
-{
-    auto const found = fields_.find(&field);
-    return found == fields_.end() ? std::string() : found->second;
-}
-
 /// `taken` has the name of the class, and those of its generated members.
 template <class Fields> void EntityNames::add_fields(Fields const& fields, NameSet taken)
 {
@@ -388,46 +341,6 @@ std::string EntityNames::choose_member(Entity const& owner, std::string_view wan
     }
     taken.insert(name);
     return name;
-}
-
-std::string const& EntityNames::member(Function const* function) const
-{
-    return names_.at(function);
-}
-
-std::string const& EntityNames::member(Local const* local) const
-{
-    return locals_.at(local);
-}
-
-std::string const& EntityNames::cache(Actor const* actor) const
-{
-    return caches_.at(actor);
-}
-
-std::string EntityNames::message_alias(Actor const* actor) const
-{
-    auto const found = message_aliases_.find(actor);
-    return found == message_aliases_.end() ? std::string() : found->second;
-}
-
-NameSet const& EntityNames::members(Entity const* owner) const
-{
-    return members_.at(owner);
-}
-
-bool EntityNames::is_overloaded(Function const* function) const
-{
-    auto const name = names_.find(function);
-    if (name == names_.end() || !function->module) {
-        return false;
-    }
-    auto const space = spaces_.find(function->module);
-    if (space == spaces_.end()) {
-        return false;
-    }
-    auto const found = space->second.overloads.find(name->second);
-    return found != space->second.overloads.end() && found->second > 1;
 }
 
 /// A unique type is an alias, which comes with a struct whose name ends in `_tag`.
@@ -504,6 +417,97 @@ void EntityNames::add_module(Module const& module)
             add_function(module, *settings);
         }
     }
+}
+
+// -- Looking names up
+
+std::string EntityNames::type_parameter(std::string_view name) const
+{
+    // Generated names begin with a small letter, and renamed ones have an underscore.
+    std::string spelled(name);
+    if (!is_capitalised(name) || name.find('_') != name.npos || spell_name(name) != name) {
+        spelled = fmt::format("T_{}_t", name);
+    }
+    while (capitalised_.contains(spelled)) {
+        spelled += "_t";
+    }
+    return spelled;
+}
+
+std::string const& EntityNames::simple(Entity const* entity) const
+{
+    auto const found = names_.find(entity);
+    if (found == names_.end()) {
+        throw std::logic_error("no C++ name for " + std::string(entity->name));
+    }
+    return found->second;
+}
+
+std::string const& EntityNames::simple_unique(TypeRef unique) const
+{
+    return uniques_.at(unique->number).name;
+}
+
+Module const* EntityNames::module_of_unique(TypeRef unique) const
+{
+    auto const found = uniques_.find(unique->number);
+    return found == uniques_.end() ? nullptr : found->second.module;
+}
+
+std::string const& EntityNames::name_space(Module const* module) const
+{
+    return spaces_.at(module).name;
+}
+
+NameSet const& EntityNames::declared(Module const* module) const
+{
+    return spaces_.at(module).declared;
+}
+
+std::string EntityNames::renamed(Field const& field) const
+{
+    auto const found = fields_.find(&field);
+    return found == fields_.end() ? std::string() : found->second;
+}
+
+std::string const& EntityNames::member(Function const* function) const
+{
+    return names_.at(function);
+}
+
+std::string const& EntityNames::member(Local const* local) const
+{
+    return locals_.at(local);
+}
+
+std::string const& EntityNames::cache(Actor const* actor) const
+{
+    return caches_.at(actor);
+}
+
+std::string EntityNames::message_alias(Actor const* actor) const
+{
+    auto const found = message_aliases_.find(actor);
+    return found == message_aliases_.end() ? std::string() : found->second;
+}
+
+NameSet const& EntityNames::members(Entity const* owner) const
+{
+    return members_.at(owner);
+}
+
+bool EntityNames::is_overloaded(Function const* function) const
+{
+    auto const name = names_.find(function);
+    if (name == names_.end() || !function->module) {
+        return false;
+    }
+    auto const space = spaces_.find(function->module);
+    if (space == spaces_.end()) {
+        return false;
+    }
+    auto const found = space->second.overloads.find(name->second);
+    return found != space->second.overloads.end() && found->second > 1;
 }
 
 } // namespace janus::lowering

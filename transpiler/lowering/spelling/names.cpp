@@ -13,9 +13,11 @@ namespace janus::lowering {
 
 using namespace semantics;
 
+// -- Spelling
+
 namespace {
 
-constexpr auto owned_names = std::to_array<std::string_view>({
+constexpr auto unavailable_names = std::to_array<std::string_view>({
     // C++
     "alignas",
     "alignof",
@@ -160,7 +162,7 @@ constexpr auto owned_names = std::to_array<std::string_view>({
 });
 
 constexpr auto sorted_names = [] {
-    auto names = owned_names;
+    auto names = unavailable_names;
     std::sort(names.begin(), names.end());
     return names;
 }();
@@ -172,34 +174,34 @@ public:
     explicit SortedNames(std::span<std::string_view const> names) : names_(names)
     {
         for (std::string_view const name : names) {
-            known_.set(trait_of(name));
+            known_.set(bucket_of(name));
         }
     }
 
     [[nodiscard]] bool contains(std::string_view name) const
     {
-        return known_.test(trait_of(name)) &&
+        return known_.test(bucket_of(name)) &&
                std::binary_search(names_.begin(), names_.end(), name);
     }
 
 private:
-    static constexpr std::size_t traits = std::size_t{1} << 16;
+    static constexpr std::size_t bucket_count = std::size_t{1} << 16;
 
-    static std::size_t trait_of(std::string_view name)
+    static std::size_t bucket_of(std::string_view name)
     {
         if (name.empty()) {
             return 0;
         }
         auto const first = static_cast<unsigned char>(name.front());
         auto const last = static_cast<unsigned char>(name.back());
-        return (name.size() * 8192 + first * 64U + last) % traits;
+        return (name.size() * 8192 + first * 64U + last) % bucket_count;
     }
 
     std::span<std::string_view const> names_;
-    std::bitset<traits> known_;
+    std::bitset<bucket_count> known_;
 };
 
-bool is_owned(std::string_view name)
+bool is_unavailable(std::string_view name)
 {
     static SortedNames const names{sorted_names};
     return names.contains(name);
@@ -257,7 +259,7 @@ std::string spell_name(std::string_view name)
         }
         return spell_name("u_" + spelled);
     }
-    return is_owned(name) || is_c_macro(name) ? spelled + "_" : spelled;
+    return is_unavailable(name) || is_c_macro(name) ? spelled + "_" : spelled;
 }
 
 std::string spell_type_name(std::string_view name)
@@ -329,6 +331,8 @@ std::string temporary_name(std::string_view owner, std::string_view role)
     return name.append(role);
 }
 
+// -- Names in one function
+
 void LocalNames::close()
 {
     for (std::size_t at = scopes_.back(); at < taken_.size(); ++at) {
@@ -341,8 +345,7 @@ bool LocalNames::is_taken(std::string const& name) const
 {
     auto const found = uses_.find(name);
     return (found != uses_.end() && found->second.open) ||
-           std::any_of(around_.begin(), around_.end(),
-                       [&](auto const* names) { return names->contains(name); });
+           std::ranges::any_of(around_, [&](auto const* names) { return names->contains(name); });
 }
 
 std::string LocalNames::take(std::string_view name)
@@ -377,7 +380,7 @@ std::string LocalNames::take_unless_taken_since(std::size_t first, std::string_v
     return spelled;
 }
 
-// -- Names of temporaries
+// -- Names of values
 
 namespace {
 

@@ -103,7 +103,7 @@ public:
             return use(*slot, 0);
         }
         if (slot->kind == ExprKind::repeat ||
-            (slot->kind == ExprKind::binary && !is_small(as<Binary>(*slot).left->type))) {
+            (slot->kind == ExprKind::binary && !is_scalar(as<Binary>(*slot).left->type))) {
             found_.is_constant_time = false;
         }
         found_.leaves = found_.leaves || (running_.empty() && leaves(*slot));
@@ -179,8 +179,8 @@ private:
     void use(Expr& node, int depth)
     {
         if (node.kind == ExprKind::local) {
-            int& least = found_.variables[as<LocalRef>(node).local].depth;
-            least = std::min(least, depth);
+            int& min_depth = found_.variables[as<LocalRef>(node).local].depth;
+            min_depth = std::min(min_depth, depth);
         } else if (is_element(node)) {
             if (running_.empty()) {
                 found_.elements.push_back(&as<Index>(node));

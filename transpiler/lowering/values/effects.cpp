@@ -1,6 +1,7 @@
 #include "lowering/values/effects.hpp"
 
 #include <algorithm>
+#include <numeric>
 #include <set>
 
 #include "semantics/analyse/effects/node_effects.hpp"
@@ -9,13 +10,13 @@
 
 namespace janus::lowering {
 
+using namespace semantics;
+
 // -- Effects
 
 namespace {
 
-using namespace semantics;
-
-class Strongest final : public Visitor {
+class StrongestEffect final : public Visitor {
 public:
     using Visitor::visit;
     void visit(Expr*& slot) override { effect = std::max(effect, effect_of(*slot)); }
@@ -27,7 +28,7 @@ public:
 
 Effect of_children(Expr& expression)
 {
-    Strongest strongest;
+    StrongestEffect strongest;
     for_each_child(expression, strongest);
     return strongest.effect;
 }
@@ -142,6 +143,8 @@ Effect effect_of(Expr& expression)
     }
 }
 
+// -- Places and jumps
+
 Local const* root_of(Expr const& place)
 {
     switch (place.kind) {
@@ -172,7 +175,7 @@ bool can_move(Expr const& place)
     return path && !path->is_fixed();
 }
 
-static bool element_of(Expr const& place)
+static bool is_in_element(Expr const& place)
 {
     Expr const* part = &place;
     while (part->kind == ExprKind::field) {
@@ -191,12 +194,12 @@ bool is_mutable_place(Expr const& place)
         return false;
     }
     // The elements of a `let` can be replaced.
-    return as<GlobalRef>(base).global->mutable_ || element_of(place);
+    return as<GlobalRef>(base).global->mutable_ || is_in_element(place);
 }
 
 namespace {
 
-class Breaks final : public Visitor {
+class BreakFinder final : public Visitor {
 public:
     using Visitor::visit;
 
@@ -226,7 +229,7 @@ private:
 
 bool breaks_out(Expr& body)
 {
-    Breaks breaks;
+    BreakFinder breaks;
     Expr* root = &body;
     breaks.visit(root);
     return breaks.found;
@@ -294,16 +297,12 @@ LocalUsage local_usage_in(Expr& body)
 std::vector<std::size_t> written_order(std::span<Expr* const> operands, source::Span whole)
 {
     std::vector<std::size_t> order(operands.size());
-    for (std::size_t i = 0; i < order.size(); ++i) {
-        order[i] = i;
-    }
+    std::iota(order.begin(), order.end(), std::size_t{0});
     auto const position = [&](std::size_t i) {
         bool const here = operands[i] && whole.contains(operands[i]->span);
         return here ? operands[i]->span.begin : whole.end;
     };
-    std::stable_sort(order.begin(), order.end(), [&](std::size_t left, std::size_t right) {
-        return position(left) < position(right);
-    });
+    std::ranges::stable_sort(order, {}, position);
     return order;
 }
 

@@ -131,8 +131,8 @@ private:
         }
     }
 
-    std::set<Local const*> begun_;  // variables that change in any other way
-    std::set<Local const*> others_; // that something else happens to
+    std::set<Local const*> begun_;  // the variables that begin as small literals
+    std::set<Local const*> others_; // the variables that change in another way than by counting
 };
 
 } // namespace
@@ -222,8 +222,8 @@ void IntegerFacts::learn(Stmt const& statement)
         }
     }
 }
+
 /// Records each `n * n` in the parts of the expression that are always evaluated.
-/// `n * n` in what is evaluated in any case.
 void IntegerFacts::learn_products(Expr const& expression)
 {
     switch (expression.kind) {
@@ -271,12 +271,12 @@ bool IntegerFacts::counts_below(Expr const& number, Local const* bound) const
     Local const* local = constant(number);
     auto const least = low(number);
     return local && bound && least && *least >= 0 &&
-           std::any_of(facts_.begin(), facts_.end(), [&](Fact const& fact) {
+           std::ranges::any_of(facts_, [&](Fact const& fact) {
                return fact.local == local && fact.below == bound;
            });
 }
+
 /// Returns whether this is `x * n` or `n * x`, where 0 <= x < n and `n * n` fits. Sets `side` to n.
-/// `x * n` (or `n * x`) where 0 <= x < n and `n * n` fits; then `side` is n.
 bool IntegerFacts::is_product(Expr const& expression, Local const*& side) const
 {
     if (expression.kind != ExprKind::binary) {
@@ -289,7 +289,7 @@ bool IntegerFacts::is_product(Expr const& expression, Local const*& side) const
     for (auto const& [number, bound] :
          {std::pair{made.left, made.right}, std::pair{made.right, made.left}}) {
         side = constant(*bound);
-        bool const fits = side && std::any_of(facts_.begin(), facts_.end(), [&](Fact const& fact) {
+        bool const fits = side && std::ranges::any_of(facts_, [&](Fact const& fact) {
                               return fact.local == side && fact.square;
                           });
         if (fits && counts_below(*number, side)) {
@@ -319,9 +319,8 @@ bool IntegerFacts::exact(Binary const& operation) const
             return true;
         }
         if (local && amount && *amount == 1) {
-            return std::any_of(facts_.begin(), facts_.end(), [&](Fact const& fact) {
-                return fact.local == local && fact.not_largest;
-            });
+            return std::ranges::any_of(
+                facts_, [&](Fact const& fact) { return fact.local == local && fact.not_largest; });
         }
         return is_product(*operation.left, side) && counts_below(*operation.right, side);
     case BinaryOp::multiply:

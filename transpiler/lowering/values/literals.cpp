@@ -4,7 +4,6 @@
 #include <charconv>
 #include <cmath>
 #include <cstdint>
-#include <cstdio>
 
 #include <fmt/format.h>
 
@@ -14,13 +13,6 @@ using namespace semantics;
 
 namespace {
 
-std::string hex(std::uint64_t value)
-{
-    std::array<char, 20> digits{};
-    auto const end = std::to_chars(digits.data(), digits.data() + digits.size(), value, 16).ptr;
-    return "0x" + std::string(digits.data(), end);
-}
-
 std::string character(std::uint64_t code)
 {
     if (code == '\'' || code == '\\') {
@@ -29,7 +21,7 @@ std::string character(std::uint64_t code)
     if (code >= 0x20 && code < 0x7f) {
         return fmt::format("U'{}'", static_cast<char>(code));
     }
-    return "char32_t{" + hex(code) + "}";
+    return fmt::format("char32_t{{{:#x}}}", code);
 }
 
 std::string digits_of(Integer const& literal)
@@ -40,9 +32,8 @@ std::string digits_of(Integer const& literal)
     if (!fits) {
         // C++ has no 128-bit literals.
         bool const is_signed = is_signed_integer(literal.type) || (negative && !literal.huge);
-        std::string const type = is_signed ? "janus::i128" : "janus::u128";
-        return "static_cast<" + type + ">((janus::u128{" + hex(literal.high) + "} << 64) | " +
-               hex(literal.low) + ")";
+        return fmt::format("static_cast<janus::{}>((janus::u128{{{:#x}}} << 64) | {:#x})",
+                           is_signed ? "i128" : "u128", literal.high, literal.low);
     }
     if (!negative) {
         return std::to_string(literal.low) + (literal.low >> 63 != 0 ? "U" : "");
@@ -112,9 +103,7 @@ std::string quoted(std::string_view text)
             break;
         default:
             if (byte < 0x20 || byte == 0x7f) {
-                std::array<char, 8> escape{};
-                std::snprintf(escape.data(), escape.size(), "\\%03o", byte);
-                made += escape.data();
+                made += fmt::format("\\{:03o}", byte);
             } else {
                 made += c;
             }
@@ -132,10 +121,9 @@ cpp::Expr text_literal(std::string_view text, bool bytes, bool typed)
     } else {
         literal = "\"";
         for (char const c : text) {
-            std::array<char, 8> escape{};
-            std::snprintf(escape.data(), escape.size(), "\\%03o", static_cast<unsigned char>(c));
             bool const plain = c >= 0x20 && c < 0x7f && c != '"' && c != '\\' && c != '?';
-            literal += plain ? std::string(1, c) : std::string(escape.data());
+            literal +=
+                plain ? std::string(1, c) : fmt::format("\\{:03o}", static_cast<unsigned char>(c));
         }
         literal += "\"";
     }

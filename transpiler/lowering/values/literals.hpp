@@ -12,7 +12,7 @@ namespace janus::lowering {
 cpp::Expr integer_literal(ModuleContext const& module, semantics::Integer const& literal,
                           bool typed);
 cpp::Expr floating_literal(double value, semantics::TypeRef type);
-cpp::Expr text_literal(std::string_view text, bool bytes, bool typed);
+cpp::Expr text_literal(std::string_view text, bool bytes = false, bool typed = false);
 
 /// Returns the text as a C++ string literal, with quotes and escapes.
 std::string quoted(std::string_view text);
