@@ -336,10 +336,9 @@ struct Call : Expr {
     static constexpr ExprKind this_kind = ExprKind::call;
     Expr* callee = nullptr;
     List<Argument> arguments;
-    bool command = false;  // print "x", y
+    bool command = false;  // print "x", y; also `send a, m`
     bool trailing = false; // the last argument was written as a block after the call
 };
-// `send a, m` is represented as a Call with `command` set.
 
 enum class UnaryOp : std::uint8_t { minus, not_, bit_not, reference, reference_mut };
 struct Unary : Expr {
@@ -1000,7 +999,7 @@ struct Module {
     std::vector<Span> unfinished;
     /// The names that unparsable code outside bodies may declare.
     std::unordered_set<std::string_view> lost_names;
-    std::unordered_set<std::string_view> record_names; // see repair/undeclared_names.hpp
+    std::unordered_set<std::string_view> record_names; // see `undeclared_records`
 };
 
 } // namespace janus::ast

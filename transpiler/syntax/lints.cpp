@@ -10,11 +10,10 @@ namespace janus::syntax {
 
 using diagnostics::Code;
 using diagnostics::Diagnostic;
-
-// -- Indentation
-
 using K = NodeKind;
 using T = TokenKind;
+
+// -- Indentation
 
 namespace {
 
@@ -24,8 +23,8 @@ using Indent = std::uint32_t;
 /// The smallest indentation step in common use. A single extra space is taken for a typo.
 constexpr Indent min_indent_step = 2;
 
-/// Whether the node is an entry of a block: a statement, an arm or a member. An `after` clause does
-/// not count, because it is usually aligned with its `receive`.
+/// Returns whether the node is an entry of a block: a statement, an arm or a member. An `after`
+/// clause does not count, because it is usually aligned with its `receive`.
 bool is_entry(NodeKind kind)
 {
     switch (kind) {
@@ -63,8 +62,8 @@ bool holds_entries(NodeKind kind)
            kind == K::impl || kind == K::trait || kind == K::structure;
 }
 
-/// Whether a line that starts with this token reads like the rest of an expression, although it
-/// starts a new statement.
+/// Returns whether a line that starts with this token reads like the rest of an expression,
+/// although it starts a new statement.
 bool resembles_continuation(TokenKind kind)
 {
     return kind == T::minus || kind == T::ampersand || kind == T::bar || kind == T::paren_open ||
@@ -72,7 +71,7 @@ bool resembles_continuation(TokenKind kind)
            in_range(kind, T::dot_dot, T::dot_dot_equal);
 }
 
-/// Whether the token may be followed by a value, but may also end its statement.
+/// Returns whether the token may be followed by a value, but may also end its statement.
 bool has_optional_value(TokenKind kind)
 {
     return kind == T::keyword_return || kind == T::word_yield ||
@@ -273,8 +272,8 @@ private:
         check_own_tokens(node.last());
     }
 
-    /// Whether a reader could take the line that `token` starts for a statement of its own. `owner`
-    /// has the line break before the token.
+    /// Returns whether a reader could take the line that `token` starts for a statement of its own.
+    /// `owner` has the line break before the token.
     [[nodiscard]] bool may_begin_statement(NodeView owner, std::uint32_t token) const
     {
         T const kind = list_.kinds[token];
@@ -346,7 +345,7 @@ private:
         closed_ = {closer, block.body};
     }
 
-    /// Whether an `else` is aligned with an inner `if` that was closed on the line before.
+    /// Returns whether an `else` is aligned with an inner `if` that was closed on the line before.
     [[nodiscard]] bool is_aligned_with_closed_if(LineStart line, BlockLayout const& block) const
     {
         return block.previous && list_.kinds[block.previous->token] == T::keyword_if &&
@@ -387,7 +386,7 @@ private:
         return list_.kinds[token] == T::keyword_end || list_.kinds[token] == T::brace_close;
     }
 
-    /// Whether the line before the one that `token` starts ends by closing a block.
+    /// Returns whether the line before the one that `token` starts ends by closing a block.
     [[nodiscard]] bool follows_closed_block(std::uint32_t token) const
     {
         return token >= 2 && closed_.closer == token - 2;
@@ -467,9 +466,6 @@ std::optional<Diagnostic> LayoutCheck::check(NodeView item)
 
 // -- Operators
 
-using K = NodeKind;
-using T = TokenKind;
-
 namespace {
 
 struct OperatorCheck {
@@ -516,7 +512,7 @@ struct OperatorCheck {
             return;
         }
         source::Span const place = span(dots.first(), dots.last());
-        sink.add(diagnostics::Diagnostic{
+        sink.add(Diagnostic{
             Code::W0061, place,
             fmt::format("this range includes `{}`, which is one more than the last index",
                         file.text(span(dots.last(), expression.last())))}
@@ -539,15 +535,14 @@ struct OperatorCheck {
                 operand = part.last();
             } else if (is_in_fallback && kind != T::question_question) {
                 source::Span const left = span(operand, part.first());
-                sink.add(
-                    diagnostics::Diagnostic{Code::W0062, span(token, token + 1),
-                                            "this operator applies only to the fallback after `??`"}
-                        .suggest(
-                            fmt::format("write `({})`, or put the whole fallback in parentheses",
-                                        file.text(left)))
-                        .fix({diagnostics::insert_before(left, "("),
-                              diagnostics::insert_after(left, ")")},
-                             "apply `??` first"));
+                sink.add(Diagnostic{Code::W0062, span(token, token + 1),
+                                    "this operator applies only to the fallback after `??`"}
+                             .suggest(fmt::format(
+                                 "write `({})`, or put the whole fallback in parentheses",
+                                 file.text(left)))
+                             .fix({diagnostics::insert_before(left, "("),
+                                   diagnostics::insert_after(left, ")")},
+                                  "apply `??` first"));
             }
             is_in_fallback = kind == T::question_question;
         }

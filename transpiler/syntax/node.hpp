@@ -1,4 +1,6 @@
-//! The flat list of records that the grammar produces, and the view that reads it as a tree.
+//! The records that the grammar produces, and the view that reads them as a tree. There is one
+//! record for each construct, in a flat array with parents before their children. `parser.cpp`
+//! fills the array, and `builder/` reads it.
 #pragma once
 
 #include <cstdint>
@@ -10,10 +12,6 @@
 
 namespace janus::syntax {
 
-/// The output of the grammar is a flat array of records, one for each construct that it recognised,
-/// with parents before their children. `size` counts the descendants of a record, so the next
-/// sibling of record `i` is `i + 1 + size`. `parser.cpp` fills the array, and `builder/` reads it.
-
 enum class NodeKind : std::uint8_t {
 #define JANUS_NODE(kind) kind,
 #include "syntax/nodes.def"
@@ -23,7 +21,7 @@ enum class NodeKind : std::uint8_t {
 struct Node {
     std::uint32_t first = 0; // first token
     std::uint32_t last = 0;  // one past the last token
-    std::uint32_t size = 0;
+    std::uint32_t size = 0;  // the number of descendants, after which the next sibling follows
     NodeKind kind{};
 };
 

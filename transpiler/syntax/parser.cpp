@@ -25,13 +25,29 @@ namespace {
 // Parsing stops after this many errors, because further errors would not be shown anyway.
 constexpr std::size_t max_errors = 500;
 
+// When attempts are compared, an error costs as much as this many skipped tokens. An error that a
+// repair explains costs half as much.
+constexpr std::size_t error_cost = 20;
+
+/// The result of parsing a file once, with either its original or its repaired tokens.
+struct Attempt {
+    diagnostics::Diagnostics diagnostics;
+    std::vector<ast::Item> items;
+    std::optional<TokenList> repaired; // null if the original tokens were parsed
+    std::vector<SkippedTokens> skipped;
+    std::vector<SyntaxError> errors; // the errors that the grammar found
+    std::vector<diagnostics::Diagnostic> layout_errors;
+    std::size_t cost = 0;
+};
+
+/// Makes one attempt. It reports to its own copy of the diagnostics.
 class Parser {
 public:
     Parser(source::SourceFile const& file, TokenList const& list,
            std::vector<std::uint32_t> const& damaged, Arena& arena,
-           diagnostics::Diagnostics& diagnostics)
-        : file_(file), list_(list), diagnostics_(diagnostics), input_(list, file.text()),
-          builder_(file, list, arena, diagnostics), layout_(list, file)
+           diagnostics::Diagnostics diagnostics)
+        : file_(file), list_(list), diagnostics_(std::move(diagnostics)), input_(list, file.text()),
+          builder_(file, list, arena, diagnostics_), layout_(list, file)
     {
         for (auto const offset : damaged) {
             damaged_lines_.insert(file.position(offset).line);
@@ -39,25 +55,30 @@ public:
         }
     }
 
-    std::vector<SkippedTokens> const& skipped() const { return input_.skipped(); }
-
-    /// Reports the errors that were found while the tokens were repaired.
-    void begin_with(std::vector<SyntaxError> const& errors)
+    /// Parses one item at a time, so that only the records of that item are in memory. `repairs`
+    /// are the errors that were found while the tokens were repaired.
+    Attempt run(std::vector<SyntaxError> const& repairs) &&
     {
-        input_.errors() = errors;
+        input_.errors() = repairs;
         report_errors();
+        Attempt result;
+        while (next(result.items) && reported_ < max_errors) {
+        }
+        result.skipped = input_.skipped();
+        result.errors = input_.errors();
+        result.layout_errors = std::move(layout_errors_);
+        result.cost = diagnostics_.error_count(file_.id()) * error_cost -
+                      repairs.size() * (error_cost / 2) + lost_tokens();
+        result.diagnostics = std::move(diagnostics_);
+        return result;
     }
-    std::vector<SyntaxError> const& errors() { return input_.errors(); }
-    /// The contradictions between indentation and parse, up to the first syntax error.
-    std::vector<diagnostics::Diagnostic> const& layout_errors() const { return layout_errors_; }
 
+private:
     /// Returns how many tokens error recovery has skipped.
     std::size_t lost_tokens() const
     {
         auto skipped = input_.skipped();
-        std::sort(skipped.begin(), skipped.end(), [](SkippedTokens const& one, auto const& other) {
-            return one.first < other.first;
-        });
+        std::ranges::sort(skipped, {}, &SkippedTokens::first);
         std::size_t lost = 0;
         std::uint32_t end = 0;
         for (auto const& [first, last, member] : skipped) {
@@ -67,16 +88,6 @@ public:
         return lost;
     }
 
-    // Parses one item at a time, so that only the records of that item are in memory.
-    std::vector<ast::Item> run()
-    {
-        std::vector<ast::Item> items;
-        while (next(items) && reported_ < max_errors) {
-        }
-        return items;
-    }
-
-private:
     bool next(std::vector<ast::Item>& items)
     {
         input_.forget_nodes();
@@ -128,7 +139,7 @@ private:
     void skip_from(std::uint32_t token)
     {
         input_.restore({});
-        input_.depth() = 0;
+        input_.depth = 0;
         input_.move_to(list_.kinds[token] == TokenKind::end_of_file ? token : token + 1);
         input_.note_skipped(token > 0 ? token - 1 : token);
     }
@@ -170,47 +181,15 @@ private:
 
     source::SourceFile const& file_;
     TokenList const& list_;
-    diagnostics::Diagnostics& diagnostics_;
+    diagnostics::Diagnostics diagnostics_;
     grammar::TokenInput input_;
     Builder builder_;
     LayoutCheck layout_;
-    std::vector<diagnostics::Diagnostic> layout_errors_;
+    std::vector<diagnostics::Diagnostic> layout_errors_; // up to the first syntax error
     std::set<std::uint32_t> damaged_lines_;
     bool is_truncated_ = false; // an unclosed comment or string swallowed the rest of the file
     std::size_t reported_ = 0;
 };
-
-/// The result of parsing a file once, with either its original or its repaired tokens.
-struct Attempt {
-    diagnostics::Diagnostics diagnostics;
-    std::vector<ast::Item> items;
-    std::optional<TokenList> repaired; // null if the original tokens were parsed
-    std::vector<SkippedTokens> skipped;
-    std::vector<SyntaxError> errors; // the errors that the grammar found
-    std::vector<diagnostics::Diagnostic> layout_errors;
-    std::size_t cost = 0;
-};
-
-// When attempts are compared, an error costs as much as this many skipped tokens. An error that a
-// repair explains costs half as much.
-constexpr std::size_t error_cost = 20;
-
-Attempt read(source::SourceFile const& file, TokenList const& list,
-             std::vector<SyntaxError> const& errors, std::vector<std::uint32_t> const& damaged,
-             Arena& arena, diagnostics::Diagnostics diagnostics)
-{
-    Attempt result;
-    result.diagnostics = std::move(diagnostics);
-    Parser parser(file, list, damaged, arena, result.diagnostics);
-    parser.begin_with(errors);
-    result.items = parser.run();
-    result.skipped = parser.skipped();
-    result.errors = parser.errors();
-    result.layout_errors = parser.layout_errors();
-    result.cost = result.diagnostics.error_count(file.id()) * error_cost -
-                  errors.size() * (error_cost / 2) + parser.lost_tokens();
-    return result;
-}
 
 /// Parses the file again with repaired tokens, and keeps the attempt with the lowest cost.
 void read_repaired(source::SourceFile const& file, Lexed const& lexed, Arena& arena,
@@ -218,7 +197,7 @@ void read_repaired(source::SourceFile const& file, Lexed const& lexed, Arena& ar
 {
     Repaired best_tokens{lexed.list, {}};
     auto const attempt = [&](Repaired const& repaired) {
-        auto next = read(file, repaired.list, repaired.errors, lexed.damaged, arena, before);
+        auto next = Parser(file, repaired.list, lexed.damaged, arena, before).run(repaired.errors);
         auto errors = next.errors;
         if (next.cost < best.cost) {
             best = std::move(next);
@@ -251,7 +230,7 @@ void read_repaired(source::SourceFile const& file, Lexed const& lexed, Arena& ar
 Attempt read_best(source::SourceFile const& file, Lexed const& lexed, Arena& arena,
                   diagnostics::Diagnostics const& before, std::vector<SyntaxError>& first_errors)
 {
-    Attempt best = read(file, lexed.list, {}, lexed.damaged, arena, before);
+    Attempt best = Parser(file, lexed.list, lexed.damaged, arena, before).run({});
     first_errors = best.errors;
     if (!best.errors.empty()) {
         read_repaired(file, lexed, arena, before, best);

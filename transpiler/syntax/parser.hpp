@@ -1,3 +1,4 @@
+//! Parses a source file, either for the checker or for the tools that rewrite its text.
 #pragma once
 
 #include "diagnostics/diagnostics.hpp"

@@ -16,22 +16,21 @@ using diagnostics::Code;
 using diagnostics::Diagnostic;
 using diagnostics::insert_after;
 using diagnostics::insert_before;
-
-/// Recognises the syntax of other languages at the location of a syntax error.
-
 using T = TokenKind;
-
-// -- The syntax of other languages
 
 namespace {
 
+// -- The syntax of other languages
+
+/// Recognises the syntax of other languages at the location of a syntax error.
 class ForeignSyntax {
 public:
     ForeignSyntax(SyntaxError const& error, source::SourceFile const& file, TokenList const& list)
         : error_(error), file_(file), list_(list), at_(error.token)
     {}
 
-    std::optional<Diagnostic> operator()() const
+    /// Returns a specific diagnostic, or nothing if no such syntax is recognised.
+    std::optional<Diagnostic> diagnose() const
     {
         if (touches(at_, T::equal) && at_ > 0 && kind(at_ - 1) == T::equal_equal) {
             return not_janus(at_ - 1, at_, "write `==`", "==");
@@ -153,8 +152,8 @@ private:
         return braces ? at_ - 3 : 0;
     }
 
-    /// Recognises foreign statements and declarations, such as `unless x do`, `until x do`, `try {
-    /// … } catch (e) { … }`, `match x with` and `public func f()`.
+    /// Recognises foreign statements and declarations, such as `unless x do`, `until x do`,
+    /// `try { … } catch (e) { … }`, `match x with` and `public func f()`.
     [[nodiscard]] std::optional<Diagnostic> foreign_block() const
     {
         auto const first = line();
@@ -468,19 +467,13 @@ private:
     std::uint32_t at_;
 };
 
-} // namespace
+// -- Other syntax errors
 
-/// Returns a specific diagnostic if the error comes from another language's syntax, or nothing.
-static std::optional<Diagnostic> foreign_syntax(SyntaxError const& error,
-                                                source::SourceFile const& file,
-                                                TokenList const& list)
+source::Span span_of_token(std::uint32_t token, source::SourceFile const& file,
+                           TokenList const& list)
 {
-    return ForeignSyntax(error, file, list)();
+    return {file.id(), list.tokens[token].begin, list.tokens[token].end};
 }
-
-// -- Syntax errors
-
-namespace {
 
 std::string found_text(std::uint32_t token, source::SourceFile const& file, TokenList const& list)
 {
@@ -492,11 +485,11 @@ std::string found_text(std::uint32_t token, source::SourceFile const& file, Toke
     default:
         break;
     }
-    auto const& where = list.tokens[token];
-    if (where.begin == where.end) {
+    source::Span const where = span_of_token(token, file, list);
+    if (where.empty()) {
         return "the end of the line"; // added by a repair
     }
-    auto text = file.text({file.id(), where.begin, where.end});
+    auto text = file.text(where);
     constexpr std::size_t max_bytes = 40;
     text = text.substr(0, std::min(text.find('\n'), max_bytes));
     return fmt::format("`{}`", text);
@@ -507,8 +500,7 @@ source::Span place_of(std::uint32_t token, source::SourceFile const& file, Token
 {
     auto const kind = list.kinds[token];
     if (kind != T::newline && kind != T::end_of_file) {
-        auto const& where = list.tokens[token];
-        return {file.id(), where.begin, where.end};
+        return span_of_token(token, file, list);
     }
     while (token > 0 && (list.kinds[token] == T::newline || list.kinds[token] == T::end_of_file)) {
         --token;
@@ -529,14 +521,14 @@ std::uint32_t found_token(SyntaxError const& error, TokenList const& list)
 
 Diagnostic unclosed(SyntaxError const& error, source::SourceFile const& file, TokenList const& list)
 {
-    auto const& opening = list.tokens[error.opening];
+    source::Span const opening = span_of_token(error.opening, file, list);
     auto const kind = list.kinds[error.opening];
-    std::string const written(file.text({file.id(), opening.begin, opening.end}));
+    std::string_view const written = file.text(opening);
     char const* const closer = kind == T::paren_open    ? "`)`"
                                : kind == T::square_open ? "`]`"
                                : kind == T::brace_open  ? "`}`"
                                                         : "`end`";
-    Diagnostic result(error.code, {file.id(), opening.begin, opening.end},
+    Diagnostic result(error.code, opening,
                       fmt::format("`{}` is never closed with {}", written, closer));
     if (list.kinds[error.token] != T::end_of_file) {
         result.at(place_of(error.token, file, list),
@@ -548,13 +540,13 @@ Diagnostic unclosed(SyntaxError const& error, source::SourceFile const& file, To
 Diagnostic wrong_closer(SyntaxError const& error, source::SourceFile const& file,
                         TokenList const& list)
 {
-    auto const& opening = list.tokens[error.opening];
+    source::Span const opening = span_of_token(error.opening, file, list);
     auto const line = file.position(opening.begin).line;
-    std::string const written(file.text({file.id(), opening.begin, opening.end}));
+    std::string_view const written = file.text(opening);
     return Diagnostic(error.code, place_of(error.token, file, list),
                       fmt::format("`{}` (line {}) is closed with {}, not {}", written, line,
                                   error.expected, found_text(error.token, file, list)))
-        .at({file.id(), opening.begin, opening.end}, "opened here");
+        .at(opening, "opened here");
 }
 
 /// Returns whether the keyword begins a statement that cannot be used as an expression.
@@ -574,32 +566,22 @@ std::string_view member_like(std::string_view written)
                   "on_reminder", "on_returned", "on_authorize", "on_run"});
 }
 
-} // namespace
-
-std::uint32_t literal_before_block(std::uint32_t token, TokenList const& list)
-{
-    std::uint32_t const brace = list.kinds[token] == T::colon && token > 2 ? token - 2 : token;
-    bool const opens = list.kinds[brace] == T::brace_open && brace > 0;
-    return opens && list.kinds[brace - 1] == T::identifier ? brace - 1 : 0;
-}
-
 /// Adds a hint if a `{` was parsed as the start of a block but was meant as a literal.
-static void explain_braces(Diagnostic& result, SyntaxError const& error, std::uint32_t token,
-                           source::SourceFile const& file, TokenList const& list)
+void explain_braces(Diagnostic& result, SyntaxError const& error, std::uint32_t token,
+                    source::SourceFile const& file, TokenList const& list)
 {
     if (list.kinds[token] == T::brace_open && error.code == Code::P0002) {
         result.suggest("before a block, put it in parentheses: `({ … })`");
     }
     if (auto const name = literal_before_block(token, list)) {
-        auto const& where = list.tokens[name];
-        std::string const written(file.text({file.id(), where.begin, where.end}));
+        std::string_view const written = file.text(span_of_token(name, file, list));
         result.suggest(fmt::format(
             "before a block, a literal has no space after its name: `{}{{ … }}`", written));
     }
 }
 
-static Diagnostic superfluous(SyntaxError const& error, std::uint32_t token, source::Span place,
-                              std::string const& found, TokenList const& list)
+Diagnostic superfluous(SyntaxError const& error, std::uint32_t token, source::Span place,
+                       std::string const& found, TokenList const& list)
 {
     Diagnostic result(error.code, place, fmt::format("{} {}", found, error.expected));
     T const before = token == 0 ? T::newline : list.kinds[token - 1];
@@ -611,8 +593,8 @@ static Diagnostic superfluous(SyntaxError const& error, std::uint32_t token, sou
 }
 
 /// Adds a hint if the unexpected token is a common mistake.
-static void suggest_repair(Diagnostic& result, SyntaxError const& error, std::uint32_t token,
-                           source::SourceFile const& file, TokenList const& list)
+void suggest_repair(Diagnostic& result, SyntaxError const& error, std::uint32_t token,
+                    source::SourceFile const& file, TokenList const& list)
 {
     auto const kind = list.kinds[token];
     bool const head =
@@ -631,8 +613,7 @@ static void suggest_repair(Diagnostic& result, SyntaxError const& error, std::ui
     }
     if (kind == T::identifier &&
         std::string_view(error.expected).find("a hook") != std::string_view::npos) {
-        auto const& where = list.tokens[token];
-        std::string const near{member_like(file.text({file.id(), where.begin, where.end}))};
+        std::string const near{member_like(file.text(span_of_token(token, file, list)))};
         if (!near.empty()) {
             result.suggest(fmt::format("did you mean `{}`?", near), near);
         }
@@ -640,6 +621,15 @@ static void suggest_repair(Diagnostic& result, SyntaxError const& error, std::ui
     if (error.code == Code::P0002 && token > 0 && list.kinds[token - 1] == T::question_question) {
         result.suggest(std::string(propagate_twice_hint));
     }
+}
+
+} // namespace
+
+std::uint32_t literal_before_block(std::uint32_t token, TokenList const& list)
+{
+    std::uint32_t const brace = list.kinds[token] == T::colon && token > 2 ? token - 2 : token;
+    bool const opens = list.kinds[brace] == T::brace_open && brace > 0;
+    return opens && list.kinds[brace - 1] == T::identifier ? brace - 1 : 0;
 }
 
 Diagnostic describe(SyntaxError const& error, source::SourceFile const& file, TokenList const& list)
@@ -658,7 +648,7 @@ Diagnostic describe(SyntaxError const& error, source::SourceFile const& file, To
     if (error.complete) {
         return superfluous(error, token, place, found, list);
     }
-    if (auto foreign = foreign_syntax(error, file, list)) {
+    if (auto foreign = ForeignSyntax(error, file, list).diagnose()) {
         return *std::move(foreign);
     }
     auto const kind = list.kinds[token];
@@ -670,8 +660,7 @@ Diagnostic describe(SyntaxError const& error, source::SourceFile const& file, To
     bool const at_end = list.kinds[token] == T::end_of_file;
     std::string expected = error.expected;
     if (error.after != no_token) {
-        auto const& word = list.tokens[error.after];
-        expected += fmt::format(" after `{}`", file.text({file.id(), word.begin, word.end}));
+        expected += fmt::format(" after `{}`", file.text(span_of_token(error.after, file, list)));
     }
     Diagnostic result(at_end ? Code::P0013 : error.code, place,
                       fmt::format("expected {}, found {}", expected, found));

@@ -1,3 +1,4 @@
+//! Words the syntax errors that the grammar finds, and recognises the syntax of other languages.
 #pragma once
 
 #include "diagnostics/diagnostics.hpp"

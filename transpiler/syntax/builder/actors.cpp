@@ -1,3 +1,5 @@
+//! Builds actors, grains and supervisors.
+
 #include "syntax/builder/builder.hpp"
 
 #include <charconv>
@@ -58,7 +60,7 @@ ast::Decl* Builder::actor(NodeView node)
     result->shared_end = static_cast<bool>(node.find(K::shared_end));
     std::vector<ast::Clause> clauses;
     std::vector<ast::ActorMember> members;
-    // Kept out of after_actor_ for now, because nested blocks would consume it.
+    // These go to `after_actor_` only at the end, because nested blocks would take them from there.
     std::vector<ast::Stmt*> after;
     bool receive_seen = false;
     for (NodeView const child : node) {
@@ -86,13 +88,7 @@ ast::Decl* Builder::actor(NodeView node)
         case K::actor_member:
             // A member after the `receive` that closed the actor belongs to the enclosing scope.
             if (receive_seen && result->shared_end) {
-                NodeView inner = child;
-                if (child.kind() == K::actor_member) {
-                    for (NodeView const part : child) {
-                        inner = part;
-                    }
-                }
-                after.push_back(statement(inner));
+                after.push_back(statement(child.is(K::receive) ? child : child.children().back()));
                 break;
             }
             receive_seen = receive_seen || child.kind() == K::receive;

@@ -1,3 +1,7 @@
+//! Turns the grammar's records (see syntax/node.hpp) into the syntax tree. It reports the errors
+//! that the grammar does not detect, such as invalid literals, chained comparisons and misplaced
+//! guards. Each file gets its own builder. Each source file in this folder handles one part of the
+//! language.
 #pragma once
 
 #include "diagnostics/diagnostics.hpp"
@@ -11,10 +15,6 @@
 
 namespace janus::syntax {
 
-/// Turns the grammar's records (see syntax/node.hpp) into the syntax tree. It reports the errors
-/// that the grammar does not detect, such as invalid literals, chained comparisons and misplaced
-/// guards. Each file gets its own builder. Each source file in this folder handles one part of the
-/// language.
 class Builder {
 public:
     Builder(source::SourceFile const& file, TokenList const& list, Arena& arena,
@@ -28,7 +28,7 @@ public:
 private:
     using Names = std::vector<ast::Name>;
 
-    // Tokens.
+    // Tokens (declarations.cpp).
     [[nodiscard]] TokenKind kind(std::uint32_t token) const { return list_.kinds[token]; }
     [[nodiscard]] bool is(std::uint32_t token, TokenKind kind) const
     {
@@ -39,7 +39,7 @@ private:
     [[nodiscard]] source::Span span(NodeView node) const { return span(node.first(), node.last()); }
     [[nodiscard]] std::string_view text(std::uint32_t token) const;
     [[nodiscard]] ast::Name name(std::uint32_t token) const { return {text(token), span(token)}; }
-    [[nodiscard]] ast::Name name(NodeView node) const;
+    [[nodiscard]] ast::Name name(NodeView node) const { return name(node.first()); }
     [[nodiscard]] ast::Path path(std::uint32_t first, std::uint32_t last);
     /// Returns the token after `token`, or after the matching `]` if `token` is a `[`.
     [[nodiscard]] std::uint32_t past(std::uint32_t token) const;
@@ -91,8 +91,6 @@ private:
     // Expressions (expressions.cpp).
     friend class ExpressionBuilder;
     ast::Expr* expression(NodeView node);
-    ast::Expr* value(NodeView node);
-    ast::Expr* command(NodeView node);
     ast::Expr* primary(NodeView node);
     ast::Expr* suffix(ast::Expr* base, NodeView node);
     ast::Expr* tail(ast::Expr* operand, NodeView node);
@@ -105,6 +103,8 @@ private:
     ast::List<ast::Argument> arguments(NodeView node);
     ast::Expr* name_expression(std::uint32_t token);
     ast::Expr* error_expression(source::Span span);
+    ast::Expr* wrapped(ast::ExprKind kind, source::Span span, ast::Expr* operand);
+    ast::Expr* block_expression(ast::Block* block, source::Span span);
     ast::Expr* group(NodeView node);
     ast::Expr* array(NodeView node);
     ast::Expr* many(ast::ExprKind kind, NodeView node);
@@ -113,7 +113,6 @@ private:
     ast::Expr* closure(NodeView node);
     ast::Expr* spawn(NodeView node);
     ast::Expr* nursery(NodeView node);
-    ast::Expr* select(NodeView node);
     ast::Expr* jump(NodeView node);
     ast::List<ast::ClosureParameter> closure_parameters(NodeView node);
 
@@ -124,7 +123,7 @@ private:
     ast::Expr* match_expression(NodeView node);
     ast::Condition condition(NodeView node);
     ast::Expr* guard_expression(NodeView node);
-    ast::Block* arm_body(NodeView node, bool& expression);
+    ast::Block* arm_body(NodeView node);
 
     // Statements (statements.cpp).
     ast::Block* block(NodeView node);
@@ -134,6 +133,8 @@ private:
     ast::Stmt* modified_statement(NodeView node);
     ast::Stmt* simple(NodeView node);
     ast::Stmt* simple_statement(NodeView node);
+    ast::Expr* value(NodeView node);
+    ast::Expr* command(NodeView node);
     ast::Stmt* let_statement(NodeView node);
     ast::Stmt* var_statement(NodeView node);
     ast::Stmt* assign(NodeView node);
@@ -146,20 +147,15 @@ private:
     ast::Stmt* using_statement(NodeView node);
     ast::Stmt* with_chain(NodeView node);
     ast::Stmt* with_block(NodeView node);
+    ast::Expr* select(NodeView node);
     ast::Receive* receive(NodeView node);
     ast::ReceiveArm receive_arm(NodeView node);
     ast::Guard guard(NodeView node);
     void check_target(ast::Expr const* target);
 
     // Declarations (declarations.cpp, actors.cpp).
-    struct Modifiers {
-        ast::List<ast::Annotation> annotations;
-        bool visible = false;
-        source::Span span;
-    };
     ast::Decl* declaration(NodeView node);
     ast::Decl* declaration_core(NodeView node);
-    Modifiers modifiers(NodeView node);
     ast::List<ast::Annotation> annotations(NodeView node);
     ast::Annotation annotation(NodeView node);
     ast::List<ast::Annotation> joined(ast::List<ast::Annotation> before,

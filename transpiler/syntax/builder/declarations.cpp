@@ -1,4 +1,5 @@
-//! Builds the items of a file: its imports and its declarations.
+//! Builds the items of a file: its imports and its declarations. The access to tokens, which the
+//! whole builder uses, comes first.
 
 #include <utility>
 
@@ -22,7 +23,7 @@ source::Span Builder::span(std::uint32_t token) const
     return {file_.id(), where.begin, where.end};
 }
 
-// Returns the span of the tokens `[first, last)`, excluding line breaks at either end.
+/// Returns the span of the tokens `[first, last)`, excluding line breaks at either end.
 source::Span Builder::span(std::uint32_t first, std::uint32_t last) const
 {
     while (first < last && is(first, T::newline)) {
@@ -44,12 +45,7 @@ std::string_view Builder::text(std::uint32_t token) const
     return is_missing ? ast::missing_name : file_.text(span(token));
 }
 
-ast::Name Builder::name(NodeView node) const
-{
-    return name(node.first());
-}
-
-// Returns the names among the tokens `[first, last)`, skipping dots and `[…]`.
+/// Returns the names among the tokens `[first, last)`, skipping dots and `[…]`.
 ast::Path Builder::path(std::uint32_t first, std::uint32_t last)
 {
     Names names;
@@ -204,14 +200,10 @@ ast::Import* Builder::import(NodeView node)
 
 ast::Decl* Builder::declaration(NodeView node)
 {
-    auto const before = modifiers(node);
-    NodeView core;
-    for (NodeView const child : node) {
-        core = child;
-    }
-    ast::Decl* const result = declaration_core(core);
-    result->annotations = joined(before.annotations, result->annotations);
-    result->visible = before.visible;
+    auto const before = annotations(node);
+    ast::Decl* const result = declaration_core(node.children().back());
+    result->annotations = joined(before, result->annotations);
+    result->visible = static_cast<bool>(node.find(K::visibility));
     result->span = span(node);
     if (auto const* const plain = ast::get_if<ast::Function>(result)) {
         require_body(*plain);
@@ -287,9 +279,8 @@ ast::Field Builder::field(NodeView node)
 {
     ast::Field result;
     result.span = span(node);
-    auto const before = modifiers(node);
-    result.annotations = before.annotations;
-    result.visible = before.visible;
+    result.annotations = annotations(node);
+    result.visible = static_cast<bool>(node.find(K::visibility));
     for (NodeView const child : node) {
         if (child.kind() == K::name) {
             result.name = name(child);
@@ -342,32 +333,22 @@ ast::Variant Builder::variant(NodeView node)
     result.span = span(node);
     result.annotations = annotations(node);
     std::vector<ast::Field> fields;
-    auto const slot = [&](NodeView written) {
-        ast::Field field;
-        field.span = span(written);
-        field.type = type(written);
-        fields.push_back(field);
-    };
     for (NodeView const child : node) {
         switch (child.kind()) {
         case K::name:
             result.name = name(child);
             break;
         case K::payload_tuple:
-            result.tuple = true;
-            for (NodeView const part : child) {
-                fields.push_back(field(part));
-            }
-            break;
         case K::payload_record:
-            result.record = true;
+            (child.is(K::payload_tuple) ? result.tuple : result.record) = true;
             for (NodeView const part : child) {
                 fields.push_back(field(part));
             }
             break;
         case K::type:
             result.tuple = true;
-            slot(child);
+            fields.emplace_back().span = span(child);
+            fields.back().type = type(child);
             break;
         case K::expression:
             result.value = expression(child);
@@ -508,18 +489,14 @@ ast::Decl* Builder::name_space(NodeView node)
 
 // -- Functions
 
-namespace {
-
 /// Returns whether a type is a function type, or a name that could be an alias for one.
-bool may_be_function(ast::Type const* type)
+static bool may_be_function(ast::Type const* type)
 {
     auto const* named = ast::get_if<ast::NamedType>(type);
     bool const declared = named && named->path.size() == 1 && named->path[0].text != "String" &&
                           named->path[0].text.front() >= 'A' && named->path[0].text.front() <= 'Z';
     return declared || ast::get_if<ast::FunctionType>(type) != nullptr;
 }
-
-} // namespace
 
 ast::Function* Builder::function(NodeView node)
 {
@@ -585,10 +562,7 @@ void Builder::function_clause(ast::Function& function, NodeView node,
         break;
     case K::clause_where:
         for (NodeView const child : node) {
-            ast::Bound bound;
-            bound.name = name(child.front());
-            bound.bounds = types_in(child);
-            bounds.push_back(bound);
+            bounds.push_back({name(child.front()), types_in(child)});
         }
         break;
     case K::contract:
@@ -609,13 +583,13 @@ void Builder::require_body(ast::Function const& function)
     }
 }
 
-// Builds a member function, including its annotations and visibility.
+/// Builds a member function, including its annotations and visibility.
 ast::Function* Builder::method(NodeView node)
 {
-    auto const before = modifiers(node);
+    auto const before = annotations(node);
     auto* const result = function(node.find(K::function));
-    result->annotations = joined(before.annotations, result->annotations);
-    result->visible = before.visible;
+    result->annotations = joined(before, result->annotations);
+    result->visible = static_cast<bool>(node.find(K::visibility));
     return result;
 }
 
@@ -665,6 +639,8 @@ ast::List<ast::GenericParameter> Builder::generics(NodeView node)
     return list(result);
 }
 
+// -- Annotations
+
 ast::List<ast::Annotation> Builder::annotations(NodeView node)
 {
     std::vector<ast::Annotation> result;
@@ -676,7 +652,7 @@ ast::List<ast::Annotation> Builder::annotations(NodeView node)
     return list(result);
 }
 
-// Concatenates the annotations before a declaration and the directives in its head.
+/// Concatenates the annotations before a declaration and the directives in its head.
 ast::List<ast::Annotation> Builder::joined(ast::List<ast::Annotation> before,
                                            ast::List<ast::Annotation> inside)
 {
@@ -706,17 +682,6 @@ ast::Annotation Builder::annotation(NodeView node)
         ast::Argument argument;
         argument.value = argument_value;
         result.arguments = list<ast::Argument>({argument});
-    }
-    return result;
-}
-
-Builder::Modifiers Builder::modifiers(NodeView node)
-{
-    Modifiers result;
-    result.annotations = annotations(node);
-    if (auto const written = node.find(K::visibility)) {
-        result.visible = true;
-        result.span = span(written);
     }
     return result;
 }

@@ -102,7 +102,7 @@ Operator operator_of(TokenKind kind, bool twice)
 class ExpressionBuilder {
 public:
     ExpressionBuilder(Builder& builder, NodeView node)
-        : b_(builder), at_(node.begin()), end_(node.end())
+        : builder_(builder), at_(node.begin()), end_(node.end())
     {}
 
     ast::Expr* run() { return binary(pipe_level); }
@@ -119,25 +119,25 @@ private:
 
     [[nodiscard]] std::uint32_t operator_token(NodeView node) const
     {
-        return b_.is(node.first(), T::newline) ? node.first() + 1 : node.first();
+        return builder_.is(node.first(), T::newline) ? node.first() + 1 : node.first();
     }
 
-    ast::Expr* binary(int lowest)
+    ast::Expr* binary(int min_level)
     {
         ast::Expr* left = more() && peek().kind() == K::range_operator ? range(nullptr) : operand();
         while (more()) {
             NodeView const node = peek();
             if (node.kind() == K::range_operator) {
-                if (range_level < lowest) {
+                if (range_level < min_level) {
                     break;
                 }
                 left = range(left);
                 continue;
             }
             std::uint32_t const token = operator_token(node);
-            bool const twice = token + 1 < node.last() && b_.is(token + 1, T::greater);
-            auto const op = operator_of(b_.kind(token), twice);
-            if (op.level < lowest) {
+            bool const twice = token + 1 < node.last() && builder_.is(token + 1, T::greater);
+            auto const op = operator_of(builder_.kind(token), twice);
+            if (op.level < min_level) {
                 break;
             }
             take();
@@ -148,29 +148,30 @@ private:
 
     ast::Expr* combine(ast::Expr* left, Operator op, std::uint32_t token, bool twice)
     {
-        auto const op_span = b_.span(token, token + (twice ? 2 : 1));
+        auto const op_span = builder_.span(token, token + (twice ? 2 : 1));
         if (op.janus != nullptr) {
-            b_.diagnostics_.add(
+            builder_.diagnostics_.add(
                 diagnostics::Diagnostic(Code::P0018, op_span,
-                                        fmt::format("`{}` is not Janus", b_.text(token)))
+                                        fmt::format("`{}` is not Janus", builder_.text(token)))
                     .suggest(fmt::format("write `{}`", op.janus), op.janus));
         }
         ast::Expr* const right = binary(op.level == power_level ? power_level : op.level + 1);
+        auto const whole = join(left->span, right->span);
         if (op.level == pipe_level) {
-            auto* const pipe = b_.arena_.make<ast::Pipe>();
+            auto* const pipe = builder_.make<ast::Pipe>(ExprKind::pipe, whole);
             pipe->left = left;
             pipe->right = right;
-            return finish(pipe, ExprKind::pipe, left, right);
+            return pipe;
         }
         if (!check(left, op, op_span)) {
-            return finish(b_.arena_.make<ast::Expr>(), ExprKind::error, left, right);
+            return builder_.error_expression(whole);
         }
-        auto* const result = b_.arena_.make<ast::Binary>();
+        auto* const result = builder_.make<ast::Binary>(ExprKind::binary, whole);
         result->op = op.op;
         result->op_span = op_span;
         result->left = left;
         result->right = right;
-        return finish(result, ExprKind::binary, left, right);
+        return result;
     }
 
     /// Reports misleading combinations of operators. Returns false if the expression is invalid.
@@ -179,7 +180,7 @@ private:
         if (op.level == equality_level || op.level == comparison_level) {
             auto const* const inner = ast::get_if<ast::Binary>(left);
             if (inner != nullptr && level_of(inner->op) == op.level) {
-                b_.diagnostics_.add(
+                builder_.diagnostics_.add(
                     diagnostics::Diagnostic(Code::P0012, op_span, "comparisons cannot be chained")
                         .suggest("join two comparisons with `and`, or use parentheses"));
                 return false;
@@ -187,7 +188,7 @@ private:
         }
         auto const* const unary = ast::get_if<ast::Unary>(left);
         if (op.level == power_level && unary != nullptr && unary->op == ast::UnaryOp::minus) {
-            b_.diagnostics_.add(
+            builder_.diagnostics_.add(
                 diagnostics::Diagnostic(Code::W0012, left->span,
                                         "the minus binds tighter than `**` here")
                     .suggest("write `(-x) ** y` or `-(x ** y)` to say which is meant"));
@@ -216,13 +217,13 @@ private:
         NodeView const node = take();
         bool const bounded =
             more() && peek().kind() != K::range_operator && peek().kind() != K::binary_operator;
-        auto* const result = b_.arena_.make<ast::Range>();
+        auto* const result = builder_.arena_.make<ast::Range>();
         result->low = low;
         result->high = bounded ? binary(term_level) : nullptr;
-        result->exclusive = b_.is(node.first(), T::dot_dot_less);
-        auto const op_span = b_.span(node);
+        result->exclusive = builder_.is(node.first(), T::dot_dot_less);
+        auto const op_span = builder_.span(node);
         if (low != nullptr && low->kind == ExprKind::range) {
-            b_.report(Code::P0012, op_span, "ranges cannot be chained");
+            builder_.report(Code::P0012, op_span, "ranges cannot be chained");
         }
         result->kind = ExprKind::range;
         result->span =
@@ -245,7 +246,7 @@ private:
     /// because an error cannot be negated, whereas `await f()?` means `(await f())?`.
     bool wants_value(NodeView prefix) const
     {
-        T const token = b_.kind(prefix.first());
+        T const token = builder_.kind(prefix.first());
         return token == T::minus || token == T::exclamation || token == T::keyword_not ||
                token == T::tilde;
     }
@@ -254,7 +255,7 @@ private:
     {
         while (more() && !is_tail(peek().kind()) &&
                !peek().is(K::binary_operator, K::range_operator)) {
-            base = b_.suffix(base, take());
+            base = builder_.suffix(base, take());
         }
         return base;
     }
@@ -265,25 +266,25 @@ private:
         while (more() && peek().kind() == K::prefix_operator) {
             prefixes.push_back(take());
         }
-        ast::Expr* result = with_suffixes(b_.primary(take()));
+        ast::Expr* result = with_suffixes(builder_.primary(take()));
         for (auto at = prefixes.rbegin(); at != prefixes.rend(); ++at) {
             while (wants_value(*at) && more() && handles_error(peek().kind())) {
-                result = with_suffixes(b_.tail(result, take()));
+                result = with_suffixes(builder_.tail(result, take()));
             }
             result = prefix(*at, result);
         }
         while (more() && is_tail(peek().kind())) {
-            result = with_suffixes(b_.tail(result, take()));
+            result = with_suffixes(builder_.tail(result, take()));
         }
         return result;
     }
 
     ast::Expr* prefix(NodeView node, ast::Expr* operand)
     {
-        auto const whole = join(b_.span(node), operand->span);
+        auto const whole = join(builder_.span(node), operand->span);
         std::optional<ast::UnaryOp> unary;
         ExprKind kind = ExprKind::unary;
-        switch (b_.kind(node.first())) {
+        switch (builder_.kind(node.first())) {
         case T::minus:
             unary = ast::UnaryOp::minus;
             break;
@@ -309,25 +310,15 @@ private:
             break;
         }
         if (unary) {
-            auto* const result = b_.make<ast::Unary>(kind, whole);
+            auto* const result = builder_.make<ast::Unary>(kind, whole);
             result->op = *unary;
             result->operand = operand;
             return result;
         }
-        auto* const result = b_.make<ast::Wrapped>(kind, whole);
-        result->operand = operand;
-        return result;
+        return builder_.wrapped(kind, whole, operand);
     }
 
-    template <class Node>
-    static Node* finish(Node* node, ExprKind kind, ast::Expr const* left, ast::Expr const* right)
-    {
-        node->kind = kind;
-        node->span = join(left->span, right->span);
-        return node;
-    }
-
-    Builder& b_;
+    Builder& builder_;
     NodeView::Iterator at_;
     NodeView::Iterator end_;
 };
@@ -349,7 +340,20 @@ ast::Expr* Builder::expression(NodeView node)
 
 ast::Expr* Builder::error_expression(source::Span span)
 {
-    auto* const result = make<ast::Expr>(ExprKind::error, span);
+    return make<ast::Expr>(ExprKind::error, span);
+}
+
+ast::Expr* Builder::wrapped(ExprKind kind, source::Span span, ast::Expr* operand)
+{
+    auto* const result = make<ast::Wrapped>(kind, span);
+    result->operand = operand;
+    return result;
+}
+
+ast::Expr* Builder::block_expression(ast::Block* block, source::Span span)
+{
+    auto* const result = make<ast::BlockExpr>(ExprKind::block, span);
+    result->block = block;
     return result;
 }
 
@@ -358,11 +362,6 @@ ast::Expr* Builder::error_expression(source::Span span)
 ast::Expr* Builder::suffix(ast::Expr* base, NodeView node)
 {
     auto const whole = join(base->span, span(node));
-    auto const wrap = [&](ast::Expr* operand, ExprKind kind, source::Span place) {
-        auto* const result = make<ast::Wrapped>(kind, place);
-        result->operand = operand;
-        return result;
-    };
     switch (node.kind()) {
     case K::member:
         return member(base, node);
@@ -374,9 +373,9 @@ ast::Expr* Builder::suffix(ast::Expr* base, NodeView node)
     case K::trailing_block:
         return trailing_block(base, node);
     case K::dereference:
-        return wrap(base, ExprKind::deref, whole);
+        return wrapped(ExprKind::deref, whole, base);
     default:
-        return wrap(base, ExprKind::unwrap, whole);
+        return wrapped(ExprKind::unwrap, whole, base);
     }
 }
 
@@ -389,8 +388,8 @@ ast::Expr* Builder::member(ast::Expr* base, NodeView node)
         result->base = base;
         result->optional = is(last - 1, T::question_dot);
         auto const* const number = static_cast<ast::IntLiteral const*>(integer(last));
-        constexpr std::uint64_t largest = 255;
-        if (number->too_large || number->high != 0 || number->low > largest ||
+        constexpr std::uint64_t max_index = 255;
+        if (number->too_large || number->high != 0 || number->low > max_index ||
             !number->suffix.empty()) {
             report(Code::L0005, number->span, "this is not a valid tuple index");
         } else {
@@ -442,7 +441,7 @@ ast::Expr* Builder::call(ast::Expr* callee, NodeView node)
     return result;
 }
 
-// A block after a call becomes its last argument. After anything else, the block forms a new call.
+/// A block after a call becomes its last argument. After anything else, the block forms a new call.
 ast::Expr* Builder::trailing_block(ast::Expr* callee, NodeView node)
 {
     auto const whole = join(callee->span, span(node));
@@ -500,29 +499,7 @@ ast::Argument Builder::argument(NodeView node)
                 make<ast::OperatorReference>(ExprKind::operator_reference, span(child));
             std::uint32_t const token =
                 is(child.first(), T::paren_open) ? child.first() + 1 : child.first();
-            switch (kind(token)) {
-            case T::plus:
-                reference->op = ast::BinaryOp::add;
-                break;
-            case T::minus:
-                reference->op = ast::BinaryOp::subtract;
-                break;
-            case T::star:
-                reference->op = ast::BinaryOp::multiply;
-                break;
-            case T::slash:
-                reference->op = ast::BinaryOp::divide;
-                break;
-            case T::caret:
-                reference->op = ast::BinaryOp::bit_xor;
-                break;
-            case T::ampersand:
-                reference->op = ast::BinaryOp::bit_and;
-                break;
-            default:
-                reference->op = ast::BinaryOp::bit_or;
-                break;
-            }
+            reference->op = operator_of(kind(token), false).op;
             result.value = reference;
             break;
         }
@@ -549,9 +526,7 @@ ast::Expr* Builder::tail(ast::Expr* operand, NodeView node)
                          "propagate both errors"));
             return error_expression(whole);
         }
-        auto* const result = make<ast::Wrapped>(ExprKind::propagate, whole);
-        result->operand = operand;
-        return result;
+        return wrapped(ExprKind::propagate, whole, operand);
     }
     case K::cast: {
         auto* const result = make<ast::Cast>(ExprKind::cast, whole);
@@ -597,11 +572,9 @@ ast::Expr* Builder::catch_tail(ast::Expr* operand, NodeView node)
             result->form = ast::CatchForm::value;
             result->value = expression(child);
             break;
-        default: { // `catch |e| return x`
-            auto* const one = statement(child);
-            result->body = block_of({one}, one->span);
+        default: // `catch |e| return x`
+            result->body = arm_body(child);
             break;
-        }
         }
     }
     return result;
@@ -646,11 +619,8 @@ ast::Expr* Builder::primary(NodeView node)
         return table(node);
     case K::jump:
         return jump(node);
-    case K::block_expression: {
-        auto* const result = make<ast::BlockExpr>(ExprKind::block, span(node));
-        result->block = block(node.front());
-        return result;
-    }
+    case K::block_expression:
+        return block_expression(block(node.front()), span(node));
     case K::at_call: {
         auto* const result = make<ast::AtCall>(ExprKind::at_call, span(node));
         result->name = name(node.front());
@@ -667,7 +637,7 @@ ast::Expr* Builder::name_expression(std::uint32_t token)
     if (is(token, T::word_nil)) {
         diagnostics_.add(diagnostics::Diagnostic(Code::P0018, span(token), "`nil` is not Janus")
                              .suggest("write `null`", "null"));
-        return make<ast::Expr>(ExprKind::error, span(token));
+        return error_expression(span(token));
     }
     auto* const result = make<ast::NameExpr>(ExprKind::name, span(token));
     result->name = name(token);
@@ -731,9 +701,7 @@ ast::Expr* Builder::group(NodeView node)
     if (parts.size() != 1 || is(before_close, T::comma)) {
         return many(ExprKind::tuple, node);
     }
-    auto* const result = make<ast::Wrapped>(ExprKind::paren, span(node));
-    result->operand = expression(parts[0]);
-    return result;
+    return wrapped(ExprKind::paren, span(node), expression(parts[0]));
 }
 
 ast::Expr* Builder::array(NodeView node)

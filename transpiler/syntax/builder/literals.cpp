@@ -12,11 +12,13 @@
 namespace janus::syntax {
 
 using diagnostics::Code;
-using K = NodeKind;
 using T = TokenKind;
+
+// -- Literals
 
 namespace {
 
+/// Returns a value above every base for a character that is not a hexadecimal digit.
 unsigned digit_value(char character)
 {
     if (character >= '0' && character <= '9') {
@@ -31,7 +33,7 @@ unsigned digit_value(char character)
     return 99;
 }
 
-// Computes `literal = literal * base + digit` in 128 bits. Returns false on overflow.
+/// Computes `literal = literal * base + digit` in 128 bits. Returns false on overflow.
 bool accumulate(ast::IntLiteral& literal, unsigned base, unsigned digit)
 {
     auto const step = [base](std::uint64_t half, std::uint64_t& carry) {
@@ -347,7 +349,7 @@ Escape read_escape(std::string_view text)
 
 } // namespace
 
-// Returns the value of the text between quotes. Text without escapes is not copied.
+/// Returns the value of the text between quotes. Text without escapes is not copied.
 std::string_view Builder::unescape(std::string_view text, std::uint32_t offset, bool interpolated)
 {
     bool const plain = text.find('\\') == std::string_view::npos &&

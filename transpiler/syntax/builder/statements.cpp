@@ -1,6 +1,7 @@
-//! Builds statements, and the `if` and `match` expressions that contain them.
+//! Builds statements, and the `if`, `match` and `select` expressions that contain them.
 
 #include <algorithm>
+#include <optional>
 
 #include <fmt/format.h>
 
@@ -16,7 +17,7 @@ using T = TokenKind;
 
 // -- Simple statements
 
-// This also accepts other records that hold parameters and statements, such as closures.
+/// This also accepts other records that hold parameters and statements, such as closures.
 ast::Block* Builder::block(NodeView node)
 {
     std::vector<ast::Stmt*> statements;
@@ -106,11 +107,8 @@ ast::Stmt* Builder::statement(NodeView node)
         result->annotations = annotations(node);
         return result;
     }
-    case K::do_statement: {
-        auto* const inner = make<ast::BlockExpr>(ast::ExprKind::block, span(node));
-        inner->block = block(node.front());
-        return expression_statement(inner);
-    }
+    case K::do_statement:
+        return expression_statement(block_expression(block(node.front()), span(node)));
     case K::simple_statement:
         return simple_statement(node);
     case K::error_statement:
@@ -178,9 +176,9 @@ ast::Stmt* Builder::simple_statement(NodeView node)
         guarded = true;
     }
     auto const* const plain = ast::get_if<ast::ExprStmt>(result);
-    if (guarded && plain != nullptr && plain->value->kind != ast::ExprKind::call &&
-        (is(node.front().last() - 1, T::keyword_end) ||
-         plain->value->kind == ast::ExprKind::match || plain->value->kind == ast::ExprKind::if_)) {
+    if (guarded && plain != nullptr && plain->value->kind != ExprKind::call &&
+        (is(node.front().last() - 1, T::keyword_end) || plain->value->kind == ExprKind::match ||
+         plain->value->kind == ExprKind::if_)) {
         report(Code::P0012, span(node.find(K::guard)),
                "a block cannot have a postfix guard; put it inside an `if`");
     }
@@ -193,7 +191,7 @@ ast::Guard Builder::guard(NodeView node)
     return {expression(node.front()), is(node.first(), T::keyword_unless)};
 }
 
-// Builds an expression, or a command call such as `print "x", y`.
+/// Builds an expression, or a command call such as `print "x", y`.
 ast::Expr* Builder::value(NodeView node)
 {
     return node.kind() == K::command ? command(node) : expression(node);
@@ -204,13 +202,12 @@ ast::Expr* Builder::command(NodeView node)
     NodeView const words = node.front();
     ast::Expr* callee = name_expression(words.first());
     for (std::uint32_t token = words.first() + 2; token < words.last(); token += 2) {
-        auto* const inner =
-            make<ast::Member>(ast::ExprKind::member, join(callee->span, span(token)));
+        auto* const inner = make<ast::Member>(ExprKind::member, join(callee->span, span(token)));
         inner->base = callee;
         inner->name = name(token);
         callee = inner;
     }
-    auto* const result = make<ast::Call>(ast::ExprKind::call, span(node));
+    auto* const result = make<ast::Call>(ExprKind::call, span(node));
     result->callee = callee;
     result->arguments = arguments(node);
     result->command = true;
@@ -237,11 +234,9 @@ ast::Stmt* Builder::let_statement(NodeView node)
         case K::type:
             result->type = type(child);
             break;
-        case K::let_else: {
-            bool is_single = false;
-            result->otherwise = arm_body(child.front(), is_single);
+        case K::let_else:
+            result->otherwise = arm_body(child.front());
             break;
-        }
         case K::guard:
             report(Code::P0012, span(child), "a declaration cannot have a postfix guard");
             break;
@@ -272,7 +267,36 @@ ast::Stmt* Builder::var_statement(NodeView node)
     return result;
 }
 
-// Builds an assignment from a statement, or from a closure such as `|x| sum += x`.
+/// Returns the operator of a compound assignment whose sign begins with this token.
+static std::optional<ast::BinaryOp> compound_operator(TokenKind kind)
+{
+    switch (kind) {
+    case T::plus_equal:
+        return ast::BinaryOp::add;
+    case T::minus_equal:
+        return ast::BinaryOp::subtract;
+    case T::star_equal:
+        return ast::BinaryOp::multiply;
+    case T::slash_equal:
+        return ast::BinaryOp::divide;
+    case T::percent_equal:
+        return ast::BinaryOp::remainder;
+    case T::ampersand_equal:
+        return ast::BinaryOp::bit_and;
+    case T::bar_equal:
+        return ast::BinaryOp::bit_or;
+    case T::caret_equal:
+        return ast::BinaryOp::bit_xor;
+    case T::less_less_equal:
+        return ast::BinaryOp::shift_left;
+    case T::greater:
+        return ast::BinaryOp::shift_right;
+    default:
+        return std::nullopt;
+    }
+}
+
+/// Builds an assignment from a statement, or from a closure such as `|x| sum += x`.
 ast::Stmt* Builder::assign(NodeView node)
 {
     auto const parts = node.children();
@@ -284,49 +308,15 @@ ast::Stmt* Builder::assign(NodeView node)
     result->target = expression(target);
     result->op_span = span(*operation);
     result->value = value(operation[1]);
-    result->compound = true;
-    switch (kind(operation->first())) {
-    case T::plus_equal:
-        result->op = ast::BinaryOp::add;
-        break;
-    case T::minus_equal:
-        result->op = ast::BinaryOp::subtract;
-        break;
-    case T::star_equal:
-        result->op = ast::BinaryOp::multiply;
-        break;
-    case T::slash_equal:
-        result->op = ast::BinaryOp::divide;
-        break;
-    case T::percent_equal:
-        result->op = ast::BinaryOp::remainder;
-        break;
-    case T::ampersand_equal:
-        result->op = ast::BinaryOp::bit_and;
-        break;
-    case T::bar_equal:
-        result->op = ast::BinaryOp::bit_or;
-        break;
-    case T::caret_equal:
-        result->op = ast::BinaryOp::bit_xor;
-        break;
-    case T::less_less_equal:
-        result->op = ast::BinaryOp::shift_left;
-        break;
-    case T::greater:
-        result->op = ast::BinaryOp::shift_right;
-        break;
-    default:
-        result->compound = false;
-        break;
-    }
+    auto const op = compound_operator(kind(operation->first()));
+    result->compound = op.has_value();
+    result->op = op.value_or(ast::BinaryOp{});
     check_target(result->target);
     return result;
 }
 
 void Builder::check_target(ast::Expr const* target)
 {
-    using ast::ExprKind;
     switch (target->kind) {
     case ExprKind::name:
     case ExprKind::member:
@@ -354,9 +344,8 @@ void Builder::check_target(ast::Expr const* target)
 ast::Stmt* Builder::defer_statement(NodeView node)
 {
     auto* const result = make<ast::Defer>(StmtKind::defer, span(node));
-    bool single = false;
-    result->body = arm_body(node.front(), single);
-    result->block_form = !single;
+    result->body = arm_body(node.front());
+    result->block_form = node.front().is(K::block);
     result->on_error = is(node.first(), T::word_errdefer);
     return result;
 }
@@ -421,15 +410,15 @@ ast::Stmt* Builder::for_statement(NodeView node)
     return result;
 }
 
-// `for x in xs when c do … end` means `for x in xs do if c do … end end`.
+/// `for x in xs when c do … end` means `for x in xs do if c do … end end`.
 ast::Block* Builder::filtered(ast::Block* body, NodeView filter)
 {
     ast::Guard const written = guard(filter);
-    auto* const test = make<ast::If>(ast::ExprKind::if_, join(span(filter), body->span));
+    auto* const test = make<ast::If>(ExprKind::if_, join(span(filter), body->span));
     test->condition.value = written.condition;
     test->then = body;
     if (written.unless) {
-        auto* const negated = make<ast::Unary>(ast::ExprKind::unary, written.condition->span);
+        auto* const negated = make<ast::Unary>(ExprKind::unary, written.condition->span);
         negated->op = ast::UnaryOp::not_;
         negated->operand = written.condition;
         test->condition.value = negated;
@@ -497,7 +486,7 @@ ast::Stmt* Builder::with_block(NodeView node)
 
 ast::Expr* Builder::select(NodeView node)
 {
-    auto* const result = make<ast::Select>(ast::ExprKind::select, span(node));
+    auto* const result = make<ast::Select>(ExprKind::select, span(node));
     std::vector<ast::SelectCase> cases;
     for (NodeView const child : node) {
         ast::SelectCase one;
@@ -516,13 +505,12 @@ ast::Expr* Builder::select(NodeView node)
         }
         one.span = span(child);
         for (NodeView const part : child) {
-            bool single = false;
             if (part.kind() == K::name) {
                 one.binding = name(part);
             } else if (part.kind() == K::expression) {
                 one.value = expression(part);
             } else {
-                one.body = arm_body(part, single);
+                one.body = arm_body(part);
             }
         }
         cases.push_back(one);
@@ -551,11 +539,10 @@ ast::Receive* Builder::receive(NodeView node)
             break;
         case K::after: {
             auto const parts = child.children();
-            bool single = false;
             result->after = arena_.make<ast::After>();
             result->after->span = span(child);
             result->after->timeout = expression(parts[0]);
-            result->after->body = arm_body(parts[1], single);
+            result->after->body = arm_body(parts[1]);
             break;
         }
         default:
@@ -583,7 +570,8 @@ ast::ReceiveArm Builder::receive_arm(NodeView node)
             arm.pattern = pattern(part);
             break;
         default:
-            arm.body = arm_body(part, arm.expression);
+            arm.body = arm_body(part);
+            arm.expression = !part.is(K::block);
             break;
         }
     }
@@ -622,7 +610,7 @@ ast::Expr* Builder::if_expression(NodeView node)
     return if_parts(parts, 0, span(node));
 }
 
-// The parts are: condition, branch, then `else if`s and at most one `else`.
+/// The parts are: condition, branch, then `else if`s and at most one `else`.
 ast::If* Builder::if_parts(std::vector<NodeView> const& parts, std::size_t at, source::Span span)
 {
     auto* const result = make<ast::If>(ExprKind::if_, span);
@@ -656,11 +644,6 @@ ast::Expr* Builder::otherwise(std::vector<NodeView> const& parts, std::size_t at
     if (at >= parts.size()) {
         return nullptr;
     }
-    auto const wrap = [&](ast::Block* inner, source::Span place) {
-        auto* const result = make<ast::BlockExpr>(ExprKind::block, place);
-        result->block = inner;
-        return result;
-    };
     NodeView const node = parts[at];
     if (node.kind() == K::else_branch) {
         if (at + 1 < parts.size()) {
@@ -668,10 +651,10 @@ ast::Expr* Builder::otherwise(std::vector<NodeView> const& parts, std::size_t at
         }
         NodeView const inner = node.front();
         if (inner.kind() == K::block) {
-            return wrap(block(inner), span(node));
+            return block_expression(block(inner), span(node));
         }
         auto* const value = expression(inner);
-        return wrap(block_of(value), value->span);
+        return block_expression(block_of(value), value->span);
     }
     // An `else if` has its own condition and branch, and takes over the rest of the chain.
     auto inner = node.children();
@@ -692,7 +675,7 @@ ast::Expr* Builder::otherwise(std::vector<NodeView> const& parts, std::size_t at
     for (NodeView const child : more) {
         statements.push_back(statement(child));
     }
-    return wrap(block_of(statements, place), place);
+    return block_expression(block_of(statements, place), place);
 }
 
 ast::Expr* Builder::guard_expression(NodeView node)
@@ -720,7 +703,8 @@ ast::Expr* Builder::match_expression(NodeView node)
             arm.guard = guard_expression(child);
             for (NodeView const part : child) {
                 if (part.kind() != K::pattern && part.kind() != K::guard) {
-                    arm.body = arm_body(part, arm.expression);
+                    arm.body = arm_body(part);
+                    arm.expression = !part.is(K::block);
                 }
             }
             arms.push_back(arm);
@@ -730,14 +714,12 @@ ast::Expr* Builder::match_expression(NodeView node)
     return result;
 }
 
-// A body without `do` or braces is a single statement, and sets `expression` to true.
-ast::Block* Builder::arm_body(NodeView node, bool& expression)
+/// A body without `do` or braces is a single statement.
+ast::Block* Builder::arm_body(NodeView node)
 {
     if (node.kind() == K::block) {
-        expression = false;
         return block(node);
     }
-    expression = true;
     auto* const one = statement(node);
     return block_of({one}, one->span);
 }

@@ -236,23 +236,18 @@ ast::Pattern* Builder::pattern(NodeView node)
 
 ast::Pattern* Builder::pattern_item(NodeView node)
 {
-    auto const make = [&]<class P>(P* result, PatternKind kind) {
-        result->kind = kind;
-        result->span = span(node);
-        return result;
-    };
     switch (node.kind()) {
     case K::pattern_else:
-        return make(arena_.make<ast::Pattern>(), PatternKind::wildcard);
+        return make<ast::Pattern>(PatternKind::wildcard, span(node));
     case K::pattern_at: {
-        auto* const result = make(arena_.make<ast::AtPattern>(), PatternKind::binding_at);
+        auto* const result = make<ast::AtPattern>(PatternKind::binding_at, span(node));
         auto const parts = node.children();
         result->name = name(parts[0]);
         result->inner = pattern_item(parts[1]);
         return result;
     }
     case K::pattern_not: {
-        auto* const result = make(arena_.make<ast::LiteralPattern>(), PatternKind::not_literal);
+        auto* const result = make<ast::LiteralPattern>(PatternKind::not_literal, span(node));
         result->value = literal(node.front());
         return result;
     }
@@ -264,26 +259,26 @@ ast::Pattern* Builder::pattern_item(NodeView node)
     case K::pattern_list: {
         bool const tuple = node.kind() == K::pattern_tuple;
         auto* const result =
-            make(arena_.make<ast::ManyPattern>(), tuple ? PatternKind::tuple : PatternKind::list);
+            make<ast::ManyPattern>(tuple ? PatternKind::tuple : PatternKind::list, span(node));
         result->elements = patterns_in(node);
         bool const grouped =
             tuple && result->elements.size() == 1 && !is(node.last() - 2, T::comma);
         return grouped ? result->elements.front() : result;
     }
     case K::pattern_fields: {
-        auto* const result = make(arena_.make<ast::FieldsPattern>(), PatternKind::fields);
+        auto* const result = make<ast::FieldsPattern>(PatternKind::fields, span(node));
         result->fields = field_patterns(node);
         return result;
     }
     case K::pattern_rest: {
-        auto* const result = make(arena_.make<ast::RestPattern>(), PatternKind::rest);
+        auto* const result = make<ast::RestPattern>(PatternKind::rest, span(node));
         if (node.has_children()) {
             result->name = name(node.front());
         }
         return result;
     }
     default: {
-        auto* const result = make(arena_.make<ast::BitsPattern>(), PatternKind::bits);
+        auto* const result = make<ast::BitsPattern>(PatternKind::bits, span(node));
         result->parts = bits_parts(node);
         return result;
     }
@@ -338,8 +333,7 @@ ast::Pattern* Builder::pattern_path(NodeView node)
     }
     std::uint32_t const end = payload ? payload.first() : node.last();
     if (!payload && end == node.first() + 1 && text(node.first()) == "_") {
-        auto* const result = make<ast::Pattern>(PatternKind::wildcard, span(node));
-        return result;
+        return make<ast::Pattern>(PatternKind::wildcard, span(node));
     }
     auto* const result = make<ast::PathPattern>(PatternKind::path, span(node));
     result->leading_dot = is(node.first(), T::dot);

@@ -16,9 +16,9 @@ namespace janus::syntax {
 using K = NodeKind;
 using T = TokenKind;
 
-// -- Finding old forms
-
 namespace {
+
+// -- Finding old forms
 
 /// An old form that is a single token of a kind of record.
 struct OldToken {
@@ -50,6 +50,8 @@ constexpr OldToken old_tokens[] = {
     {K::module, T::word_package, "module"},
 };
 
+/// Finds the old forms that have the same syntax tree as their canonical forms. Their edits are
+/// proposals, which `rewrite` must verify.
 class OldSyntaxSearch {
 public:
     explicit OldSyntaxSearch(ConcreteTree const& tree) : tree_(tree) {}
@@ -362,18 +364,7 @@ private:
     std::vector<OldUse> uses_;
 };
 
-} // namespace
-
-/// Finds the old forms that have the same syntax tree as their canonical forms. Their edits are
-/// proposals, which `rewrite` must verify.
-static std::vector<OldUse> find_old_syntax(ConcreteTree const& tree)
-{
-    return OldSyntaxSearch{tree}.run();
-}
-
 // -- Rewriting
-
-namespace {
 
 /// Edits that do not overlap, by their start and their end.
 using EditSet = std::multimap<std::pair<std::uint32_t, std::uint32_t>, std::string_view>;
@@ -453,7 +444,7 @@ std::string rewrite_syntax(std::string const& text)
     auto const find = [](std::string const& current) {
         source::SourceFile const file{0, "", "", current};
         std::optional<ConcreteTree> const tree = parse_concrete(file);
-        return tree ? find_old_syntax(*tree) : std::vector<OldUse>{};
+        return tree ? OldSyntaxSearch(*tree).run() : std::vector<OldUse>{};
     };
     std::optional<std::string> const before = parse_summary(text);
     auto const accept = [&](std::string const& next) { return parse_summary(next) == before; };

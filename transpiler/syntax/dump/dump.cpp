@@ -45,6 +45,9 @@ char const* wrapper(TypeKind kind)
 constexpr auto variants_names =
     std::to_array<std::string_view>({"enum", "flags", "union", "message", "error"});
 constexpr auto clause_names = std::to_array<std::string_view>({"implements", "does", "with"});
+constexpr auto select_names = std::to_array<std::string_view>({"case", "timeout", "default"});
+constexpr auto import_names =
+    std::to_array<std::string_view>({"import", "use", "use-foreign", "graft"});
 constexpr auto extern_names = std::to_array<std::string_view>({"func", "type", "enum"});
 
 class Dumper {
@@ -124,6 +127,13 @@ private:
             put(label, node);
         }
     }
+    /// Appends the nodes with a separator between them.
+    template <class Node> void put_joined(ast::List<Node> nodes, std::string_view separator)
+    {
+        for (std::size_t at = 0; at < nodes.size(); ++at) {
+            put(at == 0 ? "" : separator, nodes[at]);
+        }
+    }
     void print(std::string_view text) { out_ += text; }
     void print(ast::Name const& name) { out_ += name.text; }
     void open() { ++depth_; }
@@ -135,14 +145,7 @@ private:
         out_.append(static_cast<std::size_t>(depth_) * 2, ' ');
     }
 
-    void print(ast::Path path)
-    {
-        bool first = true;
-        for (auto const& name : path) {
-            put(first ? "" : ".", name);
-            first = false;
-        }
-    }
+    void print(ast::Path path) { put_joined(path, "."); }
 
     void quoted(std::string_view text)
     {
@@ -228,11 +231,7 @@ private:
     void types(std::string_view label, ast::List<ast::Type*> list)
     {
         put(label, "[");
-        bool first = true;
-        for (auto const* const one : list) {
-            put(first ? "" : " ", one);
-            first = false;
-        }
+        put_joined(list, " ");
         put("]");
     }
 
@@ -703,11 +702,11 @@ private:
         case StmtKind::error:
             return put("(error)");
         default:
-            return loop(node);
+            return compound_statement(node);
         }
     }
 
-    void loop(ast::Stmt const& node)
+    void compound_statement(ast::Stmt const& node)
     {
         switch (node.kind) {
         case StmtKind::while_: {
@@ -760,17 +759,7 @@ private:
         open();
         for (auto const& one : node.cases) {
             line();
-            switch (one.kind) {
-            case ast::SelectCase::Kind::operation:
-                put("case ");
-                break;
-            case ast::SelectCase::Kind::timeout:
-                put("timeout ");
-                break;
-            case ast::SelectCase::Kind::default_:
-                put("default ");
-                break;
-            }
+            put(select_names[static_cast<std::size_t>(one.kind)], " ");
             put(one.binding, one.binding ? " = " : "");
             if (one.value != nullptr) {
                 put(one.value, " ");
@@ -952,11 +941,7 @@ private:
                 variant.tuple    ? "("
                 : variant.record ? " {"
                                  : "");
-            bool first = true;
-            for (auto const& one : variant.fields) {
-                put(first ? "" : ", ", one);
-                first = false;
-            }
+            put_joined(variant.fields, ", ");
             put(variant.tuple ? ")" : variant.record ? "}" : "");
             put_if_present(" = ", variant.value);
         }
@@ -1060,20 +1045,7 @@ private:
 
     void import(ast::Import const& node)
     {
-        switch (node.kind) {
-        case ast::Import::Kind::import:
-            put("(import ");
-            break;
-        case ast::Import::Kind::use:
-            put("(use ");
-            break;
-        case ast::Import::Kind::use_foreign:
-            put("(use-foreign ");
-            break;
-        case ast::Import::Kind::graft:
-            put("(graft ");
-            break;
-        }
+        put("(", import_names[static_cast<std::size_t>(node.kind)], " ");
         if (node.path.empty()) {
             put(node.language, " ");
             quoted(node.text);

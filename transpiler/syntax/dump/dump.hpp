@@ -1,3 +1,4 @@
+//! Prints the syntax tree as text.
 #pragma once
 
 #include "syntax/ast.hpp"

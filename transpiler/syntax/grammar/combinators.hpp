@@ -1,12 +1,17 @@
 //! The building blocks of the grammar: its combinators, and the predicates that look ahead.
 #pragma once
 
+#include <algorithm>
+#include <cstddef>
+
 #include "syntax/grammar/input.hpp"
 
 namespace janus::grammar {
 
-// The building blocks that the grammar needs in addition to PEGTL's: terminals over token kinds,
-// rules that produce a record, and rules that raise an error instead of backtracking.
+// -- Combinators
+
+// The grammar needs these in addition to PEGTL's: terminals over token kinds, rules that produce a
+// record, and rules that raise an error instead of backtracking.
 
 using pegtl::at;
 using pegtl::not_at;
@@ -57,6 +62,19 @@ template <NodeKind Kind, class... Rules> struct node : seq<Rules...> {
     static constexpr NodeKind node_kind = Kind;
 };
 
+/// A string literal that can be a template argument.
+template <std::size_t Size> struct FixedString {
+    constexpr FixedString(char const (&text)[Size]) { std::copy_n(text, Size, characters); }
+
+    char characters[Size]{};
+};
+
+/// The `Message` of a rule: the code of its error, and the words that follow "expected".
+template <Code ErrorCode, FixedString Words> struct expected {
+    static constexpr Code code = ErrorCode;
+    static constexpr char const* text = Words.characters;
+};
+
 /// Matches `Rules`, or throws a SyntaxError with the `code` and `text` of `Message`.
 template <class Message, class... Rules> struct need {
     using rule_t = need;
@@ -84,6 +102,36 @@ private:
     }
 };
 
+/// Returns the error for a bracket or a block whose closer is missing at the current position.
+inline SyntaxError unclosed_error(TokenInput const& in, std::uint32_t opening)
+{
+    auto const kind = in.list().kinds[opening];
+    bool const bracket = kind == T::paren_open || kind == T::square_open;
+    bool const closed_later = (bracket || kind == T::brace_open) &&
+                              in.partner(opening) != no_token && !foreign_declaration_ahead(in);
+    auto const found = in.token();
+    bool const stray_brace = in.kind() == T::brace_close && in.partner(found) == no_token;
+    if (kind == T::keyword_do && (in.kind() == T::keyword_else || stray_brace)) {
+        return {Code::P0001, found, no_token, "`end`"};
+    }
+    if (closed_later) {
+        if (in.missing_operand() > found && in.missing_operand() - found < 3) {
+            return {Code::P0002, in.missing_operand(), no_token, "an expression"};
+        }
+        char const* const closer = kind == T::paren_open    ? "`,` or `)`"
+                                   : kind == T::square_open ? "`,` or `]`"
+                                                            : "`}`";
+        return {Code::P0001, found, no_token, closer};
+    }
+    if (!bracket && in.misplaced_opening != no_token && in.misplaced_opening > opening) {
+        opening = in.misplaced_opening;
+    }
+    auto const code = kind == T::paren_open    ? Code::P0007
+                      : kind == T::square_open ? Code::P0009
+                                               : Code::P0008;
+    return {code, found, opening, ""};
+}
+
 /// Matches `Open Body Close`. A missing closer is an error. It is reported at the opener, unless
 /// the bracket is closed further on.
 template <class Open, class Body, class Close> struct enclosed {
@@ -103,30 +151,29 @@ template <class Open, class Body, class Close> struct enclosed {
         auto const closing = in.token();
         if (!Control<Close>::template match<Apply, pegtl::rewind_mode::required, Action, Control>(
                 in)) {
-            throw unclosed(in, opening);
+            throw unclosed_error(in, opening);
         }
         note_layout(in, opening, closing);
         return guard(true);
     }
 
 private:
-    static SyntaxError unclosed(TokenInput& in, std::uint32_t opening);
     static void note_layout(TokenInput& in, std::uint32_t opening, std::uint32_t closing)
     {
         bool const closer =
             in.kind_at(closing) == T::keyword_end || in.kind_at(closing) == T::brace_close;
         if (closer && in.list().first_on_line(closing) &&
             indentation(in, opening) > indentation(in, closing)) {
-            in.misplaced_opening() = opening;
+            in.misplaced_opening = opening;
         }
     }
 };
 
-/// Counts nesting, so that no input can exhaust the stack.
 constexpr std::uint32_t max_depth = 500;
 struct TooDeep {
     std::uint32_t token;
 };
+/// Counts nesting, and throws `TooDeep`, so that no input can exhaust the stack.
 template <class... Rules> struct nested {
     using rule_t = nested;
     using subs_t = pegtl::type_list<Rules...>;
@@ -139,11 +186,11 @@ template <class... Rules> struct nested {
             std::uint32_t& depth;
             ~Guard() { --depth; }
         };
-        if (++in.depth() > max_depth) {
-            --in.depth();
+        if (++in.depth > max_depth) {
+            --in.depth;
             throw TooDeep{in.token()};
         }
-        Guard const guard{in.depth()};
+        Guard const guard{in.depth};
         return Control<seq<Rules...>>::template match<Apply, Mode, Action, Control>(in);
     }
 };
@@ -159,13 +206,13 @@ template <NodeKind Kind, class Recovery, class... Rules> struct recovering {
     [[nodiscard]] static bool match(TokenInput& in)
     {
         auto const start = in.cursor();
-        auto const depth = in.depth();
+        auto const depth = in.depth;
         try {
             return Control<seq<Rules...>>::template match<Apply, Mode, Action, Control>(in);
         } catch (SyntaxError const& error) {
             in.record(error);
             in.restore(start);
-            in.depth() = depth;
+            in.depth = depth;
             if (!Recovery::skip(in, error)) {
                 throw;
             }
@@ -191,8 +238,8 @@ template <Commas Meaning, class... Rules> struct with_commas {
             Commas saved;
             ~Guard() { place = saved; }
         };
-        Guard const guard{in.commas(), in.commas()};
-        in.commas() = Meaning;
+        Guard const guard{in.commas, in.commas};
+        in.commas = Meaning;
         return Control<seq<Rules...>>::template match<Apply, Mode, Action, Control>(in);
     }
 };
@@ -211,7 +258,9 @@ template <class Message, bool (*Test)(TokenInput const&)> struct missing_opening
     }
 };
 
-// Common terminals. The lexer merges consecutive line breaks into one token.
+// -- Common terminals
+
+// The lexer merges consecutive line breaks into one token.
 using nl = opt<tok<T::newline>>;
 struct sep : tok<T::newline, T::semicolon> {};
 struct seps : star<sep> {};
@@ -249,36 +298,6 @@ inline bool greater_twice_ahead(TokenInput const& in)
     return in.kind() == T::greater && in.kind(1) == T::greater && !in.list().spaced(in.token() + 1);
 }
 struct shift_right : seq<check<greater_twice_ahead>, tok<T::greater>, tok<T::greater>> {};
-
-template <class Open, class Body, class Close>
-SyntaxError enclosed<Open, Body, Close>::unclosed(TokenInput& in, std::uint32_t opening)
-{
-    auto const kind = in.list().kinds[opening];
-    bool const bracket = kind == T::paren_open || kind == T::square_open;
-    bool const closed_later = (bracket || kind == T::brace_open) &&
-                              in.partner(opening) != no_token && !foreign_declaration_ahead(in);
-    auto const found = in.token();
-    bool const stray_brace = in.kind() == T::brace_close && in.partner(found) == no_token;
-    if (kind == T::keyword_do && (in.kind() == T::keyword_else || stray_brace)) {
-        return {Code::P0001, found, no_token, "`end`"};
-    }
-    if (closed_later) {
-        if (in.missing_operand() > found && in.missing_operand() - found < 3) {
-            return {Code::P0002, in.missing_operand(), no_token, "an expression"};
-        }
-        char const* const expected = kind == T::paren_open    ? "`,` or `)`"
-                                     : kind == T::square_open ? "`,` or `]`"
-                                                              : "`}`";
-        return {Code::P0001, found, no_token, expected};
-    }
-    if (!bracket && in.misplaced_opening() != no_token && in.misplaced_opening() > opening) {
-        opening = in.misplaced_opening();
-    }
-    auto const code = kind == T::paren_open    ? Code::P0007
-                      : kind == T::square_open ? Code::P0009
-                                               : Code::P0008;
-    return {code, found, opening, ""};
-}
 
 // -- Looking ahead
 

@@ -1,8 +1,9 @@
+//! Runs the grammar, with a PEGTL control class that produces a record whenever a rule with a
+//! `node_kind` succeeds.
 #pragma once
 
 #include "syntax/grammar/declarations.hpp"
 
-/// The PEGTL control class, which produces a record whenever a rule with a `node_kind` succeeds.
 namespace janus::grammar {
 
 /// The grammar has no actions and throws its own errors, so this control calls the rules directly.

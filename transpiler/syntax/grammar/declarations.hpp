@@ -8,42 +8,15 @@ namespace janus::grammar {
 // Once the keyword and the name of a declaration have matched, the parser does not backtrack, and
 // reports any mismatch as an error.
 
-struct expect_parameters {
-    static constexpr Code code = Code::P0006;
-    static constexpr char const* text = "`(` and the parameters";
-};
-struct expect_variants {
-    static constexpr Code code = Code::P0006;
-    static constexpr char const* text = "`{` or `do` and the variants";
-};
-struct expect_body {
-    static constexpr Code code = Code::P0006;
-    static constexpr char const* text = "`{` or `do`";
-};
-struct expect_equal {
-    static constexpr Code code = Code::P0006;
-    static constexpr char const* text = "`=`";
-};
-struct expect_declaration {
-    static constexpr Code code = Code::P0010;
-    static constexpr char const* text = "a declaration";
-};
-struct expect_function_body {
-    static constexpr Code code = Code::P0015;
-    static constexpr char const* text = "`do` and the body of the function";
-};
-struct expect_field {
-    static constexpr Code code = Code::P0006;
-    static constexpr char const* text = "`:` and the type of the field";
-};
-struct expect_line_end {
-    static constexpr Code code = Code::P0001;
-    static constexpr char const* text = "the end of the line";
-};
-struct expect_string {
-    static constexpr Code code = Code::P0001;
-    static constexpr char const* text = "a string";
-};
+struct expect_parameters : expected<Code::P0006, "`(` and the parameters"> {};
+struct expect_variants : expected<Code::P0006, "`{` or `do` and the variants"> {};
+struct expect_body : expected<Code::P0006, "`{` or `do`"> {};
+struct expect_equal : expected<Code::P0006, "`=`"> {};
+struct expect_declaration : expected<Code::P0010, "a declaration"> {};
+struct expect_function_body : expected<Code::P0015, "`do` and the body of the function"> {};
+struct expect_field : expected<Code::P0006, "`:` and the type of the field"> {};
+struct expect_line_end : expected<Code::P0001, "the end of the line"> {};
+struct expect_string : expected<Code::P0001, "a string"> {};
 
 struct actor_declaration;
 struct supervisor_declaration;
@@ -212,14 +185,8 @@ struct variant_value : seq<tok<T::equal>, nl, need_expression> {};
 struct variant_type : seq<tok<T::colon>, need_type> {};
 struct variant : node<K::variant, star<annotation>, name,
                       opt<sor<tuple_payload, record_payload, variant_value, variant_type>>> {};
-struct expect_variant {
-    static constexpr Code code = Code::P0004;
-    static constexpr char const* text = "a variant";
-};
-struct expect_variant_end {
-    static constexpr Code code = Code::P0001;
-    static constexpr char const* text = "`,`, a new line or the end of the variants";
-};
+struct expect_variant : expected<Code::P0004, "a variant"> {};
+struct expect_variant_end : expected<Code::P0001, "`,`, a new line or the end of the variants"> {};
 inline bool after_variant(TokenInput const& in)
 {
     return in.kind() == T::comma || in.kind() == T::newline || in.kind() == T::semicolon ||
@@ -254,10 +221,7 @@ struct error_declaration
 // -- Traits, types
 
 struct method_recovery : member_recovery<field_begins> {};
-struct expect_method {
-    static constexpr Code code = Code::P0010;
-    static constexpr char const* text = "a function";
-};
+struct expect_method : expected<Code::P0010, "a function"> {};
 struct method_member
     : seq<not_at<arms_end>,
           recovering<K::error_member, method_recovery, need<expect_method, method>>, seps> {};
@@ -344,27 +308,9 @@ struct annotated_arm_body
 struct declaration : sor<node<K::declaration, sor<modified_declaration, declaration_core>>,
                          public_statement, annotated_statement> {};
 
-struct expect_arm {
-    static constexpr Code code = Code::P0001;
-    static constexpr char const* text = "a `receive` arm";
-};
-struct expect_member {
-    static constexpr Code code = Code::P0010;
-    static constexpr char const* text = "a field, a hook, a function or `receive`";
-};
-struct expect_child {
-    static constexpr Code code = Code::P0010;
-    static constexpr char const* text = "a child, an option or a function";
-};
-
-/// Returns whether a block opens `offset` tokens ahead, or on the next line after that.
-inline bool opener_at(TokenInput const& in, std::uint32_t offset)
-{
-    return syntax::opens_block(in.kind(in.kind(offset) == T::newline ? offset + 1 : offset));
-}
-
 // -- Receive
 
+struct expect_arm : expected<Code::P0001, "a `receive` arm"> {};
 struct receive_arm
     : node<K::receive_arm, star<annotation>,
            sor<seq<tok<T::bar>, need<expect_pattern, pattern>, opt<guard_clause>, need_arrow_body>,
@@ -397,12 +343,18 @@ struct receive_body {
             bool saved;
             ~Guard() { place = saved; }
         };
-        Guard const guard{in.in_receive_body(), in.in_receive_body()};
-        in.in_receive_body() = true;
+        Guard const guard{in.in_receive_body, in.in_receive_body};
+        in.in_receive_body = true;
         using rule = node<K::block, statements>;
         return Control<rule>::template match<Apply, Mode, Action, Control>(in);
     }
 };
+
+/// Returns whether a block opens `offset` tokens ahead, or on the next line after that.
+inline bool opener_at(TokenInput const& in, std::uint32_t offset)
+{
+    return syntax::opens_block(in.kind(in.kind(offset) == T::newline ? offset + 1 : offset));
+}
 
 inline bool receive_arms_ahead(TokenInput const& in)
 {
@@ -426,6 +378,8 @@ struct receive : node<K::receive, check<receive_ahead>, tok<T::word_receive>, op
                       sor<receive_with_arms, receive_with_body>> {};
 
 // -- Actors
+
+struct expect_member : expected<Code::P0010, "a field, a hook, a function or `receive`"> {};
 
 inline bool hook_kind(TokenKind kind)
 {
@@ -480,7 +434,7 @@ struct actor_members {
     {
         constexpr auto required = pegtl::rewind_mode::required;
         auto last = in.cursor();
-        in.receive_seen() = false;
+        in.receive_seen = false;
         for (bool seen = false;; last = in.cursor()) {
             if (!Control<seps>::template match<Apply, required, Action, Control>(in) ||
                 at_end(in)) {
@@ -497,7 +451,7 @@ struct actor_members {
                 break;
             }
             seen = seen || receive_here;
-            in.receive_seen() = seen;
+            in.receive_seen = seen;
         }
         return true;
     }
@@ -525,7 +479,7 @@ private:
 
 inline bool receive_was_seen(TokenInput const& in)
 {
-    return in.receive_seen();
+    return in.receive_seen;
 }
 struct shared_end : node<K::shared_end, check<receive_was_seen>> {};
 /// `do … end`, where the `end` may be that of the `receive`.
@@ -541,6 +495,7 @@ struct actor_declaration
 
 // -- Supervisors
 
+struct expect_child : expected<Code::P0010, "a child, an option or a function"> {};
 struct option_value : sor<seq<tok<T::colon>, any_name>, head_expression> {};
 struct option
     : node<K::option, any_name, tok<T::colon>, nl, need<expect_expression, option_value>> {};
@@ -597,16 +552,10 @@ struct supervisor_declaration
 
 // -- Items
 
-// The file level: directives, imports and statements, which include declarations.
+// An item is a directive, an import or a statement. Declarations count as statements.
 
-struct expect_item {
-    static constexpr Code code = Code::P0010;
-    static constexpr char const* text = "a declaration or a statement";
-};
-struct expect_path {
-    static constexpr Code code = Code::P0004;
-    static constexpr char const* text = "a module name";
-};
+struct expect_item : expected<Code::P0010, "a declaration or a statement"> {};
+struct expect_path : expected<Code::P0004, "a module name"> {};
 
 struct profile_directive
     : sor<node<K::profile, tok<T::brace_open>, tok<T::dot>, tok<T::word_profile>, tok<T::colon>,

@@ -1,19 +1,16 @@
+//! Expressions. An `expression` record is a flat list of operands, with their prefixes, suffixes
+//! and tails (such as `catch` and `as`), and the operators between them. The builder applies
+//! precedence, because a rule for each level would cost a stack frame. `Head` is true directly
+//! before a block (after `if`, `while`, `in`, …), where struct literals and trailing blocks need
+//! parentheses.
 #pragma once
 
 #include "syntax/grammar/combinators.hpp"
 #include "syntax/grammar/types.hpp"
 
-/// Expressions. An `expression` record is a flat list of operands, with their prefixes, suffixes
-/// and tails (such as `catch` and `as`), and the operators between them. The builder applies
-/// precedence, because a rule for each level would cost a stack frame. `Head` is true directly
-/// before a block (after `if`, `while`, `in`, …), where struct literals and trailing blocks need
-/// parentheses.
 namespace janus::grammar {
 
-struct expect_expression {
-    static constexpr Code code = Code::P0002;
-    static constexpr char const* text = "an expression";
-};
+struct expect_expression : expected<Code::P0002, "an expression"> {};
 
 template <bool Head> struct operand;
 template <bool Head> struct primary;
@@ -22,7 +19,7 @@ struct block;
 struct parameters;
 struct return_type;
 
-// ---------- operators ----------
+// -- Operators
 
 /// Returns whether the `or` at `index` begins an error handler (`or do`, `or |e|` or `or { |e|`).
 inline bool or_handler_at(TokenInput const& in, std::uint32_t index)
@@ -146,7 +143,7 @@ using head_expression = expression_in<true>;
 struct need_expression : need<expect_expression, expression> {};
 struct need_head_expression : need<expect_expression, head_expression> {};
 
-// ---------- lists in brackets ----------
+// -- Lists in brackets
 
 struct paren_open : seq<tok<T::paren_open>, nl> {};
 struct paren_close : seq<nl, tok<T::paren_close>> {};
@@ -169,7 +166,7 @@ inline bool argument_end_ahead(TokenInput const& in)
     case T::colon:
         return true;
     default:
-        return in.commas() != Commas::in_list;
+        return in.commas != Commas::in_list;
     }
 }
 struct argument_end : check<argument_end_ahead> {};
@@ -277,7 +274,7 @@ struct argument : node<K::argument, sor<seq<tok<T::star_star>, need_expression>,
                                         named_argument, value_or_type, operator_reference>> {};
 struct call_arguments : bracketed<paren_open, argument, paren_close> {};
 
-// ---------- suffixes ----------
+// -- Suffixes
 
 inline bool chain_dot_ahead(TokenInput const& in)
 {
@@ -304,10 +301,7 @@ struct optional_index
     : node<K::optional_index, tok<T::question_dot>,
            bracketed<square_open, node<K::index_argument, expression>, square_close>> {};
 
-struct expect_member_name {
-    static constexpr Code code = Code::P0004;
-    static constexpr char const* text = "a name after `.`";
-};
+struct expect_member_name : expected<Code::P0004, "a name after `.`"> {};
 inline bool line_or_bracket_ends(TokenInput const& in)
 {
     switch (in.kind()) {
@@ -362,7 +356,7 @@ struct suffix<false>
           sor<seq<call_suffix, opt<trailing_do>>, plain_suffix, trailing_closure>> {};
 template <> struct suffix<true> : seq<check<suffix_ahead>, sor<call_suffix, plain_suffix>> {};
 
-// ---------- tails ----------
+// -- Tails
 
 struct simple;
 struct braces;
@@ -440,7 +434,7 @@ template <bool Head>
 struct tail : seq<check<tail_ahead>,
                   sor<or_tail, catch_tail<Head>, with_tail, cast_tail, propagation<Head>>> {};
 
-// ---------- prefixes and operands ----------
+// -- Prefixes and operands
 
 inline bool comptime_ahead(TokenInput const& in)
 {
@@ -460,7 +454,7 @@ struct prefix_operator
 /// elements of a list or two arms.
 inline bool free_comma_ahead(TokenInput const& in)
 {
-    if (in.commas() == Commas::in_list) {
+    if (in.commas == Commas::in_list) {
         return false;
     }
     auto index = in.after_newline();
@@ -471,7 +465,7 @@ inline bool free_comma_ahead(TokenInput const& in)
     if (in.kind_at(index) == T::newline) {
         ++index;
     }
-    return in.commas() == Commas::free || !arm_at(in, index);
+    return in.commas == Commas::free || !arm_at(in, index);
 }
 struct free_comma : seq<check<free_comma_ahead>, comma> {};
 

@@ -10,9 +10,17 @@
 
 namespace janus::grammar {
 
-// Backtracking, in the forms that PEGTL 3 and PEGTL 4 expect of a custom input and control.
-
 namespace pegtl = tao::pegtl;
+using diagnostics::Code;
+using syntax::no_token;
+using syntax::Node;
+using syntax::NodeKind;
+using syntax::SyntaxError;
+using syntax::TokenKind;
+using syntax::TokenList;
+using T = TokenKind;
+
+// -- Backtracking, in the forms that PEGTL 3 and PEGTL 4 expect of a custom input and control
 
 /// The position of a parse: the next token and the number of valid records. A `RewindGuard`
 /// restores both, so backtracking forgets records without any further work.
@@ -57,13 +65,7 @@ private:
     bool matched_ = false;
 };
 
-using diagnostics::Code;
-using syntax::no_token;
-using syntax::Node;
-using syntax::NodeKind;
-using syntax::SyntaxError;
-using syntax::TokenKind;
-using syntax::TokenList;
+// -- The input
 
 /// What a comma separates here: only command arguments, the elements of a list, or possibly arms.
 enum class Commas : std::uint8_t { free, in_list, in_arm };
@@ -133,7 +135,6 @@ public:
     }
     [[nodiscard]] std::vector<syntax::SkippedTokens> const& skipped() const { return skipped_; }
 
-    [[nodiscard]] std::uint32_t& depth() { return depth_; }
     /// Records where an operand was missing. The furthest such position is a better location for an
     /// error than the position to which the parser backtracked.
     void note_missing_operand(std::uint32_t token)
@@ -141,17 +142,14 @@ public:
         missing_operand_ = token > missing_operand_ ? token : missing_operand_;
     }
     [[nodiscard]] std::uint32_t missing_operand() const { return missing_operand_; }
-    /// The latest opener whose closer is indented less than it, and whose `end` is likely missing.
-    [[nodiscard]] std::uint32_t& misplaced_opening() { return misplaced_opening_; }
-    /// True while the members of an actor with a `receive` are read.
-    [[nodiscard]] bool& receive_seen() { return receive_seen_; }
-    [[nodiscard]] bool receive_seen() const { return receive_seen_; }
-    [[nodiscard]] bool& in_receive_body() { return in_receive_body_; }
-    [[nodiscard]] bool in_receive_body() const { return in_receive_body_; }
-    /// The meaning of a comma at the end of a `spawn` or a command.
-    [[nodiscard]] Commas& commas() { return commas_; }
-    [[nodiscard]] Commas commas() const { return commas_; }
     [[nodiscard]] std::string_view text() const { return text_; }
+
+    std::uint32_t depth = 0; ///< The number of `nested` rules that are being matched.
+    /// The latest opener whose closer is indented less than it, and whose `end` is likely missing.
+    std::uint32_t misplaced_opening = no_token;
+    bool receive_seen = false; ///< The members of an actor with a `receive` are being read.
+    bool in_receive_body = false;
+    Commas commas = Commas::free; ///< The meaning of a comma at the end of a `spawn` or a command.
 
 private:
     TokenList const& list_;
@@ -161,12 +159,7 @@ private:
     std::vector<Node> nodes_;
     std::vector<SyntaxError> errors_;
     std::vector<syntax::SkippedTokens> skipped_;
-    std::uint32_t depth_ = 0;
     std::uint32_t missing_operand_ = 0;
-    std::uint32_t misplaced_opening_ = no_token;
-    bool receive_seen_ = false;
-    bool in_receive_body_ = false;
-    Commas commas_ = Commas::free;
 };
 
 inline void TokenInput::record(SyntaxError const& error)
@@ -184,10 +177,10 @@ inline void TokenInput::record(SyntaxError const& error)
     errors_.push_back(error);
 }
 
-// Helpers that use indentation and line breaks to locate errors and to recover from them. The
-// parse of a correct program never depends on its indentation.
+// -- Layout
 
-using T = TokenKind;
+// Indentation and line breaks help to locate errors and to recover from them. The parse of a
+// correct program never depends on its indentation.
 
 inline bool declaration_word(TokenKind kind)
 {

@@ -1,34 +1,18 @@
+//! The grammar of primary expressions: literals, closures, `if`, `match`, brackets and blocks.
 #pragma once
 
 #include "syntax/grammar/expressions.hpp"
 #include "syntax/grammar/recovery.hpp"
 
-/// The smallest expressions: literals, closures, `if`, `match`, brackets, blocks.
 namespace janus::grammar {
 
-struct expect_block {
-    static constexpr Code code = Code::P0006;
-    static constexpr char const* text = "`do` or `{`";
-};
-struct expect_arrow {
-    static constexpr Code code = Code::P0006;
-    static constexpr char const* text = "`=>`";
-};
-struct expect_name {
-    static constexpr Code code = Code::P0004;
-    static constexpr char const* text = "a name";
-};
-struct expect_branch {
-    static constexpr Code code = Code::P0006;
-    static constexpr char const* text = "`do`, `then` or `{` after the condition";
-};
-struct expect_arm_body {
-    static constexpr Code code = Code::P0002;
-    static constexpr char const* text = "the body of this arm";
-};
+struct expect_block : expected<Code::P0006, "`do` or `{`"> {};
+struct expect_arrow : expected<Code::P0006, "`=>`"> {};
+struct expect_name : expected<Code::P0004, "a name"> {};
+struct expect_branch : expected<Code::P0006, "`do`, `then` or `{` after the condition"> {};
+struct expect_arm_body : expected<Code::P0002, "the body of this arm"> {};
 
 struct simple_post;
-struct statements;
 struct while_statement;
 struct for_statement;
 struct using_statement;
@@ -52,17 +36,15 @@ template <class Inner>
 using do_or_braces =
     sor<enclosed<brace_begin, Inner, brace_end>, enclosed<do_open, Inner, keyword_end>>;
 
-// ---------- blocks ----------
+// -- Blocks
 
+struct expect_bar : expected<Code::P0006, "`|` after the parameters"> {};
 struct block_parameter
     : node<K::closure_parameter, single_pattern, opt<tok<T::colon>, closure_parameter_type>> {};
 struct block_parameters
     : node<K::closure_parameters,
-           sor<tok<T::bar_bar>, seq<tok<T::bar>, opt<comma_list<block_parameter>>,
-                                    need<struct expect_bar, tok<T::bar>>>>> {};
-struct expect_bar {
-    static constexpr Code code = Code::P0006;
-    static constexpr char const* text = "`|` after the parameters";
+           sor<tok<T::bar_bar>,
+               seq<tok<T::bar>, opt<comma_list<block_parameter>>, need<expect_bar, tok<T::bar>>>>> {
 };
 
 inline bool parameters_ahead(TokenInput const& in)
@@ -105,7 +87,7 @@ struct arm_body
     : sor<do_block, braces, while_statement, for_statement, using_statement, with_statement,
           annotated_arm_body, seq<not_at<do_open>, with_commas<Commas::in_arm, simple_post>>> {};
 
-// ---------- closures ----------
+// -- Closures
 
 struct closure_parameters;
 struct assign_operator;
@@ -125,7 +107,7 @@ struct closure_bar
 struct closure_func : node<K::closure, tok<T::keyword_func, T::keyword_fn>, closure_parameters,
                            opt<return_type>, block> {};
 
-// ---------- if ----------
+// -- `if`
 
 struct condition : node<K::condition, sor<seq<tok<T::keyword_let>, need<expect_pattern, pattern>,
                                               tok<T::equal>, nl, need_head_expression>,
@@ -174,7 +156,7 @@ struct else_if_closed : sor<branch_braces, if_do_form, flat_branch> {};
 struct if_expression : node<K::if_expression, tok<T::keyword_if>, if_condition,
                             need<expect_branch, opener_line, if_form>> {};
 
-// ---------- match ----------
+// -- `match`
 
 struct guard_clause : node<K::guard, tok<T::keyword_when, T::keyword_if>, need_head_expression> {};
 struct arrow : tok<T::fat_arrow, T::arrow> {};
@@ -210,12 +192,9 @@ struct match_expression
     : node<K::match_expression, tok<T::keyword_match>, loop_head<need_head_expression>,
            need<expect_block, opener_line, do_or_braces<seq<seps, star<match_arm>>>>> {};
 
-// ---------- select ----------
+// -- `select`
 
-struct expect_select_case {
-    static constexpr Code code = Code::P0001;
-    static constexpr char const* text = "`case`, `timeout` or `default`";
-};
+struct expect_select_case : expected<Code::P0001, "`case`, `timeout` or `default`"> {};
 
 struct select_body : sor<block, need_arrow_body> {};
 struct case_binding
@@ -237,7 +216,7 @@ struct select_expression
     : node<K::select_expression, tok<T::keyword_select>,
            need<expect_block, opener_line, do_or_braces<seq<seps, star<select_case>>>>> {};
 
-// ---------- literals ----------
+// -- Literals
 
 inline bool literal_token(TokenKind kind)
 {
@@ -245,15 +224,12 @@ inline bool literal_token(TokenKind kind)
            kind == T::keyword_false || kind == T::keyword_null;
 }
 struct literal : node<K::literal, tok_if<literal_token>> {};
+struct expect_hole_end : expected<Code::P0006, "`}` after the value"> {};
 struct interpolation : sor<node<K::interpolation, tok<T::interpolation>>,
                            node<K::interpolation, tok<T::interpolation_begin>,
                                 with_commas<Commas::in_list, need_expression,
                                             star<tok<T::interpolation_middle>, need_expression>>,
-                                need<struct expect_hole_end, tok<T::interpolation_end>>>> {};
-struct expect_hole_end {
-    static constexpr Code code = Code::P0006;
-    static constexpr char const* text = "`}` after the value";
-};
+                                need<expect_hole_end, tok<T::interpolation_end>>>> {};
 
 inline bool field_key_ahead(TokenInput const& in)
 {
@@ -327,7 +303,7 @@ struct table_entry
                seq<sor<any_name, literal, computed_key>, tok<T::colon>, nl, need_expression>>> {};
 struct table : node<K::table, bracketed<brace_open, table_entry, brace_close>> {};
 
-// ---------- the rest ----------
+// -- Jumps, nurseries, and the choice of a primary expression
 
 struct at_call : node<K::at_call, tok<T::at>, any_name, opt<call_arguments>> {};
 /// `return` with a value unless `End` follows, or `fail` with a value.

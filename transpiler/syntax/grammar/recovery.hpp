@@ -1,11 +1,11 @@
+//! Error recovery. After a syntax error, parsing resumes at the end of the statement, at the next
+//! arm or member, or at the next declaration.
 #pragma once
 
 #include "syntax/grammar/combinators.hpp"
 
 #include <algorithm>
 
-/// Error recovery. After a syntax error, parsing resumes at the end of the statement, at the next
-/// arm or member, or at the next declaration.
 namespace janus::grammar {
 
 /// Detects the `else` of `let Some(v) = f() else return`, which does not end a branch.

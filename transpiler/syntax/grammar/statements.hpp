@@ -1,29 +1,20 @@
+//! Statements and lists of statements. A statement with a syntax error becomes an
+//! `error_statement`, and parsing continues with the next statement.
 #pragma once
 
 #include "syntax/grammar/primaries.hpp"
 #include "syntax/grammar/recovery.hpp"
 
-/// Statements and lists of statements. A statement with a syntax error becomes an
-/// `error_statement`, and parsing continues with the next statement.
 namespace janus::grammar {
 
-struct expect_statement_end {
-    static constexpr Code code = Code::P0001;
-    static constexpr char const* text = "the end of the statement";
-};
-struct expect_statement {
-    static constexpr Code code = Code::P0003;
-    static constexpr char const* text = "a statement";
-};
-struct expect_initialiser {
-    static constexpr Code code = Code::P0006;
-    static constexpr char const* text = "`=` or `:=`";
-};
+struct expect_statement_end : expected<Code::P0001, "the end of the statement"> {};
+struct expect_statement : expected<Code::P0003, "a statement"> {};
+struct expect_initialiser : expected<Code::P0006, "`=` or `:=`"> {};
 struct statement;
 struct declaration;
 struct receive;
 
-// ---------- lists of statements ----------
+// -- Lists of statements
 
 inline bool statement_end_ahead(TokenInput const& in)
 {
@@ -37,7 +28,7 @@ inline bool statement_end_ahead(TokenInput const& in)
     case T::end_of_file:
         return true;
     default:
-        return in.kind() == T::word_after && in.in_receive_body();
+        return in.kind() == T::word_after && in.in_receive_body;
     }
 }
 struct statement_end : check<statement_end_ahead> {};
@@ -49,7 +40,7 @@ struct whole_statement : recovering<K::error_statement, statement_recovery, need
 inline bool after_clause_ahead(TokenInput const& in)
 {
     auto const next = in.kind(1);
-    return in.kind() == T::word_after && in.in_receive_body() &&
+    return in.kind() == T::word_after && in.in_receive_body &&
            (syntax::is_name(next) || syntax::in_range(next, T::integer, T::paren_open));
 }
 struct statements_end : sor<block_end, check<after_clause_ahead>> {};
@@ -58,7 +49,7 @@ struct more_statements : with_commas<Commas::free, star<plus<sep>, listed_statem
 struct statements : with_commas<Commas::free, seps,
                                 opt<listed_statement, star<plus<sep>, listed_statement>>, seps> {};
 
-// ---------- let, var ----------
+// -- `let` and `var`
 
 inline bool keyword_binding_ahead(TokenInput const& in)
 {
@@ -78,10 +69,8 @@ struct need_right_value : need<expect_expression, right_value> {};
 struct postfix_guard : node<K::guard, tok<T::keyword_when, T::keyword_unless>, need_expression> {};
 struct colon_type : seq<tok<T::colon>, need_type> {};
 
-struct expect_let_else {
-    static constexpr Code code = Code::P0006;
-    static constexpr char const* text = "`do`, or a statement such as `return`, after `else`";
-};
+struct expect_let_else
+    : expected<Code::P0006, "`do`, or a statement such as `return`, after `else`"> {};
 struct block_without_do
     : node<K::block, enclosed<missing_opening<expect_let_else, indented_line_ahead>, statements,
                               keyword_end>> {};
@@ -117,7 +106,7 @@ struct var_statement
 struct var_parts : node<K::let_statement, tok<T::keyword_var>, let_parts> {};
 struct walrus_statement : node<K::walrus_statement, name, tok<T::walrus>, nl, need_expression> {};
 
-// ---------- control ----------
+// -- Loops and other compound statements
 
 struct defer_statement
     : node<K::defer_statement,
@@ -157,7 +146,7 @@ struct with_statement
                comma_list<with_step>, nl, need<expect_block, with_chain_body>>,
           node<K::with_block, tok<T::keyword_with>, need_head_expression, need_block>> {};
 
-// ---------- simple statements ----------
+// -- Simple statements
 
 struct assign_operator
     : node<K::assign_operator, sor<tok<T::equal, T::plus_equal, T::minus_equal, T::star_equal,

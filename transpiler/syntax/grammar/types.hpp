@@ -10,10 +10,7 @@ namespace janus::grammar {
 // A `type` record holds a flat list of primary types and `type_operator`s (`?`, `|` and
 // `!`), which the builder groups by precedence.
 
-struct expect_type {
-    static constexpr Code code = Code::P0005;
-    static constexpr char const* text = "a type";
-};
+struct expect_type : expected<Code::P0005, "a type"> {};
 
 struct type;
 struct type_primary;
@@ -143,10 +140,7 @@ struct need_type : need<expect_type, type> {};
 // These rules never raise a syntax error, because several constructs try a pattern first
 // and then backtrack.
 
-struct expect_pattern {
-    static constexpr Code code = Code::P0001;
-    static constexpr char const* text = "a pattern";
-};
+struct expect_pattern : expected<Code::P0001, "a pattern"> {};
 
 struct pattern;
 struct pattern_item;
@@ -161,7 +155,7 @@ struct pattern_range_end : seq<tok<T::dot_dot, T::dot_dot_less, T::dot_dot_equal
                                sor<pattern_literal_value, pattern_constant>> {};
 struct pattern_literal : node<K::pattern_literal, pattern_literal_value, opt<pattern_range_end>> {};
 
-/// Whether a range that starts with the name of a constant is next, as in `limits.LOW..10`.
+/// Returns whether a range that starts with the name of a constant is next, as in `limits.LOW..10`.
 inline bool constant_range_ahead(TokenInput const& in)
 {
     std::uint32_t next = 1;

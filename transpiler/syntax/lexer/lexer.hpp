@@ -11,10 +11,6 @@
 
 namespace janus::syntax {
 
-/// The tokens that the lexer produces and the grammar reads. Kinds are stored in their own array,
-/// one byte each, because the grammar rarely needs anything else. The data is immutable after
-/// lexing, so any thread may read it.
-
 enum class TokenKind : std::uint8_t {
 #define JANUS_TOKEN(kind, spelling) kind,
 #include "syntax/tokens.def"
@@ -31,14 +27,15 @@ struct Token {
 };
 
 /// The tokens of one file. A run of line breaks is one `newline`; the last token is always
-/// `end_of_file`, so looking one ahead needs no check.
+/// `end_of_file`, so looking one ahead needs no check. Kinds are stored in their own array, one
+/// byte each, because the grammar rarely needs anything else.
 struct TokenList {
     std::vector<TokenKind> kinds;
     std::vector<Token> tokens;
 
     [[nodiscard]] std::uint32_t size() const { return static_cast<std::uint32_t>(kinds.size()); }
 
-    /// True if white space, a comment or a line break comes right before the token.
+    /// Returns whether white space, a comment or a line break comes right before the token.
     [[nodiscard]] bool spaced(std::uint32_t index) const
     {
         return index == 0 || tokens[index - 1].end != tokens[index].begin ||
@@ -83,10 +80,6 @@ struct TokenList {
 /// Returns the kind of a word: a keyword, a contextual keyword, or `identifier`.
 [[nodiscard]] TokenKind word_kind(std::string_view word);
 
-/// The lexer turns text into tokens. White space yields no tokens, and comments are collected
-/// separately. For any input, the token list ends with `end_of_file`. Errors (the L codes) go to
-/// the sink. Any thread may call `lex` with its own sink.
-
 struct Lexed {
     TokenList list;
     std::vector<ast::Comment> comments;
@@ -96,6 +89,8 @@ struct Lexed {
     bool readable = true;
 };
 
+/// Turns text into tokens. White space yields no tokens, and comments are collected separately.
+/// Errors (the L codes) go to the sink. Any thread may call it with its own sink.
 [[nodiscard]] Lexed lex(source::SourceFile const& file, diagnostics::Diagnostics& diagnostics);
 
 } // namespace janus::syntax

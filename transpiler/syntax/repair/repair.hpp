@@ -47,8 +47,7 @@ struct CompletedLines {
 
 /// Completes the lines that their author is still writing, so that the checker sees what is already
 /// there. `if near(a, b.` is parsed as `if near(a, b.<missing>) do end`. The completed tokens only
-/// yield the tree; the syntax errors are those of the original tokens. The function is pure.
-/// Inserts missing names, operands and closers. `errors` are those of parsing `list`.
+/// yield the tree; the syntax errors are those of the original tokens, which `errors` must hold.
 [[nodiscard]] CompletedLines complete_lines(source::SourceFile const& file, TokenList const& list,
                                             std::vector<SyntaxError> const& errors);
 

@@ -6,9 +6,9 @@
 
 namespace janus::syntax {
 
-// -- Names in unparsable code
-
 using T = TokenKind;
+
+// -- Names in unparsable code
 
 namespace {
 
@@ -166,8 +166,6 @@ std::unordered_set<std::string_view> lost_names(TokenList const& list, std::stri
 }
 
 // -- Undeclared structs
-
-using T = TokenKind;
 
 namespace {
 

@@ -1,3 +1,5 @@
+//! Completes the lines that their author is still writing, with names, operands and closers.
+
 #include "syntax/repair/repair.hpp"
 
 #include "syntax/grammar/input.hpp"
@@ -145,20 +147,279 @@ private:
                in_.partner(token) == no_token && !needs_operand(kind(token - 1));
     }
 
-    void line();
-    void track(std::uint32_t token);
-    void pop_through(T closer);
-    [[nodiscard]] bool lacks_member(std::uint32_t dot) const;
-    [[nodiscard]] bool is_unpaired(std::uint32_t opener) const;
-    [[nodiscard]] bool lacks_arrow() const;
-    [[nodiscard]] bool lacks_else(std::uint32_t opener) const;
-    [[nodiscard]] bool head_takes_next_line() const;
-    [[nodiscard]] bool is_unfinished() const;
-    [[nodiscard]] bool ends_here(std::uint32_t opener, bool is_line_unfinished) const;
-    [[nodiscard]] T closer_of_indented_lines(std::uint32_t head) const;
-    void close(bool is_line_unfinished);
-    void add_block(std::uint32_t head);
-    void finish_statement();
+    void line()
+    {
+        std::uint32_t const indentation = indent(first_);
+        std::erase_if(outer_, [&](OuterLine const& one) { return one.indentation >= indentation; });
+        if (indentation == 0 && grammar::declaration_at(in_, first_)) {
+            open_.clear();
+        }
+        for (std::uint32_t token = first_; token < last_; ++token) {
+            if (!has_lost_its_opener(token)) {
+                copy(token);
+            }
+            track(token);
+            if (token + 1 < last_ && lacks_member(token)) {
+                add({T::identifier});
+            }
+        }
+        // A guess at the rest of a declaration would cause errors wherever the declaration is used.
+        bool const is_declaration = grammar::declaration_at(in_, first_);
+        bool const may_guess =
+            is_dot_token(kind(last_ - 1)) ||
+            (!is_declaration && (outer_.empty() || !outer_.back().is_declaration));
+        has_added_block_ = false;
+        if (may_guess && is_unfinished()) {
+            bool const expects_element = is_among(kind(last_ - 1), {T::comma, T::paren_open}) &&
+                                         !open_.empty() && kind(open_.back()) == T::paren_open;
+            bool const is_keyword_member =
+                last_ - first_ > 1 && is_word(kind(last_ - 1)) && is_dot_token(kind(last_ - 2));
+            if (expects_element || head_takes_next_line() ||
+                (needs_operand(kind(last_ - 1)) && !is_keyword_member)) {
+                add({T::identifier});
+            }
+            close(true);
+            finish_statement();
+        } else if (may_guess) {
+            close(false);
+        }
+        while (!open_.empty() && begins_head(kind(open_.back())) &&
+               !needs_operand(kind(last_ - 1))) {
+            open_.pop_back();
+        }
+        bool const has_arms = line_has({T::keyword_match}) ||
+                              (kind(first_) == T::word_receive && opens_block(kind(first_ + 1)));
+        bool const lists_cases = is_declaration && line_has({T::keyword_enum, T::keyword_union,
+                                                             T::word_message, T::word_error});
+        outer_.push_back({indentation, has_arms, lists_cases});
+    }
+
+    void track(std::uint32_t token)
+    {
+        T const one = kind(token);
+        if (token > 0 && is_word(one) && is_dot_token(kind(token - 1)) &&
+            !lacks_member(token - 1)) {
+            return;
+        }
+        bool const opens = one == T::keyword_do || one == T::word_then || one == T::brace_open;
+        bool const ends_head = opens || is_among(one, {T::keyword_else, T::fat_arrow,
+                                                       T::keyword_return, T::keyword_fail});
+        bool shares_end = kind(first_) == T::keyword_else && one != T::brace_open;
+        if (ends_head && !open_.empty() && begins_head(kind(open_.back()))) {
+            open_.pop_back();
+        } else if (one == T::word_then) {
+            shares_end = true; // `then` is an ordinary name here.
+        }
+        bool const is_head =
+            begins_head(one) && (is_keyword(one) || grammar::declaration_at(in_, token));
+        if (is_any_closer(one)) {
+            pop_through(one);
+        } else if (is_list_opener(one) || is_head || (opens && !shares_end)) {
+            open_.push_back(token);
+        }
+    }
+
+    void pop_through(T closer)
+    {
+        // The search is bounded to keep the time linear.
+        constexpr std::size_t max_unclosed = 64;
+        for (std::size_t at = open_.size(); at > 0 && open_.size() - at < max_unclosed; --at) {
+            T const opener = kind(open_[at - 1]);
+            if (!begins_head(opener) && closer_of(opener) == closer) {
+                open_.resize(at - 1);
+                return;
+            }
+        }
+    }
+
+    /// Returns whether the token is a dot in the middle of a line without a name after it.
+    bool lacks_member(std::uint32_t dot) const
+    {
+        T const next = kind(dot + 1);
+        if (!is_dot_token(kind(dot))) {
+            return false;
+        }
+        if (next == T::brace_close) { // A directive ends with `.}`.
+            std::uint32_t const opener = in_.partner(dot + 1);
+            return opener == no_token || kind(opener + 1) != T::dot || list_.spaced(opener + 1);
+        }
+        if (list_.spaced(dot + 1) && opens_block(next)) {
+            return true;
+        }
+        return !is_word(next) && !is_among(next, {T::integer, T::star, T::question, T::question_dot,
+                                                  T::brace_open, T::square_open});
+    }
+
+    /// Returns whether the bracket is never closed, or has taken the closer of an outer bracket.
+    bool is_unpaired(std::uint32_t opener) const
+    {
+        if (kind(opener) == T::interpolation_begin) {
+            return true;
+        }
+        if (!is_list_opener(kind(opener)) && kind(opener) != T::brace_open) {
+            return false;
+        }
+        std::uint32_t const partner = in_.partner(opener);
+        return partner == no_token ||
+               (list_.first_on_line(partner) && indent(partner) < indent(opener));
+    }
+
+    bool lacks_arrow() const
+    {
+        return !outer_.empty() && outer_.back().has_arms && !line_has({T::fat_arrow, T::arrow}) &&
+               !is_any_closer(kind(first_)) &&
+               !is_among(kind(first_), {T::at, T::word_after, T::word_case});
+    }
+
+    /// Returns whether the token opens the only branch of an `if` that the line assigns.
+    bool lacks_else(std::uint32_t opener) const
+    {
+        if (kind(opener) != T::keyword_do || line_has({T::keyword_else})) {
+            return false;
+        }
+        for (std::uint32_t token = opener; token-- > first_ + 1 && kind(token) != T::keyword_do;) {
+            if (kind(token) == T::keyword_if) {
+                return is_among(kind(token - 1), {T::equal, T::walrus});
+            }
+        }
+        return false;
+    }
+
+    /// Returns whether a head such as `if n >` takes the next statement for its missing operand.
+    bool head_takes_next_line() const
+    {
+        T const last = kind(last_ - 1);
+        auto const error = error_tokens_.upper_bound(last_);
+        if (open_.empty() || !begins_head(kind(open_.back())) || error == error_tokens_.end() ||
+            (!needs_operand(last) && last != T::greater) || indent(last_ + 1) > indent(first_)) {
+            return false;
+        }
+        std::uint32_t next_break = last_ + 1;
+        while (next_break < *error && kind(next_break) != T::newline) {
+            ++next_break;
+        }
+        return next_break == *error;
+    }
+
+    bool is_unfinished() const
+    {
+        T const last = kind(last_ - 1);
+        auto const error = error_tokens_.lower_bound(lacks_arrow() ? first_ : last_);
+        std::uint32_t const last_blamed = needs_operand(last) ? last_ + 1 : last_;
+        if (is_dot_token(last) || (error != error_tokens_.end() && *error <= last_blamed) ||
+            head_takes_next_line()) {
+            return true;
+        }
+        for (auto opener = open_.rbegin(); opener != open_.rend() && *opener >= first_; ++opener) {
+            bool const is_in_head = opener + 1 != open_.rend() && begins_head(kind(opener[1]));
+            if (is_unpaired(*opener) && (is_in_head || ends_here(*opener, false))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /// Returns whether the bracket or block must be closed at the end of the current line.
+    bool ends_here(std::uint32_t opener, bool is_line_unfinished) const
+    {
+        bool const is_own = opener >= first_;
+        bool const is_list = is_list_opener(kind(opener));
+        if (!is_list && !is_own) {
+            return false;
+        }
+        if (!is_line_unfinished && !is_unpaired(opener)) {
+            return false;
+        }
+        if (is_line_unfinished && is_own && is_list && is_unpaired(opener)) {
+            return true;
+        }
+        std::uint32_t const next = indent(last_ + 1);
+        bool const continues = is_any_closer(next_kind()) || next_kind() == T::keyword_else;
+        return next < indent(opener) || (next == indent(opener) && !continues);
+    }
+
+    /// Returns the token after the lines that are indented under `head`, if that token has the same
+    /// indentation as `head`. Returns `end_of_file` otherwise.
+    T closer_of_indented_lines(std::uint32_t head) const
+    {
+        std::uint32_t const level = indent(head);
+        std::uint32_t token = last_ + 1;
+        while (token < list_.size() && !(list_.first_on_line(token) && indent(token) <= level)) {
+            ++token;
+        }
+        return indent(token) == level ? kind(token) : T::end_of_file;
+    }
+
+    void close(bool is_line_unfinished)
+    {
+        for (; !open_.empty(); open_.pop_back()) {
+            std::uint32_t const opener = open_.back();
+            if (begins_head(kind(opener)) && is_line_unfinished) {
+                add_block(opener);
+            } else if (!begins_head(kind(opener)) && ends_here(opener, is_line_unfinished)) {
+                if (is_line_unfinished && lacks_else(opener)) {
+                    add({T::keyword_else, T::identifier});
+                }
+                add({closer_of(kind(opener))});
+            } else {
+                return;
+            }
+            if (has_added_block_) {
+                return;
+            }
+        }
+    }
+
+    /// Adds the opener of the block after a head, and its `end` too unless the block is already
+    /// there.
+    void add_block(std::uint32_t head)
+    {
+        if (opens_block(next_kind())) {
+            return;
+        }
+        if (kind(head + 1) == T::keyword_let && !line_has({T::equal})) {
+            add({T::equal, T::identifier});
+        }
+        T const closer = closer_of_indented_lines(head);
+        has_added_block_ = is_among(closer, {T::brace_close, T::keyword_end, T::keyword_else}) ||
+                           kind(first_) == T::keyword_else;
+        add({closer == T::brace_close ? T::brace_open : T::keyword_do});
+        if (!has_added_block_) {
+            add({T::keyword_end});
+        }
+    }
+
+    /// Adds what a statement, an arm or an element of a list needs after its brackets are closed.
+    void finish_statement()
+    {
+        if (has_added_block_) {
+            return;
+        }
+        bool const has_body = indent(last_ + 1) > indent(first_);
+        T const closer = has_body ? closer_of_indented_lines(first_) : T::end_of_file;
+        bool const has_block = closer == T::keyword_end || closer == T::brace_close;
+        T const opener = closer == T::brace_close ? T::brace_open : T::keyword_do;
+        bool const is_in_list = !open_.empty() && is_list_opener(kind(open_.back()));
+        if (lacks_arrow() && !is_in_list) {
+            add({T::fat_arrow});
+            if (has_block || !has_body) {
+                add({has_block ? opener : T::identifier});
+            }
+            return;
+        }
+        if (kind(first_) == T::keyword_let && !is_in_list && !line_has({T::equal, T::walrus})) {
+            return add({T::equal, T::identifier});
+        }
+        if (!is_dot_token(kind(last_ - 1))) {
+            return;
+        }
+        // Any expression can be followed by `catch` and a block, which keeps the indented lines.
+        if (has_block) {
+            add({T::keyword_catch, opener});
+        } else if (is_in_list && !is_any_closer(next_kind()) && !needs_operand(next_kind())) {
+            add({T::comma});
+        }
+    }
 
     source::SourceFile const& file_;
     TokenList const& list_;
@@ -171,276 +432,6 @@ private:
     bool has_added_block_ = false;
     CompletedLines result_;
 };
-
-void LineCompleter::line()
-{
-    std::uint32_t const indentation = indent(first_);
-    std::erase_if(outer_, [&](OuterLine const& one) { return one.indentation >= indentation; });
-    if (indentation == 0 && grammar::declaration_at(in_, first_)) {
-        open_.clear();
-    }
-    for (std::uint32_t token = first_; token < last_; ++token) {
-        if (!has_lost_its_opener(token)) {
-            copy(token);
-        }
-        track(token);
-        if (token + 1 < last_ && lacks_member(token)) {
-            add({T::identifier});
-        }
-    }
-    // A guess at the rest of a declaration would cause errors wherever the declaration is used.
-    bool const is_declaration = grammar::declaration_at(in_, first_);
-    bool const may_guess = is_dot_token(kind(last_ - 1)) ||
-                           (!is_declaration && (outer_.empty() || !outer_.back().is_declaration));
-    has_added_block_ = false;
-    if (may_guess && is_unfinished()) {
-        bool const expects_element = is_among(kind(last_ - 1), {T::comma, T::paren_open}) &&
-                                     !open_.empty() && kind(open_.back()) == T::paren_open;
-        bool const is_keyword_member =
-            last_ - first_ > 1 && is_word(kind(last_ - 1)) && is_dot_token(kind(last_ - 2));
-        if (expects_element || head_takes_next_line() ||
-            (needs_operand(kind(last_ - 1)) && !is_keyword_member)) {
-            add({T::identifier});
-        }
-        close(true);
-        finish_statement();
-    } else if (may_guess) {
-        close(false);
-    }
-    while (!open_.empty() && begins_head(kind(open_.back())) && !needs_operand(kind(last_ - 1))) {
-        open_.pop_back();
-    }
-    bool const has_arms = line_has({T::keyword_match}) ||
-                          (kind(first_) == T::word_receive && opens_block(kind(first_ + 1)));
-    bool const lists_cases = is_declaration && line_has({T::keyword_enum, T::keyword_union,
-                                                         T::word_message, T::word_error});
-    outer_.push_back({indentation, has_arms, lists_cases});
-}
-
-void LineCompleter::track(std::uint32_t token)
-{
-    T const one = kind(token);
-    if (token > 0 && is_word(one) && is_dot_token(kind(token - 1)) && !lacks_member(token - 1)) {
-        return;
-    }
-    bool const opens = one == T::keyword_do || one == T::word_then || one == T::brace_open;
-    bool const ends_head =
-        opens || is_among(one, {T::keyword_else, T::fat_arrow, T::keyword_return, T::keyword_fail});
-    bool shares_end = kind(first_) == T::keyword_else && one != T::brace_open;
-    if (ends_head && !open_.empty() && begins_head(kind(open_.back()))) {
-        open_.pop_back();
-    } else if (one == T::word_then) {
-        shares_end = true; // `then` is an ordinary name here.
-    }
-    bool const is_head =
-        begins_head(one) && (is_keyword(one) || grammar::declaration_at(in_, token));
-    if (is_any_closer(one)) {
-        pop_through(one);
-    } else if (is_list_opener(one) || is_head || (opens && !shares_end)) {
-        open_.push_back(token);
-    }
-}
-
-void LineCompleter::pop_through(T closer)
-{
-    // The search is bounded to keep the time linear.
-    constexpr std::size_t max_unclosed = 64;
-    for (std::size_t at = open_.size(); at > 0 && open_.size() - at < max_unclosed; --at) {
-        T const opener = kind(open_[at - 1]);
-        if (!begins_head(opener) && closer_of(opener) == closer) {
-            open_.resize(at - 1);
-            return;
-        }
-    }
-}
-
-/// Returns whether the token is a dot in the middle of a line without a name after it.
-bool LineCompleter::lacks_member(std::uint32_t dot) const
-{
-    T const next = kind(dot + 1);
-    if (!is_dot_token(kind(dot))) {
-        return false;
-    }
-    if (next == T::brace_close) { // A directive ends with `.}`.
-        std::uint32_t const opener = in_.partner(dot + 1);
-        return opener == no_token || kind(opener + 1) != T::dot || list_.spaced(opener + 1);
-    }
-    if (list_.spaced(dot + 1) && opens_block(next)) {
-        return true;
-    }
-    return !is_word(next) && !is_among(next, {T::integer, T::star, T::question, T::question_dot,
-                                              T::brace_open, T::square_open});
-}
-
-/// Returns whether the bracket is never closed, or has taken the closer of an outer bracket.
-bool LineCompleter::is_unpaired(std::uint32_t opener) const
-{
-    if (kind(opener) == T::interpolation_begin) {
-        return true;
-    }
-    if (!is_list_opener(kind(opener)) && kind(opener) != T::brace_open) {
-        return false;
-    }
-    std::uint32_t const partner = in_.partner(opener);
-    return partner == no_token ||
-           (list_.first_on_line(partner) && indent(partner) < indent(opener));
-}
-
-bool LineCompleter::lacks_arrow() const
-{
-    return !outer_.empty() && outer_.back().has_arms && !line_has({T::fat_arrow, T::arrow}) &&
-           !is_any_closer(kind(first_)) &&
-           !is_among(kind(first_), {T::at, T::word_after, T::word_case});
-}
-
-/// Returns whether the token opens the only branch of an `if` that the line assigns.
-bool LineCompleter::lacks_else(std::uint32_t opener) const
-{
-    if (kind(opener) != T::keyword_do || line_has({T::keyword_else})) {
-        return false;
-    }
-    for (std::uint32_t token = opener; token-- > first_ + 1 && kind(token) != T::keyword_do;) {
-        if (kind(token) == T::keyword_if) {
-            return is_among(kind(token - 1), {T::equal, T::walrus});
-        }
-    }
-    return false;
-}
-
-/// Returns whether a head such as `if n >` takes the next statement for its missing operand.
-bool LineCompleter::head_takes_next_line() const
-{
-    T const last = kind(last_ - 1);
-    auto const error = error_tokens_.upper_bound(last_);
-    if (open_.empty() || !begins_head(kind(open_.back())) || error == error_tokens_.end() ||
-        (!needs_operand(last) && last != T::greater) || indent(last_ + 1) > indent(first_)) {
-        return false;
-    }
-    std::uint32_t next_break = last_ + 1;
-    while (next_break < *error && kind(next_break) != T::newline) {
-        ++next_break;
-    }
-    return next_break == *error;
-}
-
-bool LineCompleter::is_unfinished() const
-{
-    T const last = kind(last_ - 1);
-    auto const error = error_tokens_.lower_bound(lacks_arrow() ? first_ : last_);
-    std::uint32_t const last_blamed = needs_operand(last) ? last_ + 1 : last_;
-    if (is_dot_token(last) || (error != error_tokens_.end() && *error <= last_blamed) ||
-        head_takes_next_line()) {
-        return true;
-    }
-    for (auto opener = open_.rbegin(); opener != open_.rend() && *opener >= first_; ++opener) {
-        bool const is_in_head = opener + 1 != open_.rend() && begins_head(kind(opener[1]));
-        if (is_unpaired(*opener) && (is_in_head || ends_here(*opener, false))) {
-            return true;
-        }
-    }
-    return false;
-}
-
-/// Returns whether the bracket or block must be closed at the end of the current line.
-bool LineCompleter::ends_here(std::uint32_t opener, bool is_line_unfinished) const
-{
-    bool const is_own = opener >= first_;
-    bool const is_list = is_list_opener(kind(opener));
-    if (!is_list && !is_own) {
-        return false;
-    }
-    if (!is_line_unfinished && !is_unpaired(opener)) {
-        return false;
-    }
-    if (is_line_unfinished && is_own && is_list && is_unpaired(opener)) {
-        return true;
-    }
-    std::uint32_t const next = indent(last_ + 1);
-    bool const continues = is_any_closer(next_kind()) || next_kind() == T::keyword_else;
-    return next < indent(opener) || (next == indent(opener) && !continues);
-}
-
-/// Returns the token after the lines that are indented under `head`, if that token has the same
-/// indentation as `head`. Returns `end_of_file` otherwise.
-T LineCompleter::closer_of_indented_lines(std::uint32_t head) const
-{
-    std::uint32_t const level = indent(head);
-    std::uint32_t token = last_ + 1;
-    while (token < list_.size() && !(list_.first_on_line(token) && indent(token) <= level)) {
-        ++token;
-    }
-    return indent(token) == level ? kind(token) : T::end_of_file;
-}
-
-void LineCompleter::close(bool is_line_unfinished)
-{
-    for (; !open_.empty(); open_.pop_back()) {
-        std::uint32_t const opener = open_.back();
-        if (begins_head(kind(opener)) && is_line_unfinished) {
-            add_block(opener);
-        } else if (!begins_head(kind(opener)) && ends_here(opener, is_line_unfinished)) {
-            if (is_line_unfinished && lacks_else(opener)) {
-                add({T::keyword_else, T::identifier});
-            }
-            add({closer_of(kind(opener))});
-        } else {
-            return;
-        }
-        if (has_added_block_) {
-            return;
-        }
-    }
-}
-
-/// Adds the opener of the block after a head, and its `end` too unless the block is already there.
-void LineCompleter::add_block(std::uint32_t head)
-{
-    if (opens_block(next_kind())) {
-        return;
-    }
-    if (kind(head + 1) == T::keyword_let && !line_has({T::equal})) {
-        add({T::equal, T::identifier});
-    }
-    T const closer = closer_of_indented_lines(head);
-    has_added_block_ = is_among(closer, {T::brace_close, T::keyword_end, T::keyword_else}) ||
-                       kind(first_) == T::keyword_else;
-    add({closer == T::brace_close ? T::brace_open : T::keyword_do});
-    if (!has_added_block_) {
-        add({T::keyword_end});
-    }
-}
-
-/// Adds what a statement, an arm or an element of a list needs after its brackets are closed.
-void LineCompleter::finish_statement()
-{
-    if (has_added_block_) {
-        return;
-    }
-    bool const has_body = indent(last_ + 1) > indent(first_);
-    T const closer = has_body ? closer_of_indented_lines(first_) : T::end_of_file;
-    bool const has_block = closer == T::keyword_end || closer == T::brace_close;
-    T const opener = closer == T::brace_close ? T::brace_open : T::keyword_do;
-    bool const is_in_list = !open_.empty() && is_list_opener(kind(open_.back()));
-    if (lacks_arrow() && !is_in_list) {
-        add({T::fat_arrow});
-        if (has_block || !has_body) {
-            add({has_block ? opener : T::identifier});
-        }
-        return;
-    }
-    if (kind(first_) == T::keyword_let && !is_in_list && !line_has({T::equal, T::walrus})) {
-        return add({T::equal, T::identifier});
-    }
-    if (!is_dot_token(kind(last_ - 1))) {
-        return;
-    }
-    // Any expression can be followed by `catch` and a block, which keeps the indented lines.
-    if (has_block) {
-        add({T::keyword_catch, opener});
-    } else if (is_in_list && !is_any_closer(next_kind()) && !needs_operand(next_kind())) {
-        add({T::comma});
-    }
-}
 
 } // namespace
 

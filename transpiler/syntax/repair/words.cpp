@@ -1,3 +1,5 @@
+//! Repairs misspelt keywords, and keywords of other languages.
+
 #include "diagnostics/nearest_name.hpp"
 #include "syntax/grammar/input.hpp"
 #include "syntax/repair/repair.hpp"
