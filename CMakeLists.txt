@@ -1,7 +1,7 @@
 cmake_minimum_required(VERSION 3.25)
 
 # The version is defined only in the public header, and is read from there.
-set(version_header "${CMAKE_CURRENT_SOURCE_DIR}/runtime-lib/include/janus/version.hpp")
+set(version_header "${CMAKE_CURRENT_SOURCE_DIR}/runtime-lib/values/include/janus/version.hpp")
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS "${version_header}")
 file(STRINGS "${version_header}" version_line REGEX "^inline .* version = ")
 string(REGEX MATCH "[0-9]+[.][0-9]+[.][0-9]+" janus_version "${version_line}")
@@ -25,6 +25,7 @@ janus_ignore_library_settings()
 if(NOT PROJECT_IS_TOP_LEVEL)
   add_compile_options(-fno-fast-math) # A subproject inherits the flags of its parent.
 endif()
+include(JanusParts)
 include(JanusComponents)
 include(JanusToolchain)
 include(JanusDependencies)
@@ -61,5 +62,5 @@ if(JANUS_BUILD_TESTS)
   include(JanusShortTests)
 endif()
 if(JANUS_BUILD_BENCH)
-  add_subdirectory(bench)
+  add_subdirectory(tests/bench bench)
 endif()

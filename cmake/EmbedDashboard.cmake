@@ -1,4 +1,4 @@
-# cmake -DFOLDER=<runtime-lib/dashboard> -DOUTPUT=<file.cpp> -P EmbedDashboard.cmake
+# cmake -DFOLDER=<tools/admin/dashboard> -DOUTPUT=<file.cpp> -P EmbedDashboard.cmake
 #
 # Turns the files of the dashboard into string literals, so that a program needs no data files.
 # Every byte is escaped, because minified files have no line breaks at which to split raw strings.
@@ -15,7 +15,7 @@ foreach(path IN LISTS paths)
   string(APPEND entries "    {\"${path}\", {\"${escaped}\", ${size}}},\n")
 endforeach()
 
-file(WRITE "${OUTPUT}" "// Written by cmake/EmbedDashboard.cmake from runtime-lib/dashboard.
+file(WRITE "${OUTPUT}" "// Written by cmake/EmbedDashboard.cmake from tools/admin/dashboard.
 #include \"admin/dashboard_files.hpp\"
 
 namespace janus::detail {

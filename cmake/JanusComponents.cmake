@@ -1,4 +1,5 @@
-# Turns the folders of runtime-lib/src into targets. docs/guides/deployment.md describes them.
+# Turns the parts of runtime-lib into components, which are the archives that a program links.
+# docs/guides/deployment.md describes them.
 #
 # These global properties describe the result. Each list has a component after those that it uses.
 #
@@ -13,16 +14,28 @@
 function(janus_load_component name)
   get_property(declared GLOBAL PROPERTY JANUS_DECLARED)
   if(NOT name IN_LIST declared)
-    add_subdirectory("${PROJECT_SOURCE_DIR}/runtime-lib/src/${name}"
-      "${PROJECT_BINARY_DIR}/runtime-lib/${name}")
+    add_subdirectory("${folder_of_${name}}" "${PROJECT_BINARY_DIR}/runtime-lib/${name}")
   endif()
 endfunction()
 
 # Loads the components of JANUS_COMPONENTS and those that they use, and then declares the others.
+# The libraries that extend a component come last.
 function(janus_load_components)
-  set(root "${PROJECT_SOURCE_DIR}/runtime-lib/src")
-  file(GLOB names CONFIGURE_DEPENDS RELATIVE "${root}" "${root}/*/CMakeLists.txt")
-  list(TRANSFORM names REPLACE "/.*" "")
+  file(GLOB_RECURSE lists CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/runtime-lib/*/CMakeLists.txt")
+  set(names "")
+  set(extensions "")
+  foreach(list IN LISTS lists)
+    cmake_path(GET list PARENT_PATH folder)
+    file(STRINGS "${list}" calls REGEX "^janus_(add|extend)_component")
+    if(calls MATCHES "^janus_add_component[(]([a-z]+)")
+      list(APPEND names ${CMAKE_MATCH_1})
+      set(folder_of_${CMAKE_MATCH_1} "${folder}")
+    elseif(calls)
+      list(APPEND extensions "${folder}")
+    endif()
+  endforeach()
+  list(SORT names)
+
   set(chosen ${JANUS_COMPONENTS})
   if(NOT chosen OR "runtime" IN_LIST chosen)
     list(REMOVE_ITEM chosen runtime)
@@ -39,6 +52,9 @@ function(janus_load_components)
   set(component_is_chosen FALSE)
   foreach(name IN LISTS names)
     janus_load_component(${name})
+  endforeach()
+  foreach(folder IN LISTS extensions)
+    add_subdirectory("${folder}")
   endforeach()
 endfunction()
 
@@ -67,16 +83,17 @@ function(janus_first_problem result)
 endfunction()
 
 # janus_add_component(<name> [ON_DEMAND] [USES <component>...] [PACKAGES <package>...]
-#                     [HEADER_PACKAGES <package>...] [LIBRARIES <library>...])
+#                     [HEADER_PACKAGES <package>...] [LIBRARIES <library>...] [FOLDERS <folder>...])
 #
-# Makes the library janus_<name>, or janus::<name>, from the sources below the current folder.
-# PACKAGES provide the LIBRARIES. HEADER_PACKAGES are needed only to compile the component. The
-# target does not exist if the component is not chosen, or if a package is missing.
+# Makes the library janus_<name>, or janus::<name>, from the sources below the FOLDERS, or below the
+# current folder. PACKAGES provide the LIBRARIES. HEADER_PACKAGES are needed only to compile the
+# component. The target does not exist if the component is not chosen, or if a package is missing.
 #
-# An ON_DEMAND component adds nothing to a program that does not call it. It has no component.cpp,
-# and janus/actor.hpp does not include its headers.
+# An ON_DEMAND component adds nothing to a program that does not call it. The linker is not told to
+# keep it, and janus/actor.hpp does not include its headers.
 function(janus_add_component name)
-  cmake_parse_arguments(PARSE_ARGV 1 arg ON_DEMAND "" "USES;PACKAGES;HEADER_PACKAGES;LIBRARIES")
+  cmake_parse_arguments(PARSE_ARGV 1 arg ON_DEMAND ""
+    "USES;PACKAGES;HEADER_PACKAGES;LIBRARIES;FOLDERS")
   set(uses "")
   foreach(used IN LISTS arg_USES)
     janus_load_component(${used})
@@ -107,7 +124,11 @@ function(janus_add_component name)
   endif()
 
   set_property(GLOBAL APPEND PROPERTY JANUS_BUILT ${name})
-  janus_add_component_library(${name})
+  janus_component_sources(sources ${arg_FOLDERS})
+  janus_add_component_library(${name} ${sources})
+  if(NOT arg_ON_DEMAND)
+    janus_keep_registrations(janus_${name} ${sources})
+  endif()
   list(TRANSFORM arg_USES PREPEND janus_)
   target_link_libraries(janus_${name} PUBLIC ${arg_USES} PRIVATE ${arg_LIBRARIES})
   # A private header of a component may include the headers of that component's libraries.
@@ -119,10 +140,70 @@ function(janus_add_component name)
   endforeach()
 endfunction()
 
-function(janus_add_component_library name)
+# janus_extend_component(<component> [ON_DEMAND <unit>] [FOLDERS <folder>...])
+#
+# Compiles a library of runtime-lib/libs into the archive of a component, so that whoever links the
+# component gets the library too. An ON_DEMAND library is a unit of its own, which the linker takes
+# only if the program refers to it.
+function(janus_extend_component name)
+  cmake_parse_arguments(PARSE_ARGV 1 arg "" ON_DEMAND FOLDERS)
   set(target janus_${name})
-  janus_folder_sources(sources "${CMAKE_CURRENT_SOURCE_DIR}")
-  janus_choose_platform(sources)
+  if(NOT TARGET ${target})
+    return()
+  endif()
+  janus_component_sources(sources ${arg_FOLDERS})
+  target_sources(${target} PRIVATE ${sources})
+  set(unit ${name})
+  if(NOT arg_ON_DEMAND)
+    janus_keep_registrations(${target} ${sources})
+  elseif(NOT CMAKE_BUILD_TYPE STREQUAL "Debug")
+    set(unit ${arg_ON_DEMAND})
+  endif()
+  set_source_files_properties(${sources} TARGET_DIRECTORY ${target} PROPERTIES UNITY_GROUP ${unit})
+endfunction()
+
+# Sets `result` to the sources below the given folders, or below the current one. It skips the
+# subfolders that have a CMakeLists.txt of their own.
+function(janus_component_sources result)
+  set(folders ${ARGN})
+  if(NOT folders)
+    set(folders "${CMAKE_CURRENT_SOURCE_DIR}")
+  endif()
+  set(all "")
+  foreach(folder IN LISTS folders)
+    get_filename_component(folder "${folder}" ABSOLUTE)
+    janus_folder_sources(sources "${folder}")
+    file(GLOB_RECURSE lists "${folder}/*/CMakeLists.txt")
+    foreach(list IN LISTS lists)
+      cmake_path(GET list PARENT_PATH subfolder)
+      janus_folder_sources(others "${subfolder}")
+      list(REMOVE_ITEM sources ${others})
+    endforeach()
+    list(APPEND all ${sources})
+  endforeach()
+  janus_choose_platform(all)
+  set(${result} "${all}" PARENT_SCOPE)
+endfunction()
+
+# Makes the linker keep each JANUS_COMPONENT function of the given sources, to which nothing refers;
+# see node/component.hpp.
+function(janus_keep_registrations target)
+  foreach(source IN LISTS ARGN)
+    file(STRINGS "${source}" line REGEX "^JANUS_COMPONENT[(]")
+    if(line MATCHES "[(]([a-z_]+)[)]")
+      set(symbol janus_component_${CMAKE_MATCH_1})
+      if(APPLE)
+        string(PREPEND symbol _)
+      endif()
+      target_link_options(${target} INTERFACE "LINKER:-u,${symbol}")
+      set_property(TARGET ${target} APPEND PROPERTY JANUS_SYMBOLS ${symbol})
+    endif()
+  endforeach()
+endfunction()
+
+function(janus_add_component_library name) # SOURCE...
+  set(target janus_${name})
+  set(sources ${ARGN})
   add_library(${target} STATIC ${sources})
   add_library(janus::${name} ALIAS ${target})
   janus_own_target(${target})
@@ -146,15 +227,6 @@ function(janus_add_component_library name)
     $<$<CXX_COMPILER_ID:GNU>:-fno-semantic-interposition>
     # These options let the linker omit the parts of a unit that a program does not use.
     "$<$<NOT:$<CONFIG:Debug>>:-ffunction-sections;-fdata-sections>")
-  # Nothing refers to the function that registers a component; see core/node/component.hpp.
-  if(EXISTS "${CMAKE_CURRENT_SOURCE_DIR}/component.cpp")
-    set(symbol janus_component_${name})
-    if(APPLE)
-      string(PREPEND symbol _)
-    endif()
-    target_link_options(${target} INTERFACE "LINKER:-u,${symbol}")
-    set_target_properties(${target} PROPERTIES JANUS_SYMBOL ${symbol})
-  endif()
 endfunction()
 
 # Precompiles the headers of the core that the given components include anyway, once for all of
@@ -183,18 +255,21 @@ function(janus_share_core_headers)
 endfunction()
 
 # janus_separate_unit(<unit> <file or folder>...): compiles these sources of a component as a unit
-# of their own. A debug build keeps one unit for each component, which compiles fastest.
+# of their own. The paths are written as in an #include line. A debug build keeps one unit for each
+# component, which compiles fastest.
 function(janus_separate_unit unit)
-  if(CMAKE_BUILD_TYPE STREQUAL "Debug")
-    return()
-  endif()
   foreach(path IN LISTS ARGN)
-    if(IS_DIRECTORY "${CMAKE_CURRENT_SOURCE_DIR}/${path}")
-      janus_compile_as_one(${unit} ${path})
-    elseif(EXISTS "${CMAKE_CURRENT_SOURCE_DIR}/${path}")
-      set_source_files_properties(${path} PROPERTIES UNITY_GROUP ${unit})
+    list(TRANSFORM JANUS_SOURCE_ROOTS APPEND "/${path}" OUTPUT_VARIABLE patterns)
+    if(NOT path MATCHES "[.]cpp$")
+      list(TRANSFORM patterns APPEND "/*.cpp")
+      file(GLOB_RECURSE sources ${patterns})
     else()
-      message(FATAL_ERROR "janus_separate_unit(${unit}): there is no ${path}")
+      file(GLOB sources ${patterns})
+    endif()
+    if(NOT sources)
+      message(AUTHOR_WARNING "janus_separate_unit(${unit}): there is no ${path}")
+    elseif(NOT CMAKE_BUILD_TYPE STREQUAL "Debug")
+      set_source_files_properties(${sources} PROPERTIES UNITY_GROUP ${unit})
     endif()
   endforeach()
 endfunction()

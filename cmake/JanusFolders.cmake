@@ -14,11 +14,6 @@ function(janus_folder_sources result folder)
   set(${result} "${sources}" PARENT_SCOPE)
 endfunction()
 
-function(janus_folder_headers result folder)
-  file(GLOB_RECURSE headers CONFIGURE_DEPENDS "${folder}/*.hpp")
-  set(${result} "${headers}" PARENT_SCOPE)
-endfunction()
-
 # Removes the unused implementation of the platform layer from a list of sources.
 function(janus_choose_platform list)
   set(unwanted linux)

@@ -35,11 +35,15 @@ endif()
 # Each component has its own export set, so that find_package(Janus) can load only some of them.
 function(janus_install_library name target)
   install(TARGETS ${target} EXPORT janus_${name}_targets
-    ARCHIVE DESTINATION "${CMAKE_INSTALL_LIBDIR}" COMPONENT Runtime
-    FILE_SET HEADERS DESTINATION "${CMAKE_INSTALL_INCLUDEDIR}" COMPONENT Runtime)
+    ARCHIVE DESTINATION "${CMAKE_INSTALL_LIBDIR}" COMPONENT Runtime)
   install(EXPORT janus_${name}_targets NAMESPACE janus::
     DESTINATION "${package_dir}" COMPONENT Runtime)
 endfunction()
+
+foreach(root IN LISTS JANUS_HEADER_ROOTS)
+  install(DIRECTORY "${root}/" DESTINATION "${CMAKE_INSTALL_INCLUDEDIR}" COMPONENT Runtime
+    FILES_MATCHING PATTERN *.hpp)
+endforeach()
 
 get_property(declared_components GLOBAL PROPERTY JANUS_DECLARED)
 set(component_table "")
@@ -60,11 +64,13 @@ if(TARGET janus_runtime)
   janus_install_library(runtime janus_all_components)
   install(DIRECTORY examples/deployment/monitoring
     DESTINATION "${CMAKE_INSTALL_DATADIR}/janus" COMPONENT Runtime)
+endif()
+if(TARGET janus-state)
   install(TARGETS janus-state RUNTIME DESTINATION "${CMAKE_INSTALL_BINDIR}" COMPONENT Runtime)
 endif()
 install(FILES "${CMAKE_CURRENT_BINARY_DIR}/package/toolchain-$<CONFIG>.txt"
   DESTINATION "${CMAKE_INSTALL_LIBDIR}/janus" RENAME toolchain.txt COMPONENT Runtime)
-install(FILES runtime-lib/gdb/debug_adapter.py
+install(FILES runtime-lib/tools/gdb/debug_adapter.py
   DESTINATION "${CMAKE_INSTALL_LIBDIR}/janus" COMPONENT Runtime)
 
 # A precompiled header is valid only where it was built, so it is created during installation.

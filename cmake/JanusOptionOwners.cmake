@@ -1,10 +1,10 @@
 # janus_add_option_owners(<target>): gathers the file options.def of every component into a source
 # of the core, so that a program can name the component of an option that it was built without.
 function(janus_add_option_owners target)
-  file(GLOB lists CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/runtime-lib/src/*/options.def")
+  file(GLOB_RECURSE lists CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/runtime-lib/*/options.def")
   set(calls "")
   foreach(path IN LISTS lists)
-    cmake_path(GET path PARENT_PATH folder)
+    string(REGEX REPLACE "(/src)?/options.def$" "" folder "${path}")
     cmake_path(GET folder FILENAME component)
     string(APPEND calls "    add(\"${component}\", {\n#include \"${path}\"\n    });\n")
   endforeach()

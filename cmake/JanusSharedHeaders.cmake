@@ -36,7 +36,7 @@ function(janus_share_program_header)
   endif()
 endfunction()
 
-if(JANUS_PRECOMPILES_CODE AND TARGET janus::runtime)
+if(JANUS_PRECOMPILES_CODE AND TARGET janus::runtime AND JANUS_HAS_LIBS)
   janus_add_shared_header(janus_program_header <janus/precompiled.hpp>)
   target_link_libraries(janus_program_header PUBLIC janus::runtime)
 endif()

@@ -1,10 +1,9 @@
-# The runtime: one library for each folder of src/, and janus::runtime for all of them.
+# The runtime: one library for each component, and janus::runtime for all of them.
 
 option(JANUS_PLANTED_BUGS "Compile the deliberate bugs with which the simulator is tested" OFF)
 
 add_library(janus_private_headers INTERFACE)
-target_include_directories(janus_private_headers INTERFACE
-  src src/core src/stdlib src/net src/grains src/cluster src/admin)
+target_include_directories(janus_private_headers INTERFACE ${JANUS_SOURCE_ROOTS})
 
 janus_load_components()
 if(JANUS_PRECOMPILES_CODE)
@@ -12,8 +11,10 @@ if(JANUS_PRECOMPILES_CODE)
 endif()
 janus_write_toolchains()
 # `janusc dap` finds its script next to toolchain.txt.
-file(GENERATE OUTPUT "${JANUS_BUILD_TREE}/${CMAKE_INSTALL_LIBDIR}/janus/debug_adapter.py"
-  INPUT "${CMAKE_CURRENT_SOURCE_DIR}/gdb/debug_adapter.py")
+if(IS_DIRECTORY "${CMAKE_CURRENT_SOURCE_DIR}/tools/gdb")
+  file(GENERATE OUTPUT "${JANUS_BUILD_TREE}/${CMAKE_INSTALL_LIBDIR}/janus/debug_adapter.py"
+    INPUT "${CMAKE_CURRENT_SOURCE_DIR}/tools/gdb/debug_adapter.py")
+endif()
 
 get_property(components GLOBAL PROPERTY JANUS_DECLARED)
 janus_first_problem(problem ${components})
@@ -63,11 +64,6 @@ endforeach()
 janus_add_internals(janus_basic_internals ${always_linked})
 set_target_properties(janus_basic_internals PROPERTIES EXCLUDE_FROM_ALL ON)
 
-# janus-state implements `janusc state`, `janusc call` and `janusc schema diff`.
-janus_folder_sources(tool_sources "${CMAKE_CURRENT_SOURCE_DIR}/tool")
-add_executable(janus-state ${tool_sources})
-janus_own_target(janus-state)
-janus_omit_debug_info(janus-state)
-janus_compile_together(janus-state ${tool_sources})
-target_link_libraries(janus-state PRIVATE janus_internals OpenSSL::Crypto)
-janus_include_fmt(janus-state)
+if(IS_DIRECTORY "${CMAKE_CURRENT_SOURCE_DIR}/tools/state")
+  add_subdirectory(tools/state)
+endif()

@@ -31,8 +31,8 @@ if(NOT sources)
 endif()
 
 # The language server is a separate program, so that building a Janus program does not wait for it.
-janus_folder_sources(ide_sources "${CMAKE_CURRENT_SOURCE_DIR}/ide")
-janus_folder_sources(lsp_sources "${CMAKE_CURRENT_SOURCE_DIR}/lsp")
+janus_folder_sources(ide_sources "${CMAKE_CURRENT_SOURCE_DIR}/tools/ide")
+janus_folder_sources(lsp_sources "${CMAKE_CURRENT_SOURCE_DIR}/tools/lsp")
 list(REMOVE_ITEM sources ${ide_sources} ${lsp_sources})
 add_library(janus_compiler STATIC ${sources})
 add_library(janus_editor OBJECT EXCLUDE_FROM_ALL ${ide_sources} ${lsp_sources})
@@ -64,7 +64,7 @@ janus_embed_templates(janus_compiler api api/embedded_client.hpp)
 janus_embed_templates(janus_compiler cpp emit/embedded_templates.hpp)
 janus_embed_templates(janus_compiler project driver/project_templates.hpp)
 janus_embed_templates(janus_compiler zig driver/graft/zig_templates.hpp)
-janus_embed_templates(janus_compiler documentation documentation/embedded_style.hpp)
+janus_embed_templates(janus_compiler documentation doc/embedded_style.hpp)
 
 # janusc learns the runtime's components from their declarations.
 set(rows "")
@@ -75,7 +75,7 @@ foreach(name IN LISTS components)
   list(JOIN uses ", " uses)
   string(APPEND rows "        {\"${name}\", {${uses}}},\n")
 endforeach()
-configure_file(driver/building/component_table.cpp.in component_table.cpp @ONLY)
+configure_file(tools/build/component_table.cpp.in component_table.cpp @ONLY)
 target_sources(janus_compiler PRIVATE "${CMAKE_CURRENT_BINARY_DIR}/component_table.cpp")
 
 janus_own_target(janus_compiler)
@@ -83,17 +83,18 @@ janus_own_target(janus_editor)
 janus_exempt_from_sanitizers(janus_compiler)
 janus_compile_together(janus_compiler ${sources})
 janus_compile_together(janus_editor)
-janus_compile_as_one(syntax source diagnostics syntax)
+janus_compile_as_one(syntax source diagnostics syntax tools/format)
 janus_compile_as_one(semantics semantics)
 janus_compile_as_one(check semantics/check)
 janus_compile_as_one(lowering lowering emit ownership)
-janus_compile_as_one(driver driver api documentation platform)
-janus_compile_as_one(ide ide)
-janus_compile_as_one(lsp lsp)
+janus_compile_as_one(driver driver platform tools/api tools/build tools/doc tools/packages)
+janus_compile_as_one(ide tools/ide)
+janus_compile_as_one(lsp tools/lsp)
 # This file compiles Boost.JSON, which handles little text here, so optimising it would waste time.
 set_source_files_properties("${CMAKE_CURRENT_SOURCE_DIR}/diagnostics/json_string.cpp" PROPERTIES
   SKIP_UNITY_BUILD_INCLUSION ON COMPILE_OPTIONS $<$<NOT:$<CONFIG:Debug>>:-Og>)
-target_include_directories(janus_compiler PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}")
+target_include_directories(janus_compiler PUBLIC
+  "${CMAKE_CURRENT_SOURCE_DIR}" "${CMAKE_CURRENT_SOURCE_DIR}/tools")
 # The path of toolchain.txt relative to the folder of janusc, so that an installation can be moved.
 file(RELATIVE_PATH toolchain_file
   "/${CMAKE_INSTALL_BINDIR}" "/${CMAKE_INSTALL_LIBDIR}/janus/toolchain.txt")
@@ -143,7 +144,7 @@ endif()
 get_property(archives GLOBAL PROPERTY JANUS_BUILT)
 list(TRANSFORM archives PREPEND janus_)
 add_custom_target(janus_installed DEPENDS janusc janus-lsp ${archives})
-if(NOT TARGET janus_runtime)
+if(NOT TARGET janus-state)
   return()
 endif()
 add_dependencies(janus_installed janus-state)
@@ -151,7 +152,7 @@ add_dependencies(janus_installed janus-state)
 # Precompiles the runtime, so that the first `janusc run` is as fast as later ones. A project that
 # embeds Janus does not need this.
 if(PROJECT_IS_TOP_LEVEL AND NOT CMAKE_CROSSCOMPILING)
-  janus_folder_headers(runtime_headers "${PROJECT_SOURCE_DIR}/runtime-lib/include")
+  file(GLOB_RECURSE runtime_headers "${JANUS_INCLUDE_FOLDER}/*.hpp")
   set(stamp "${CMAKE_CURRENT_BINARY_DIR}/precompiled-$<CONFIG>.stamp")
   add_custom_command(
     OUTPUT "${stamp}"

@@ -1,8 +1,8 @@
 # Builds the manual as a web site; the configuration is in docs/site. Sourced by `dev`.
 
 build_cpp_reference() {
-    python3 docs/site/prepare_headers.py runtime-lib/include build/docs-work/include
-    doxygen docs/site/Doxyfile || fail "docs: Doxygen found problems in runtime-lib/include"
+    python3 docs/site/prepare_headers.py runtime-lib build/docs-work/include
+    doxygen docs/site/Doxyfile || fail "docs: Doxygen found problems in the public headers"
 }
 
 command_docs() {

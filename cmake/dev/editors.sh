@@ -6,6 +6,7 @@
 #   build/editors/work          downloads and intermediate files
 
 editors_out="$root/build/editors"
+editors="$root/transpiler/tools/editors"
 editors_work="$editors_out/work"
 
 # Builds janus.so in $editors_work/grammar. The generated parser is not in git, because it has
@@ -19,7 +20,7 @@ build_grammar() {
     fi
     rm -rf "$folder"
     mkdir -p "$editors_work"
-    cp -R "$root/editors/tree-sitter-janus" "$folder"
+    cp -R "$editors/tree-sitter-janus" "$folder"
     (cd "$folder" && quietly "$folder.log" "$tool" generate --abi 14 --js-runtime native &&
         quietly "$folder.log" "${CC:-cc}" -O1 -shared -fPIC -Isrc src/*.c -o janus.so)
 }
@@ -27,7 +28,7 @@ build_grammar() {
 build_neovim() {
     local out="$editors_out/neovim"
     rm -rf "$out"
-    cp -R "$root/editors/neovim" "$out"
+    cp -R "$editors/neovim" "$out"
     mkdir -p "$out/parser" "$out/queries/janus"
     cp "$editors_work/grammar/janus.so" "$out/parser"
     cp "$editors_work"/grammar/queries/{highlights,folds}.scm "$out/queries/janus"
@@ -38,10 +39,10 @@ build_helix() {
     local out="$editors_out/helix" queries="$editors_out/helix/runtime/queries/janus"
     rm -rf "$out"
     mkdir -p "$out/runtime/grammars" "$queries"
-    cp "$root/editors/helix/languages.toml" "$out"
+    cp "$editors/helix/languages.toml" "$out"
     cp "$editors_work/grammar/janus.so" "$out/runtime/grammars"
     cp "$editors_work"/grammar/queries/{indents,locals,textobjects}.scm "$queries"
-    sed -f "$root/editors/helix/captures.sed" "$editors_work/grammar/queries/highlights.scm" \
+    sed -f "$editors/helix/captures.sed" "$editors_work/grammar/queries/highlights.scm" \
         >"$queries/highlights.scm"
     say "done: build/editors/helix"
 }
@@ -52,7 +53,7 @@ build_vscode() {
         node -e 'process.exit(+(parseInt(process.versions.node) < 20))' ||
         fail "editors: the extension for VS Code is built with Node 20 or later, and npm" 2
     mkdir -p "$folder"
-    cp "$root"/editors/vscode/* "$root/LICENSE" "$folder"
+    cp "$editors"/vscode/* "$root/LICENSE" "$folder"
     (cd "$folder" && quietly "$folder.log" npm install --ignore-scripts --no-audit --no-fund &&
         quietly "$folder.log" npx vsce package --allow-missing-repository \
             --out "$editors_out/janus.vsix") || return 1

@@ -28,5 +28,5 @@ janus_include_fmt(janus_fmt)
 janus_disable_lto(janus_fmt)
 janus_exempt_from_sanitizers(janus_fmt)
 set_target_properties(janus_fmt PROPERTIES POSITION_INDEPENDENT_CODE ON)
-# See runtime-lib/src/core/CMakeLists.txt.
+# See runtime-lib/actors/CMakeLists.txt.
 target_compile_options(janus_fmt PRIVATE $<$<CXX_COMPILER_ID:GNU>:-fno-gnu-unique>)

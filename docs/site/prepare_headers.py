@@ -1,6 +1,6 @@
 """Copies the public headers for Doxygen, with their line numbers unchanged.
 
-usage: prepare_headers.py INCLUDE-FOLDER OUTPUT-FOLDER
+usage: prepare_headers.py RUNTIME-FOLDER OUTPUT-FOLDER
 
 Every public declaration needs a `///` comment, with these exceptions:
 - The reference leaves out the folder and the namespace `detail`, specializations of `std::hash`
@@ -138,9 +138,10 @@ def prepared(text):
     return "\n".join(lines)
 
 
-def main(include_folder, output_folder):
-    for header in include_folder.rglob("*.hpp"):
-        path = header.relative_to(include_folder)
+def main(runtime_folder, output_folder):
+    for header in runtime_folder.glob("**/include/**/*.hpp"):
+        parts = header.relative_to(runtime_folder).parts
+        path = Path(*parts[parts.index("include") + 1:])
         if "detail" not in path.parts:
             copy = output_folder / path
             copy.parent.mkdir(parents=True, exist_ok=True)

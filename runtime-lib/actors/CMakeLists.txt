@@ -1,4 +1,5 @@
-janus_add_component(core PACKAGES Boost LIBRARIES ${CMAKE_DL_LIBS})
+janus_add_component(core PACKAGES Boost LIBRARIES ${CMAKE_DL_LIBS}
+  FOLDERS src ../values/src/values ../values/src/codec ../values/src/wire)
 janus_contain_fmt(janus_core)
 include(JanusOptionOwners)
 janus_add_option_owners(janus_core)
@@ -10,9 +11,8 @@ if(JANUS_BACKTRACE_OBJECTS)
 endif()
 
 # The public headers of all components share one folder, and need no library except Boost.
-set(include "${PROJECT_SOURCE_DIR}/runtime-lib/include")
-janus_folder_headers(headers "${include}")
-target_sources(janus_core PUBLIC FILE_SET HEADERS BASE_DIRS "${include}" FILES ${headers})
+target_include_directories(janus_core PUBLIC
+  "$<BUILD_INTERFACE:${JANUS_INCLUDE_FOLDER}>" "$<INSTALL_INTERFACE:${CMAKE_INSTALL_INCLUDEDIR}>")
 # Fusing a multiplication with an addition would make results depend on the processor.
 target_compile_options(janus_core PUBLIC $<$<COMPILE_LANGUAGE:CXX>:-ffp-contract=off>)
 # An endless loop is defined in Janus, whereas C++ may assume that a loop without effects ends.
@@ -37,8 +37,8 @@ if(NOT APPLE)
   target_link_options(janus_core INTERFACE "$<$<NOT:${is_executable}>:LINKER:-z,nodelete>")
 endif()
 # A target that takes the runtime from a shared library still links this file, and nothing else.
-set_source_files_properties(values/abi_check.cpp PROPERTIES
-  SKIP_UNITY_BUILD_INCLUSION ON SKIP_PRECOMPILE_HEADERS ON)
+set_source_files_properties("${PROJECT_SOURCE_DIR}/runtime-lib/values/src/values/abi_check.cpp"
+  PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON SKIP_PRECOMPILE_HEADERS ON)
 
 janus_separate_unit(values values platform seams observe codec spans)
 # The files on the path of every message form a small unit, so that the compiler spends its budget
@@ -51,11 +51,14 @@ janus_separate_unit(message_path actor/cancellation.cpp actor/interleaved.cpp ac
 
 # The gdb scripts are embedded in the library, together with debug information for the types that
 # they read.
-set(gdb_scripts "${PROJECT_SOURCE_DIR}/runtime-lib/gdb")
+set(gdb_scripts "${PROJECT_SOURCE_DIR}/runtime-lib/tools/gdb")
 file(GLOB embedded_scripts "${gdb_scripts}/*.py")
-set_source_files_properties(message/observation/debugger.cpp PROPERTIES
+if(embedded_scripts)
+  set(gdb_folder "JANUS_GDB_FOLDER=\"${gdb_scripts}\"")
+endif()
+set_source_files_properties(src/message/observation/debugger.cpp PROPERTIES
   SKIP_UNITY_BUILD_INCLUSION ON
   SKIP_PRECOMPILE_HEADERS ON
-  COMPILE_DEFINITIONS "JANUS_GDB_FOLDER=\"${gdb_scripts}\""
+  COMPILE_DEFINITIONS "${gdb_folder}"
   COMPILE_OPTIONS "-g;$<IF:$<CXX_COMPILER_ID:GNU>,-femit-class-debug-always,-fstandalone-debug>"
   OBJECT_DEPENDS "${embedded_scripts}")

@@ -1,2 +1,2 @@
 janus_add_component(cluster USES grains net)
-janus_separate_unit(peer peer membership client)
+janus_separate_unit(peer peer membership)

@@ -1,5 +1,5 @@
 janus_add_component(program USES core HEADER_PACKAGES CLI11 tomlplusplus)
 if(TARGET janus_program)
   target_link_libraries(janus_program PRIVATE $<BUILD_INTERFACE:CLI11::CLI11>)
-  janus_contain_toml(janus_program config_file.cpp)
+  janus_contain_toml(janus_program src/program/config_file.cpp)
 endif()

@@ -11,7 +11,7 @@ source "$here/bare_postgresql.sh"
 source "$here/nodes.sh"
 read_comparison --with-json "$@"
 bin="${builds[now]}/bin" work="$(mktemp -d -p /var/tmp)"
-postgresql() { bash "$here/../tests/harness/postgresql.sh" "$1" "$work" "${@:2}"; }
+postgresql() { bash "$here/../harness/postgresql.sh" "$1" "$work" "${@:2}"; }
 trap 'kill_nodes; postgresql kill >/dev/null || true; rm -rf "$work"' EXIT
 cd "$work"
 failovers=${FAILOVERS:-$rounds}

@@ -10,7 +10,7 @@ source "$here/bare_postgresql.sh"
 read_comparison --with-json "$@"
 
 disk="$(mktemp -d -p /var/tmp)" server="$(mktemp -d -p /var/tmp)" ram="$(mktemp -d -p /dev/shm)"
-postgresql() { bash "$here/../tests/harness/postgresql.sh" "$1" "$server" "${@:2}"; }
+postgresql() { bash "$here/../harness/postgresql.sh" "$1" "$server" "${@:2}"; }
 trap 'postgresql kill >/dev/null || true; rm -rf "$disk" "$ram" "$server"' EXIT
 cd "$disk"
 

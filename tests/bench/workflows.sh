@@ -12,7 +12,7 @@ source "$here/npm_peers.sh"
 source "$here/nodes.sh"
 read_parts --rounds "sqlite postgresql restate dbos temporal age memory" "$1" --rounds 3 "${@:2}"
 seconds=${SECONDS_PER_RUN:-5} packages=$build/workflow-packages work="$(mktemp -d -p /var/tmp)"
-postgresql() { bash "$here/../tests/harness/postgresql.sh" "$1" "$work" "${@:2}"; }
+postgresql() { bash "$here/../harness/postgresql.sh" "$1" "$work" "${@:2}"; }
 trap 'kill_nodes; postgresql kill >/dev/null || true; rm -rf "$work"' EXIT
 cd "$work"
 ulimit -n "$(ulimit -H -n)"

@@ -49,6 +49,6 @@ target_link_libraries(api_tests PRIVATE
 add_dependencies(api_tests janus_api janus_jwt janus_sql)
 
 # `janusc schema diff` is tested against the code that loads rows.
-set(schema_diff "${PROJECT_SOURCE_DIR}/runtime-lib/tool/state_diff.cpp"
-  "${PROJECT_SOURCE_DIR}/runtime-lib/tool/message_diff.cpp")
+set(schema_diff "${PROJECT_SOURCE_DIR}/runtime-lib/tools/state/src/state_diff.cpp"
+  "${PROJECT_SOURCE_DIR}/runtime-lib/tools/state/src/message_diff.cpp")
 target_sources(grains_tests PRIVATE ${schema_diff})

@@ -4,7 +4,7 @@ if(NOT TARGET janus_admin)
 endif()
 
 # The dashboard's files are embedded, so that a program serves them without any download.
-set(dashboard "${PROJECT_SOURCE_DIR}/runtime-lib/dashboard")
+set(dashboard "${CMAKE_CURRENT_SOURCE_DIR}/dashboard")
 set(embedded_dashboard "${CMAKE_CURRENT_BINARY_DIR}/dashboard_files.cpp")
 set(embed_dashboard "${PROJECT_SOURCE_DIR}/cmake/EmbedDashboard.cmake")
 file(GLOB_RECURSE dashboard_files CONFIGURE_DEPENDS "${dashboard}/*")

@@ -195,7 +195,7 @@ class JanusFrame(FrameDecorator):
 
 def janus_is_users_cpp(frame):
     symtab = frame.find_sal().symtab
-    hidden = r"\.jan(\.[ch]pp)?$|include/janus/|runtime-lib/src/|include/c\+\+/|libstdc\+\+"
+    hidden = r"\.jan(\.[ch]pp)?$|include/janus/|runtime-lib/.*src/|include/c\+\+/|libstdc\+\+"
     return symtab is not None and not re.search(hidden, symtab.fullname())
 
 

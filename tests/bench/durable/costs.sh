@@ -18,7 +18,7 @@ declare -A targets=(
 )
 
 work="$(mktemp -d -p /var/tmp)"
-postgresql() { bash "$here/../../tests/harness/postgresql.sh" "$1" "$work" "${@:2}"; }
+postgresql() { bash "$here/../../harness/postgresql.sh" "$1" "$work" "${@:2}"; }
 trap 'postgresql kill >/dev/null || true; rm -rf "$work"' EXIT
 cd "$work"
 "${builds[now]}/bin/janusc" build "$here/costs.jan" -o costs

@@ -19,7 +19,7 @@ janusc="${builds[now]}/bin/janusc"
 cities=$((grains / 1000))
 
 work="$(mktemp -d -p /var/tmp)" server="$(mktemp -d -p /var/tmp)"
-postgresql() { bash "$here/../../tests/harness/postgresql.sh" "$1" "$server" "${@:2}"; }
+postgresql() { bash "$here/../../harness/postgresql.sh" "$1" "$server" "${@:2}"; }
 trap 'postgresql kill >/dev/null || true; rm -rf "$work" "$server"' EXIT
 cd "$work"
 

@@ -21,7 +21,7 @@ done
 read_comparison --with-json "${options[@]}"
 
 work="$(mktemp -d -p /var/tmp)" server="$(mktemp -d -p /var/tmp)"
-postgresql() { bash "$here/../../tests/harness/postgresql.sh" "$1" "$server" "${@:2}"; }
+postgresql() { bash "$here/../../harness/postgresql.sh" "$1" "$server" "${@:2}"; }
 trap 'kill_nodes; postgresql kill >/dev/null || true; rm -rf "$work" "$server"' EXIT
 cd "$work"
 "${builds[now]}/bin/janusc" build "$here/reminders.jan" -o reminders

@@ -21,7 +21,7 @@ from pathlib import Path
 import services
 
 HERE = Path(__file__).resolve().parent
-ROOT = HERE.parents[1]
+ROOT = HERE.parents[2]
 PR_SET_CHILD_SUBREAPER = 36
 
 

@@ -7,7 +7,7 @@ source "$here/../nodes.sh"
 read_comparison --with-json "$1" --rounds 3 "${@:2}"
 seconds=${SECONDS_PER_RUN:-4} timeout_ms=5000 work="$(mktemp -d -p /var/tmp)"
 postgresql_url="postgresql:///postgres?user=janus&host=$work"
-postgresql() { bash "$here/../../tests/harness/postgresql.sh" "$1" "$work" "${@:2}"; }
+postgresql() { bash "$here/../../harness/postgresql.sh" "$1" "$work" "${@:2}"; }
 trap 'kill_nodes; postgresql kill >/dev/null || true; rm -rf "$work"' EXIT
 cd "$work"
 

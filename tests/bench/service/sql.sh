@@ -10,7 +10,7 @@ source "$here/../nodes.sh"
 source "$here/../npm_peers.sh"
 read_comparison --with-json "$1" --rounds 3 "${@:2}"
 seconds=${SECONDS_PER_RUN:-4} work="$(mktemp -d -p /var/tmp)"
-postgresql() { bash "$here/../../tests/harness/postgresql.sh" "$1" "$work" "${@:2}"; }
+postgresql() { bash "$here/../../harness/postgresql.sh" "$1" "$work" "${@:2}"; }
 trap 'kill_nodes; postgresql kill >/dev/null || true; rm -rf "$work"' EXIT
 cd "$work"
 

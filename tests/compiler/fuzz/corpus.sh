@@ -7,7 +7,7 @@ corpus() {
     while IFS= read -r file; do
         number=$((number + 1))
         cp "$file" "$1/$number-${file##*/}"
-    done < <(find "$root/tests" "$root/examples" -name '*.jan' -size -5k | sort |
-        sed -n "1~${2:-1}p")
+    done < <(find "$root/tests" "$root/examples" -name '*.jan' -size -5k |
+        grep -v -F "$root/tests/bench/" | sort | sed -n "1~${2:-1}p")
     cp "$root"/tests/compiler/fuzz/found/* "$1"
 }

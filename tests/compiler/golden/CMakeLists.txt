@@ -27,6 +27,6 @@ foreach(golden IN LISTS goldens)
   set(test "${JANUS_TEST_PREFIX}golden/${name} compiles")
   add_test(NAME "${test}" COMMAND ${CMAKE_CXX_COMPILER} -std=c++20 -fsyntax-only
     -Wall -Wextra -Wpedantic -Wconversion -Wshadow -Werror
-    -I "${folder}" -I "${PROJECT_SOURCE_DIR}/runtime-lib/include" "${golden}")
+    -I "${folder}" -I "${JANUS_INCLUDE_FOLDER}" "${golden}")
   set_tests_properties("${test}" PROPERTIES LABELS golden TIMEOUT 300)
 endforeach()

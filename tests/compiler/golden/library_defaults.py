@@ -19,7 +19,7 @@ def code_in(files):
 
 
 PRELUDE = code_in((ROOT / "transpiler/semantics/prelude").glob("*.jan"))
-HEADERS = code_in((ROOT / "runtime-lib/include").rglob("*.hpp"))
+HEADERS = code_in((ROOT / "runtime-lib").glob("**/include/**/*.hpp"))
 
 
 def split(parameters):

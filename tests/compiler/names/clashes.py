@@ -1,6 +1,6 @@
 """Checks that a program compiles whatever its names are.
 
-Usage: clashes.py JANUSC CXX
+Usage: clashes.py JANUSC CXX INCLUDE
 
 The names come from the sources of janusc, from its output and from the headers, so the test covers
 a new name without being edited. Each name is tried in each role on a line of its own. The lines
@@ -13,10 +13,10 @@ import sys
 import tempfile
 from pathlib import Path
 
-JANUSC, CXX = sys.argv[1:]
+JANUSC, CXX = sys.argv[1:3]
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parents[2]
-INCLUDE = ROOT / "runtime-lib/include"
+INCLUDE = Path(sys.argv[3])
 COMPILER = [CXX, "-std=gnu++20", f"-I{INCLUDE}"]
 FEATURES = (HERE / "features.jan").read_text()
 STRING = r'"(?:[^"\\\n]|\\.)*"'

@@ -23,7 +23,7 @@ allowed=(
 pattern=$(IFS='|' && echo "${allowed[*]}")
 
 status=0
-for name in $(ls "$JANUS_SOURCE/runtime-lib/src"); do
+for name in $(sed -n 's/^component //p' "$STAGING"/lib*/janus/toolchain.txt); do
     # A standard template must not be exported for a library's type either. A symbol of the kind `u`
     # would be shared among plug-ins.
     unknown=$(nm --portability --extern-only --defined-only "$STAGING"/lib*/"libjanus_$name.a" |

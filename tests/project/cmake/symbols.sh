@@ -22,7 +22,7 @@ done <"$toolchain"
 sort -u ./*.defined >everywhere
 
 status=0
-for name in $(ls "$JANUS_SOURCE/runtime-lib/src"); do
+for name in $(sed -n 's/^component //p' "$toolchain"); do
     uses=$(sed -n "s/^set(janus_${name}_uses \(.*\))/\1/p" "$lib/cmake/Janus/JanusConfig.cmake")
     sort -u $(printf '%s.defined ' "$name" ${uses//;/ }) >allowed
     symbols --undefined-only "$lib/libjanus_$name.a" | sort -u | comm -23 - allowed |

@@ -20,7 +20,7 @@ add_test(NAME "${JANUS_TEST_PREFIX}examples/demo"
 add_test(NAME "${JANUS_TEST_PREFIX}examples/demo survives kill -9"
   COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/kill_demo.sh" "$<TARGET_FILE:demo>" 20)
 add_test(NAME "${JANUS_TEST_PREFIX}examples/the job board of the benchmarks is valid"
-  COMMAND janusc check -Werror "${PROJECT_SOURCE_DIR}/bench/edit/job_board/main.jan")
+  COMMAND janusc check -Werror "${PROJECT_SOURCE_DIR}/tests/bench/edit/job_board/main.jan")
 add_test(NAME "${JANUS_TEST_PREFIX}examples/wallet"
   COMMAND ${harness} "${CMAKE_CURRENT_SOURCE_DIR}/wallet.py")
 add_test(NAME "${JANUS_TEST_PREFIX}examples/agent"

@@ -11,7 +11,7 @@ from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
 RUNTIME = HERE.parents[2] / "runtime-lib"
-FILES = [*RUNTIME.glob("src/core/**/*.?pp"), *RUNTIME.glob("include/**/*.hpp")]
+FILES = [*RUNTIME.glob("actors/**/*.?pp"), *RUNTIME.glob("values/**/*.?pp")]
 TESTS = sorted(HERE.glob("*.litmus"))
 RECORD = HERE / "atomics.txt"
 ATOMIC = (r"\w*(?:\.|->)(?:load|store|exchange|compare_exchange_\w+|fetch_\w+)"

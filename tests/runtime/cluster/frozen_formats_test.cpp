@@ -385,8 +385,10 @@ Declarations scan_runtime()
 {
     Declarations found;
     for (char const* const folder :
-         {"admin", "api", "cluster", "core/codec", "core/wire", "grains"}) {
-        fs::path const path = fs::path(JANUS_SOURCE_DIR) / "runtime-lib/src" / folder;
+         {"values/src/codec", "values/src/wire", "grains/src", "cluster/src", "libs/api/src",
+          "libs/clients/src", "libs/groups/src", "libs/interop/src", "libs/posts/src",
+          "libs/queries/src", "libs/workflows/src", "tools/admin/src"}) {
+        fs::path const path = fs::path(JANUS_SOURCE_DIR) / "runtime-lib" / folder;
         for (fs::directory_entry const& entry : fs::recursive_directory_iterator(path)) {
             if (entry.is_regular_file()) {
                 scan_source(entry.path(), found);

@@ -48,9 +48,10 @@ links() { # COMPONENTS TEXT [OPTION...]
     linked=$(grep -oP 'libjanus_\K\w+' recorded | sort | xargs)
     [ "$linked" = "$1" ] || fail "'$2' ${*:3} is linked with: $linked"
 }
-sources=$here/../../../runtime-lib/src
-all=$(cd "$sources" && grep -L ON_DEMAND ./*/CMakeLists.txt | cut -d/ -f2 | sort | xargs)
-also_on_demand=$(ls "$sources" | xargs)
+declared=$(grep -rhoP '^janus_add_component\(\K\w+( ON_DEMAND)?' --include=CMakeLists.txt \
+    "$here/../../../runtime-lib" | sort)
+all=$(grep -v ON_DEMAND <<<"$declared" | xargs)
+also_on_demand=$(xargs <<<"${declared// ON_DEMAND/}")
 links 'core program regex' 'println(regex.escape("a"))'
 links 'core passwords program stdlib' 'println(crypto.needs_rehash("a"))'
 links "${all/net/jwt net}" 'println(jwt.generate_key())'

@@ -11,6 +11,9 @@ failures=0
 # has_sanitizer [NAME]: tells whether janusc builds programs with this sanitizer, or with any.
 has_sanitizer() { grep -qs "fsanitize=.*${1:-}" "${janusc%/*}"/../lib*/janus/toolchain.txt; }
 
+# Prints the folder of the runtime's public headers in the build tree.
+include_folder() { sed -n 's/^include //p' "${janusc%/*}"/../lib*/janus/toolchain.txt; }
+
 # The timeout in seconds. It is generous, because janusc should finish quickly on any input. A
 # sanitizer multiplies it, as in janus_time_limit().
 limit=60

@@ -6,6 +6,7 @@ import re
 import sys
 
 ROOT = pathlib.Path(__file__).resolve().parents[3]
+EDITORS = ROOT / "transpiler/tools/editors"
 # The lexer knows these words only in order to explain what Janus has instead.
 FOREIGN = {"genserver", "nil", "switch"}
 
@@ -21,9 +22,9 @@ def patterns_in(node):
 tokens = (ROOT / "transpiler/syntax/tokens.def").read_text()
 keywords = set(re.findall(r'JANUS_TOKEN\((?:key)?word_\w+, "(\w+)"\)', tokens)) - FOREIGN
 
-textmate = json.loads((ROOT / "editors/vscode/janus.tmLanguage.json").read_text())
+textmate = json.loads((EDITORS / "vscode/janus.tmLanguage.json").read_text())
 lists = re.findall(r"\\b\(([a-z_|]+)\)", " ".join(patterns_in(textmate)))
-highlights = (ROOT / "editors/tree-sitter-janus/queries/highlights.scm").read_text()
+highlights = (EDITORS / "tree-sitter-janus/queries/highlights.scm").read_text()
 highlighted = {
     "the TextMate grammar": {word for words in lists for word in words.split("|")},
     # tree-sitter has nodes for the three literals.

@@ -12,7 +12,7 @@ const root = path.resolve(__dirname, '../../..');
 async function loadGrammar() {
   const engine = downloaded.resolve('vscode-oniguruma/release/onig.wasm');
   await oniguruma.loadWASM(fs.readFileSync(engine));
-  const file = `${root}/editors/vscode/janus.tmLanguage.json`;
+  const file = `${root}/transpiler/tools/editors/vscode/janus.tmLanguage.json`;
   return new textmate.Registry({
     onigLib: oniguruma,
     loadGrammar: async () => textmate.parseRawGrammar(fs.readFileSync(file, 'utf8'), file),
@@ -67,7 +67,7 @@ function checkFile(grammar, file) {
 
 loadGrammar().then(grammar => {
   checkScopes(grammar);
-  const files = ['bench', 'docs', 'examples', 'tests'].flatMap(folder =>
+  const files = ['docs', 'examples', 'tests'].flatMap(folder =>
     fs.readdirSync(`${root}/${folder}`, { recursive: true })
       .filter(name => name.endsWith('.jan')).map(name => `${root}/${folder}/${name}`));
   assert(files.length > 1000);

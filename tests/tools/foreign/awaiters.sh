@@ -19,7 +19,7 @@ janus::Behaviour actor() { co_await std::suspend_always{}; }
 TEXT
 for compiler in g++ clang++-19; do
     command -v "$compiler" >/dev/null || continue
-    $compiler -std=c++20 -fsyntax-only -I"$here/../../../runtime-lib/include" awaiters.cpp 2>errors
+    $compiler -std=c++20 -fsyntax-only -I"$(include_folder)" awaiters.cpp 2>errors
     found=$(grep -c 'error: .*janus::await_callback' errors)
     [ "$found" = 3 ] || fail "$compiler refuses $found of 3 awaiters: $(cat errors)"
 done

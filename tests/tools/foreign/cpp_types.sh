@@ -13,7 +13,7 @@ expect_code 0
 wanted=$(grep -niE 'extern \w+ wrong' mismatches.jan | cut -d: -f1 | xargs)
 for compiler in g++ 'clang++-19 -ferror-limit=0'; do
     command -v "${compiler%% *}" >/dev/null || continue
-    $compiler -std=c++20 -fsyntax-only -w -I. -Iout -I"$here/../../../runtime-lib/include" \
+    $compiler -std=c++20 -fsyntax-only -w -I. -Iout -I"$(include_folder)" \
         out/mismatches.jan.cpp 2>errors
     found=$(sed -nE 's/.*mismatches.jan:([0-9]+):[0-9:]* error.*/\1/p' errors | sort -nu | xargs)
     [ "$found" = "$wanted" ] || fail "$compiler reports the lines $found instead of $wanted"

@@ -12,20 +12,14 @@
 #include <janus/calendar.hpp>
 #include <janus/cancel_token.hpp>
 #include <janus/channel.hpp>
-#include <janus/client.hpp>
 #include <janus/cluster.hpp>
 #include <janus/context.hpp>
-#include <janus/detail/files/c_style.hpp>
 #include <janus/detail/supervision/child_spec.hpp>
 #include <janus/detail/task/as_task.hpp>
 #include <janus/detail/task/nursery_result.hpp>
 #include <janus/detail/task/spawned_task.hpp>
 #include <janus/encoding.hpp>
-#include <janus/files.hpp>
 #include <janus/grain.hpp>
-#include <janus/http.hpp>
-#include <janus/http_events.hpp>
-#include <janus/http_handlers.hpp>
 #include <janus/json.hpp>
 #include <janus/json_decode.hpp>
 #include <janus/keyed_ask.hpp>
@@ -34,12 +28,10 @@
 #include <janus/os_process.hpp>
 #include <janus/priority_queue.hpp>
 #include <janus/program.hpp>
-#include <janus/query.hpp>
 #include <janus/registry.hpp>
 #include <janus/remote.hpp>
 #include <janus/select.hpp>
 #include <janus/settings.hpp>
-#include <janus/sim.hpp>
 #include <janus/sorted_map.hpp>
 #include <janus/supervisor.hpp>
 #include <janus/system.hpp>
@@ -47,3 +39,23 @@
 #include <janus/values/numeric.hpp>
 #include <janus/values/streams.hpp>
 #include <janus/values/type_spelling.hpp>
+
+// The runtime can be built without the libraries and the simulator.
+#if __has_include(<janus/client.hpp>)
+#include <janus/client.hpp>
+#endif
+#if __has_include(<janus/files.hpp>)
+#include <janus/detail/files/c_style.hpp>
+#include <janus/files.hpp>
+#endif
+#if __has_include(<janus/http.hpp>)
+#include <janus/http.hpp>
+#include <janus/http_events.hpp>
+#include <janus/http_handlers.hpp>
+#endif
+#if __has_include(<janus/query.hpp>)
+#include <janus/query.hpp>
+#endif
+#if __has_include(<janus/sim.hpp>)
+#include <janus/sim.hpp>
+#endif

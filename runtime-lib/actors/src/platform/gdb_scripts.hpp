@@ -2,7 +2,7 @@
 // Embeds the scripts of JANUS_GDB_FOLDER in the one source file that includes this header. gdb
 // looks for them only in ELF files.
 
-#if defined(__ELF__)
+#if defined(__ELF__) && defined(JANUS_GDB_FOLDER)
 // See "The .debug_gdb_scripts section" in gdb's manual. The byte 4 introduces inline Python, whose
 // first line is the script's name.
 asm(".pushsection \".debug_gdb_scripts\", \"MS\", %progbits, 1\n"

@@ -87,7 +87,7 @@ inline std::vector<std::string> find_unused(std::string_view engine,
     std::ranges::transform(executed, std::inserter(outlines, outlines.end()), outline_of);
     std::vector<std::string> unused;
     std::size_t count = 0;
-    auto const folder = std::filesystem::path(JANUS_SOURCE_DIR "/runtime-lib/src") / engine;
+    auto const folder = std::filesystem::path(JANUS_SOURCE_DIR "/runtime-lib/stores") / engine;
     for (auto const& file : std::filesystem::recursive_directory_iterator(folder)) {
         // A dump and the search for damage read every row on purpose.
         if (std::string const name = file.path().filename();

@@ -1,0 +1,2 @@
+janus_extend_component(stdlib FOLDERS src/files)
+janus_extend_component(net FOLDERS src/net)
