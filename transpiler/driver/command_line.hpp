@@ -59,7 +59,7 @@ struct CommandLine {
     std::string phase;                          // dump
     std::vector<std::string> program_arguments; // run and test: the arguments after `--`
     std::vector<std::string> test_arguments;    // test: options that the program reads
-    bool simulates = false;                     // test --sim
+    bool simulates = false;                     // test and build: --sim
     std::optional<std::string> upgrade_from;    // test --upgrade-from
     BuildMode mode = BuildMode::quick;          // --release, --gdb, --static
     bool watches = false;                       // run and test: --watch

@@ -145,6 +145,9 @@ std::string choose_components(Toolchain& toolchain, CommandLine const& line,
     for (ComponentUse const& use : uses.first_uses) {
         add_component(needed, use.component);
     }
+    if (line.simulates) {
+        add_component(needed, "sim");
+    }
     for (std::string const& name : needed) {
         if (!toolchain.components.contains(name)) {
             return fmt::format("the program needs the component `{}`, which '{}' lacks; add it to "
@@ -152,8 +155,12 @@ std::string choose_components(Toolchain& toolchain, CommandLine const& line,
                                name, toolchain.file.string());
         }
     }
-    if (line.command == Command::build && (chosen || uses.is_plain)) {
-        keep_components(toolchain, needed);
+    if (line.command == Command::build) {
+        Components kept = chosen || uses.is_plain ? needed : toolchain.components;
+        if (!needed.contains("sim")) {
+            kept.erase("sim");
+        }
+        keep_components(toolchain, kept);
     }
     if (!uses.has_cpp) {
         std::erase_if(toolchain.link_items, [&](LinkItem const& item) {

@@ -379,6 +379,9 @@ void add_tools(CLI::App& app, CommandLine& line, std::string& format)
     add_components_option(*app.get_subcommand("build"), line,
                           {minimal_components(), "--components"},
                           "The components to link, such as sqlite,net; `runtime` means all");
+    app.get_subcommand("build")
+        ->add_flag("--sim", line.simulates, "Also link the simulator, for the program's --sim")
+        ->group("Program");
     add_components_option(
         *app.get_subcommand("compile"), line,
         {{}, "the COMPONENTS of janus_add_sources() or find_package(), or to --components"},

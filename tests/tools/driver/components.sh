@@ -50,8 +50,9 @@ links() { # COMPONENTS TEXT [OPTION...]
 }
 declared=$(grep -rhoP '^janus_add_component\(\K\w+( ON_DEMAND)?' --include=CMakeLists.txt \
     "$here/../../../runtime-lib" | sort)
-all=$(grep -v ON_DEMAND <<<"$declared" | xargs)
-also_on_demand=$(xargs <<<"${declared// ON_DEMAND/}")
+with_simulator=$(grep -v ON_DEMAND <<<"$declared" | xargs)
+all=${with_simulator/ sim/}
+also_on_demand=$(sort <<<"${declared// ON_DEMAND/}" | xargs)
 links 'core program regex' 'println(regex.escape("a"))'
 links 'core passwords program stdlib' 'println(crypto.needs_rehash("a"))'
 links "${all/net/jwt net}" 'println(jwt.generate_key())'
@@ -62,11 +63,15 @@ links "$all" "${protocol}grain Room(name: String) ${body}println(1)"
 links "$all" 'println(cluster.here())'
 links "$all" 'cluster.run()'
 links "$all" 'metrics.counter("visits_total", "Visits.").add(1)'
-links "$also_on_demand" 'use cpp "cmath"\nprintln(1)'
+links "$with_simulator" 'cluster.run()' --sim
+links "$with_simulator" 'sim.heal()'
+links "${also_on_demand/ sim/}" 'use cpp "cmath"\nprintln(1)'
+links "$also_on_demand" 'use cpp "cmath"\nprintln(1)' --sim
 links "$also_on_demand" 'println(1)' --components runtime
 printf '[project]\nentry = "main.jan"\ncomponents = ["sqlite"]\n' >janus.toml
 links 'core grains program sqlite stdlib' 'println(1)'
 links 'core net program stdlib' 'println(1)' --components net
+links 'cluster core grains net program sim sqlite stdlib' 'println(1)' --sim
 echo 'println(cluster.here())' >main.jan
 run build
 expect_code 1 'error[C0004]' 'main.jan:1:' 'add `cluster` to `components` in janus.toml'
@@ -110,6 +115,9 @@ expect_code 0
 ./main --admin 127.0.0.1:0 2>error
 code=$? called="main --admin"
 expect_code 2 component admin janus.toml
+./main --sim 2>error
+code=$? called="main --sim"
+expect_code 2 "needs the component 'sim'" 'janusc build --sim' 'janus::sim'
 
 start() { # LINE_OF_CONFIG [VARIABLE=VALUE]
     printf '%b\n' "$1" >options.toml

@@ -44,7 +44,7 @@ func main() -> !void do
     end
 end
 TEXT
-run build -o news news.jan
+run build --sim -o news news.jan
 expect_code 0
 # Valgrind 3.19 cannot read the debug information of recent versions of clang.
 strip news

@@ -51,10 +51,14 @@ void check_linked_program()
 
 std::string absent_component_message(std::string_view component)
 {
-    return fmt::format("needs the component '{0}', which this program was built without\n"
-                       "Add \"{0}\" to `components = [...]` under [project] in janus.toml. With "
+    std::string const with_janusc =
+        component == "sim"
+            ? "Build it with `janusc build --sim`, or run `janusc test --sim`"
+            : fmt::format("Add \"{}\" to `components = [...]` under [project] in janus.toml",
+                          component);
+    return fmt::format("needs the component '{0}', which this program was built without\n{1}. With "
                        "CMake, add {0} to COMPONENTS of janus_add_sources(), or link janus::{0}.",
-                       component);
+                       component, with_janusc);
 }
 
 std::vector<std::string_view>& functions_not_simulable()
