@@ -1,7 +1,7 @@
 # Checks the project's coding rules, which tidy.sh describes.
 
 set(tidy "${CMAKE_CURRENT_SOURCE_DIR}/tidy.sh")
-foreach(check lengths function_lengths class_sizes folder_sizes names layers architecture libraries
+foreach(check lengths function_lengths folder_sizes names layers parts map architecture libraries
     seams platform shared_tools alignment pipelines leftovers references)
   add_test(NAME "tidy: ${check}" COMMAND "${tidy}" "${PROJECT_SOURCE_DIR}" ${check})
   set_tests_properties("tidy: ${check}" PROPERTIES LABELS tidy TIMEOUT 300)

@@ -5,17 +5,28 @@
 set -euo pipefail
 shopt -s nullglob
 
-declare -A component_of=([grain]=grains) uses
-for folder in runtime-lib/src/*/*/ runtime-lib/src/*/; do
-    IFS=/ read -r _ _ component layer <<<"${folder%/}"
-    component_of[${layer:-$component}]=$component
-done
-for list in runtime-lib/src/*/CMakeLists.txt; do
-    if [[ $(<"$list") =~ \
-        janus_add_component\(([a-z]+)(\ ON_DEMAND)?([[:space:]]+USES([a-z[:space:]]*))? ]]; then
-        uses[${BASH_REMATCH[1]}]=${BASH_REMATCH[4]}
-    fi
-done
+# Assigns each layer to the component whose CMakeLists.txt compiles its folder. A deeper list comes
+# later, and wins.
+declare -A component_of=([grain]=grains [grains]=grains [cluster]=cluster [otlp]=admin) uses
+while read -r list; do
+    text=$(<"$list") part=${list%/*}
+    while [[ $text =~ janus_(add|extend)_component\(([a-z]+)([^\)]*)\)(.*) ]]; do
+        kind=${BASH_REMATCH[1]} name=${BASH_REMATCH[2]} arguments=${BASH_REMATCH[3]}
+        text=${BASH_REMATCH[4]}
+        if [[ $kind == add && $arguments =~ USES([a-z[:space:]]*) ]]; then
+            uses[$name]=${BASH_REMATCH[1]}
+        fi
+        folders=("$part")
+        if [[ $arguments =~ FOLDERS([a-z./[:space:]]*) ]]; then
+            folders=($(printf "$part/%s\n" ${BASH_REMATCH[1]}))
+        fi
+        for folder in "${folders[@]}"; do
+            for layer in $(find "$folder" -type d -regex '.*/src/[^/]*'); do
+                component_of[${layer##*/}]=$name
+            done
+        done
+    done
+done < <(find runtime-lib -name CMakeLists.txt | LC_ALL=C sort)
 
 may_use() { # COMPONENT OTHER
     [[ $1 != "$2" ]] || return 0
@@ -39,9 +50,10 @@ while IFS=: read -r layer used_layers; do
     done
 done <<<"$1"
 
-for file in runtime-lib/src/*/component.cpp; do
-    IFS=/ read -r _ _ component _ <<<"$file"
+for file in runtime-lib/{*,*/*}/src/{,*/}component.cpp; do
+    layer=${file%/component.cpp}
+    layer=${layer%/src}
     while read -r line used; do
-        check_edge "$file:$line" "$component" "$used"
+        check_edge "$file:$line" "${layer##*/}" "$used"
     done < <(awk -F '["/]' '/^#include "/ { print FNR, $2 }' "$file")
 done

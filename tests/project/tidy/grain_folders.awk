@@ -8,7 +8,7 @@ function rank(folder) {
     sub(/\/.*/, "", folder)
     return index(" commit activation delivery quarantine turn parts ", " " folder " ")
 }
-FNR == 1 { own = folder_of(substr(FILENAME, length("runtime-lib/src/grains/") + 1)) }
+FNR == 1 { own = folder_of(substr(FILENAME, length("runtime-lib/grains/src/") + 1)) }
 rank(own) && /^#include "/ {
     split($0, quoted, "\"")
     used = folder_of(quoted[2])

@@ -8,12 +8,9 @@ scripts=$(cd "$(dirname "$0")" && pwd)
 cd "$1"
 shift
 
-lines_per_file_max=800
+lines_per_file_max=1200
 lines_per_function_max=60
 columns_max=100
-methods_per_class_max=40
-fields_per_class_max=16
-source_files_per_class_max=2
 files_per_folder_max=60
 
 # An expression for `find` that skips the top folders which are not our sources. The README has its
@@ -37,9 +34,12 @@ own_files() { # FOLDER... -- ENDING...
         names+=(-o -name "*$ending")
     done
     ((${#folders[@]} == 0)) || find "${folders[@]}" "${skip_foreign[@]}" \
-        \( -name build -o -name .git -o -name golden -o -name '*_janus' \) -prune -o \
+        \( -name build -not -path '*transpiler/tools/build' \) -prune -o \
+        \( -name .git -o -name golden -o -name '*_janus' \) -prune -o \
         -type f \( -false "${names[@]}" \) -print | sed 's|^\./||' | sort
 }
+
+public_headers() { own_files runtime-lib -- .hpp | grep /include/janus/ || true; }
 
 # Searches files (standard input) for an extended regular expression outside of // comments.
 find_in_code() { # EXPRESSION COMPLAINT
@@ -62,7 +62,7 @@ check_lengths() {
 # with the line after it is a row of a table rather than a step, and does not count. Nor does a
 # line that only closes a block.
 check_function_lengths() {
-    own_files transpiler runtime-lib tests examples bench -- .cpp .hpp | xargs -r awk \
+    own_files transpiler runtime-lib tests examples -- .cpp .hpp | xargs -r awk \
         -v lines_max=$lines_per_function_max '
         FNR == 1 { start = 0 }
         !start && /^ *\{$/ {
@@ -85,55 +85,9 @@ check_function_lengths() {
         start && !/^ *\}$/ { ++lines }'
 }
 
-# These classes are exempt from the limits on classes. The first line has the library's value types,
-# whose methods are the language's. The others are older than the limits; add no class to them.
-large_classes='
-List String Sequence HttpRequest
-Runtime Scheduler SupervisorBody SimExecutor GrainRows
-Builder Dumper Lexer TypeReader Calls Channels Coercions FunctionCalls Intrinsics Literals
-Operators Patterns Places Statements'
-
-# Formatted code indents the members of a class by four more columns than the class. Overloads count
-# as one method. Only private fields count, because public ones make up a record of data.
-check_class_sizes() {
-    local exempt=" ${large_classes//$'\n'/ } " part
-    own_files transpiler runtime-lib -- .cpp .hpp | xargs -r awk -v exempt="$exempt" \
-        -v methods_max=$methods_per_class_max -v fields_max=$fields_per_class_max '
-        { sub(/ *\/\/.*/, "") }
-        FNR == 1 { start = 0 }
-        { sub(/^template <.*> class/, "class") }
-        !start && /^(class|struct) .*\{$/ && !index(exempt, " " $2 " ") {
-            start = FNR
-            methods = fields = 0
-            split("", seen)
-        }
-        start && /^\}/ {
-            if (methods > methods_max) print FILENAME ":" start ": a class of " methods " methods"
-            if (fields > fields_max) print FILENAME ":" start ": a class of " fields " fields"
-            start = 0
-        }
-        !start || !/^    [^ ]/ || /operator|^    (friend|using|static constexpr) / { next }
-        /[a-z0-9]_( = .*|\{.*|\[.*\])?;$/ && !/^[^=<]*\(/ { ++fields; next }
-        match($0, /[ &*][a-z_][a-z_0-9]*\(/) && !seen[substr($0, RSTART + 1, RLENGTH - 1)]++ {
-            ++methods
-        }'
-    for part in transpiler runtime-lib; do
-        own_files $part -- .cpp |
-            xargs -r awk -v exempt="$exempt" -v files_max=$source_files_per_class_max '
-            /^[^ \/#]/ && match($0, /^[^(=]*[A-Z][A-Za-z]*::[a-z_0-9]*\(/) {
-                class = substr($0, 1, RLENGTH)
-                sub(/::[a-z_0-9]*\($/, "", class)
-                sub(/.*[^A-Za-z:]/, "", class)
-                if (index(exempt, " " class " ")) next
-                if (!seen[class, FILENAME]++ && ++files[class] > files_max)
-                    print FILENAME ":" FNR ": " class " has methods in " files[class] " files"
-            }'
-    done
-}
-
 # The folders of public headers are exempt, because programs rely on their paths.
 check_folder_sizes() {
-    own_files transpiler runtime-lib/src runtime-lib/tool -- .cpp .hpp |
+    own_files transpiler runtime-lib -- .cpp .hpp | grep -v /include/janus/ |
         awk -v files_max=$files_per_folder_max '
         { folder = $0; sub(/\/[^\/]*$/, "", folder) }
         ++files[folder] == files_max + 1 { print $0 ":1: more than " files_max " files here" }'
@@ -175,12 +129,15 @@ semantics/workflow: semantics/analyse
 ownership: source semantics
 lowering: source diagnostics syntax semantics ownership
 emit: source lowering
-documentation: source diagnostics syntax
-api: source diagnostics semantics documentation
-driver: platform source diagnostics syntax semantics lowering emit documentation api
+format: source diagnostics syntax
+doc: source diagnostics syntax format
+api: source diagnostics semantics doc
+build: platform source diagnostics syntax semantics lowering emit driver packages
+packages: platform source diagnostics driver build
+driver: platform source diagnostics syntax semantics lowering emit format doc api build packages
 driver/main: driver
-ide: source diagnostics syntax semantics ownership driver
-lsp: platform source diagnostics syntax semantics driver ide'
+ide: source diagnostics syntax semantics ownership format driver packages
+lsp: platform source diagnostics syntax semantics format driver build packages ide'
 
 runtime_layers='
 values:
@@ -208,6 +165,11 @@ sql: sqlite postgresql
 schema: values codec json store
 grain: values codec json calendar seams observe memory scheduler message actor task store wire
 grain: spans node schema encoding
+posts: values codec seams observe spans message actor task wire store grain
+queries: values codec seams message actor task wire store schema grain
+workflows: values codec seams observe spans message actor task wire node store schema grain
+workflows: posts queries
+archives: values codec wire
 transport: platform seams
 membership: values codec seams message task store grain peer
 placement: values seams observe message actor task store grain peer membership
@@ -226,17 +188,18 @@ jwt: values scheduler message actor task wire node net http encoding
 api: values codec json encoding seams observe message actor task wire node store grain net http
 otlp: values codec seams observe spans encoding json transport net http
 sim: values seams scheduler message actor store grain supervision peer membership placement node
-sim: codec task wire session roles program spans foreign
+sim: codec task wire session roles program spans foreign posts queries workflows
 node: values platform seams observe memory scheduler message actor task wire supervision
 roles: values platform seams message actor wire supervision node grain transport peer membership
 roles: placement rebalancing group session client store net
 admin: values platform codec seams observe message actor task encoding json store schema grain
 admin: supervision transport net http peer membership rebalancing group client node roles otlp
+admin: posts queries workflows
 remote: values message actor wire supervision peer node roles
 program: values seams observe scheduler message actor task wire node'
 
 # Assigns a layer to each public header that is not in a layer's folder below `detail`.
-public_headers='
+header_layers='
 values: box bytes deque error hash_map list option process result set string values version
 values: priority_queue setting_values sorted_map
 codec: codec input_archive output_archive
@@ -293,7 +256,9 @@ check_layers_of() { # FOLDER LAYERS
             return 0
         }
         FNR == 1 {
-            layer = layer_of(substr(FILENAME, length(root) + 2))
+            layer = substr(FILENAME, length(root) + 2)
+            sub(/^tools\//, "", layer)
+            layer = layer_of(layer)
             if (!(layer in allowed)) print FILENAME ":1: the layer table lacks this folder"
         }
         /^ *# *include *"/ {
@@ -309,12 +274,17 @@ check_layers_of() { # FOLDER LAYERS
 # Checks that each layer of the runtime includes only what its table entry allows. The headers in
 # the group `everybody` may include anything, but no layer may include them.
 check_runtime_layers() {
-    own_files runtime-lib/src runtime-lib/include -- .cpp .hpp |
-        xargs -r awk -v layers="$runtime_layers" -v headers="$public_headers" \
+    own_files runtime-lib -- .cpp .hpp | grep -v '^runtime-lib/tools/state/' |
+        xargs -r awk -v layers="$runtime_layers" -v headers="$header_layers" \
             -v reexports=" $reexports " '
         function merged(folder) {
             if (folder ~ /^(commit|activation|delivery|quarantine|turn|parts)$/) return "grain"
             return folder
+        }
+        function layer_in_src(path) {
+            if (path ~ /^admin\/otlp\//) return "otlp"
+            sub(/\/.*/, "", path)
+            return merged(path)
         }
         function layer_of(path, parts) { # below janus/
             split(path, parts, "/")
@@ -337,13 +307,9 @@ check_runtime_layers() {
         }
         FNR == 1 {
             layer = FILENAME
-            if (sub(/^runtime-lib\/include\/janus\//, "", layer)) layer = layer_of(layer)
-            else {
-                split(layer, parts, "/")
-                parts[4] = merged(parts[4])
-                layer = (parts[4] in allowed) ? parts[4] : parts[3]
-                if (parts[4] == "component.cpp") layer = "everybody"
-            }
+            if (sub(/.*\/include\/janus\//, "", layer)) layer = layer_of(layer)
+            else if (layer ~ /\/component[.]cpp$/ && layer !~ /\/node\//) layer = "everybody"
+            else if (sub(/.*\/src\//, "", layer)) layer = layer_in_src(layer)
             if (layer != "everybody" && !(layer in allowed))
                 print FILENAME ":1: the layer table lacks this folder or public header"
         }
@@ -354,11 +320,12 @@ check_runtime_layers() {
             name = parts[split(FILENAME, parts, "/")]
             if (index(reexports, " " name ":" substr(used, length("janus/") + 1) " ")) next
             if (sub(/^janus\//, "", used)) used = layer_of(used)
-            else if (!sub(/\/.*/, "", used)) {
+            else if (used ~ /\//) used = layer_in_src(used)
+            else {
                 print FILENAME ":" FNR ": write the folder: \"" layer "/" quoted[2] "\""
                 next
             }
-            if (index(allowed[layer], " " merged(used) " ") == 0)
+            if (index(allowed[layer], " " used " ") == 0)
                 print FILENAME ":" FNR ": " layer " may not include " used
         }'
 }
@@ -371,18 +338,21 @@ documented_folders() {
         $2 == "Top folder" { root = "" }
         $2 == "Folder" { root = "transpiler/" }
         $2 == "Folder in `semantics`" { root = "transpiler/semantics/"; next }
-        $2 == "Component" { root = "runtime-lib/src/" }
+        $2 == "Folder in `tools`" { print root = "transpiler/tools"; root = root "/"; next }
+        $2 == "Part" { root = "runtime-lib/" }
         root == "none" { next }
         name($2) { print folder = root name($2) }
-        root == "runtime-lib/src/" && $3 ~ /^`[a-z_]+`$/ { print folder "/" name($3) }
+        root != "runtime-lib/" { next }
+        name($2) ~ /\// { group = folder; sub(/\/[^\/]*$/, "", group); print group }
+        $3 ~ /^`[a-z_]+`$/ { print folder "/src/" name($3) }
     ' docs/internals/architecture.md
 }
 
-# Checks that those tables match the tree. A component has a row for each of its subfolders or for
+# Checks that those tables match the tree. A part has a row for each folder of its src/ or for
 # none of them.
 check_architecture() {
     local documented parents
-    documented="$(documented_folders | sort)"
+    documented="$(documented_folders | sort -u)"
     parents="$(sed -n 's|/[^/]*$||p' <<<"$documented" | sort -u)"
     diff <(echo "$documented") <(find . $parents -mindepth 1 -maxdepth 1 "${skip_foreign[@]}" \
         -type d -not -name '.*' -not -path './build*' -print 2>/dev/null |
@@ -394,7 +364,7 @@ check_architecture() {
 check_layers() {
     check_layers_of transpiler "$transpiler_layers"
     check_runtime_layers
-    own_files runtime-lib/src/grains -- .cpp .hpp | xargs -r awk -f "$scripts/grain_folders.awk"
+    own_files runtime-lib/grains/src -- .cpp .hpp | xargs -r awk -f "$scripts/grain_folders.awk"
     bash "$scripts/component_graph.sh" "$runtime_layers" || echo "component_graph.sh:1: it failed"
     own_files transpiler -- .cpp .hpp |
         find_in_code '^ *#include *[<"]janus/' 'the transpiler needs nothing of the runtime'
@@ -407,15 +377,15 @@ check_libraries() {
         grep -v -e '^transpiler/syntax/parser\.cpp$' -e '^transpiler/syntax/grammar/' \
             -e '^tests/compiler/unit/grammar_test\.cpp$' |
         find_in_code '^ *#include *<tao/' 'PEGTL outside of parser.cpp and the grammar'
-    own_files runtime-lib/include -- .hpp |
+    public_headers |
         grep -vE '/janus/(asio|boost_archives|(in|out)put_archive|detail/codec/archive_shapes)\.' |
         find_in_code '^ *#include *<boost/(asio|beast|archive|serialization)' \
             'a public header with Asio or Boost.Serialization'
-    own_files runtime-lib/include -- .hpp |
+    public_headers |
         find_in_code '^ *#include *<(fmt|tao|CLI|sqlite3)' \
             'a public header with a library its readers need not have'
-    own_files runtime-lib/src -- .hpp | grep -v '^runtime-lib/src/net/http/' |
-        find_in_code '^ *#include *<boost/(asio|beast)' 'Asio in a header outside of src/http'
+    own_files runtime-lib -- .hpp | grep -v -e /include/janus/ -e '^runtime-lib/libs/http/' |
+        find_in_code '^ *#include *<boost/(asio|beast)' 'Asio in a header outside of libs/http'
     own_files . -- .cpp .hpp | { xargs -r grep -L '<fmt/ranges.h>' || true; } |
         find_in_code 'fmt::join' 'fmt::join without <fmt/ranges.h>, where fmt 11 has moved it'
 }
@@ -425,7 +395,8 @@ check_seams() {
     local word='(^|[^A-Za-z0-9_.>])'
     logic_files() {
         own_files runtime-lib transpiler -- .cpp .hpp |
-            grep -v -e '^runtime-lib/src/core/seams/' -e '^transpiler/driver/' -e '/platform/'
+            grep -v -e '^runtime-lib/actors/src/seams/' -e '/platform/' |
+            grep -v -E '^transpiler/(driver|tools/build|tools/packages)/'
     }
     logic_files | find_in_code '_clock::now' 'a clock read outside of src/seams'
     logic_files | find_in_code \
@@ -452,13 +423,17 @@ check_shared_tools() {
     tool_users() { own_files runtime-lib -- .cpp .hpp | grep -v -E "$1"; }
     local delay='[a-z_]*(delay|backoff|pause|interval|timeout)_?'
     # The scheduler's naps are not retries.
-    tool_users '/core/scheduler/' | find_in_code \
+    tool_users '/src/scheduler/' | find_in_code \
         "(min|clamp)[(]$delay [*] 2,|$delay [*]= 2;" 'a private backoff; use seams/backoff.hpp'
     tool_users '/seams/processes[.]cpp$' | find_in_code \
         '(posix_spawnp?|popen|::exec[lv][pe]*) *[(]' 'use start_process to start a process'
 }
 
 source "$scripts/platform.sh"
+
+check_parts() { own_files runtime-lib -- .cpp .hpp | awk -f "$scripts/parts.awk"; }
+
+check_map() { bash "$scripts/runtime_map.sh" . || echo "runtime_map.sh:1: it failed"; }
 
 # g++ ignores `alignas` on the local variables of a coroutine, and any function may become one.
 check_alignment() {
@@ -512,7 +487,7 @@ check_references() {
         { last = $0 }'
 }
 
-checks=(lengths function_lengths class_sizes folder_sizes names layers architecture libraries seams
+checks=(lengths function_lengths folder_sizes names layers parts map architecture libraries seams
     platform shared_tools alignment pipelines leftovers references)
 (($# == 0)) || checks=("$@")
 

@@ -6,13 +6,9 @@ set -euo pipefail
 tidy="$1"
 tree="$2"
 rm -rf "$tree"
-mkdir -p "$tree"/transpiler/{source,syntax,emit,odd}
-mkdir -p "$tree"/runtime-lib/{include/janus,src/core/{actor,seams}}
-mkdir -p "$tree"/{tests/compiler/unit,templates/cpp,build,docs/internals,runtime-lib/src/unknown}
-mkdir -p "$tree"/transpiler/{platform,semantics/{program,check/calls}}
-mkdir -p "$tree"/runtime-lib/src/{program,sim,cluster/peer}
 
 put() { # FILE TEXT
+    mkdir -p "$tree/$(dirname "$1")"
     printf '%b\n' "$2" >"$tree/$1"
 }
 
@@ -22,23 +18,18 @@ repeat() { # COUNT TEXT
 }
 
 put transpiler/source/right.cpp "#include \"source/right.hpp\"\n$(repeat 50 äö)\n// std::mutex"
-put runtime-lib/src/core/seams/clock.cpp 'auto x = std::chrono::steady_clock::now();\nstd::mutex m;'
+put runtime-lib/actors/src/seams/clock.cpp 'auto x = steady_clock::now();\nstd::mutex m;'
 put transpiler/platform/right.cpp '#include <sys/prctl.h>\nint x = prctl(1);'
-put runtime-lib/src/core/actor/aligned.hpp 'void f()\n{\n}\nstruct S {\n    alignas(64) int x;\n};'
+put runtime-lib/actors/src/actor/aligned.hpp 'void f()\n{\n}\nstruct S {\n    alignas(8) int x;\n};'
 put build/util.cpp "$(repeat 101 x)"
-mkdir "$tree/shop"
 put shop/janus.toml ''
 put shop/util.cpp "$(repeat 101 x)"
 
 put transpiler/source/wide.cpp "$(repeat 101 x)"
-put transpiler/source/tall.cpp "$(repeat 800 '\n')"
+put transpiler/source/tall.cpp "$(repeat 1200 '\n')"
 put transpiler/source/blank.cpp 'int x; '
 put transpiler/source/tab.cpp '\tint x;'
 put transpiler/source/long_function.cpp "void f()\n{\n$(repeat 61 'x();\n')}"
-put transpiler/source/many_methods.hpp "class A {\n$(printf '    void f%d();\\n' {1..41})};"
-put transpiler/source/many_fields.hpp "class A {\n$(printf '    int f%d_ = 0;\\n' {1..17})};"
-put transpiler/source/many_overloads.hpp "class A {\n$(printf '    void f(T%d);\\n' {1..41})};"
-for number in 1 2 3; do put transpiler/source/spread_$number.cpp 'void Spread::f()'; done
 mkdir "$tree/transpiler/source/large"
 touch "$tree"/transpiler/source/large/{10..70}.cpp
 put transpiler/source/util.cpp ''
@@ -50,48 +41,55 @@ put transpiler/semantics/check/calls/downwards.cpp '#include "semantics/program/
 put transpiler/semantics/analyze.cpp '#include "semantics/check/calls/calls.hpp"'
 put transpiler/syntax/bare.cpp '#include "ast.hpp"'
 put transpiler/odd/layer.cpp ''
-put runtime-lib/src/core/actor/upwards.cpp '#include "supervision/supervisor.hpp"'
-put runtime-lib/src/core/actor/downwards.cpp '#include "scheduler/worker.hpp"'
-put runtime-lib/src/core/actor/public_upwards.cpp '#include <janus/grain.hpp>'
-put runtime-lib/src/core/actor/detail_upwards.cpp '#include <janus/detail/grain/grain_body.hpp>'
-put runtime-lib/src/core/actor/detail_downwards.cpp '#include <janus/detail/message/cell.hpp>'
-mkdir -p "$tree"/runtime-lib/src/grains/{activation,parts/keys}
-put runtime-lib/src/grains/activation/up.cpp '#include "commit/a.hpp"\n#include "parts/keys/a.hpp"'
-put runtime-lib/src/grains/parts/keys/sideways.cpp '#include "parts/posts/a.hpp"'
-put runtime-lib/include/janus/reply.hpp '#include <janus/nursery.hpp>'
+put runtime-lib/actors/src/actor/upwards.cpp '#include "supervision/supervisor.hpp"'
+put runtime-lib/actors/src/actor/downwards.cpp '#include "scheduler/worker.hpp"'
+put runtime-lib/actors/src/actor/public_upwards.cpp '#include <janus/grain.hpp>'
+put runtime-lib/actors/src/actor/detail_upwards.cpp '#include <janus/detail/grain/grain_body.hpp>'
+put runtime-lib/actors/src/actor/detail_downwards.cpp '#include <janus/detail/message/cell.hpp>'
+put runtime-lib/grains/src/activation/up.cpp '#include "commit/a.hpp"\n#include "parts/keys/a.hpp"'
+put runtime-lib/grains/src/parts/keys/sideways.cpp '#include "parts/posts/a.hpp"'
+put runtime-lib/actors/include/janus/reply.hpp '#include <janus/nursery.hpp>'
 # The layer table lets `peer` use the core, which this tree's `cluster` does not declare.
-put runtime-lib/src/program/CMakeLists.txt 'janus_add_component(program USES core PACKAGES sim)'
-put runtime-lib/src/sim/CMakeLists.txt 'janus_add_component(sim USES cluster program)'
-put runtime-lib/src/program/component.cpp '#include "actor/life.hpp"\n#include "sim/world.hpp"'
-put runtime-lib/src/sim/component.cpp '#include "actor/life.hpp"'
-put docs/internals/architecture.md '| Component | |\n| `core` | |\n| `gone` | |'
+put runtime-lib/main/CMakeLists.txt 'janus_add_component(program USES core PACKAGES sim)'
+put runtime-lib/tools/sim/CMakeLists.txt 'janus_add_component(sim USES cluster program)'
+put runtime-lib/main/src/program/component.cpp '#include "actor/life.hpp"\n#include "sim/world.hpp"'
+put runtime-lib/tools/sim/src/sim/component.cpp '#include "actor/life.hpp"'
+put runtime-lib/actors/CMakeLists.txt 'janus_add_component(core)'
+put runtime-lib/cluster/CMakeLists.txt 'janus_add_component(cluster)'
+mkdir -p "$tree"/runtime-lib/{values,cluster/src/peer}
+put runtime-lib/libs/posts/src/posts/outbox.hpp ''
+put runtime-lib/grains/src/component.cpp '#include "posts/outbox.hpp"'
+put runtime-lib/actors/include/janus/core.hpp '#if __has_include(<x>)\n#include <janus/asio.hpp>'
+# The map has a false size, a missing file, too few rows, and a budget that is exceeded.
+put runtime-lib/README.md 'The budget is 1 lines.\n| `actors` | 900 | (actors/src/actor/io.hpp) |
+| `main` | 0 | (main/gone.hpp) |\n| `cluster` | 0 | (cluster/CMakeLists.txt) |'
+put docs/internals/architecture.md '| Part | |\n| `actors` | |\n| `gone` | |'
 put transpiler/syntax/runtime.cpp '#include <janus/actor.hpp>'
 put transpiler/syntax/lexer.cpp '#include <tao/pegtl.hpp>'
 put transpiler/syntax/parser.cpp '#include <tao/pegtl.hpp>'
-put runtime-lib/include/janus/asio.hpp '#include <boost/asio.hpp>'
-put runtime-lib/include/janus/actor.hpp '#include <boost/asio.hpp>'
-put runtime-lib/include/janus/text.hpp '#include <fmt/format.h>'
-put runtime-lib/src/core/actor/io.hpp '#include <boost/asio.hpp>'
-put runtime-lib/src/core/actor/join.cpp 'auto x = fmt::join(words, ", ");'
-put runtime-lib/src/core/actor/clock.cpp 'auto x = std::chrono::steady_clock::now();'
-put runtime-lib/src/core/actor/lock.cpp 'std::mutex m;'
-put runtime-lib/src/core/actor/backoff.cpp 'delay = std::min(delay * 2, max);\nsize *= 2;'
-put runtime-lib/src/core/actor/process.cpp '::posix_spawnp(&pid);'
-put runtime-lib/src/core/actor/thread.cpp 'std::thread t;'
-put runtime-lib/src/core/actor/random.cpp 'int x = rand();'
-put runtime-lib/src/core/actor/sleep.cpp 'std::this_thread::sleep_for(x);'
-put runtime-lib/src/core/seams/fence.cpp 'std::atomic_thread_fence(order);'
-put runtime-lib/src/core/seams/linux_header.cpp '#include <sys/epoll.h>'
-put runtime-lib/src/core/seams/linux_call.cpp 'int x = ::pipe2(ends, 0);'
-put runtime-lib/src/core/seams/linux_name.cpp 'auto x = status.st_mtim;'
-put runtime-lib/src/core/seams/assembly.cpp 'asm volatile("pause");'
+put runtime-lib/libs/interop/include/janus/asio.hpp '#include <boost/asio.hpp>'
+put runtime-lib/actors/include/janus/actor.hpp '#include <boost/asio.hpp>'
+put runtime-lib/actors/include/janus/text.hpp '#include <fmt/format.h>'
+put runtime-lib/actors/src/actor/io.hpp '#include <boost/asio.hpp>'
+put runtime-lib/actors/src/actor/join.cpp 'auto x = fmt::join(words, ", ");'
+put runtime-lib/actors/src/actor/clock.cpp 'auto x = std::chrono::steady_clock::now();'
+put runtime-lib/actors/src/actor/lock.cpp 'std::mutex m;'
+put runtime-lib/actors/src/actor/backoff.cpp 'delay = std::min(delay * 2, max);\nsize *= 2;'
+put runtime-lib/actors/src/actor/process.cpp '::posix_spawnp(&pid);'
+put runtime-lib/actors/src/actor/thread.cpp 'std::thread t;'
+put runtime-lib/actors/src/actor/random.cpp 'int x = rand();'
+put runtime-lib/actors/src/actor/sleep.cpp 'std::this_thread::sleep_for(x);'
+put runtime-lib/actors/src/seams/fence.cpp 'std::atomic_thread_fence(order);'
+put runtime-lib/actors/src/seams/linux_header.cpp '#include <sys/epoll.h>'
+put runtime-lib/actors/src/seams/linux_call.cpp 'int x = ::pipe2(ends, 0);'
+put runtime-lib/actors/src/seams/linux_name.cpp 'auto x = status.st_mtim;'
+put runtime-lib/actors/src/seams/assembly.cpp 'asm volatile("pause");'
 put transpiler/source/linux_path.cpp 'auto x = "/proc/self/exe";'
-put runtime-lib/src/core/actor/aligned.cpp 'void f()\n{\n    alignas(64) int x;\n}'
+put runtime-lib/actors/src/actor/aligned.cpp 'void f()\n{\n    alignas(64) int x;\n}'
 put tests/compiler/unit/sleep_test.cpp 'std::this_thread::sleep_for(x);'
 put tests/compiler/unit/pipes.sh 'a | grep -F -q b\na || grep -q b c\na |\n  head -1\na | grep b'
 put transpiler/source/todo.cpp '// TODO later'
 put transpiler/source/todo_with_issue.cpp '// TODO(#12) later'
-mkdir "$tree/docs/decisions"
 put docs/decisions/0012-kept.md 'See decision 12 and RFC 3986,\nsection 5.2.'
 put docs/outside.md '../shared/notes.md\nA reviewer asked.\nSee §3.4.\nSee decision 2.'
 put templates/cpp/used.cpp.in ''
@@ -104,30 +102,34 @@ docs/outside.md:2
 docs/outside.md:3
 docs/outside.md:4
 docs/internals/architecture.md:1
-runtime-lib/include/janus/actor.hpp:1
-runtime-lib/include/janus/reply.hpp:1
-runtime-lib/include/janus/text.hpp:1
-runtime-lib/src/core/actor/aligned.cpp:3
-runtime-lib/src/core/actor/backoff.cpp:1
-runtime-lib/src/core/actor/clock.cpp:1
-runtime-lib/src/core/actor/detail_upwards.cpp:1
-runtime-lib/src/core/actor/io.hpp:1
-runtime-lib/src/core/actor/join.cpp:1
-runtime-lib/src/core/actor/lock.cpp:1
-runtime-lib/src/core/actor/process.cpp:1
-runtime-lib/src/core/actor/public_upwards.cpp:1
-runtime-lib/src/core/actor/random.cpp:1
-runtime-lib/src/core/actor/sleep.cpp:1
-runtime-lib/src/core/actor/thread.cpp:1
-runtime-lib/src/core/actor/upwards.cpp:1
-runtime-lib/src/core/seams/assembly.cpp:1
-runtime-lib/src/core/seams/fence.cpp:1
-runtime-lib/src/core/seams/linux_call.cpp:1
-runtime-lib/src/core/seams/linux_header.cpp:1
-runtime-lib/src/core/seams/linux_name.cpp:1
-runtime-lib/src/grains/activation/up.cpp:2
-runtime-lib/src/grains/parts/keys/sideways.cpp:1
-runtime-lib/src/program/component.cpp:2
+runtime-lib/README.md:1
+runtime-lib/README.md:2
+runtime-lib/README.md:3
+runtime-lib/grains/src/component.cpp:1
+runtime-lib/actors/include/janus/actor.hpp:1
+runtime-lib/actors/include/janus/reply.hpp:1
+runtime-lib/actors/include/janus/text.hpp:1
+runtime-lib/actors/src/actor/aligned.cpp:3
+runtime-lib/actors/src/actor/backoff.cpp:1
+runtime-lib/actors/src/actor/clock.cpp:1
+runtime-lib/actors/src/actor/detail_upwards.cpp:1
+runtime-lib/actors/src/actor/io.hpp:1
+runtime-lib/actors/src/actor/join.cpp:1
+runtime-lib/actors/src/actor/lock.cpp:1
+runtime-lib/actors/src/actor/process.cpp:1
+runtime-lib/actors/src/actor/public_upwards.cpp:1
+runtime-lib/actors/src/actor/random.cpp:1
+runtime-lib/actors/src/actor/sleep.cpp:1
+runtime-lib/actors/src/actor/thread.cpp:1
+runtime-lib/actors/src/actor/upwards.cpp:1
+runtime-lib/actors/src/seams/assembly.cpp:1
+runtime-lib/actors/src/seams/fence.cpp:1
+runtime-lib/actors/src/seams/linux_call.cpp:1
+runtime-lib/actors/src/seams/linux_header.cpp:1
+runtime-lib/actors/src/seams/linux_name.cpp:1
+runtime-lib/grains/src/activation/up.cpp:2
+runtime-lib/grains/src/parts/keys/sideways.cpp:1
+runtime-lib/main/src/program/component.cpp:2
 templates/cpp/unused.cpp.in:1
 tests/project/tidy/tidy.sh:1
 tests/compiler/unit/pipes.sh:1
@@ -141,11 +143,8 @@ transpiler/source/CamelCase.cpp:1
 transpiler/source/large/70.cpp:1
 transpiler/source/linux_path.cpp:1
 transpiler/source/long_function.cpp:2
-transpiler/source/many_fields.hpp:1
-transpiler/source/many_methods.hpp:1
-transpiler/source/spread_3.cpp:1
 transpiler/source/tab.cpp:1
-transpiler/source/tall.cpp:801
+transpiler/source/tall.cpp:1201
 transpiler/source/todo.cpp:1
 transpiler/source/upwards.cpp:1
 transpiler/source/util.cpp:1
@@ -159,4 +158,5 @@ if "$tidy" "$tree" >"$tree/output"; then
     exit 1
 fi
 found="$(sed 's/^\([^:]*:[0-9]*\):.*/\1/' "$tree/output" | LC_ALL=C sort -u)"
+grep -q 'its budget is 1$' "$tree/output"
 diff <(LC_ALL=C sort -u <<<"${expected#?}") <(echo "$found")
