@@ -43,11 +43,10 @@ set_source_files_properties("${PROJECT_SOURCE_DIR}/runtime-lib/values/src/values
 janus_separate_unit(values values platform seams observe codec spans)
 # The files on the path of every message form a small unit, so that the compiler spends its budget
 # for inlining on the calls between them.
-janus_separate_unit(message_path actor/cancellation.cpp actor/interleaved.cpp actor/turn.cpp
-  memory/memory_pool.cpp message/reply_slot.cpp message/mailbox/backpressure.cpp
-  message/call_chain.cpp message/delivery.cpp message/mailbox/receiving.cpp message/sending.cpp
-  message/task.cpp message/timer.cpp scheduler/current.cpp scheduler/idle_worker.cpp
-  scheduler/worker.cpp task/channel_queue.cpp task/selection.cpp)
+janus_separate_unit(message_path actor/cancellation.cpp actor/turn.cpp memory/memory_pool.cpp
+  message/call_chain.cpp message/delivery.cpp message/mailbox/backpressure.cpp
+  message/mailbox/receiving.cpp message/reply_slot.cpp message/timer.cpp scheduler/idle_worker.cpp
+  scheduler/worker.cpp task/channels.cpp)
 
 # The gdb scripts are embedded in the library, together with debug information for the types that
 # they read.

@@ -1,6 +1,6 @@
 #!/bin/bash
 # runtime_map.sh ROOT [--update]: prints what is untrue in the map of runtime-lib/README.md, and
-# whether the runtime has outgrown the budget that the map states. --update first rewrites the sizes.
+# whether the runtime has outgrown the budget that the map states. --update rewrites the sizes.
 #
 # A size is rounded to hundreds. It may be off by 3 % or 100 lines, so that a small change need not
 # touch the map. The budget is compared with the exact size.

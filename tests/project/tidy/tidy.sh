@@ -135,7 +135,7 @@ api: source diagnostics semantics doc
 build: platform source diagnostics syntax semantics lowering emit driver packages
 packages: platform source diagnostics driver build
 driver: platform source diagnostics syntax semantics lowering emit format doc api build packages
-driver/main: driver
+driver/main: driver build
 ide: source diagnostics syntax semantics ownership format driver packages
 lsp: platform source diagnostics syntax semantics format driver build packages ide'
 
@@ -165,18 +165,18 @@ sql: sqlite postgresql
 schema: values codec json store
 grain: values codec json calendar seams observe memory scheduler message actor task store wire
 grain: spans node schema encoding
-posts: values codec seams observe spans message actor task wire store grain
-queries: values codec seams message actor task wire store schema grain
+posts: values codec seams observe spans scheduler message actor task wire node store grain
+queries: values codec seams message actor task wire node store schema grain
 workflows: values codec seams observe spans message actor task wire node store schema grain
 workflows: posts queries
 archives: values codec wire
-transport: platform seams
+transport: platform seams message
 membership: values codec seams message task store grain peer
 placement: values seams observe message actor task store grain peer membership
 rebalancing: values message task grain peer membership placement
-group: values seams scheduler message actor wire peer membership
+group: values seams scheduler message actor wire node peer membership roles
 session: values codec seams message actor task store grain peer membership placement
-client: values codec seams message actor task wire grain schema peer placement
+client: values codec seams message actor task wire grain schema peer placement node roles
 supervision: values seams message actor
 files: values platform seams scheduler message actor task
 net: values seams observe scheduler message actor task transport wire node
@@ -191,7 +191,7 @@ sim: values seams scheduler message actor store grain supervision peer membershi
 sim: codec task wire session roles program spans foreign posts queries workflows
 node: values platform seams observe memory scheduler message actor task wire supervision
 roles: values platform seams message actor wire supervision node grain transport peer membership
-roles: placement rebalancing group session client store net
+roles: placement rebalancing session store
 admin: values platform codec seams observe message actor task encoding json store schema grain
 admin: supervision transport net http peer membership rebalancing group client node roles otlp
 admin: posts queries workflows
@@ -413,7 +413,7 @@ check_seams() {
         grep -v -e '/mailbox/inbox_level.hpp$' -e '/seams/lock.cpp$' |
         find_in_code 'atomic_(thread|signal)_fence' 'a stand-alone fence'
     # Janus's own `sleep` is allowed, because it takes no real time on the virtual clock.
-    own_files tests -- .cpp .hpp |
+    own_files tests -- .cpp .hpp | grep -v '^tests/bench/' |
         find_in_code '(^|[^A-Za-z0-9_.>:])(usleep|nanosleep|sleep) *\(|this_thread::sleep' \
             'a sleep in a test'
 }

@@ -17,7 +17,6 @@
 #include "otlp/otlp_encoding.hpp"
 #include "roles/cluster_member.hpp"
 #include "seams/backoff.hpp"
-#include "span_export.hpp"
 #include "transport/tcp_net.hpp"
 #include "values/utf8.hpp"
 
