@@ -2,7 +2,7 @@
 # runtime_tests builds all of them.
 
 set(header <janus/actor.hpp>)
-if(JANUS_PRECOMPILES_CODE)
+if(JANUS_PRECOMPILES_CODE AND JANUS_HAS_LIBS)
   set(header <janus/precompiled.hpp>)
 endif()
 janus_add_shared_header(runtime_test_header
@@ -42,6 +42,10 @@ janus_compile_as_one(grains grains)
 janus_compile_as_one(queries grains/query)
 janus_compile_as_one(cluster cluster)
 janus_compile_as_one(rebalancing cluster/rebalancing)
+
+if(NOT JANUS_HAS_LIBS)
+  return()
+endif()
 
 # A component that is linked on demand is added to the tests that call it.
 target_link_libraries(api_tests PRIVATE

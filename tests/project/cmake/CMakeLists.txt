@@ -58,6 +58,12 @@ endforeach()
 if(NOT JANUS_SANITIZE)
   janus_add_cmake_test("package" package.sh Ninja "${PROJECT_BINARY_DIR}")
 endif()
+# This test builds and runs the runtime's tests a second time, which one build is enough to show.
+if(JANUS_PRECOMPILES_CODE AND NOT JANUS_SANITIZE)
+  janus_add_cmake_test("runtime alone" runtime_alone.sh Ninja)
+  set_tests_properties("${JANUS_TEST_PREFIX}cmake: runtime alone" PROPERTIES
+    TIMEOUT 7200 RUN_SERIAL ON)
+endif()
 if(JANUS_TEST_ALL)
   janus_add_cmake_test("each header alone" headers.sh Ninja each)
   janus_add_cmake_test("consumer, Multi-Config" consumer.sh "Ninja Multi-Config")

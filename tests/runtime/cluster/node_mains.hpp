@@ -7,7 +7,9 @@
 #include <set>
 
 #include <janus/cluster.hpp>
+#if __has_include(<janus/http.hpp>)
 #include <janus/http.hpp>
+#endif
 
 #include "ledger.hpp"
 #include "roles/cluster_member.hpp"
@@ -109,10 +111,21 @@ private:
     // A drain may give up after this time.
     static constexpr janus::Duration min_drain_timeout = janus::seconds(5);
 
+#if __has_include(<janus/http.hpp>)
     static janus::Task<janus::Result<janus::HttpResponse, janus::Error>> respond(janus::HttpRequest)
     {
         co_return janus::http_response(200);
     }
+    static auto listen() { return janus::http_listen(0); }
+#else
+    // Without the library for HTTP, a server only waits for the end of the program.
+    struct IdleServer {
+        auto serve(int const*) const { return janus::cluster::run(); }
+        void stop() const {}
+    };
+    static constexpr int respond = 0;
+    static janus::Task<janus::Result<IdleServer>> listen() { co_return IdleServer{}; }
+#endif
 
     janus::Duration any_start_time()
     {
@@ -134,7 +147,7 @@ private:
             auto warming = janus::sleep(any_start_time());
             co_await warming;
         }
-        auto listening = janus::http_listen(0);
+        auto listening = listen();
         auto const server = co_await listening;
         program.is_listening = server.is_ok();
 

@@ -17,6 +17,7 @@
 #include "peer/cluster_metrics.hpp"
 #include "placement/activation_trials.hpp"
 #include "roles/cluster_member.hpp"
+#include "transport/certificate_monitor.hpp"
 
 namespace janus::detail {
 
@@ -203,6 +204,10 @@ void ClusterModule::start(NodeStage stage)
         Runtime& runtime = node_.runtime();
         runtime.slots.emplace<ClusterMetrics>(runtime.metrics.registry());
         runtime.slots.emplace<ActivationTrials>();
+        // The library for sockets makes the monitor, but a program may lack that library.
+        if (runtime.find<CertificateMonitor>() == nullptr) {
+            runtime.slots.emplace<CertificateMonitor>(runtime);
+        }
         runtime.slots.set(this);
     } else if (stage == NodeStage::role && !node_.is_simulated()) {
         take_role();
