@@ -47,7 +47,7 @@ void choose_store(CommandLine const& line)
 int debug(fs::path const& program, std::vector<std::string> const& arguments)
 {
     std::string const file = fs::absolute(program).string();
-    // gdb loads the runtime's scripts (runtime-lib/gdb) only from trusted files. The `skip` command
+    // gdb loads the runtime's scripts (tools/gdb) only from trusted files. The `skip` command
     // keeps `step` out of library functions.
     Words const words{"-q",
                       "-iex",

@@ -1,4 +1,4 @@
-# The actor workloads, written in Janus. bench/suite.sh compares them with other systems.
+# The actor workloads, written in Janus. suite.sh compares them with other systems.
 
 set(CMAKE_DISABLE_PRECOMPILE_HEADERS ON) # Each workload is one file that is built only once.
 

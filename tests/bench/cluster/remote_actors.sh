@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Compares a remote child, whose messages pass through its proxy, with a spawned actor on the same
-# node. Each round measures both in one process. bench/cluster.sh calls this script, which can also
+# node. Each round measures both in one process. cluster.sh calls this script, which can also
 # run alone.
 #   remote_actors.sh BUILD [--rounds N] [--json FILE]
 set -euo pipefail

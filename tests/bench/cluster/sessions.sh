@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Compares a change to a replicated session with a remote ask and with a stored change. Each round
-# measures all three in one process. bench/cluster.sh calls this script, which can also run alone.
+# measures all three in one process. cluster.sh calls this script, which can also run alone.
 #   sessions.sh BUILD [--rounds N] [--json FILE]
 set -euo pipefail
 

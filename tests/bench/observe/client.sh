@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Compares the latency of an ask from a client with that from a node that does not host the grain.
 # Both use TLS. The client is given only the address of a third node, so it must find the host by
-# itself. bench/observe.sh calls this script, which can also run alone.
+# itself. observe.sh calls this script, which can also run alone.
 #   client.sh BIN_DIR [ROUNDS]
 set -euo pipefail
 

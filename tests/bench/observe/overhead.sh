@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Measures what observing costs the durable counter of bench/service, on one node with SQLite. The
+# Measures what observing costs the durable counter of service, on one node with SQLite. The
 # service runs in up to four ways, and each is compared with the way before it:
 #   before   the older build
 #   off      this build, with nothing switched on

@@ -24,7 +24,7 @@ namespace {
 
 // -- Names of arms
 
-// runtime-lib/gdb/lines.py maps these names back to the cases.
+// tools/gdb/lines.py maps these names back to the cases.
 
 /// The length at which a part of a name is cut off, so that a call still fits on a line.
 constexpr std::size_t max_phrase_length = 40;

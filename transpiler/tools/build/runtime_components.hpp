@@ -1,4 +1,4 @@
-//! The components of the runtime, as the folders of runtime-lib/src declare them.
+//! The components of the runtime, as the CMake lists of runtime-lib declare them.
 #pragma once
 
 #include <set>

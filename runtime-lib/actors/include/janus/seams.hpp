@@ -1,6 +1,6 @@
 #pragma once
 // Seams are the interfaces through which the runtime reaches the outside world. The real
-// implementations are in src/core/seams. Tests and the simulator pass their own to a system.
+// implementations are in seams/. Tests and the simulator pass their own to a system.
 
 #include <cstdint>
 #include <functional>

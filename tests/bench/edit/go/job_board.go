@@ -1,4 +1,4 @@
-// The Go version of bench/edit/job_board without its store, used to compare build times.
+// The Go version of edit/job_board without its store, used to compare build times.
 package main
 
 import (

@@ -1,5 +1,5 @@
 #pragma once
-// The files of runtime-lib/dashboard, which cmake/EmbedDashboard.cmake compiles into the library.
+// The files of tools/admin/dashboard, which cmake/EmbedDashboard.cmake compiles into the library.
 
 #include <span>
 #include <string_view>
