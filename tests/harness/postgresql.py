@@ -101,6 +101,8 @@ class Server:
         state = "sync" if is_synchronous else "async"
         query = "SELECT sync_state FROM pg_stat_replication"
         wait_until(lambda: self.sql(query) == state, "the standby replicates")
+        if is_synchronous:
+            self.sql("CHECKPOINT")  # commits wait only once the checkpointer has read the setting
 
 
 def remove_shared_memory(folder):

@@ -18,7 +18,7 @@ using janus::detail::TableResult;
 class Person {
 public:
     explicit Person(std::string const& url)
-        : connection_(url, janus::detail::endpoints_of(url).at(0), {janus::seconds(60)})
+        : url_(url), connection_(url, janus::detail::endpoints_of(url).at(0), {janus::seconds(60)})
     {
         connection_.connect();
     }
@@ -46,8 +46,19 @@ public:
         }
         FAIL("waited in vain until " << condition);
     }
+    // Changes a setting of the server. Commits wait for newly named standbys only once the
+    // checkpointer has read the setting. A new session proves that the server has signalled all of
+    // its processes, and the checkpointer handles that signal before it takes a checkpoint.
+    void reload(std::string const& name, std::string const& value)
+    {
+        sql("ALTER SYSTEM SET " + name + " = '" + value + "'");
+        sql("SELECT pg_reload_conf()");
+        await("current_setting('" + name + "') = '" + value + "'");
+        Person(url_).sql("CHECKPOINT");
+    }
 
 private:
+    std::string url_;
     Pipeline connection_;
 };
 

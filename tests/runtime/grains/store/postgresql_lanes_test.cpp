@@ -25,13 +25,6 @@ std::future<LoadResult> start_read(Store& store, StoreKey key)
     return promise->get_future();
 }
 
-void set_standby_names(Person& admin, std::string const& names)
-{
-    admin.sql("ALTER SYSTEM SET synchronous_standby_names = '" + names + "'");
-    admin.sql("SELECT pg_reload_conf()");
-    admin.await("current_setting('synchronous_standby_names') = '" + names + "'");
-}
-
 // A store whose first connection can be kept busy by a write, which fails in the end.
 struct BusyStore {
     PostgresqlServer const server;
@@ -92,7 +85,7 @@ TEST_CASE("a full connection to PostgreSQL holds up only the requests for its ow
 
     // The standby lacks a write of the second lane. The first lane must not show that write.
     s.admin.sql("SET synchronous_commit = local");
-    set_standby_names(s.admin, "absent");
+    s.admin.reload("synchronous_standby_names", "absent");
     std::string const waiting = "FROM pg_stat_activity WHERE wait_event = 'SyncRep'";
     auto unreplicated = start_commit(*s.store, write_of(other, 1, 1, "b"));
     s.admin.await("EXISTS (SELECT " + waiting + ")");
@@ -102,7 +95,7 @@ TEST_CASE("a full connection to PostgreSQL holds up only the requests for its ow
     s.admin.sql("DELETE FROM busy");
     s.admin.await("EXISTS (SELECT " + waiting + ")");
     CHECK(is_pending(reread));
-    set_standby_names(s.admin, "");
+    s.admin.reload("synchronous_standby_names", "");
     CHECK(wait_for(std::move(reread)).row.bytes == "b");
     CHECK(wait_for(std::move(follower)).status == StoreStatus::done);
 }
@@ -207,14 +200,14 @@ void read_shows_only_what_the_standby_has(TwoServers const& s)
 {
     Person admin(s.worker->url());
     std::string const waiting = "FROM pg_stat_activity WHERE wait_event = 'SyncRep'";
-    set_standby_names(admin, "absent");
+    admin.reload("synchronous_standby_names", "absent");
     auto const reader = s.coordinator.open();
     admin.sql("SET synchronous_commit = local"); // like a commit whose wait was cancelled
     admin.sql("UPDATE janus_grains SET owner = " + std::to_string(reader->owner()));
     auto read = start_read(*reader, s.key_in(2));
     admin.await("EXISTS (SELECT " + waiting + ")");
     CHECK(is_pending(read));
-    set_standby_names(admin, "");
+    admin.reload("synchronous_standby_names", "");
     CHECK(wait_for(std::move(read)).row.owner == reader->owner());
 }
 

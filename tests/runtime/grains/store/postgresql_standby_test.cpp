@@ -25,17 +25,11 @@ struct Servers {
     std::optional<PostgresqlServer> standby;
 
     // Changes a setting, and waits until the server's processes have been told.
-    void reload(std::string const& name, std::string const& value)
-    {
-        admin.sql("ALTER SYSTEM SET " + name + " = '" + value + "'");
-        admin.sql("SELECT pg_reload_conf()");
-        admin.await("current_setting('" + name + "') = '" + value + "'");
-    }
     void start_standby()
     {
         // Waiting commits are released only when the standby reports, by default every 10 s.
-        reload("wal_receiver_status_interval", "1s");
-        reload("fsync", "off"); // the standby would spend seconds on syncing its copy
+        admin.reload("wal_receiver_status_interval", "1s");
+        admin.reload("fsync", "off"); // the standby would spend seconds on syncing its copy
         standby.emplace(&primary, "standby");
         admin.await("EXISTS (SELECT FROM pg_stat_replication WHERE state = 'streaming')");
     }
@@ -69,7 +63,7 @@ void heartbeat_reports_what_a_failover_can_lose(Servers& s)
     s.admin.sql("SELECT pg_drop_replication_slot('absent')");
     s.start_standby();
     CHECK(replication_at(s.url) == Replication::asynchronous);
-    s.reload("synchronous_standby_names", "*");
+    s.admin.reload("synchronous_standby_names", "*");
     CHECK(replication_at(s.url) == Replication::synchronous);
     CHECK(replication_at(s.url + "&options=-csynchronous_commit%3Dlocal") ==
           Replication::asynchronous);
@@ -82,8 +76,8 @@ void cancelled_wait_for_the_standby_is_no_success(Servers& s)
     auto const store = janus::open_store(s.url, "test");
     auto const table = store->open_members();
     load(*store, account);
-    s.reload("synchronous_standby_names", "absent");
-    s.reload("synchronous_commit", "off");
+    s.admin.reload("synchronous_standby_names", "absent");
+    s.admin.reload("synchronous_commit", "off");
     auto const cancel = [&] {
         s.await_waiting_commit();
         s.admin.sql("SELECT pg_cancel_backend(pid) FROM pg_stat_activity"
@@ -94,7 +88,7 @@ void cancelled_wait_for_the_standby_is_no_success(Servers& s)
     CHECK_THAT(wait_for(std::move(heartbeat)).failure, ContainsSubstring("warned"));
     auto write = start_commit(*store, write_of(account, 0, 1, "a"));
     s.await_waiting_commit();
-    s.reload("synchronous_commit", "on");
+    s.admin.reload("synchronous_commit", "on");
     cancel();
     CHECK(wait_for(std::move(write)).status == StoreStatus::unknown);
 
@@ -102,7 +96,7 @@ void cancelled_wait_for_the_standby_is_no_success(Servers& s)
     auto repeated = start_commit(*store, write_of(account, 0, 1, "a"));
     s.await_waiting_commit();
     CHECK(is_pending(repeated));
-    s.reload("synchronous_standby_names", "*");
+    s.admin.reload("synchronous_standby_names", "*");
     CHECK(wait_for(std::move(repeated)).status == StoreStatus::conflict);
     CHECK(load(*store, account).row.etag == 1);
 }
@@ -147,7 +141,7 @@ void node_leaves_a_primary_that_hangs(Servers& s)
 // The promoted server refuses a write, and the former primary is back, on a lower timeline.
 void timeline_may_go_down(Servers& s)
 {
-    s.reload("synchronous_standby_names", "");
+    s.admin.reload("synchronous_standby_names", "");
     auto const store = s.open_with(*s.standby, s.primary);
     store->features().timelines->stay_on(2);
     REQUIRE(load(*store, {"t", "other"}).status == StoreStatus::done);
