@@ -103,3 +103,13 @@ install(FILES
   "${CMAKE_CURRENT_LIST_DIR}/no_gnu_unique.specs"
   DESTINATION "${package_dir}" COMPONENT Runtime)
 install(FILES LICENSE DESTINATION "${CMAKE_INSTALL_DOCDIR}" COMPONENT Runtime)
+# The core contains libbacktrace, whose licence must accompany it. Its header begins with that text.
+if(JANUS_BACKTRACE_OBJECTS)
+  file(READ "${JANUS_BACKTRACE_INCLUDE}/backtrace.h" notice)
+  string(FIND "${notice}" "*/" end)
+  string(SUBSTRING "${notice}" 0 ${end} notice)
+  string(REGEX REPLACE "^/[*] " "" notice "${notice}")
+  file(WRITE "${JANUS_BACKTRACE_INCLUDE}/LICENSE.libbacktrace" "${notice}\n")
+  install(FILES "${JANUS_BACKTRACE_INCLUDE}/LICENSE.libbacktrace"
+    DESTINATION "${CMAKE_INSTALL_DOCDIR}" COMPONENT Runtime)
+endif()
