@@ -192,7 +192,7 @@ struct RollbackLimits {
             if (one.reverse == ReadEffect::skips) {
                 found.push_back({false, one.place,
                                  "the old version keeps it, but cannot change, replace or move a "
-                                 "value that has it",
+                                 "value that has it, and sends copies of that value without it",
                                  is_listed_in("edited") ? expected : possible});
             }
         }
