@@ -11,6 +11,7 @@
 
 #include <janus/actor.hpp>
 
+#include "../core/supervision/traced_worker.hpp"
 #include "../grains/store/temporary_folder.hpp"
 #include "forked_program.hpp"
 #include "sqlite/process_lock.hpp"
@@ -116,6 +117,29 @@ TEST_CASE("a forked child is told that a system does not survive", "[host]")
     CHECK(destroyer.code == 0);
     CHECK_THAT(destroyer.err, ContainsSubstring("does not survive fork"));
     CHECK(system->run([] { return 1; }) == 1);
+}
+
+TEST_CASE("a callback that stops its own system is told so, and does not hang", "[host]")
+{
+    forked_program::Finished const child = forked_program::run(
+        {}, +[] {},
+        [] {
+            std::signal(SIGABRT, [](int) { ::_exit(6); });
+            janus::ActorSystem system(in_memory());
+            traced::Trace trace;
+            auto const worker = system.spawn<traced::Worker>("A", &trace);
+            worker.send(traced::WorkerMsg::Hang{});
+            std::promise<void> stopped;
+            auto const stop = [&](janus::Result<std::int64_t> const&) {
+                system.stop();
+                stopped.set_value();
+            };
+            worker.ask(traced::WorkerMsg::Count{}, stop, janus::milliseconds(20));
+            stopped.get_future().wait();
+            ::_exit(0);
+        });
+    CHECK(child.code == 6);
+    CHECK_THAT(child.err, ContainsSubstring("must not stop or destroy its system"));
 }
 
 TEST_CASE("a system that starts after a fork has threads for blocking calls", "[host]")

@@ -122,3 +122,19 @@ TEST_CASE("a main that continues after cluster.run() is ended when --drain is ov
     CHECK(world.now() == world.system.options().cluster.drain.millis());
     CHECK(world.log.has("main did not stop in time"));
 }
+
+TEST_CASE("a shutdown counts the messages that it loses", "[program]")
+{
+    traced::Trace trace;
+    World world;
+    world.run([&]() -> janus::Task<> {
+        auto const worker = janus::spawn<traced::Worker>("A", &trace);
+        for (int i = 0; i < 4; ++i) {
+            worker.send(traced::WorkerMsg::Hang{});
+        }
+        auto idle = janus::sleep(janus::seconds(1));
+        co_await idle;
+    });
+    world.system.stop();
+    CHECK(world.log.has("about 3 messages in their mailboxes are lost"));
+}
