@@ -30,7 +30,7 @@
 #include "posts/post_messages.hpp"
 #include "quarantine/attempt_ledger.hpp"
 #include "rebalancing/load_balancer.hpp"
-#include "session/session_frame.hpp"
+#include "session/sessions.hpp"
 #include "store/runtime_rows.hpp"
 #include "wire/value_codec.hpp"
 #include "workflows/stored_workflow.hpp"

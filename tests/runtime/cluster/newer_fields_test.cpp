@@ -12,7 +12,7 @@
 #include "quarantine/attempt_ledger.hpp"
 #include "remote_workers.hpp"
 #include "sample_grains.hpp"
-#include "session/session_primary.hpp"
+#include "session/sessions.hpp"
 #include "session_workload.hpp"
 #include "store/hashes.hpp"
 #include "workflows/stored_workflow.hpp"

@@ -53,7 +53,7 @@ enum class FrameKind : std::uint8_t {
     start_actor, // this kind and the next two are in actor_frames.hpp
     child_command,
     actor_report,
-    session,       // see session/session_frame.hpp
+    session,       // see session/sessions.hpp
     inspection,    // see admin/inspector.hpp
     client_status, // this kind and the next four are in client/client_frames.hpp
     client_locate,
