@@ -10,7 +10,7 @@ namespace janus::detail {
 namespace {
 
 // A node keeps a grain while it has at most this many percent more than the other candidate,
-// because local calls are cheaper. The Leveller tolerates about twice that difference.
+// because local calls are cheaper. Levelling tolerates about twice that difference.
 constexpr std::int64_t local_preference_percent = 10;
 
 } // namespace

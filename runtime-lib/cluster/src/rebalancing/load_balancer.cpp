@@ -46,15 +46,99 @@ bool is_being_upgraded(MembershipView const& membership)
     return false;
 }
 
-// LoadMeter switches the sampling of one node's turns on and off, and keeps their history. It runs
-// on the network thread.
-class LoadMeter {
-public:
-    explicit LoadMeter(Placement& placement) : placement_(placement) {}
+constexpr Duration update_interval = seconds(1);
+// Together with a random delay of up to one update, this gives an invitation about every 2 s.
+constexpr Duration min_invitation_interval = seconds(1);
+// A history needs this time to have enough samples of the heavy grains.
+constexpr Duration min_history = seconds(2);
+// Both the reply to an invitation and the migrations may take this long.
+constexpr Duration step_timeout = Migration::rebalance_timeout;
+// Each migration adds a write, which a slower store should be spared.
+constexpr Duration max_store_delay = milliseconds(100);
+// A history is outdated once this share of the node's load has left.
+constexpr double max_shifted_share = 0.05;
+// A busy member invites each other member at least once in this time, multiplied by their number.
+constexpr Duration busy_time_per_member = seconds(10);
+constexpr double microcores_per_core = 1e6;
 
-    /// Adds the new samples to the history. Turns are sampled only while the cluster has several
-    /// members and rebalancing is not paused.
-    void update()
+// The counts that the members report mostly reflect one iteration before the next begins.
+constexpr Duration levelling_interval = seconds(2);
+// A node receives grains while it has less than this share of the mean.
+constexpr double underfilled_share = 0.9;
+// A node gives away only this share of its excess at a time, because the counts may be outdated.
+constexpr double migrated_share = 0.5;
+// A smaller difference between two nodes is not worth a migration.
+constexpr std::int64_t min_count_difference = 10;
+// An iteration migrates about one batch of the store, or 1 % of the grains of a large node.
+constexpr double max_levelled_grains = 256;
+constexpr double max_levelled_share = 0.01;
+
+// The first delay is short, because a grain may also return while a cluster finds its balance.
+constexpr Duration min_departure_delay = seconds(30);
+constexpr Duration max_departure_delay = minutes(60);
+constexpr std::int64_t departure_delay_factor = 4;
+// A grain that is passed around the nodes returns within this time, plus the delays on its way.
+constexpr Duration max_return_time = minutes(5);
+
+} // namespace
+
+// LoadBalancer measures the load of this node, and migrates grains by load and affinity. A busy
+// node invites another one to an exchange, in which only the inviting node gives grains away. A
+// node takes part in one exchange at a time, so that no other migration spoils the estimate of a
+// gain. It also levels the numbers of grains. It runs on the network thread.
+class LoadBalancer {
+public:
+    /// Registers a frame handler, so the node must not be listening yet.
+    explicit LoadBalancer(Placement& placement) : placement_(placement)
+    {
+        placement.peers.frames().add<ExchangeFrame>([this](Peer& peer, ExchangeFrame const& frame) {
+            if (frame.step == ExchangeFrame::accept || frame.step == ExchangeFrame::decline) {
+                peer.calls().frames().on_reply(frame);
+                return;
+            }
+            placement_.peers.net().after(
+                0, [this, sender = peer.context().node, frame] { on_frame(sender, frame); });
+        });
+    }
+
+    LoadBalancer(LoadBalancer const&) = delete;
+    LoadBalancer& operator=(LoadBalancer const&) = delete;
+
+    /// Measures and invites other members for as long as the network runs.
+    void start_exchanges()
+    {
+        Net& net = placement_.peers.net();
+        net.after(update_interval.millis(), [this] { start_exchanges(); });
+        if (placement_.host.is_stopping()) {
+            return;
+        }
+        update_history();
+        if (history_.load() >= negligible_load && now() >= next_invitation_at_) {
+            // Two nodes that invite each other at the same moment would both decline.
+            std::uint64_t const random = placement_.host.runtime().random().next();
+            net.after(static_cast<std::int64_t>(random >> 32) % update_interval.millis(),
+                      [this] { invite_next_member(); });
+        }
+    }
+
+    /// Levels at regular intervals, for as long as the network runs.
+    void start_levelling()
+    {
+        placement_.peers.net().after(levelling_interval.millis(), [this] {
+            level();
+            start_levelling();
+        });
+    }
+
+private:
+    // -- Measuring
+
+    // Returns the time since the runtime started.
+    Duration now() const { return nanoseconds(placement_.host.runtime().elapsed_nanoseconds()); }
+
+    // Adds the new samples to the history. Turns are sampled only while the cluster has several
+    // members and rebalancing is not paused.
+    void update_history()
     {
         Runtime& runtime = placement_.host.runtime();
         auto const membership = placement_.membership();
@@ -67,45 +151,19 @@ public:
             history_.add(samples, time - std::exchange(updated_at_, time));
             report_saturated_grains();
         } else {
-            restart();
+            restart_history();
         }
         runtime.get<ClusterMetrics>().load.set(history_.load());
     }
 
-    /// Discards the history, because the placement has changed.
-    void restart()
+    // Discards the history, because the placement has changed.
+    void restart_history()
     {
         samples_.take();
         history_ = {};
         updated_at_ = now();
     }
 
-    LoadHistory& history() { return history_; }
-
-    NodeLoad node_load() const
-    {
-        // A simulated node has no workers.
-        std::size_t const workers = placement_.host.runtime().worker_count();
-        return {history_.load(), static_cast<double>(std::max<std::size_t>(workers, 1))};
-    }
-
-    /// Returns whether the grain is known to have enough load for the policy to migrate it.
-    bool is_heavy(Address grain) const
-    {
-        constexpr double min_samples = 8; // fewer can be chance
-        auto const found = history_.grains().find(grain.generation);
-        if (found == history_.grains().end() || found->second.samples < min_samples) {
-            return false;
-        }
-        double const total =
-            found->second.cpu_seconds + found->second.taken.sum * remote_message_cost;
-        return total * history_.per_second() > migration_load;
-    }
-
-    /// Returns the time since the runtime started.
-    Duration now() const { return nanoseconds(placement_.host.runtime().elapsed_nanoseconds()); }
-
-private:
     // A grain runs on one core at a time, so no placement can give it more.
     void report_saturated_grains()
     {
@@ -128,89 +186,27 @@ private:
         }
     }
 
-    Placement& placement_;
-    TurnSamples samples_;
-    LoadHistory history_;
-    Duration updated_at_;
-};
-
-constexpr Duration update_interval = seconds(1);
-// Together with a random delay of up to one update, this gives an invitation about every 2 s.
-constexpr Duration min_invitation_interval = seconds(1);
-// A history needs this time to have enough samples of the heavy grains.
-constexpr Duration min_history = seconds(2);
-// Both the reply to an invitation and the migrations may take this long.
-constexpr Duration step_timeout = Migration::rebalance_timeout;
-// Each migration adds a write, which a slower store should be spared.
-constexpr Duration max_store_delay = milliseconds(100);
-// A history is outdated once this share of the node's load has left.
-constexpr double max_shifted_share = 0.05;
-// A busy member invites each other member at least once in this time, multiplied by their number.
-constexpr Duration busy_time_per_member = seconds(10);
-constexpr double microcores_per_core = 1e6;
-
-// LoadBalancer migrates grains by load and affinity. A busy node invites another one to an
-// exchange, in which only the inviting node gives grains away. A node takes part in one exchange at
-// a time, so that no other migration spoils the estimate of a gain. It runs on the network thread.
-class LoadBalancer {
-public:
-    /// Registers a frame handler, so the node must not be listening yet.
-    explicit LoadBalancer(Placement& placement) : placement_(placement)
+    NodeLoad node_load() const
     {
-        placement.peers.frames().add<ExchangeFrame>([this](Peer& peer, ExchangeFrame const& frame) {
-            if (frame.step == ExchangeFrame::accept || frame.step == ExchangeFrame::decline) {
-                peer.calls().frames().on_reply(frame);
-                return;
-            }
-            placement_.peers.net().after(
-                0, [this, sender = peer.context().node, frame] { on_frame(sender, frame); });
-        });
+        // A simulated node has no workers.
+        std::size_t const workers = placement_.host.runtime().worker_count();
+        return {history_.load(), static_cast<double>(std::max<std::size_t>(workers, 1))};
     }
 
-    LoadBalancer(LoadBalancer const&) = delete;
-    LoadBalancer& operator=(LoadBalancer const&) = delete;
+    // -- Exchanges
 
-    /// Measures and rebalances for as long as the network runs.
-    void start()
-    {
-        Net& net = placement_.peers.net();
-        net.after(update_interval.millis(), [this] { start(); });
-        if (placement_.host.is_stopping()) {
-            return;
-        }
-        meter_.update();
-        if (meter_.history().load() >= negligible_load && meter_.now() >= next_invitation_at_) {
-            // Two nodes that invite each other at the same moment would both decline.
-            std::uint64_t const random = placement_.host.runtime().random().next();
-            net.after(static_cast<std::int64_t>(random >> 32) % update_interval.millis(),
-                      [this] { invite_next_member(); });
-        }
-    }
-
-    /// Returns whether the Leveller must leave the grain alone, because the two would otherwise
-    /// undo each other's migrations.
-    bool is_responsible_for(Address grain)
-    {
-        // While the history is this short, heavy grains are not known yet or are still migrating.
-        constexpr Duration min_quiet_time = min_history * 3;
-        bool const is_busy =
-            meter_.now() < busy_until_ || meter_.history().load() >= negligible_load;
-        return is_busy && (meter_.history().age() < min_quiet_time || meter_.is_heavy(grain));
-    }
-
-private:
     // Notes that a member is busy, updates the history, and returns whether this node may take
     // part.
     bool try_prepare_exchange()
     {
         auto const membership = placement_.membership();
-        busy_until_ = meter_.now() + busy_time_per_member * static_cast<std::int64_t>(
-                                                                membership->count(Member::active));
+        busy_until_ = now() + busy_time_per_member *
+                                  static_cast<std::int64_t>(membership->count(Member::active));
         if (task_ || !may_rebalance(placement_) || is_being_upgraded(*membership)) {
             return false;
         }
-        meter_.update();
-        return meter_.history().age() >= min_history;
+        update_history();
+        return history_.age() >= min_history;
     }
 
     // A member that has lost the store looks idle, and would attract every grain.
@@ -229,7 +225,7 @@ private:
         if (others.empty() || !try_prepare_exchange()) {
             return;
         }
-        next_invitation_at_ = meter_.now() + min_invitation_interval;
+        next_invitation_at_ = now() + min_invitation_interval;
         exchange_ = {others[(self + ++invitations_) % others.size()], 0};
         task_ = run_as_source();
         poll();
@@ -246,7 +242,7 @@ private:
         } else if (task_ && exchange == exchange_) {
             end_ = frame;
         } else if (frame.has_shifted_load) {
-            meter_.history().forget_origin(sender);
+            history_.forget_origin(sender);
         }
         poll();
     }
@@ -300,7 +296,7 @@ private:
 
     PolledTask<> run_as_target()
     {
-        NodeLoad const own = meter_.node_load();
+        NodeLoad const own = node_load();
         double const microcores = std::min<double>(own.load * microcores_per_core, UINT32_MAX);
         send(exchange_, {.step = ExchangeFrame::accept,
                          .load_microcores = static_cast<std::uint32_t>(microcores),
@@ -308,7 +304,7 @@ private:
         Countdown const deadline = countdown(step_timeout * 2);
         co_await until([&] { return end_.has_value(); }, deadline);
         if (!end_ || end_->has_shifted_load) {
-            meter_.restart();
+            restart_history();
             shifted_load_ = 0;
         }
     }
@@ -329,7 +325,7 @@ private:
     PolledTask<> migrate(std::vector<Address> grains)
     {
         for (Address const grain : grains) {
-            backoff_.record(grain.generation, meter_.now());
+            backoff_.record(grain.generation, now());
             post_to_route(grain, [token = WorkCounter::Token(placement_.migrations),
                                   target = exchange_.node](Route& route) {
                 route.request_migration(PlacementReason::rebalance, target);
@@ -342,9 +338,9 @@ private:
             co_await until_end_of(pause);
         }
         // The next sample of a grain that has stayed corrects this.
-        meter_.update();
+        update_history();
         for (Address const grain : grains) {
-            meter_.history().set_host(grain, exchange_.node);
+            history_.set_host(grain, exchange_.node);
         }
     }
 
@@ -352,13 +348,12 @@ private:
     {
         auto const membership = placement_.membership();
         Member const* const member = membership->find(exchange_.node);
-        LoadEstimate estimate =
-            estimate_load(meter_.history(), exchange_.node, [&](GrainType const& type) {
-                return member != nullptr && member->revision_of(type.name) == type.revision;
-            });
-        backoff_.forget_settled(meter_.now());
+        LoadEstimate estimate = estimate_load(history_, exchange_.node, [&](GrainType const& type) {
+            return member != nullptr && member->revision_of(type.name) == type.revision;
+        });
+        backoff_.forget_settled(now());
         for (std::size_t index = 0; index < estimate.addresses.size(); ++index) {
-            if (!backoff_.allows(estimate.addresses[index].generation, meter_.now())) {
+            if (!backoff_.allows(estimate.addresses[index].generation, now())) {
                 estimate.graph.grains[index].is_movable = false;
             }
         }
@@ -367,7 +362,7 @@ private:
         if (placement_.host.runtime().should_inject(bugs::ignores_load_of_target)) {
             target.load = 0;
         }
-        MigrationPlan const planned = plan_migrations(estimate.graph, meter_.node_load(), target);
+        MigrationPlan const planned = plan_migrations(estimate.graph, node_load(), target);
         shifted_load_ += planned.load;
         std::vector<Address> grains;
         for (std::size_t const index : planned.grains) {
@@ -379,10 +374,10 @@ private:
     // After a small change the history is kept, because light grains need a long one.
     void end_as_source()
     {
-        if (shifted_load_ <= max_shifted_share * meter_.history().load()) {
+        if (shifted_load_ <= max_shifted_share * history_.load()) {
             return send(exchange_, {.step = ExchangeFrame::end});
         }
-        meter_.restart();
+        restart_history();
         shifted_load_ = 0;
         auto const membership = placement_.membership();
         for (Member const& member : membership->members) {
@@ -399,48 +394,9 @@ private:
         placement_.peers.send(exchange.node, frame);
     }
 
-    Placement& placement_;
-    LoadMeter meter_{placement_};
-    MigrationBackoff backoff_;
-    std::optional<PolledTask<>> task_; // the running exchange
-    ExchangeId exchange_;
-    std::optional<ExchangeFrame> end_; // the source's last frame, if this node is the target
-    std::uint64_t invitations_ = 0;
-    Duration next_invitation_at_;
-    Duration busy_until_;     // until then, this node or another one counts as busy
-    double shifted_load_ = 0; // what this node has given away since its history began
-};
+    // -- Levelling evens out the number of grains on the nodes, which spreads their memory, and
+    // fills a node that has just joined.
 
-// The counts that the members report mostly reflect one iteration before the next begins.
-constexpr Duration levelling_interval = seconds(2);
-// A node receives grains while it has less than this share of the mean.
-constexpr double underfilled_share = 0.9;
-// A node gives away only this share of its excess at a time, because the counts may be outdated.
-constexpr double migrated_share = 0.5;
-// A smaller difference between two nodes is not worth a migration.
-constexpr std::int64_t min_count_difference = 10;
-// An iteration migrates about one batch of the store, or 1 % of the grains of a large node.
-constexpr double max_levelled_grains = 256;
-constexpr double max_levelled_share = 0.01;
-
-// Leveller evens out the number of grains on the nodes, which spreads their memory, and fills a
-// node that has just joined. It runs on the network thread.
-class Leveller {
-public:
-    Leveller(Placement& placement, LoadBalancer& balancer)
-        : placement_(placement), balancer_(balancer)
-    {}
-
-    /// Levels at regular intervals, for as long as the network runs.
-    void start()
-    {
-        placement_.peers.net().after(levelling_interval.millis(), [this] {
-            level();
-            start();
-        });
-    }
-
-private:
     void level()
     {
         if (!may_rebalance(placement_)) {
@@ -460,8 +416,8 @@ private:
         std::int64_t const own = std::min(placement_.hosted.total(), counts[self]);
         for (auto const& [node, count] : plan_levelling(counts, self, own)) {
             for (Address const grain :
-                 placement_.next_hosted(cursor_, static_cast<std::size_t>(count))) {
-                if (!balancer_.is_responsible_for(grain)) {
+                 placement_.next_hosted(levelling_cursor_, static_cast<std::size_t>(count))) {
+                if (!is_left_to_exchanges(grain)) {
                     post_to_route(grain, [target = node](Route& route) {
                         route.request_migration(PlacementReason::rebalance, target);
                     });
@@ -470,19 +426,43 @@ private:
         }
     }
 
+    // Returns whether levelling must leave the grain alone, because it and the exchanges would
+    // otherwise undo each other's migrations.
+    bool is_left_to_exchanges(Address grain)
+    {
+        // While the history is this short, heavy grains are not known yet or are still migrating.
+        constexpr Duration min_quiet_time = min_history * 3;
+        bool const is_busy = now() < busy_until_ || history_.load() >= negligible_load;
+        return is_busy && (history_.age() < min_quiet_time || is_heavy(grain));
+    }
+
+    // Returns whether the grain is known to have enough load for the policy to migrate it.
+    bool is_heavy(Address grain) const
+    {
+        constexpr double min_samples = 8; // fewer can be chance
+        auto const found = history_.grains().find(grain.generation);
+        if (found == history_.grains().end() || found->second.samples < min_samples) {
+            return false;
+        }
+        double const total =
+            found->second.cpu_seconds + found->second.taken.sum * remote_message_cost;
+        return total * history_.per_second() > migration_load;
+    }
+
     Placement& placement_;
-    LoadBalancer& balancer_;
-    std::uint32_t cursor_ = 0;
+    TurnSamples samples_;
+    LoadHistory history_;
+    Duration updated_at_;
+    std::uint32_t levelling_cursor_ = 0;
+    MigrationBackoff backoff_;
+    std::optional<PolledTask<>> task_; // the running exchange
+    ExchangeId exchange_;
+    std::optional<ExchangeFrame> end_; // the source's last frame, if this node is the target
+    std::uint64_t invitations_ = 0;
+    Duration next_invitation_at_;
+    Duration busy_until_;     // until then, this node or another one counts as busy
+    double shifted_load_ = 0; // what this node has given away since its history began
 };
-
-// The first delay is short, because a grain may also return while a cluster finds its balance.
-constexpr Duration min_departure_delay = seconds(30);
-constexpr Duration max_departure_delay = minutes(60);
-constexpr std::int64_t departure_delay_factor = 4;
-// A grain that is passed around the nodes returns within this time, plus the delays on its way.
-constexpr Duration max_return_time = minutes(5);
-
-} // namespace
 
 std::map<NodeId, std::int64_t> plan_levelling(std::map<NodeId, std::int64_t> const& counts,
                                               NodeId self, std::int64_t own)
@@ -534,20 +514,15 @@ void MigrationBackoff::forget_settled(Duration now)
     });
 }
 
-struct Rebalancer::Parts {
-    Placement& placement;
-    LoadBalancer balancer{placement};
-    Leveller leveller{placement, balancer};
-};
-
-Rebalancer::Rebalancer(Placement& placement) : parts_(new Parts{placement}) {}
+Rebalancer::Rebalancer(Placement& placement) : balancer_(std::make_unique<LoadBalancer>(placement))
+{}
 
 Rebalancer::~Rebalancer() = default;
 
 void Rebalancer::start()
 {
-    parts_->balancer.start();
-    parts_->leveller.start();
+    balancer_->start_exchanges();
+    balancer_->start_levelling();
 }
 
 } // namespace janus::detail

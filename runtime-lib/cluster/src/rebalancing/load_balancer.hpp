@@ -67,7 +67,9 @@ private:
 std::map<NodeId, std::int64_t> plan_levelling(std::map<NodeId, std::int64_t> const& counts,
                                               NodeId self, std::int64_t own);
 
-/// Runs the LoadBalancer and the Leveller of one member, on the network thread.
+class LoadBalancer;
+
+/// Rebalances on behalf of one member, on the network thread.
 class Rebalancer {
 public:
     /// Registers a frame handler, so the node must not be listening yet.
@@ -77,8 +79,7 @@ public:
     void start();
 
 private:
-    struct Parts;
-    std::unique_ptr<Parts> const parts_;
+    std::unique_ptr<LoadBalancer> const balancer_;
 };
 
 } // namespace janus::detail
