@@ -1,19 +1,49 @@
-#include "remote/remote_start.hpp"
+// Starts actors on other nodes, for `spawn` and for supervisors; see
+// docs/internals/remote-actors.md.
 
+#include <atomic>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <variant>
 #include <vector>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include <janus/detail/actor/cancellation.hpp>
+#include <janus/remote.hpp>
 
+#include "actor/cold_state.hpp"
 #include "actor/condition_wait.hpp"
+#include "actor/failure.hpp"
 #include "actor/pledge.hpp"
+#include "message/delivery.hpp"
+#include "message/mailbox/backpressure.hpp"
+#include "message/node_directory.hpp"
 #include "message/timer.hpp"
+#include "peer/cluster_bugs.hpp"
+#include "peer/peer.hpp"
+#include "roles/cluster_member.hpp"
 
 namespace janus::detail {
-
 namespace {
+
+// -- Choosing the node
+
+// Explains why no node is suitable.
+struct NoNode {
+    std::string_view error; // `unknown_node` or `no_capable_node`
+    std::string reason;     // a reason and a hint, for the log
+};
+
+// Stands for the node that chooses, whose member id changes when it rejoins.
+struct ThisNode {};
+
+using ChosenNode = std::variant<ThisNode, NodeId, NoNode>;
 
 bool is_allowed_by(NodeChoice const& choice, Member const& member, NodeId self)
 {
@@ -65,39 +95,12 @@ NoNode explain_no_node(MembershipView const& membership, NodeChoice const& choic
                         subject, type.signature, offers)};
 }
 
-// This is longer than the cluster needs to evict a dead node, so that the log names the real cause.
-constexpr Duration spawn_timeout = seconds(10);
-
-// Cancelling or stopping the caller cuts this wait short.
-constexpr Waiter spawn_report_wait{
-    .ready = nullptr, .cancellable = true, .waits_for = WaitsFor::others};
-
-Address report_failed_spawn(Runtime& runtime, ActorType const& type, std::string_view reason)
-{
-    runtime.log().write(LogLevel::error,
-                        fmt::format("cannot spawn {}: {}", shown_name(type.kind->name), reason));
-    return {};
-}
-
-std::string_view spawn_failure_text(StartProgress::End end)
-{
-    switch (end) {
-    case StartProgress::End::exited:
-        return "did not get readable arguments; the log of one of the two nodes has the reason";
-    case StartProgress::End::node_lost:
-        return "was lost before it responded";
-    case StartProgress::End::refused:
-        return "is draining";
-    case StartProgress::End::none:
-        break;
-    }
-    return "has not responded in time";
-}
-
-} // namespace
-
+// Returns a node that `choice` allows, that has the type and that offers what the type requires.
+// Such nodes are used in turn, and a node that drains or whose heartbeat is overdue comes last. If
+// `former` is still allowed, it is chosen again. Without `--cluster` the only node is `local`,
+// which counts as offering everything. Any thread may call it.
 ChosenNode choose_node(Runtime& runtime, NodeChoice const& choice, ActorType const& type,
-                       NodeId former)
+                       NodeId former = 0)
 {
     ClusterMember* const own = runtime.find<ClusterMember>();
     if (is_client(runtime)) {
@@ -139,6 +142,408 @@ ChosenNode choose_node(Runtime& runtime, NodeChoice const& choice, ActorType con
     return chosen(best[(self + own->count_actor_start()) % best.size()]);
 }
 
+// -- Asking that node
+
+// How long a start pauses after a node has refused it, or while no node is suitable. A change of
+// the membership takes about this long to reach all nodes.
+constexpr Duration start_retry_delay = milliseconds(100);
+
+// RemoteStart is a cell's handle on an actor that it has asked another node to start. Destroying it
+// kills that actor, unless the actor has ended or has been released. Use it in the cell's turns.
+class RemoteStart {
+public:
+    // Sends the request. `waiter` is woken after each report. See StartActorFrame for `child`.
+    RemoteStart(Cell& waiter, PeerHandle host, std::uint32_t child, ActorType const& type,
+                ActorArguments arguments)
+        : host_(host),
+          progress_(std::make_shared<StartProgress>(
+              waiter, waiter.runtime->get<ClusterMember>().peers().new_number(), child))
+    {
+        host_.post([progress = progress_, &type, given = std::move(arguments)](Peer& peer) {
+            peer.starts().start(progress, type, given);
+        });
+    }
+    ~RemoteStart()
+    {
+        if (progress_ != nullptr && !progress_->has_ended()) {
+            host_.post([progress = progress_](Peer& peer) { peer.starts().abandon(*progress); });
+        }
+    }
+    RemoteStart(RemoteStart const&) = delete;
+    RemoteStart& operator=(RemoteStart const&) = delete;
+
+    StartProgress const& progress() const noexcept { return *progress_; }
+    // Returns whether the actor has started, or is known never to start.
+    bool is_decided() const noexcept { return progress_->has_started || progress_->has_ended(); }
+    // Returns the actor, which must have started, and leaves it running.
+    Address release() { return std::exchange(progress_, nullptr)->actor; }
+
+    // Tells a supervised child to end. A `stop` follows the messages that were sent to the child,
+    // whereas a `halt` follows its start.
+    void command(ChildCommandFrame::What what, ExitReason reason, Duration time_left = {}) const
+    {
+        bool const follows_messages = what == ChildCommandFrame::stop && progress_->has_started;
+        Address const receiver = follows_messages ? progress_->actor : BulkLane::features;
+        ChildCommandFrame const frame{what, progress_->number, progress_->child,
+                                      shortened_for_frame(std::move(reason)), time_left};
+        host_.post([receiver, frame](Peer& peer) { peer.send_frame(receiver, to_frame(frame)); });
+    }
+
+private:
+    PeerHandle const host_;
+    std::shared_ptr<StartProgress> progress_;
+};
+
+// Returns the peer through which this node reaches another member.
+PeerHandle peer_of(Runtime& runtime, NodeId node)
+{
+    return runtime.get<ClusterMember>().peers().directory().of(node).handle;
+}
+
+// This is longer than the cluster needs to evict a dead node, so that the log names the real cause.
+constexpr Duration spawn_timeout = seconds(10);
+
+// Cancelling or stopping the caller cuts this wait short.
+constexpr Waiter spawn_report_wait{
+    .ready = nullptr, .cancellable = true, .waits_for = WaitsFor::others};
+
+Address report_failed_spawn(Runtime& runtime, ActorType const& type, std::string_view reason)
+{
+    runtime.log().write(LogLevel::error,
+                        fmt::format("cannot spawn {}: {}", shown_name(type.kind->name), reason));
+    return {};
+}
+
+std::string_view spawn_failure_text(StartProgress::End end)
+{
+    switch (end) {
+    case StartProgress::End::exited:
+        return "did not get readable arguments; the log of one of the two nodes has the reason";
+    case StartProgress::End::node_lost:
+        return "was lost before it responded";
+    case StartProgress::End::refused:
+        return "is draining";
+    case StartProgress::End::none:
+        break;
+    }
+    return "has not responded in time";
+}
+
+// -- Supervised children
+
+// Describes a child whose node is chosen at each start.
+struct RemoteChild {
+    NodeChoice node;
+    ActorType const& type;
+    ActorArguments arguments;
+};
+
+// The host keeps the child's mailbox for as long as this object exists.
+class RemoteHome final : public ChildHome {
+public:
+    RemoteHome(Cell const& proxy, NodeId host)
+        : ChildHome(host), peer(peer_of(*proxy.runtime, host)), child(address_of(proxy).number)
+    {}
+    ~RemoteHome() override
+    {
+        ChildCommandFrame const frame{ChildCommandFrame::discard, 0, child};
+        peer.post([frame](Peer& host) { host.send_frame(BulkLane::features, to_frame(frame)); });
+    }
+
+    PeerHandle const peer;
+    std::uint32_t const child;
+};
+
+void forget_home(Cell& cell)
+{
+    cold_state_of(cell).home = std::make_unique<ChildHome>(0);
+}
+
+// Chooses the node for the next start, and records it as the child's home.
+ChosenNode choose_home(Cell& cell, RemoteChild const& child)
+{
+    Runtime& runtime = *cell.runtime;
+    std::unique_ptr<ChildHome>& home = cold_state_of(cell).home;
+    bool const was_local =
+        home == nullptr && cell.cold_state->incarnation != 0 && runtime.nodes != nullptr;
+    NodeId const former = home != nullptr ? home->node : was_local ? runtime.nodes->home_of({}) : 0;
+    ChosenNode chosen = choose_node(runtime, child.node, child.type, former);
+    if (NodeId const* const host = std::get_if<NodeId>(&chosen)) {
+        if (home == nullptr || home->node != *host) {
+            home = std::make_unique<RemoteHome>(cell, *host);
+        }
+    } else if (std::holds_alternative<ThisNode>(chosen)) {
+        home.reset();
+    } else {
+        forget_home(cell);
+    }
+    return chosen;
+}
+
+// A ChildProxy stands for an actor on another node among the children of a supervisor. It starts
+// the actor, forwards its messages, and ends when and why the actor ends. The supervisor therefore
+// applies the same rules as to a local child, and references to the child survive a change of node.
+class ChildProxy final : public Body {
+public:
+    ChildProxy(Cell& cell, RemoteChild child, ChosenNode chosen)
+        : cell_(cell_of_kind(cell, *child.type.kind)), child_(std::move(child)),
+          chosen_(std::move(chosen))
+    {}
+
+    std::string_view name() const noexcept override { return child_.type.kind->name; }
+
+    // A start that a node refuses, or during which that node is lost, is not a failure of the
+    // child. It is repeated, and the start timeout pauses until a node has accepted it.
+    Behaviour on_start() override
+    {
+        while (!std::holds_alternative<ThisNode>(chosen_)) {
+            pause_start_timeout(true);
+            if (auto const* const no_node = std::get_if<NoNode>(&chosen_)) {
+                report_waiting(*no_node);
+            } else {
+                auto const& home = static_cast<RemoteHome const&>(*cell_.cold_state->home);
+                start_.emplace(cell_, home.peer, home.child, child_.type, child_.arguments);
+                ConditionWait accepting(cell_, plain_wait, [this] {
+                    return progress().is_accepted || start_->is_decided() || is_halting();
+                });
+                co_await accepting;
+                pause_start_timeout(false);
+                ConditionWait starting(cell_, plain_wait,
+                                       [this] { return start_->is_decided() || is_halting(); });
+                co_await starting;
+                if (progress().has_started || is_halting()) {
+                    co_return;
+                }
+                if (progress().end == StartProgress::End::exited) {
+                    ConditionWait arriving(cell_, plain_wait, [this] { return have_arrived(); });
+                    co_await arriving;
+                    throw PropagatedExit{progress().reason};
+                }
+                start_.reset();
+                forget_home(cell_);
+            }
+            Countdown const retry(cell_, start_retry_delay);
+            ConditionWait pausing(cell_, plain_wait,
+                                  [&] { return retry.has_ended() || is_halting(); });
+            co_await pausing;
+            if (is_halting() || cell_.cold_state->stop_requested) {
+                throw PropagatedExit{cell_.cold_state->exit_reason};
+            }
+            chosen_ = choose_home(cell_, child_);
+        }
+        pause_start_timeout(false);
+        replace_by_local_body();
+        ConditionWait replacing(cell_, plain_wait, [this] { return is_halting(); });
+        co_await replacing;
+    }
+
+    Behaviour run() override
+    {
+        Address const actor = progress().actor;
+        while (!must_stop_forwarding()) {
+            spend_message(cell_);
+            ConditionWait next(cell_, message_wait,
+                               [this] { return must_stop_forwarding() || has_message(cell_); });
+            co_await next;
+            if (must_stop_forwarding()) {
+                break;
+            }
+            forward_message(cell_, actor);
+            if (!has_capacity(actor)) {
+                ConditionWait pausing(cell_, plain_wait, [this, actor] {
+                    return must_stop_forwarding() || capacity_or_wait(cell_, actor);
+                });
+                co_await pausing;
+            }
+        }
+        // On a draining host the actor handles what it has been sent. Later messages wait here for
+        // its next incarnation.
+        if (!progress().has_ended() && !is_halting()) {
+            bool const halts = cell_.runtime->should_inject(bugs::drains_without_mailbox);
+            start_->command(halts ? ChildCommandFrame::halt : ChildCommandFrame::stop,
+                            ExitReason{ExitReason::migrated{}});
+            ConditionWait leaving(cell_, plain_wait,
+                                  [this] { return progress().has_ended() || is_halting(); });
+            co_await leaving;
+        }
+    }
+
+    // The host applies --shutdown to the actor's own `on_stop`, so the proxy waits without a limit.
+    Behaviour on_stop(ExitReason const&) override
+    {
+        if (!start_) {
+            co_return;
+        }
+        ColdState& cold_state = *cell_.cold_state;
+        disarm(cold_state.stop_limit);
+        if (!progress().has_ended()) {
+            // After `stop`, the proxy gets here with an empty mailbox, unless it is also halted.
+            bool const is_stop = cold_state.stop_requested && !has_message(cell_);
+            start_->command(is_stop ? ChildCommandFrame::stop : ChildCommandFrame::halt,
+                            cold_state.exit_reason, time_until_kill());
+            ConditionWait ending(cell_, plain_wait, [this] { return progress().has_ended(); });
+            co_await ending;
+        }
+        ConditionWait arriving(cell_, plain_wait, [this] { return have_arrived(); });
+        co_await arriving;
+        adopt_exit_reason();
+    }
+
+private:
+    StartProgress const& progress() const noexcept { return start_->progress(); }
+    bool is_halting() const noexcept
+    {
+        return cell_.phase.load(std::memory_order_relaxed) == Phase::halting;
+    }
+    bool must_stop_forwarding() const noexcept
+    {
+        return progress().has_ended() || progress().is_host_draining || is_halting();
+    }
+
+    // Returns whether the messages of the ended actor have reached those who monitor this proxy,
+    // and asks the host about each new one. A plain actor of this node needs no question, because
+    // its messages take the same link as the report of the end.
+    bool have_arrived()
+    {
+        constexpr Duration arrival_timeout = seconds(5); // a cut link must not prevent a restart
+        if (progress().end != StartProgress::End::exited) {
+            return true;
+        }
+        ColdState const& cold_state = *cell_.cold_state;
+        PeerContext const& host =
+            static_cast<RemoteHome const&>(*cold_state.home).peer.peer->context();
+        for (auto const& [number, watcher] : cold_state.monitors) {
+            if ((is_elsewhere(watcher) || watcher.is_grain()) && followed_.insert(number).second) {
+                ++*open_questions_;
+                auto const on_end = [open = open_questions_, &cell = cell_](auto const&) {
+                    --*open;
+                    wake(cell);
+                };
+                ArrivalFrame const question{.receiver = host.references.name_of(watcher)};
+                host.peers.call<ArrivalFrame>(host.node, question, arrival_timeout, on_end);
+            }
+        }
+        return *open_questions_ == 0;
+    }
+
+    Duration time_until_kill() const
+    {
+        constexpr std::int64_t max_time_ms = ChildCommandFrame::max_time_left.millis();
+        StopGrace const* const grace = cell_.cold_state->stop_grace.get();
+        return milliseconds(
+            grace != nullptr ? std::min(grace->limit - now_milliseconds(cell_), max_time_ms) : 0);
+    }
+
+    void adopt_exit_reason()
+    {
+        ColdState& cold_state = *cell_.cold_state;
+        if (progress().end == StartProgress::End::node_lost) {
+            cell_.runtime->log().write(
+                LogLevel::error,
+                fmt::format("crash: {}: it ran on {}, which is lost", text(),
+                            cell_.runtime->nodes->describe(cold_state.home->node)));
+            cold_state.exit_reason = node_lost();
+            forget_home(cell_);
+        } else if (progress().end == StartProgress::End::exited) {
+            bool const has_left = which(progress().reason) == ExitReason::Case::migrated;
+            if (!has_left || !cold_state.stop_requested) {
+                cold_state.exit_reason = progress().reason;
+            }
+            if (has_left) {
+                forget_home(cell_);
+            }
+        }
+    }
+
+    void pause_start_timeout(bool pauses)
+    {
+        if (std::exchange(is_timeout_paused_, pauses) != pauses) {
+            post_signal_about(cell_.cold_state->supervisor,
+                              pauses ? Signal::Kind::start_paused : Signal::Kind::start_resumed,
+                              address_of(cell_));
+        }
+    }
+
+    void report_waiting(NoNode const& no_node)
+    {
+        if (std::exchange(reported_error_, no_node.error) != no_node.error) {
+            cell_.runtime->log().write(
+                LogLevel::warning, fmt::format("{} waits for a node: {}", text(), no_node.reason));
+        }
+    }
+
+    // A coroutine cannot destroy its own frame, so a signal replaces the proxy between two steps.
+    void replace_by_local_body() const
+    {
+        post_call(
+            address_of(cell_),
+            make_call([child = child_, incarnation = cell_.cold_state->incarnation](Cell& cell) {
+                if (cell.cold_state->incarnation == incarnation &&
+                    cell.phase.load(std::memory_order_relaxed) == Phase::starting) {
+                    destroy_now(cell);
+                    construct_by_type(cell, child.type, child.arguments);
+                }
+            }));
+    }
+
+    std::string text() const
+    {
+        return fmt::format("{} <{}>", shown_name(name()), address_of(cell_).number);
+    }
+
+    Cell& cell_;
+    RemoteChild const child_;
+    ChosenNode chosen_;
+    std::optional<RemoteStart> start_; // empty until a node has been asked
+    std::string_view reported_error_;  // the cause of waiting that was logged last
+    std::set<std::uint64_t> followed_; // the monitors about whose watchers the host was asked
+    std::shared_ptr<std::atomic<int>> const open_questions_ = std::make_shared<std::atomic<int>>(0);
+    bool is_timeout_paused_ = false;
+};
+
+// Returns the child's own body if this node is chosen, and otherwise a proxy. Throws if the child
+// can never have a node. Call it in the child's turn.
+Body* make_remote_child(Cell& cell, RemoteChild const& child)
+{
+    ChosenNode chosen = choose_home(cell, child);
+    if (std::holds_alternative<ThisNode>(chosen)) {
+        return child.type.make(cell, child.arguments.get());
+    }
+    if (cell.runtime->find<ClusterMember>() == nullptr) { // no other node can ever join
+        NoNode const& no_node = std::get<NoNode>(chosen);
+        cell.runtime->log().write(
+            LogLevel::error,
+            fmt::format("cannot start {}: {}", shown_name(child.type.kind->name), no_node.reason));
+        throw PropagatedExit{ExitReason{ExitReason::error{String(no_node.error)}}};
+    }
+    return new ChildProxy(cell, child, std::move(chosen));
+}
+
+// The factory behind `child Worker, node: …`, and behind the members of such a pool.
+class RemoteFactory final : public Factory {
+public:
+    explicit RemoteFactory(RemoteChild child) : child_(std::move(child)) {}
+
+    Body* make(Cell& cell) const override { return make_remote_child(cell, child_); }
+    std::string_view name() const noexcept override { return child_.type.kind->name; }
+    Protocols protocols() const override { return protocols_of(*child_.type.kind); }
+    bool shares_variables() const noexcept override { return child_.type.kind->shares_variables; }
+
+    // A member that comes from `start_child` has no encodable arguments, and so stays on this node.
+    std::shared_ptr<Factory const> for_member(std::shared_ptr<Factory const> member) const override
+    {
+        auto const* const remote = dynamic_cast<RemoteFactory const*>(member.get());
+        return remote != nullptr
+                   ? make_remote_factory(child_.node, remote->child_.type, remote->child_.arguments)
+                   : member;
+    }
+
+private:
+    RemoteChild const child_;
+};
+
+} // namespace
+
 // Implements `spawn Worker(…), node: …`, which yields a direct reference to the new actor. Only a
 // refused request is repeated, because after any other failure the actor may have run.
 Task<Address> spawn_remote(NodeChoice node, ActorType const& type, ActorArguments arguments)
@@ -175,6 +580,13 @@ Task<Address> spawn_remote(NodeChoice node, ActorType const& type, ActorArgument
         auto pausing = sleep(start_retry_delay);
         co_await pausing;
     }
+}
+
+std::shared_ptr<Factory const> make_remote_factory(NodeChoice node, ActorType const& type,
+                                                   ActorArguments arguments)
+{
+    return std::make_shared<RemoteFactory>(
+        RemoteChild{std::move(node), type, std::move(arguments)});
 }
 
 } // namespace janus::detail
