@@ -140,7 +140,7 @@ FailureDetector::Contact* FailureDetector::find(NodeId member)
 
 void FailureDetector::update_contacts()
 {
-    MembershipView const& view = owner_.view();
+    MembershipView const& view = owner_.view_;
     std::erase_if(contacts_, [&](auto const& known) {
         bool const is_gone = !view.is_live(known.first);
         if (is_gone && known.second.counts) {
@@ -180,13 +180,13 @@ void FailureDetector::tick()
 {
     std::erase_if(removals_, [&](BootTime at) { return now() - at >= removed_member_counts; });
     bool const was_suspended = now() - std::exchange(ticked_at_, now()) > max_tick_gap;
-    std::uint64_t const digest = owner_.view().digest();
+    std::uint64_t const digest = owner_.view_.digest();
     bool const has_new_view = std::exchange(view_digest_, digest) != digest;
     if (has_new_view) {
         update_contacts();
     }
     bool const is_announcer = std::exchange(announces_view_, false) || is_small_cluster();
-    bool const is_active = owner_.view().is_active(self_);
+    bool const is_active = owner_.view_.is_active(self_);
     has_been_active_ = has_been_active_ || is_active;
     std::vector<Contact*> settled;
     for (auto& [id, contact] : contacts_) {
@@ -250,7 +250,7 @@ bool FailureDetector::is_small_cluster() const noexcept
 // from a copy of the store.
 bool FailureDetector::should_send_view(std::uint64_t their_view_version, bool reads_table) const
 {
-    if (!has_been_active_ || their_view_version >= owner_.view().view) {
+    if (!has_been_active_ || their_view_version >= owner_.view_.view) {
         return false;
     }
     Random& random = context_.peers.runtime().random();
@@ -259,7 +259,7 @@ bool FailureDetector::should_send_view(std::uint64_t their_view_version, bool re
 
 ProbeFrame FailureDetector::make_frame(bool with_view) const
 {
-    MembershipView const& view = owner_.view();
+    MembershipView const& view = owner_.view_;
     return {.view = view.view,
             .membership = Bytes(with_view ? view.document() : ""),
             .view_digest = view_digest_,
@@ -280,7 +280,7 @@ void FailureDetector::send_probe(Contact& contact)
 // passed on only if it lists this node as gone, because giving up a membership is always safe.
 void FailureDetector::pass_on_newer_view(ProbeFrame const& frame)
 {
-    if (frame.view <= owner_.view().view || frame.membership.view().empty()) {
+    if (frame.view <= owner_.view_.view || frame.membership.view().empty()) {
         return;
     }
     std::optional<MembershipView> newer = MembershipView::read(frame.membership.view());
@@ -296,8 +296,8 @@ void FailureDetector::look_up_newer_view(ProbeFrame const& probe)
     if (looked_up_views_.size() > MembershipView::max_members) {
         looked_up_views_.clear();
     }
-    if (probe.view > owner_.view().view && looked_up_views_.insert(probe.view_digest).second) {
-        owner_.on_table_outdated();
+    if (probe.view > owner_.view_.view && looked_up_views_.insert(probe.view_digest).second) {
+        owner_.table_.read_early();
     }
 }
 
@@ -305,7 +305,7 @@ void FailureDetector::look_up_newer_view(ProbeFrame const& probe)
 // uses the same store.
 ProbeFrame FailureDetector::reply_to(NodeId prober, ProbeFrame const& probe)
 {
-    if (probe.view > owner_.view().view && owner_.view().find(prober) != nullptr) {
+    if (probe.view > owner_.view_.view && owner_.view_.find(prober) != nullptr) {
         pass_on_newer_view(probe);
     }
     look_up_newer_view(probe);
@@ -330,7 +330,7 @@ ProbeFrame FailureDetector::reply_to(NodeId prober, ProbeFrame const& probe)
     // A joining node is confirmed once it has granted a lease, so that counting it costs no lease.
     if (!contact->counts && contact->received_grant_until > now()) {
         contact->counts = true;
-        owner_.on_grants_changed();
+        owner_.update_lease();
     }
     reply.confirms = contact->counts;
     return reply;
@@ -340,7 +340,7 @@ ProbeFrame FailureDetector::reply_to(NodeId prober, ProbeFrame const& probe)
 // silent here without losing its lease, so its grants must end before it is removed for silence.
 bool FailureDetector::may_grant_to(NodeId member, Contact const& contact) const
 {
-    Duration const grace_period = owner_.view().find(member)->grace_period;
+    Duration const grace_period = owner_.view_.find(member)->grace_period;
     bool const has_vote = contact.has_vote && !context_.should_inject(bugs::grants_despite_ballot);
     return owner_.may_grant_lease() && !has_vote && silence_of(contact) < reply_lifetime &&
            now() - contact.same_timeline_at + grant_duration < grace_period;
@@ -367,7 +367,7 @@ void FailureDetector::on_reply(NodeId member, ProbeFrame const& reply)
         BootTime const former_end =
             std::exchange(contact->received_grant_until, sent_at + usable_grant_duration);
         if (is_small_cluster() || former_end - now() < urgent_grant_margin) {
-            owner_.on_grants_changed();
+            owner_.update_lease();
         }
     }
 }
@@ -383,7 +383,7 @@ void FailureDetector::on_lost(NodeId member)
     if (context_.should_inject(bugs::votes_during_lease_grant)) {
         contact->heard_at = contact->watched_since = contact->given_grant_until = BootTime::never();
     }
-    owner_.on_table_outdated();
+    owner_.table_.read_early();
 }
 
 // Requires a majority both with and without a confirmed joining node, because that node may already
@@ -491,7 +491,7 @@ void FailureDetector::on_new_table_version(MembershipView const& stored)
 
 std::size_t FailureDetector::electorate() const
 {
-    return owner_.view().count(Member::active) + removals_.size();
+    return owner_.view_.count(Member::active) + removals_.size();
 }
 
 } // namespace janus::detail

@@ -8,7 +8,7 @@
 #include <memory>
 #include <set>
 
-#include "membership/membership_context.hpp"
+#include "membership/membership.hpp"
 #include "membership/membership_view.hpp"
 #include "peer/frames.hpp"
 
@@ -21,30 +21,8 @@ public:
     // Stands for the timeline of an invalid view.
     static constexpr std::uint64_t no_timeline = UINT64_MAX;
 
-    // The member on whose behalf the probes are sent. It must not destroy the detector in a call.
-    class Owner {
-    public:
-        virtual MembershipView const& view() const = 0;
-        // Returns the store timeline that the view belongs to.
-        virtual std::uint64_t timeline_of_view() const = 0;
-        // Returns whether a heartbeat has just succeeded.
-        virtual bool reaches_store() const = 0;
-        // Returns whether this node is sure that it is still a member.
-        virtual bool may_grant_lease() const = 0;
-
-        // Called with a newer view that another node has sent.
-        virtual void on_newer_view(MembershipView view) = 0;
-        // Called when `lease_granted_until` may have changed.
-        virtual void on_grants_changed() = 0;
-        // Called when the store may have news, such as proof of a death or a joining node.
-        virtual void on_table_outdated() = 0;
-
-    protected:
-        ~Owner() = default;
-    };
-
-    FailureDetector(Owner& owner, MembershipContext& context, NodeId self)
-        : owner_(owner), context_(context), self_(self)
+    FailureDetector(Membership& owner, NodeId self)
+        : owner_(owner), context_(owner.context_), self_(self)
     {}
 
     // Call it at least four times a second, and whenever the view has changed.
@@ -116,7 +94,7 @@ private:
     Duration silence_of(Contact const& contact) const;
     bool is_back(Contact const& contact) const;
 
-    Owner& owner_;
+    Membership& owner_;
     MembershipContext& context_;
     NodeId const self_;
     std::map<NodeId, Contact> contacts_;

@@ -1,16 +1,17 @@
 // A member changes the view through a Proposal, and Membership decides what to propose in each
-// phase of its life.
+// phase of its life. Failover tells both what a new timeline of the store allows.
 
 #include "membership/membership.hpp"
 
 #include <algorithm>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 
 #include <fmt/format.h>
 
-#include "membership/membership_context.hpp"
+#include "membership/failure_detector.hpp"
 #include "peer/cluster_bugs.hpp"
 
 namespace janus::detail {
@@ -36,6 +37,12 @@ constexpr Duration confirmation_timeout = seconds(10);
 constexpr Duration min_join_backoff = seconds(5);
 // Such a node also waits this long after the attempt of any other, so that a new node goes first.
 constexpr Duration head_start_of_new_nodes = joining_heartbeat_interval * 3;
+
+// A heartbeat that a synchronous standby has confirmed allows queries for this long. The time
+// covers the next heartbeat, even if that one is slow.
+constexpr Duration query_lease = milliseconds(2'500);
+// The other members wait a little longer, which allows each clock to drift by 1 %.
+constexpr Duration time_to_outlast_query_lease = milliseconds(2'600);
 
 constexpr char const* lost_writes = "the store has lost its last writes";
 
@@ -82,6 +89,214 @@ std::string names_and_addresses(List<NodeId> const& members, MembershipView cons
 }
 
 } // namespace
+
+// Failover follows the store from one timeline to the next. It decides whether this node's grains
+// must end because commits may be lost, and when this node may adopt the new timeline in the
+// membership table. It keeps grains from changing owners until every member has followed. Timelines
+// are compared only for equality, because a former primary can take over again.
+class Failover {
+public:
+    // `notify` is called when the store has given its verdict. It must lead to a call of `poll`.
+    Failover(MembershipContext& context, TableClient const& table, std::function<void()> notify)
+        : context_(context), table_(table), notify_(std::move(notify))
+    {}
+
+    // Call it when a heartbeat has found the table on another timeline, or for the first time. The
+    // timeline may be adopted after `wait`.
+    void begin_timeline(Duration wait)
+    {
+        std::uint64_t const timeline = table_.state().timeline;
+        bool const is_first = seen_timelines_.empty();
+        is_timeline_reused_ = has_stale_adoption_ = !seen_timelines_.insert(timeline).second;
+        if (has_started_after_restore() || context_.should_inject(bugs::adopts_timeline_early)) {
+            wait = Duration();
+        }
+        may_adopt_at_ = context_.now() + wait;
+        if (!is_adopted() && !may_adopt()) {
+            context_.log_once(
+                LogLevel::warning,
+                fmt::format(
+                    "the store has failed over, and may have forgotten a member that is still "
+                    "serving; no node can join for up to {} s. If you are sure that no node is "
+                    "serving, as after a restore, run: janusc cluster reset",
+                    wait.seconds() + 1));
+        }
+        if (is_first) {
+            context_.store.stay_on(timeline);
+            judged_timeline_ = timeline;
+            return;
+        }
+        awaits_members_until_ = context_.now() + time_to_outlast_query_lease;
+        judged_timeline_ = 0;
+        is_verdict_due_ = true;
+    }
+
+    // Call it on evidence that the present timeline may lack commits.
+    void on_possible_loss()
+    {
+        must_record_loss_ = true;
+        outdate_grains();
+    }
+
+    // Call it after every successful heartbeat.
+    void on_heartbeat()
+    {
+        std::uint64_t const lossy_timeline = table_.view().settings.lossy_timeline;
+        if (lossy_timeline != context_.store.lossy_timeline) {
+            outdate_grains();
+        }
+        if (!has_verdict()) {
+            return;
+        }
+        context_.store.on_heartbeat();
+        if (table_.state().timeline == 0) {
+            return;
+        }
+        must_record_loss_ = must_record_loss_ && lossy_timeline != table_.state().timeline;
+        bool const have_all_reported =
+            std::ranges::all_of(table_.view().members, [this](Member const& member) {
+                return !member.is_live() || has_reported(member.id);
+            });
+        if (!have_all_reported && context_.now() < awaits_members_until_) {
+            return;
+        }
+        awaits_members_until_ = BootTime::never();
+        if (!must_drop_grains()) {
+            context_.store.allow(is_adopted() && have_all_reported ? FencedStore::Access::all
+                                                                   : FencedStore::Access::own_rows);
+        }
+    }
+
+    void poll() { following_.poll(); }
+    // Decides until when queries may trust this node's server. Call it at every tick and heartbeat.
+    // A former primary can commit no heartbeat once its synchronous standby has been promoted.
+    // Without such a standby, only the other members can reveal the promotion.
+    void update_query_lease(bool is_peer_on_other_timeline)
+    {
+        BootTime end = BootTime::forever();
+        if (is_peer_on_other_timeline) {
+            end = BootTime::never();
+        } else if (table_.state().replication == Replication::synchronous) {
+            end = table_.state().contact + query_lease;
+        }
+        context_.store.trust_server_until(context_.clock(), nanoseconds(end.nanoseconds));
+    }
+
+    // Returns whether commits and replies wait for the other members, which may know of a loss or
+    // still run queries on the former primary.
+    bool is_awaiting_members() const { return awaits_members_until_ != BootTime::never(); }
+
+    // Returns whether this node has the store's verdict on the present timeline.
+    bool has_verdict() const noexcept { return judged_timeline_ == table_.state().timeline; }
+    // Returns whether this node knows of a possible loss that the table does not record yet.
+    bool must_record_loss() const noexcept { return must_record_loss_; }
+    // Returns 0 until every member that reads this node's report can also read its verdict.
+    std::uint64_t timeline_to_report() const { return must_record_loss_ ? 0 : judged_timeline_; }
+    // Returns whether the member has reported the present timeline.
+    // On a timeline that is in use for the second time, an old report may date from the first time.
+    bool has_reported(NodeId member) const
+    {
+        Heartbeats const& heartbeats = table_.heartbeats();
+        return heartbeats.timeline_of(member) == table_.state().timeline &&
+               (!is_timeline_reused_ || heartbeats.has_risen(member));
+    }
+
+    // Call it when this node begins to serve.
+    void begin_serving()
+    {
+        grains_ = Grains::current;
+        context_.store.lossy_timeline = table_.view().settings.lossy_timeline;
+    }
+
+    // Returns whether a failover since then may have lost commits.
+    bool must_drop_grains() const noexcept { return grains_ == Grains::outdated; }
+    // Call it when this node has a new member id, under which no former grain can write.
+    void forget_grains() noexcept { grains_ = Grains::none; }
+
+    // Returns whether the table has adopted its present timeline, so that nodes may join and vote.
+    bool is_adopted() const
+    {
+        std::uint64_t const timeline = table_.state().timeline;
+        return timeline == 0 ||
+               (table_.view().settings.timeline == timeline && !has_stale_adoption_);
+    }
+
+    bool may_adopt() const { return context_.now() >= may_adopt_at_; }
+    // Returns whether this node has started on a server that an operator has recovered to a point
+    // in time. The members from before that recovery need not be waited for.
+    bool has_started_after_restore() const
+    {
+        return table_.state().is_restored && seen_timelines_.size() == 1;
+    }
+    // Call it when this node has replaced the view.
+    // The write has adopted the timeline if that was allowed when the request was sent.
+    void on_view_written()
+    {
+        if (table_.state().contact >= may_adopt_at_) {
+            has_stale_adoption_ = false;
+        }
+    }
+
+private:
+    enum class Grains : std::uint8_t { none, current, outdated };
+
+    PolledTask<> follow_failovers()
+    {
+        while (true) {
+            co_await until([this] { return is_verdict_due_; });
+            request_verdict();
+            co_await until([this] { return verdict_.has_value(); });
+            if (verdict_ == FencedStore::Verdict::may_have_lost) {
+                on_possible_loss();
+            }
+            if (verdict_ == FencedStore::Verdict::unknown) { // ask again after the next heartbeat
+                BootTime const contact = table_.state().contact;
+                co_await until([&] { return table_.state().contact != contact; });
+                is_verdict_due_ = true;
+            } else if (!is_verdict_due_) { // otherwise the store has failed over once more
+                judged_timeline_ = table_.state().timeline;
+            }
+        }
+    }
+
+    void request_verdict()
+    {
+        is_verdict_due_ = false;
+        verdict_.reset();
+        Net& net = context_.peers.net();
+        context_.store.follow_failover(table_.state().timeline, [this, &net](auto verdict) {
+            net.after(0, [this, verdict] {
+                verdict_ = verdict;
+                notify_();
+            });
+        });
+    }
+
+    void outdate_grains()
+    {
+        if (grains_ == Grains::current && !context_.should_inject(bugs::keeps_outdated_grains)) {
+            grains_ = Grains::outdated;
+            context_.store.allow(FencedStore::Access::none);
+        }
+    }
+
+    MembershipContext& context_;
+    TableClient const& table_;
+    std::function<void()> const notify_;
+
+    std::set<std::uint64_t> seen_timelines_;
+    bool is_timeline_reused_ = false; // the store has returned to an earlier timeline
+    bool has_stale_adoption_ = false; // the table's adoption may date from that earlier time
+    BootTime may_adopt_at_ = BootTime::forever();
+    BootTime awaits_members_until_; // the end of the former timeline's query leases, until then
+
+    Grains grains_ = Grains::none;
+    std::uint64_t judged_timeline_ = 0;
+    bool is_verdict_due_ = false;
+    bool must_record_loss_ = false;
+    std::optional<FencedStore::Verdict> verdict_; // the result of the running request
+    PolledTask<> following_ = follow_failovers();
+};
 
 // Proposal is a change to the stored membership view, which this node writes by compare-and-swap.
 // It starts as the view that the table last returned, with the ballots that members have reported
@@ -437,11 +652,14 @@ Membership::Membership(Settings settings, FencedStore& store, Peers& peers, Cloc
                        Lease& lease)
     : context_(store, peers, clock), lease_(lease), self_(std::move(settings.identity)),
       callbacks_(std::move(settings.callbacks)), grace_period_(settings.grace_period),
-      table_(context_, [this] { poll(); }), failover_(context_, table_, [this] {
+      table_(context_, [this] { poll(); }),
+      failover_(std::make_unique<Failover>(context_, table_, [this] {
           table_.make_heartbeat_due();
           poll();
-      })
+      }))
 {}
+
+Membership::~Membership() = default;
 
 template <class Call> void Membership::notify_listeners(Call const& call)
 {
@@ -466,7 +684,7 @@ PolledTask<> Membership::run()
         if (goal_ == Goal::leave && is_view_valid_) {
             co_return;
         }
-        if (failover_.must_drop_grains()) {
+        if (failover_->must_drop_grains()) {
             co_await step_down();
         }
     }
@@ -481,8 +699,8 @@ void Membership::begin_as_new_member()
     }
     self_.renew(context_.store.owner());
     lease_.pass_to(self_.id());
-    failover_.forget_grains();
-    detector_.reset(new FailureDetector(*this, context_, self_.id()));
+    failover_->forget_grains();
+    detector_.reset(new FailureDetector(*this, self_.id()));
     publish(std::exchange(is_view_valid_, true) ? view_ : table_.view());
 }
 
@@ -550,9 +768,9 @@ PolledTask<> Membership::withdraw()
 PolledTask<> Membership::serve()
 {
     phase_ = Serving{};
-    failover_.begin_serving();
+    failover_->begin_serving();
     auto const has_ended = [this] {
-        return is_over() || failover_.must_drop_grains() || goal_ == Goal::leave;
+        return is_over() || failover_->must_drop_grains() || goal_ == Goal::leave;
     };
     co_await until([&] { return has_ended() || std::get<Serving>(phase_).gives_up_rows; });
     if (!has_ended()) {
@@ -577,7 +795,7 @@ PolledTask<> Membership::step_down()
     phase_ = Voting{};
     BootTime const start = context_.now();
     auto const can_rejoin = [&] {
-        return failover_.has_verdict() && failover_.is_adopted() &&
+        return failover_->has_verdict() && failover_->is_adopted() &&
                detector_->have_all_replied_since(start);
     };
     auto const has_timed_out = [&] { return context_.now() - start > grace_period_.to_record(); };
@@ -645,17 +863,17 @@ void Membership::tick()
 // and the phase must be current before the lease is extended.
 void Membership::poll()
 {
-    failover_.poll();
+    failover_->poll();
     life_.poll();
-    failover_.update_query_lease(detector_->is_peer_on_other_timeline());
+    failover_->update_query_lease(detector_->is_peer_on_other_timeline());
     update_lease();
     send_heartbeat();
 }
 
 void Membership::update_lease()
 {
-    if (!std::holds_alternative<Serving>(phase_) || is_over() || failover_.is_awaiting_members() ||
-        failover_.must_drop_grains()) {
+    if (!std::holds_alternative<Serving>(phase_) || is_over() || failover_->is_awaiting_members() ||
+        failover_->must_drop_grains()) {
         lease_.revoke();
         return;
     }
@@ -676,7 +894,7 @@ void Membership::send_heartbeat()
     }
     bool const is_behind = is_view_valid_ && table_.view().view < view_.view;
     bool const can_propose =
-        table_.has_read() && is_view_valid_ && !is_behind && failover_.has_verdict();
+        table_.has_read() && is_view_valid_ && !is_behind && failover_->has_verdict();
     TableRequest request;
     RequestedChanges requested;
     if (can_propose) {
@@ -692,12 +910,12 @@ void Membership::send_heartbeat()
     NodeReport report = callbacks_.report();
     report.requested = std::move(requested);
     report.unreachable = detector_->missing_grants();
-    report.timeline = failover_.timeline_to_report();
+    report.timeline = failover_->timeline_to_report();
     request.heartbeat_node = self_.id();
     request.report = report.bytes();
     // Two members that report their ballots at the same moment may each miss that of the other.
     bool const is_settled =
-        view_.is_active(self_.id()) && !failover_.is_awaiting_members() && !has_new_ballot;
+        view_.is_active(self_.id()) && !failover_->is_awaiting_members() && !has_new_ballot;
     table_.send(std::move(request), is_settled ? heartbeat_interval : joining_heartbeat_interval,
                 [this, known_version = view_.view](TableClient::Outcome const& outcome) {
                     on_heartbeat(outcome, known_version);
@@ -707,7 +925,7 @@ void Membership::send_heartbeat()
 
 Proposal Membership::propose()
 {
-    Proposal proposal(context_, self_, table_, failover_);
+    Proposal proposal(context_, self_, table_, *failover_);
     proposal.record_loss();
     bool const is_adopted = proposal.adopt_timeline();
     // Any other change was decided for the stored view, so it must not be combined with a removal.
@@ -771,15 +989,12 @@ void Membership::on_heartbeat(TableClient::Outcome const& outcome, std::uint64_t
         detector_->on_new_table_version(stored);
         if (outcome.kind == TableClient::Outcome::replaced) {
             detector_->announce_next_view();
-            failover_.on_view_written();
+            failover_->on_view_written();
         }
     }
-    failover_.on_heartbeat();
+    failover_->on_heartbeat();
     learn(stored);
-    auto const loads = table_.heartbeats().loads();
-    auto const overdue = table_.heartbeats().overdue();
-    notify_listeners([&](auto& listener) { listener.on_heartbeats(loads, overdue); });
-    notify_listeners([&](auto& listener) { listener.on_reports(table_.heartbeats()); });
+    notify_listeners([&](auto& listener) { listener.on_heartbeats(table_.heartbeats()); });
 }
 
 // A member that the table has forgotten may be cut off, and then serves until its lease ends. A
@@ -816,7 +1031,7 @@ void Membership::on_new_timeline(TableState const& previous)
         is_view_valid_ && has_known_view && (has_held_lease || was_synchronous);
 
     if (stored.view < view_.view && view_.is_active(self_.id())) {
-        failover_.on_possible_loss();
+        failover_->on_possible_loss();
     }
     if (!has_known_view) {
         invalidate_view(LogLevel::error, lost_writes);
@@ -825,7 +1040,7 @@ void Membership::on_new_timeline(TableState const& previous)
         invalidate_view(LogLevel::warning, "a standby has taken over while this node had no lease");
     }
     Duration const wait = Heartbeats::time_to_outlast(max_grace_period(stored, grace_period_));
-    failover_.begin_timeline(knows_all_members ? Duration() : wait);
+    failover_->begin_timeline(knows_all_members ? Duration() : wait);
 }
 
 // -- The view
@@ -870,7 +1085,7 @@ void Membership::invalidate_view(LogLevel level, std::string_view why)
     context_.log_once(level, fmt::format("{}; this node drops its grains and joins again", why));
 }
 
-// -- The failure detector's owner
+// -- For the failure detector
 
 // An invalid view belongs to no timeline, so that no other node takes it over.
 std::uint64_t Membership::timeline_of_view() const
@@ -894,11 +1109,6 @@ void Membership::on_newer_view(MembershipView view)
 {
     learn(std::move(view));
     context_.peers.net().after(0, [this] { poll(); });
-}
-
-void Membership::on_table_outdated()
-{
-    table_.read_early();
 }
 
 } // namespace janus::detail

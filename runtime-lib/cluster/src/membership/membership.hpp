@@ -1,20 +1,57 @@
 #pragma once
 // How a node keeps its place in the cluster, and reports the changes to the other layers.
 
+#include <algorithm>
 #include <atomic>
-#include <map>
-#include <set>
+#include <memory>
 #include <string>
 #include <variant>
+#include <vector>
 
-#include "membership/failover.hpp"
-#include "membership/failure_detector.hpp"
 #include "membership/lease.hpp"
 #include "membership/membership_view.hpp"
+#include "membership/table_client.hpp"
+#include "task/polled_task.hpp"
 
 namespace janus::detail {
 
-class Heartbeats;
+// Identity says as which member this node takes part in the cluster. A node gets a new member id
+// each time it joins.
+class Identity {
+public:
+    // The id, status and grace period of `its_description` are ignored. With `has_numbered_name`,
+    // the first free number is appended to the name.
+    Identity(Member its_description, bool has_numbered_name)
+        : description(std::move(its_description)), numbers_its_name(has_numbered_name)
+    {}
+
+    NodeId id() const noexcept { return id_; }
+    // Returns whether this node was that member before it took a new id.
+    bool has_been(NodeId member) const { return std::ranges::count(former_ids_, member) != 0; }
+    // Returns whether the member had this node's socket, which proves that the member is gone.
+    bool has_replaced(Member const& member) const
+    {
+        return !member.socket.is_empty() && member.socket == description.socket;
+    }
+
+    void renew(NodeId id)
+    {
+        if (former_ids_.size() == max_former_ids) {
+            former_ids_.erase(former_ids_.begin());
+        }
+        former_ids_.push_back(std::exchange(id_, id));
+    }
+
+    Member const description;
+    bool const numbers_its_name;
+
+private:
+    // A failover may restore several former ids. Any older one is removed for silence.
+    static constexpr std::size_t max_former_ids = 8;
+
+    NodeId id_ = 0;
+    std::vector<NodeId> former_ids_;
+};
 
 // Describes a new membership view, or a new member id of this node.
 struct ViewChange {
@@ -44,13 +81,8 @@ struct ViewChange {
 class MembershipListener {
 public:
     virtual void on_view_changed(ViewChange const& change) = 0;
-    // Called after each heartbeat, with the number of grains on each member and with the members
-    // whose heartbeat is overdue.
-    virtual void on_heartbeats(std::map<NodeId, std::int64_t> const& /* loads */,
-                               std::set<NodeId> const& /* overdue */)
-    {}
-    // Called after `on_heartbeats`, with what the members have reported.
-    virtual void on_reports(Heartbeats const& /* heartbeats */) {}
+    // Called after each heartbeat, with what the members have reported.
+    virtual void on_heartbeats(Heartbeats const& /* heartbeats */) {}
     // Called when the lease has lost its holder, so that all grains of this node must end.
     virtual void on_grains_lost() {}
     // `why` has one line with the reason and one with a hint. The node keeps trying to join.
@@ -60,13 +92,15 @@ protected:
     ~MembershipListener() = default;
 };
 
+class Failover;
+class FailureDetector;
 class Proposal;
 
 // Membership keeps this node in its cluster. The coroutine `run` takes the node through its phases:
 // it joins, serves, rejoins as a new member if it must, and leaves. In every phase the node sends a
 // heartbeat each second, together with the change to the view that the phase calls for.
 // docs/internals/membership.md describes the protocol. It runs on the network thread.
-class Membership final : FailureDetector::Owner {
+class Membership {
 public:
     struct Callbacks {
         // Returns what other layers report with a heartbeat. Membership adds its own fields.
@@ -83,6 +117,7 @@ public:
     // The references must outlive this object. It may be constructed on any thread. Throws
     // StoreError.
     Membership(Settings settings, FencedStore& store, Peers& peers, Clock& clock, Lease& lease);
+    ~Membership();
 
     // Adds a listener before `start`. Listeners are notified in the order in which they were added.
     void add_listener(MembershipListener& listener) { listeners_.push_back(&listener); }
@@ -101,6 +136,8 @@ public:
     bool is_cut_off_from_store() const noexcept { return is_cut_off_from_store_; }
 
 private:
+    friend class FailureDetector;
+
     // The node is not listed in the view, and applies to join unless it is backing off.
     struct Applying {
         BootTime backoff_until;
@@ -148,13 +185,15 @@ private:
     void invalidate_view(LogLevel level, std::string_view why);
     template <class Call> void notify_listeners(Call const& call);
 
-    MembershipView const& view() const override { return view_; }
-    std::uint64_t timeline_of_view() const override;
-    bool reaches_store() const override;
-    bool may_grant_lease() const override;
-    void on_newer_view(MembershipView view) override;
-    void on_grants_changed() override { update_lease(); }
-    void on_table_outdated() override;
+    // -- for the FailureDetector, which must not be destroyed in these calls
+    // Returns the store timeline that the view belongs to.
+    std::uint64_t timeline_of_view() const;
+    // Returns whether a heartbeat has just succeeded.
+    bool reaches_store() const;
+    // Returns whether this node is sure that it is still a member.
+    bool may_grant_lease() const;
+    // Takes a newer view that another node has sent.
+    void on_newer_view(MembershipView view);
 
     MembershipContext context_;
     Lease& lease_;
@@ -163,7 +202,7 @@ private:
     std::vector<MembershipListener*> listeners_;
     GracePeriod grace_period_;
     TableClient table_;
-    Failover failover_;
+    std::unique_ptr<Failover> const failover_;
     std::unique_ptr<FailureDetector> detector_; // replaced with each member id
 
     MembershipView view_;       // the newest view that this node has seen in the table or a probe

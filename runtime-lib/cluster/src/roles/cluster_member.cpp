@@ -439,15 +439,10 @@ void ClusterMember::update_peers(ViewChange const& change)
     }
 }
 
-void ClusterMember::on_heartbeats(std::map<NodeId, std::int64_t> const& loads,
-                                  std::set<NodeId> const& overdue)
+void ClusterMember::on_heartbeats(Heartbeats const& heartbeats)
 {
-    placement_.chooser.set_loads(loads);
-    placement_.overdue.assign(overdue);
-}
-
-void ClusterMember::on_reports(Heartbeats const& heartbeats)
-{
+    placement_.chooser.set_loads(heartbeats.loads());
+    placement_.overdue.assign(heartbeats.overdue());
     reach_.monitor.on_reports(heartbeats);
     reach_.evacuation.start_if_needed();
     runtime_.get<ActivationTrials>().advance(placement_);

@@ -89,9 +89,7 @@ private:
     };
 
     void on_view_changed(ViewChange const& change) override;
-    void on_heartbeats(std::map<NodeId, std::int64_t> const& loads,
-                       std::set<NodeId> const& overdue) override;
-    void on_reports(Heartbeats const& heartbeats) override;
+    void on_heartbeats(Heartbeats const& heartbeats) override;
     void on_grains_lost() override { placement_.host.wake_all(); }
     void update_peers(ViewChange const& change);
     bool is_listed_as_starting();
