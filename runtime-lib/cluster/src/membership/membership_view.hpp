@@ -46,7 +46,7 @@ struct HandoverRequest {
 };
 
 // OperatorRequest is what `janusc` asks of the members through the membership view, which they read
-// every second. OperatorCommands carries it out.
+// every second. See `Placement::carry_out`.
 struct OperatorRequest {
     std::uint64_t number = 0; ///< Tells the request from the previous one. It is 0 for no request.
     Option<MigrationRequest> migration = {};

@@ -42,204 +42,27 @@ constexpr Duration batch_interval = milliseconds(5);
 
 } // namespace
 
-// CachedSubscriptions ends the unused subscriptions to a draining node with two frames for each
-// member, and without giving any grain a cell. It is thread-safe.
-class CachedSubscriptions {
-public:
-    /// Registers the handlers of both frames.
-    explicit CachedSubscriptions(Placement& placement) : placement_(placement)
-    {
-        FrameTable& frames = placement.peers.frames();
-        frames.add<RevokeCachedFrame>([this](Peer& peer, RevokeCachedFrame) { on_revoke(peer); });
-        frames.add<ReleaseCachedFrame>([this](Peer& peer, ReleaseCachedFrame const& frame) {
-            on_release(peer.context().node,
-                       {frame.subscriptions.begin(), frame.subscriptions.end()});
-            --awaited_replies_;
-        });
-    }
-
-    /// Asks every other member for the subscriptions to this node's grains that it only caches.
-    void revoke()
-    {
-        auto const membership = placement_.membership();
-        for (Member const& member : membership->members) {
-            if (member.status == Member::active && member.id != placement_.peers.self()) {
-                ++awaited_replies_;
-                placement_.peers.send(member.id, RevokeCachedFrame{});
-            }
-        }
-    }
-
-    /// Returns true once all members have replied.
-    bool are_released() const { return awaited_replies_ <= 0; }
-
-private:
-    // The frame is posted, because the last messages may still be among the peer's signals. A
-    // watcher keeps its subscription, because only its route can remember the epoch.
-    void on_revoke(Peer& host)
-    {
-        ReleaseCachedFrame released;
-        forget_grains_if(placement_.host, [&](NameRecord const& name) {
-            auto const* const location = name.state_as<CachedLocation>();
-            if (location == nullptr || location->peer != &host.context().cell ||
-                location->is_watching) {
-                return false;
-            }
-            released.subscriptions.push(location->subscription);
-            return true;
-        });
-        PeerHandle const& handle = placement_.peers.directory().of(host.context().cell).handle;
-        handle.post([frame = to_frame(released)](Peer& peer) mutable {
-            peer.send_frame_after_all(BulkLane::features, std::move(frame));
-        });
-    }
-
-    void on_release(NodeId subscriber, std::vector<std::uint64_t> numbers)
-    {
-        if (numbers.empty()) {
-            return;
-        }
-        std::ranges::sort(numbers);
-        auto const released = std::make_shared<ReleasedSubscriptions>(
-            ReleasedSubscriptions{subscriber, std::move(numbers)});
-        for_each_grain(placement_.host, [&](NameRecord const& name) {
-            if (IdleGrain const* const idle = name.idle_grain()) {
-                static_cast<Ownership&>(*idle->route).remove(*released);
-            } else if (auto const* const activation = name.state_as<GrainActivation>()) {
-                post_to_route(address_of(activation->cell()), [released](Route& route) {
-                    if (Hosting* const here = route.hosting()) {
-                        here->on_release(*released);
-                    }
-                });
-            }
-        });
-    }
-
-    Placement& placement_;
-    std::atomic<int> awaited_replies_{0};
-};
-
-// IdleUnloading is the first step of a drain on a node with many grains. It deactivates the idle
-// ones instead of migrating them. Their rows keep naming this node, like those of all its inactive
-// grains, and are claimed when they are next needed. It runs on the network thread.
-class IdleUnloading {
-public:
-    explicit IdleUnloading(Placement& placement) : placement_(placement), subscriptions_(placement)
-    {}
-
-    /// Visits each hosted grain once. The task must be polled every few milliseconds.
-    PolledTask<> run()
-    {
-        bool const has_many =
-            placement_.hosted.total() > ClusterThresholds::many_hosted_grains.as_signed();
-        if (!has_many && placement_.host.hibernating().empty()) {
-            co_return;
-        }
-        subscriptions_.revoke();
-        Duration const deadline = now() + bulk_release_timeout;
-        co_await until([&] { return subscriptions_.are_released() || now() >= deadline; });
-
-        std::uint32_t shard = 0;
-        co_await until([&] {
-            for (Duration const end = now() + unloading_slice;
-                 shard < NameTable::shards && now() < end;) {
-                unload_shard(shard++, has_many);
-            }
-            return shard == NameTable::shards;
-        });
-        PolledTask<> deactivating = deactivate_candidates();
-        co_await deactivating;
-    }
-
-    /// Returns up to `limit` grains whose types cannot be unloaded, so that these need not wait.
-    std::vector<Address> take_grains_to_migrate(std::size_t limit)
-    {
-        std::vector<Address> grains;
-        for (; grains.size() < limit && !to_migrate_.empty(); to_migrate_.pop_front()) {
-            grains.push_back(placement_.host.find(to_migrate_.front(), false));
-        }
-        return grains;
-    }
-
-private:
-    struct Candidate {
-        std::uint32_t generation;
-        bool was_idle;
-    };
-
-    Duration now() const { return milliseconds(placement_.host.runtime().elapsed_milliseconds()); }
-
-    // A grain without a successor stays, because it may be used until this node ends.
-    void unload_shard(std::uint32_t shard, bool includes_cells)
-    {
-        auto const membership = placement_.membership();
-        std::vector<GrainType const*> types = placement_.host.types();
-        std::erase_if(types, [&](GrainType const* type) {
-            return !placement_.chooser.has_successor(*membership, *type);
-        });
-        placement_.host.forget_if(shard, [&](NameRecord const& name) {
-            bool const is_idle = name.idle_grain() != nullptr;
-            if ((!is_idle && !(includes_cells && name.state_as<GrainActivation>() != nullptr)) ||
-                std::ranges::count(types, name.type) == 0) {
-                return false;
-            }
-            if (needs_migration(*name.type)) {
-                to_migrate_.push_back(name.generation);
-                return false;
-            }
-            if (is_idle && ends_silently(name, *membership)) {
-                return true;
-            }
-            candidates_.push_back({name.generation, is_idle});
-            return false;
-        });
-    }
-
-    PolledTask<> deactivate_candidates()
-    {
-        for (bool has_progressed = true; has_progressed;) {
-            std::size_t count = in_progress_.count();
-            for (; count < ClusterThresholds::max_concurrent_unloadings() && !candidates_.empty();
-                 ++count) {
-                Candidate const next = candidates_.front();
-                candidates_.pop_front();
-                post_to_route(placement_.host.find(next.generation, false),
-                              [token = WorkCounter::Token(in_progress_), next](Route& route) {
-                                  if (Hosting* const here = route.hosting()) {
-                                      here->request_unloading(token, next.was_idle);
-                                  }
-                              });
-            }
-            if (count == 0) {
-                break;
-            }
-            // The wait always lasts until the next poll, so that the revocations can leave.
-            Duration const since = now();
-            co_await until([&] {
-                has_progressed = in_progress_.count() < count;
-                return now() > since + (has_progressed ? Duration() : max_unloading_stall);
-            });
-        }
-    }
-
-    Placement& placement_;
-    CachedSubscriptions subscriptions_;
-    std::deque<Candidate> candidates_; // the grains that need a turn in order to be unloaded
-    std::deque<std::uint32_t> to_migrate_;
-    WorkCounter in_progress_;
-};
-
-Drain::Drain(Placement& placement)
-    : placement_(placement), unloading_(std::make_unique<IdleUnloading>(placement)), task_(run())
-{}
-
-Drain::~Drain() = default;
+Drain::Drain(Placement& placement) : placement_(placement), task_(run())
+{
+    FrameTable& frames = placement.peers.frames();
+    frames.add<RevokeCachedFrame>([this](Peer& peer, RevokeCachedFrame) { on_revoke(peer); });
+    frames.add<ReleaseCachedFrame>([this](Peer& peer, ReleaseCachedFrame const& frame) {
+        on_release(peer.context().node, {frame.subscriptions.begin(), frame.subscriptions.end()});
+        --awaited_replies_;
+    });
+}
 
 PolledTask<> Drain::run()
 {
-    PolledTask<> unloading = unloading_->run();
+    PolledTask<> unloading = unload_idle_grains();
     while (!unloading.poll()) {
-        request_migrations(unloading_->take_grains_to_migrate(free_migrations()));
+        // The grains whose types cannot be unloaded need not wait.
+        std::vector<Address> grains;
+        for (std::size_t const limit = free_migrations();
+             grains.size() < limit && !to_migrate_.empty(); to_migrate_.pop_front()) {
+            grains.push_back(placement_.host.find(to_migrate_.front(), false));
+        }
+        request_migrations(grains);
         co_await until([this, poll = polls_] { return polls_ != poll; });
     }
     for (;;) {
@@ -302,6 +125,143 @@ bool Drain::has_work() const
 {
     return placement_.migrations.count() != 0 || has_grains_to_migrate() ||
            placement_.migrations.count() != 0 || placement_.peers.pending_replies() != 0;
+}
+
+// -- The first step of a drain on a node with many grains deactivates the idle ones instead of
+// migrating them. Their rows keep naming this node, like those of all its inactive grains, and are
+// claimed when they are next needed.
+
+// Visits each hosted grain once. The task must be polled every few milliseconds.
+PolledTask<> Drain::unload_idle_grains()
+{
+    bool const has_many =
+        placement_.hosted.total() > ClusterThresholds::many_hosted_grains.as_signed();
+    if (!has_many && placement_.host.hibernating().empty()) {
+        co_return;
+    }
+    revoke_cached_subscriptions();
+    Duration const deadline = now() + bulk_release_timeout;
+    co_await until([&] { return awaited_replies_ <= 0 || now() >= deadline; });
+
+    std::uint32_t shard = 0;
+    co_await until([&] {
+        for (Duration const end = now() + unloading_slice;
+             shard < NameTable::shards && now() < end;) {
+            unload_shard(shard++, has_many);
+        }
+        return shard == NameTable::shards;
+    });
+    PolledTask<> deactivating = deactivate_candidates();
+    co_await deactivating;
+}
+
+// A grain without a successor stays, because it may be used until this node ends.
+void Drain::unload_shard(std::uint32_t shard, bool includes_cells)
+{
+    auto const membership = placement_.membership();
+    std::vector<GrainType const*> types = placement_.host.types();
+    std::erase_if(types, [&](GrainType const* type) {
+        return !placement_.chooser.has_successor(*membership, *type);
+    });
+    placement_.host.forget_if(shard, [&](NameRecord const& name) {
+        bool const is_idle = name.idle_grain() != nullptr;
+        if ((!is_idle && !(includes_cells && name.state_as<GrainActivation>() != nullptr)) ||
+            std::ranges::count(types, name.type) == 0) {
+            return false;
+        }
+        if (needs_migration(*name.type)) {
+            to_migrate_.push_back(name.generation);
+            return false;
+        }
+        if (is_idle && ends_silently(name, *membership)) {
+            return true;
+        }
+        candidates_.push_back({name.generation, is_idle});
+        return false;
+    });
+}
+
+PolledTask<> Drain::deactivate_candidates()
+{
+    for (bool has_progressed = true; has_progressed;) {
+        std::size_t count = unloadings_.count();
+        for (; count < ClusterThresholds::max_concurrent_unloadings() && !candidates_.empty();
+             ++count) {
+            Candidate const next = candidates_.front();
+            candidates_.pop_front();
+            post_to_route(placement_.host.find(next.generation, false),
+                          [token = WorkCounter::Token(unloadings_), next](Route& route) {
+                              if (Hosting* const here = route.hosting()) {
+                                  here->request_unloading(token, next.was_idle);
+                              }
+                          });
+        }
+        if (count == 0) {
+            break;
+        }
+        // The wait always lasts until the next poll, so that the revocations can leave.
+        Duration const since = now();
+        co_await until([&] {
+            has_progressed = unloadings_.count() < count;
+            return now() > since + (has_progressed ? Duration() : max_unloading_stall);
+        });
+    }
+}
+
+// -- The unused subscriptions to a draining node end with two frames for each member, and without
+// giving any grain a cell.
+
+// Asks every other member for the subscriptions to this node's grains that it only caches.
+void Drain::revoke_cached_subscriptions()
+{
+    auto const membership = placement_.membership();
+    for (Member const& member : membership->members) {
+        if (member.status == Member::active && member.id != placement_.peers.self()) {
+            ++awaited_replies_;
+            placement_.peers.send(member.id, RevokeCachedFrame{});
+        }
+    }
+}
+
+// The frame is posted, because the last messages may still be among the peer's signals. A
+// watcher keeps its subscription, because only its route can remember the epoch.
+void Drain::on_revoke(Peer& host)
+{
+    ReleaseCachedFrame released;
+    forget_grains_if(placement_.host, [&](NameRecord const& name) {
+        auto const* const location = name.state_as<CachedLocation>();
+        if (location == nullptr || location->peer != &host.context().cell ||
+            location->is_watching) {
+            return false;
+        }
+        released.subscriptions.push(location->subscription);
+        return true;
+    });
+    PeerHandle const& handle = placement_.peers.directory().of(host.context().cell).handle;
+    handle.post([frame = to_frame(released)](Peer& peer) mutable {
+        peer.send_frame_after_all(BulkLane::features, std::move(frame));
+    });
+}
+
+void Drain::on_release(NodeId subscriber, std::vector<std::uint64_t> numbers)
+{
+    if (numbers.empty()) {
+        return;
+    }
+    std::ranges::sort(numbers);
+    auto const released = std::make_shared<ReleasedSubscriptions>(
+        ReleasedSubscriptions{subscriber, std::move(numbers)});
+    for_each_grain(placement_.host, [&](NameRecord const& name) {
+        if (IdleGrain const* const idle = name.idle_grain()) {
+            static_cast<Ownership&>(*idle->route).remove(*released);
+        } else if (auto const* const activation = name.state_as<GrainActivation>()) {
+            post_to_route(address_of(activation->cell()), [released](Route& route) {
+                if (Hosting* const here = route.hosting()) {
+                    here->on_release(*released);
+                }
+            });
+        }
+    });
 }
 
 } // namespace janus::detail

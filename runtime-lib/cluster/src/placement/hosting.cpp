@@ -54,11 +54,6 @@ Hosting::Hosting(RouteContext& context, std::unique_ptr<Ownership> ownership)
       stored_revision_(ownership_->revision)
 {}
 
-bool Hosting::may_hibernate() const
-{
-    return !migration_ && context_.now() >= paused_until_;
-}
-
 std::unique_ptr<Ownership> Hosting::hibernate()
 {
     ownership_->subscribers.shrink_to_fit();

@@ -97,7 +97,7 @@ public:
     /// Returns whether a newer revision of the program has written the row.
     bool has_newer_row() const { return ownership_->revision > type_.revision; }
     /// Returns false while the Ownership alone would not be enough to continue.
-    bool may_hibernate() const;
+    bool may_hibernate() const { return !migration_ && context_.now() >= paused_until_; }
     /// Moves the Ownership out of this object, which must then be destroyed.
     std::unique_ptr<Ownership> hibernate();
 

@@ -60,15 +60,30 @@ constexpr Duration row_check_interval = seconds(1);
 // The barrier has a time limit, because a receiver with a full mailbox may be asking this grain.
 constexpr Duration barrier_timeout = milliseconds(RecentReceivers::max_transit_ms);
 
-} // namespace
+// Barrier keeps the messages that a grain sends from its next host from overtaking those that it
+// has sent from this node (decision 89). The target does not activate the grain before `proceed`,
+// which the barrier sends when its last token is released. The migration holds one token, and
+// another follows the grain's last messages to each receiver. Any thread may release a token.
+class Barrier {
+public:
+    // `target` is the grain's address on the target node, and `offer` numbers the migration.
+    Barrier(Placement& placement, Address target, std::uint64_t offer)
+        : peers_(placement.peers), target_(target), offer_(offer), in_flight_(placement.migrations)
+    {}
+    ~Barrier() { peers_.tell(target_, {.kind = GrainControl::proceed, .exchange = offer_}); }
+    Barrier(Barrier const&) = delete;
+    Barrier& operator=(Barrier const&) = delete;
 
-Barrier::~Barrier()
-{
-    peers_.tell(target_, {.kind = GrainControl::proceed, .exchange = offer_});
-}
+private:
+    Peers& peers_;
+    Address const target_;
+    std::uint64_t const offer_;
+    WorkCounter::Token const in_flight_; // makes a drain wait for `proceed`
+};
 
-void Barrier::follow_messages(Peers& peers, BarrierToken const& token,
-                              std::vector<Address> const& receivers)
+// Sends a copy of `token` after the messages to each receiver. The copy is released once these
+// messages are in the mailbox on the receiver's host.
+void follow_messages(Peers& peers, BarrierToken const& token, std::vector<Address> const& receivers)
 {
     for (Address const receiver : receivers) {
         if (is_elsewhere(receiver)) {
@@ -78,6 +93,8 @@ void Barrier::follow_messages(Peers& peers, BarrierToken const& token,
         }
     }
 }
+
+} // namespace
 
 // The question needs no timeout, because the host either replies or is lost.
 void notify_watching_grains(Peers& peers, NodeId host, Cell& cell, ExitReason const& reason)
@@ -176,7 +193,7 @@ PolledTask<Location> MigrationSource::run()
     // be waiting for this grain.
     std::vector<Address> const receivers = context_.receivers.take();
     if (!runtime.should_inject(bugs::overtakes_itself)) {
-        Barrier::follow_messages(context_.placement.peers, barrier, receivers);
+        follow_messages(context_.placement.peers, barrier, receivers);
     }
 
     hosting_.reset();

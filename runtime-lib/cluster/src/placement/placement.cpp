@@ -227,36 +227,29 @@ std::vector<Address> Placement::next_hosted(std::uint32_t& cursor, std::size_t l
     return grains;
 }
 
-void OperatorCommands::on_settings(ClusterSettings const& settings)
+void Placement::carry_out(OperatorRequest const& request)
 {
-    OperatorRequest const& request = settings.request;
-    if (std::exchange(last_request_, request.number) == request.number) {
+    if (std::exchange(last_operator_request_, request.number) == request.number) {
         return;
     }
     if (auto const& migration = request.migration;
-        migration.is_some() && placement_.lease.is_held_by(migration->target)) {
+        migration.is_some() && lease.is_held_by(migration->target)) {
         Address const grain =
-            placement_.host.find(migration->type.view(), std::string(migration->key.view()), {});
-        placement_.host.tell(grain, {.kind = GrainControl::migrate, .node = migration->target});
+            host.find(migration->type.view(), std::string(migration->key.view()), {});
+        host.tell(grain, {.kind = GrainControl::migrate, .node = migration->target});
     }
     for (HandoverRequest const& handover : request.handovers) {
-        if (placement_.lease.is_held_by(handover.owner)) {
-            hand_over(handover, request.tool);
+        if (!lease.is_held_by(handover.owner)) {
+            continue;
+        }
+        std::string const key(handover.key.view());
+        GrainType const* const type = find_grain_type(host, handover.type.view());
+        if (type != nullptr && !type->key_text(key).empty()) {
+            auto const kind = handover.deactivates ? GrainControl::deactivate_and_hand_over
+                                                   : GrainControl::hand_over;
+            host.tell(host.find(*type, key), {.kind = kind, .node = request.tool});
         }
     }
-}
-
-void OperatorCommands::hand_over(HandoverRequest const& request, std::uint64_t tool)
-{
-    GrainHost& host = placement_.host;
-    std::string const key(request.key.view());
-    GrainType const* const type = find_grain_type(host, request.type.view());
-    if (type == nullptr || type->key_text(key).empty()) {
-        return;
-    }
-    auto const kind =
-        request.deactivates ? GrainControl::deactivate_and_hand_over : GrainControl::hand_over;
-    host.tell(host.find(*type, key), {.kind = kind, .node = tool});
 }
 
 } // namespace janus::detail

@@ -105,6 +105,9 @@ public:
     bool has_been_active_as(NodeId id);
     /// Like `HostedGrains::next`, but returns addresses, for which hibernating grains are resumed.
     std::vector<Address> next_hosted(std::uint32_t& cursor, std::size_t limit);
+    /// Starts the migration and the handovers that `janusc` has written into the cluster's
+    /// settings, if they are new and are meant for this node. Call it on the network thread.
+    void carry_out(OperatorRequest const& request);
 
     GrainHost& host;
     Peers& peers;
@@ -133,22 +136,7 @@ private:
     std::map<GrainType const*, std::vector<NodeId>> scanners_; // as chosen for `membership_`
     std::set<std::tuple<std::string, std::size_t, NodeId>> unproven_claims_;
     std::set<NodeId> active_ids_; // one for each time that this node has joined
-};
-
-// OperatorCommands carries out the requests that `janusc cluster migrate` and `janusc state` write
-// into the cluster's settings. It runs on the network thread.
-class OperatorCommands {
-public:
-    explicit OperatorCommands(Placement& placement) : placement_(placement) {}
-
-    /// Starts the migration and the handovers that are new and are meant for this node.
-    void on_settings(ClusterSettings const& settings);
-
-private:
-    void hand_over(HandoverRequest const& request, std::uint64_t tool);
-
-    Placement& placement_;
-    std::uint64_t last_request_ = 0;
+    std::uint64_t last_operator_request_ = 0;
 };
 
 } // namespace janus::detail

@@ -70,7 +70,7 @@ bool ReachMonitor::has_first_results()
 
 ReachReport ReachMonitor::report(bool is_unfit)
 {
-    is_unfit_ = is_unfit;
+    is_unfit_ = evacuation_ || is_unfit;
     send_due_proofs();
     publish();
     return own_;
@@ -96,6 +96,10 @@ void ReachMonitor::on_reports(Heartbeats const& heartbeats)
     }
     send_due_proofs();
     publish();
+    if (!evacuation_ && placement_.lease.is_held() && blocks_grains()) {
+        evacuation_ = Evacuation{.started_at = now(), .advanced_at = now()};
+        evacuate();
+    }
 }
 
 bool ReachMonitor::blocks_grains()
@@ -290,44 +294,27 @@ void ReachMonitor::publish()
     placement_.set_reach(table);
 }
 
-void Evacuation::start_if_needed()
+void ReachMonitor::evacuate()
 {
-    if (!progress_ && placement_.lease.is_held() && reach_.blocks_grains()) {
-        progress_ = Progress{.started_at = now(), .advanced_at = now()};
-        advance();
+    if (!blocks_grains() || placement_.host.is_stopping()) {
+        return evacuation_.reset();
     }
-}
-
-void Evacuation::advance()
-{
-    if (!reach_.blocks_grains() || placement_.host.is_stopping()) {
-        return progress_.reset();
+    std::int64_t const hosted = placement_.hosted.total();
+    if (hosted < evacuation_->min_hosted) {
+        evacuation_->min_hosted = hosted;
+        evacuation_->advanced_at = now();
     }
-    std::int64_t hosted = 0;
-    for (auto const& [type, count] : placement_.hosted.counts()) {
-        hosted += count;
-    }
-    if (hosted < progress_->min_hosted) {
-        progress_->min_hosted = hosted;
-        progress_->advanced_at = now();
-    }
-    if (now() >= progress_->advanced_at + max_evacuation_stall ||
-        now() >= progress_->started_at + max_evacuation_time) {
-        progress_.reset();
+    if (now() >= evacuation_->advanced_at + max_evacuation_stall ||
+        now() >= evacuation_->started_at + max_evacuation_time) {
+        evacuation_.reset();
         placement_.host.runtime().log().write(
             LogLevel::error, "cluster: this node cannot use a part of the store that other nodes "
                              "can; it drops its grains and joins again");
         return end_membership_();
     }
-    request_migrations();
-    placement_.peers.net().after(evacuation_interval.millis(), [this] { advance(); });
-}
-
-void Evacuation::request_migrations()
-{
     std::size_t const limit = ClusterThresholds::max_concurrent_migrations();
     std::size_t const free = limit - std::min(placement_.migrations.count(), limit);
-    for (Address const grain : placement_.next_hosted(progress_->cursor, free)) {
+    for (Address const grain : placement_.next_hosted(evacuation_->cursor, free)) {
         post_to_route(grain, [&placement = placement_,
                               token = WorkCounter::Token(placement_.migrations)](Route& route) {
             if (placement.can_activate(route.grain())) {
@@ -335,6 +322,7 @@ void Evacuation::request_migrations()
             }
         });
     }
+    placement_.peers.net().after(evacuation_interval.millis(), [this] { evacuate(); });
 }
 
 } // namespace janus::detail

@@ -15,7 +15,10 @@ namespace janus::detail {
 // gives the rules. It runs on the network thread, unless a method says otherwise.
 class ReachMonitor {
 public:
-    explicit ReachMonitor(Placement& placement) : placement_(placement) {}
+    /// `end_membership` is called at the end of each evacuation that is still needed by then.
+    ReachMonitor(Placement& placement, std::function<void()> end_membership)
+        : placement_(placement), end_membership_(std::move(end_membership))
+    {}
 
     /// Sends the first proofs for the types that `program` can host. The store must be open. Any
     /// thread may call it, once and before the other methods.
@@ -24,11 +27,9 @@ public:
     bool has_first_results();
     /// Sends the proofs that are due, and returns what the next heartbeat should report.
     ReachReport report(bool is_unfit);
-    /// Takes the reports of the other members.
+    /// Takes the reports of the other members, and begins an evacuation if this member blocks
+    /// grains.
     void on_reports(Heartbeats const& heartbeats);
-    /// Returns whether this member may own rows that it cannot use, although another member has
-    /// been able to use them for some time.
-    bool blocks_grains();
     /// Returns why the node is not ready, or an empty string. Any thread may call it.
     std::string readiness_problem();
 
@@ -55,10 +56,24 @@ private:
         }
     };
 
+    // An evacuation frees the rows that this member owns but cannot use. Only the end of its
+    // membership can do that, which ends all its grains, so it first migrates those whose rows it
+    // can still give away.
+    struct Evacuation {
+        Duration started_at;
+        Duration advanced_at; // when `min_hosted` last fell
+        std::int64_t min_hosted = INT64_MAX;
+        std::uint32_t cursor = 0;
+    };
+
     Duration now() const { return milliseconds(placement_.host.runtime().elapsed_milliseconds()); }
     void send_due_proofs();
     void on_result(Part& part, CommitResult const& result);
     void publish();
+    // Returns whether this member may own rows that it cannot use, although another member has
+    // been able to use them for some time.
+    bool blocks_grains();
+    void evacuate();
 
     // The caller of these holds the lock.
     bool is_contested(Part const& part) const;
@@ -68,6 +83,8 @@ private:
     void log_readiness(bool is_active);
 
     Placement& placement_;
+    std::function<void()> const end_membership_;
+    std::optional<Evacuation> evacuation_;
     Store* store_ = nullptr;
     Duration started_at_;
     Lock lock_;
@@ -82,38 +99,6 @@ private:
     bool is_table_outdated_ = true; // `others_` has changed since the last ReachTable
     bool has_logged_gaps_ = false;
     std::string readiness_problem_;
-};
-
-// Evacuation frees the rows that this member owns but cannot use. Only the end of its membership
-// can do that, which ends all its grains, so it first migrates those whose rows it can still give
-// away. It runs on the network thread.
-class Evacuation {
-public:
-    /// `end_membership` is called at the end of each evacuation that is still needed by then.
-    Evacuation(Placement& placement, ReachMonitor& reach, std::function<void()> end_membership)
-        : placement_(placement), reach_(reach), end_membership_(std::move(end_membership))
-    {}
-
-    /// Begins an evacuation if this member blocks grains, unless one is running.
-    void start_if_needed();
-    bool is_running() const { return progress_.has_value(); }
-
-private:
-    struct Progress {
-        Duration started_at;
-        Duration advanced_at; // when `min_hosted` last fell
-        std::int64_t min_hosted = INT64_MAX;
-        std::uint32_t cursor = 0;
-    };
-
-    Duration now() const { return milliseconds(placement_.host.runtime().elapsed_milliseconds()); }
-    void advance();
-    void request_migrations();
-
-    Placement& placement_;
-    ReachMonitor& reach_;
-    std::function<void()> const end_membership_;
-    std::optional<Progress> progress_;
 };
 
 } // namespace janus::detail

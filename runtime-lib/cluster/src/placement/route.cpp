@@ -291,11 +291,6 @@ GrainRoute::Permit Route::permit()
     return Permit::lapsed;
 }
 
-bool Route::try_begin_migration()
-{
-    return active_hosting().try_begin_migration();
-}
-
 Option<String> Route::destination() const
 {
     Migration const* const migration = active_hosting().migration();

@@ -23,7 +23,7 @@ public:
     bool has_row() const override { return active_hosting().has_row(); }
     void load(StoreKey key, Store::Loaded done) override;
     Permit permit() override;
-    bool try_begin_migration() override;
+    bool try_begin_migration() override { return active_hosting().try_begin_migration(); }
     bool try_abandon_activation() override { return active_hosting().try_abandon_activation(); }
     Option<String> destination() const override;
     bool is_migrating() const override { return active_hosting().is_migrating(); }

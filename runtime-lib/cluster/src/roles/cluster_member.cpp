@@ -173,7 +173,7 @@ ClusterMember::ClusterMember(Options const& options, Net* net, Clock& clock, Gra
           [this](auto line) { peers_.rejections().add(Rejected::unauthenticated, line); },
           &runtime_),
       lease_(clock), peers_(runtime_, network_.net(), options.cluster.name),
-      placement_(host, peers_, lease_), drain_(placement_), operator_commands_(placement_),
+      placement_(host, peers_, lease_), drain_(placement_),
       // In a simulation, routine lines would only bury the program's own output.
       log_(std::make_unique<MembershipLog>(runtime_, network_.is_simulated() ? LogLevel::debug
                                                                              : LogLevel::info)),
@@ -201,12 +201,12 @@ void ClusterMember::start(std::vector<MemberExtension*> extensions)
         extension->add_services(self.program);
     }
     Identity identity(std::move(self), options_.cluster.node.empty());
-    reach_.monitor.start(identity.description.program);
+    reach_.start(identity.description.program);
     membership_ = std::make_unique<Membership>(
         Membership::Settings{
             std::move(identity),
             options_.cluster.store_grace_period,
-            {[this] { return report(); }, [this] { return reach_.monitor.has_first_results(); }}},
+            {[this] { return report(); }, [this] { return reach_.has_first_results(); }}},
         store, peers_, clock_, lease_);
     membership_->add_listener(*log_);
     membership_->add_listener(*this);
@@ -366,7 +366,7 @@ std::string ClusterMember::readiness_problem()
     if (membership_->is_cut_off_from_store()) {
         return "cannot reach the store, but other nodes can";
     }
-    std::string const problem = reach_.monitor.readiness_problem();
+    std::string const problem = reach_.readiness_problem();
     return problem.empty() ? runtime_.get<ActivationTrials>().readiness_problem(placement_)
                            : problem;
 }
@@ -396,7 +396,7 @@ void ClusterMember::on_view_changed(ViewChange const& change)
     placement_.set_membership(change.after);
     notify_service_manager_if_ready();
     hand_over_if_starting();
-    operator_commands_.on_settings(change.after.settings);
+    placement_.carry_out(change.after.settings.request);
     if (change.after.is_active(change.self) && change.after.find(change.self)->is_draining) {
         request_end();
     }
@@ -443,8 +443,7 @@ void ClusterMember::on_heartbeats(Heartbeats const& heartbeats)
 {
     placement_.chooser.set_loads(heartbeats.loads());
     placement_.overdue.assign(heartbeats.overdue());
-    reach_.monitor.on_reports(heartbeats);
-    reach_.evacuation.start_if_needed();
+    reach_.on_reports(heartbeats);
     runtime_.get<ActivationTrials>().advance(placement_);
     notify_service_manager_if_ready();
     hand_over_if_starting();
@@ -457,7 +456,7 @@ NodeReport ClusterMember::report()
     if (!problem.empty()) {
         report.warnings.push(String(problem + ". Its log gives the cause"));
     }
-    report.reach = reach_.monitor.report(reach_.evacuation.is_running() || !problem.empty());
+    report.reach = reach_.report(!problem.empty());
     report.disconnected = peers_.disconnected();
     for (auto const& [type, count] : placement_.hosted.counts()) {
         report.grains.push({String(type), count});

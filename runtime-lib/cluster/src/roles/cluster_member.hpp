@@ -72,16 +72,6 @@ public:
     std::string describe(NodeId node) override;
 
 private:
-    // Knows which grains this node can activate, and frees the rows of the others.
-    struct Reach {
-        Reach(Placement& placement, std::function<void()> end_membership)
-            : monitor(placement), evacuation(placement, monitor, std::move(end_membership))
-        {}
-
-        ReachMonitor monitor;
-        Evacuation evacuation;
-    };
-
     struct LifeCycle {
         std::uint32_t handover_cursor = 0; // see `hand_over_if_starting`
         std::atomic<bool> has_reported_readiness{false};
@@ -107,9 +97,8 @@ private:
     Sessions sessions_{placement_};
     std::vector<MemberExtension*> extensions_;
     Drain drain_;
-    Reach reach_{placement_, [this] { membership_->give_up_rows(); }};
+    ReachMonitor reach_{placement_, [this] { membership_->give_up_rows(); }};
     Rebalancer rebalancer_{placement_};
-    OperatorCommands operator_commands_;
     std::unique_ptr<MembershipLog> const log_;
     std::unique_ptr<ClusterWatchers> const watchers_;
     std::unique_ptr<Membership> membership_;
