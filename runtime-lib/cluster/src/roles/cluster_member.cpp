@@ -24,6 +24,30 @@ void notify_watcher(ActorRef<ClusterEvent> const& watcher, auto event)
     static_cast<void>(watcher.try_send(std::move(event)));
 }
 
+// A member that is seen for the first time is reported as "listed" and not as "up", because it
+// may have died long ago.
+void log_member(Runtime& runtime, LogLevel routine_level, Member const& member,
+                ViewChange const& change)
+{
+    auto const log = [&](LogLevel level, std::string_view what) {
+        runtime.log().write(level, fmt::format("cluster: {} '{}' {}",
+                                               member.id == change.self ? "this node" : "node",
+                                               member.name.view(), what));
+    };
+    if (member.status == Member::dead) {
+        runtime.get<ClusterMetrics>().evictions.increment(member.reason_text());
+        log(LogLevel::warning, fmt::format("is declared dead by {}", member.reason_text()));
+    } else if (member.status == Member::left) {
+        log(routine_level, member.has_failed_to_join() ? "could not join" : "has left");
+    } else if (member.status == Member::active && member.is_draining) {
+        log(routine_level, "is draining");
+    } else if (member.status == Member::active) {
+        bool const is_first_sight = change.before.find(member.id) == nullptr;
+        log(routine_level,
+            fmt::format("is {} at {}", is_first_sight ? "listed" : "up", member.address.view()));
+    }
+}
+
 } // namespace
 
 // ClusterWatchers sends the events of `cluster.watch` to the actors that have subscribed. It runs
@@ -86,86 +110,6 @@ private:
     NodeId cut_self_ = 0;    // the former id for which they have received `Cut`
 };
 
-// MembershipLog reports the changes of the membership in the log and the metrics. It also keeps the
-// node's name and the reason why it cannot join, which any thread may read.
-class MembershipLog final : public MembershipListener {
-public:
-    // Routine changes, such as a node that joins, are logged at `routine_level`.
-    MembershipLog(Runtime& runtime, LogLevel routine_level)
-        : runtime_(runtime), routine_level_(routine_level)
-    {}
-
-    // Returns the name under which this node was last listed, or an empty string.
-    String own_name()
-    {
-        LockGuard const guard(lock_);
-        return own_name_;
-    }
-
-    // Returns the reason and the hint with which this node was last refused, or an empty string.
-    std::string refusal()
-    {
-        LockGuard const guard(lock_);
-        return refusal_;
-    }
-
-    void on_view_changed(ViewChange const& change) override
-    {
-        if (Member const* const self = change.after.find(change.self)) {
-            LockGuard const guard(lock_);
-            own_name_ = self->name;
-        }
-        for (Member const& member : change.changed_members()) {
-            announce(member, change);
-        }
-        runtime_.get<ClusterMetrics>().view_version.set(static_cast<double>(change.after.view));
-        for (std::string_view const status : {"joining", "starting", "active", "draining"}) {
-            auto const count =
-                std::ranges::count(change.after.members, status, &Member::status_text);
-            runtime_.get<ClusterMetrics>().members.set(static_cast<double>(count), status);
-        }
-    }
-
-    // The first refusal is not logged, because it ends the program with the same text.
-    void on_join_refused(std::string const& why) override
-    {
-        LockGuard const guard(lock_);
-        if (std::exchange(refusal_, why) != why && !own_name_.is_empty()) {
-            runtime_.log().write(LogLevel::error, fmt::format("cluster: cannot rejoin: {}", why));
-        }
-    }
-
-private:
-    // A member that is seen for the first time is reported as "listed" and not as "up", because it
-    // may have died long ago.
-    void announce(Member const& member, ViewChange const& change)
-    {
-        auto const log = [&](LogLevel level, std::string_view what) {
-            runtime_.log().write(level, fmt::format("cluster: {} '{}' {}",
-                                                    member.id == change.self ? "this node" : "node",
-                                                    member.name.view(), what));
-        };
-        if (member.status == Member::dead) {
-            runtime_.get<ClusterMetrics>().evictions.increment(member.reason_text());
-            log(LogLevel::warning, fmt::format("is declared dead by {}", member.reason_text()));
-        } else if (member.status == Member::left) {
-            log(routine_level_, member.has_failed_to_join() ? "could not join" : "has left");
-        } else if (member.status == Member::active && member.is_draining) {
-            log(routine_level_, "is draining");
-        } else if (member.status == Member::active) {
-            bool const is_first_sight = change.before.find(member.id) == nullptr;
-            log(routine_level_, fmt::format("is {} at {}", is_first_sight ? "listed" : "up",
-                                            member.address.view()));
-        }
-    }
-
-    Runtime& runtime_;
-    LogLevel const routine_level_;
-    Lock lock_;
-    String own_name_;
-    std::string refusal_;
-};
-
 ClusterMember::ClusterMember(Options const& options, Net* net, Clock& clock, GrainHost& host)
     : options_(options), runtime_(host.runtime()), clock_(clock),
       network_(
@@ -174,9 +118,6 @@ ClusterMember::ClusterMember(Options const& options, Net* net, Clock& clock, Gra
           &runtime_),
       lease_(clock), peers_(runtime_, network_.net(), options.cluster.name),
       placement_(host, peers_, lease_), drain_(placement_),
-      // In a simulation, routine lines would only bury the program's own output.
-      log_(std::make_unique<MembershipLog>(runtime_, network_.is_simulated() ? LogLevel::debug
-                                                                             : LogLevel::info)),
       watchers_(std::make_unique<ClusterWatchers>())
 {}
 
@@ -208,7 +149,6 @@ void ClusterMember::start(std::vector<MemberExtension*> extensions)
             options_.cluster.store_grace_period,
             {[this] { return report(); }, [this] { return reach_.has_first_results(); }}},
         store, peers_, clock_, lease_);
-    membership_->add_listener(*log_);
     membership_->add_listener(*this);
     membership_->add_listener(sessions_);
     membership_->add_listener(*watchers_);
@@ -225,12 +165,12 @@ void ClusterMember::wait_until_joined()
 {
     while (!runtime_.block_until([this] { return lease_.is_held(); },
                                  runtime_.elapsed_milliseconds() + 2)) {
-        if (life_.is_ending && !placement_.membership()->is_active(lease_.holder())) {
+        if (is_ending_ && !placement_.membership()->is_active(lease_.holder())) {
             throw ClusterError("the node was stopped before it had joined the cluster");
         }
-        if (std::string const refusal = log_->refusal(); !refusal.empty()) {
+        if (LockGuard const guard(lock_); !refusal_.empty()) {
             throw ClusterError(
-                fmt::format("cannot join the cluster '{}': {}", peers_.cluster(), refusal));
+                fmt::format("cannot join the cluster '{}': {}", peers_.cluster(), refusal_));
         }
     }
     notify_service_manager_if_ready();
@@ -254,8 +194,8 @@ bool ClusterMember::is_listed_as_starting()
 
 void ClusterMember::notify_service_manager_if_ready()
 {
-    if (lease_.is_held() && !life_.is_ending && !runtime_.is_starting && !is_listed_as_starting() &&
-        !life_.has_reported_readiness.exchange(true)) {
+    if (lease_.is_held() && !is_ending_ && !runtime_.is_starting && !is_listed_as_starting() &&
+        !has_reported_readiness_.exchange(true)) {
         platform::notify_service_manager("READY=1");
     }
 }
@@ -273,7 +213,7 @@ void ClusterMember::hand_over_if_starting()
 {
     constexpr std::size_t batch_size = 1'000; // the rest follows with the next heartbeats
     if (runtime_.is_starting && has_serving_peer()) {
-        for (Address const grain : placement_.next_hosted(life_.handover_cursor, batch_size)) {
+        for (Address const grain : placement_.next_hosted(handover_cursor_, batch_size)) {
             post_to_route(
                 grain, [](Route& route) { route.request_migration(PlacementReason::rebalance); });
         }
@@ -282,7 +222,7 @@ void ClusterMember::hand_over_if_starting()
 
 void ClusterMember::request_end()
 {
-    if (!life_.is_ending.exchange(true)) {
+    if (!is_ending_.exchange(true)) {
         note_stop_request(runtime_);
         // A node that has lost its supervisor must not keep serving without it.
         network_.net().after(runtime_.has_root_failed() ? 0 : options_.cluster.drain_delay.millis(),
@@ -293,7 +233,7 @@ void ClusterMember::request_end()
 void ClusterMember::begin_draining()
 {
     platform::notify_service_manager("STOPPING=1");
-    life_.is_ending = true;
+    is_ending_ = true;
     placement_.is_draining = true;
     peers_.begin_draining();
     std::ranges::for_each(extensions_, &MemberExtension::on_draining);
@@ -333,7 +273,8 @@ void ClusterMember::disconnect()
 
 String ClusterMember::name()
 {
-    return log_->own_name();
+    LockGuard const guard(lock_);
+    return own_name_;
 }
 
 std::string ClusterMember::describe(NodeId node)
@@ -351,7 +292,7 @@ bool ClusterMember::has_grains()
 
 std::string ClusterMember::readiness_problem()
 {
-    if (life_.is_ending) {
+    if (is_ending_) {
         return "draining";
     }
     if (!lease_.is_held()) {
@@ -389,6 +330,7 @@ void ClusterMember::remove_watcher(ActorRef<ClusterEvent> const& actor)
 // it.
 void ClusterMember::on_view_changed(ViewChange const& change)
 {
+    log_view(change);
     if (std::ranges::count(change.changed_members(), Member::dead, &Member::status) != 0) {
         note_process_loss(runtime_);
     }
@@ -399,6 +341,34 @@ void ClusterMember::on_view_changed(ViewChange const& change)
     placement_.carry_out(change.after.settings.request);
     if (change.after.is_active(change.self) && change.after.find(change.self)->is_draining) {
         request_end();
+    }
+}
+
+// Reports the changes of the membership in the log and the metrics.
+void ClusterMember::log_view(ViewChange const& change)
+{
+    if (Member const* const self = change.after.find(change.self)) {
+        LockGuard const guard(lock_);
+        own_name_ = self->name;
+    }
+    // In a simulation, routine lines would only bury the program's own output.
+    LogLevel const routine_level = network_.is_simulated() ? LogLevel::debug : LogLevel::info;
+    for (Member const& member : change.changed_members()) {
+        log_member(runtime_, routine_level, member, change);
+    }
+    runtime_.get<ClusterMetrics>().view_version.set(static_cast<double>(change.after.view));
+    for (std::string_view const status : {"joining", "starting", "active", "draining"}) {
+        auto const count = std::ranges::count(change.after.members, status, &Member::status_text);
+        runtime_.get<ClusterMetrics>().members.set(static_cast<double>(count), status);
+    }
+}
+
+// The first refusal is not logged, because it ends the program with the same text.
+void ClusterMember::on_join_refused(std::string const& why)
+{
+    LockGuard const guard(lock_);
+    if (std::exchange(refusal_, why) != why && !own_name_.is_empty()) {
+        runtime_.log().write(LogLevel::error, fmt::format("cluster: cannot rejoin: {}", why));
     }
 }
 

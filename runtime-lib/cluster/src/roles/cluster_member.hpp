@@ -20,7 +20,6 @@
 namespace janus::detail {
 
 class ClusterWatchers;
-class MembershipLog;
 
 // ClusterMember combines the parts that a node has only under `--cluster`: network, peers,
 // membership and placement. It outlives the node's runtime. Its public members may be called on any
@@ -72,15 +71,11 @@ public:
     std::string describe(NodeId node) override;
 
 private:
-    struct LifeCycle {
-        std::uint32_t handover_cursor = 0; // see `hand_over_if_starting`
-        std::atomic<bool> has_reported_readiness{false};
-        std::atomic<bool> is_ending{false};
-    };
-
     void on_view_changed(ViewChange const& change) override;
     void on_heartbeats(Heartbeats const& heartbeats) override;
     void on_grains_lost() override { placement_.host.wake_all(); }
+    void on_join_refused(std::string const& why) override;
+    void log_view(ViewChange const& change);
     void update_peers(ViewChange const& change);
     bool is_listed_as_starting();
     void notify_service_manager_if_ready();
@@ -99,11 +94,15 @@ private:
     Drain drain_;
     ReachMonitor reach_{placement_, [this] { membership_->give_up_rows(); }};
     Rebalancer rebalancer_{placement_};
-    std::unique_ptr<MembershipLog> const log_;
     std::unique_ptr<ClusterWatchers> const watchers_;
     std::unique_ptr<Membership> membership_;
 
-    LifeCycle life_;
+    Lock lock_;           // guards the two strings
+    String own_name_;     // under which this node was last listed
+    std::string refusal_; // the reason and the hint with which this node was last refused
+    std::uint32_t handover_cursor_ = 0; // see `hand_over_if_starting`
+    std::atomic<bool> has_reported_readiness_{false};
+    std::atomic<bool> is_ending_{false};
     std::atomic<std::uint64_t> actor_starts_{0};
 };
 
