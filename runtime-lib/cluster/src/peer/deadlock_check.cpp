@@ -22,6 +22,12 @@ namespace {
 
 constexpr std::int64_t max_chain_length = 64; // a longer cycle ends by a timeout
 
+// The call with which a request has reached this node.
+struct CallOrigin {
+    PeerHandle const* peer = nullptr;
+    std::uint64_t call = 0;
+};
+
 // A caller on another node.
 struct RemoteLink final : ReplySlot {
     static void destroy(ReplySlot* slot) noexcept { delete static_cast<RemoteLink*>(slot); }
@@ -119,13 +125,6 @@ void import_callers(ReplySlot& request, List<ChainedCaller> const& callers,
     }
 }
 
-CallOrigin const* origin_in(ReplySlot const& link) noexcept
-{
-    return link.operations == &RemoteLink::own_operations
-               ? &static_cast<RemoteLink const&>(link).origin
-               : nullptr;
-}
-
 bool is_remote_caller(Address actor, ReplySlot const& request, Peers const& peers)
 {
     auto const is_named = [&](ActorName const& name) {
@@ -176,9 +175,10 @@ ActorName caller_for_check(ReplySlot const& request, Peers const& peers)
 void add_callers(ChainCheck& check, ReplySlot& request, ActorName const& waiting, Peers& peers)
 {
     for (ReplySlot* link = &request; link != nullptr; link = link->parent) {
-        if (CallOrigin const* const origin = origin_in(*link)) {
+        if (link->operations == &RemoteLink::own_operations) {
+            CallOrigin const& origin = static_cast<RemoteLink const*>(link)->origin;
             check.questions.push_back(
-                {*origin->peer, {.call = origin->call, .is_to_caller = true, .waiting = waiting}});
+                {*origin.peer, {.call = origin.call, .is_to_caller = true, .waiting = waiting}});
             return;
         }
         check.slots.push_back(share(*link));
@@ -289,7 +289,7 @@ void on_call_check(Peer& peer, CallCheckFrame const& frame)
     auto const check = std::make_shared<ChainCheck>();
     Peers& peers = peer.context().peers;
     if (!frame.is_to_caller) {
-        if (SharedRequest slot = peer.calls().incoming().find(frame.call)) {
+        if (SharedRequest slot = peer.calls().find_incoming(frame.call)) {
             check->slots.push_back(std::move(slot));
         }
     } else if (SharedRequest const slot = peer.calls().find_open(frame.call)) {

@@ -18,15 +18,6 @@ namespace janus::detail {
 // their replies since. It is therefore joined to the real slots of this node's own callers, and it
 // proves no deadlock without the check below.
 
-/// The call with which a request has reached this node.
-struct CallOrigin {
-    PeerHandle const* peer = nullptr;
-    std::uint64_t call = 0;
-};
-
-/// Returns the origin of a request, if `link` is its parent and stands for a remote caller.
-/// Returns null for a link of this node.
-CallOrigin const* origin_in(ReplySlot const& link) noexcept;
 /// Returns the waiting callers that can receive requests, each with its node, most recent first.
 /// Call it in the peer's turn.
 List<ChainedCaller> export_callers(ReplySlot const& request, PeerReferences& table);

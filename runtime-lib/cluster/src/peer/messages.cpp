@@ -24,47 +24,42 @@
 
 namespace janus::detail {
 
-void LinkLoad::update()
+void MessageSender::measure_load()
 {
     // This is longer than a round trip between continents.
     constexpr Duration min_stall = milliseconds(500);
-    if (!predictor_.is_in_round() && link_.unacked_bytes() == 0) {
+    ReliableLink const& link = queue_.reliable();
+    if (!load_.predictor.is_in_round() && link.unacked_bytes() == 0) {
         return;
     }
     Duration const now = milliseconds(context_.runtime.coarse_milliseconds());
-    if (std::exchange(last_acked_, acked()) != acked() || !predictor_.is_in_round()) {
-        last_progress_ = now;
+    std::uint64_t const acked = link.end() - link.unacked_bytes();
+    if (std::exchange(load_.last_acked, acked) != acked || !load_.predictor.is_in_round()) {
+        load_.last_progress = now;
     }
-    is_stalled_ = now - last_progress_ >= min_stall;
-    if (predictor_.is_in_round() && acked() >= round_end_) {
-        predictor_.end_round(acked() - round_start_, now);
+    load_.is_stalled = now - load_.last_progress >= min_stall;
+    if (load_.predictor.is_in_round() && acked >= load_.round_end) {
+        load_.predictor.end_round(acked - load_.round_start, now);
     }
-    if (!predictor_.is_in_round() && link_.unacked_bytes() != 0) {
-        round_start_ = acked();
-        round_end_ = link_.end();
-        predictor_.begin_round(now);
+    if (!load_.predictor.is_in_round() && link.unacked_bytes() != 0) {
+        load_.round_start = acked;
+        load_.round_end = link.end();
+        load_.predictor.begin_round(now);
     }
 }
 
-void LinkLoad::reset()
-{
-    predictor_ = {};
-    round_start_ = round_end_ = last_acked_ = 0;
-    is_stalled_ = false;
-}
-
-bool LinkLoad::admit(ReplySlot const& request, std::size_t held_bytes)
+bool MessageSender::admit(ReplySlot const& request)
 {
     // Fewer bytes do not count as overload. If they wait long, the link is down and may recover.
     constexpr std::size_t min_backlog = std::size_t{64} << 10;
-    std::size_t const backlog = link_.unacked_bytes() + held_bytes;
-    if (backlog < min_backlog || !predictor_.is_in_round()) {
+    std::size_t const backlog = queue_.reliable().unacked_bytes() + held_bytes_;
+    if (backlog < min_backlog || !load_.predictor.is_in_round()) {
         return true;
     }
     Duration const now = milliseconds(context_.runtime.coarse_milliseconds());
-    Duration const delay = predictor_.predict(backlog, now);
+    Duration const delay = load_.predictor.predict(backlog, now);
     Duration const left = time_left(request, now);
-    if (predictor_.admit(delay, left, now)) {
+    if (load_.predictor.admit(delay, left, now)) {
         return true;
     }
     context_.runtime.overload.add(
@@ -74,43 +69,44 @@ bool LinkLoad::admit(ReplySlot const& request, std::size_t held_bytes)
     return false;
 }
 
-void HeldAsks::add(Address to, Envelope* ask)
+void MessageSender::hold(Address to, Envelope* ask)
 {
-    bytes_ += ask->weight * weight_unit;
-    by_receiver_[receiver_key(to)].push_back({to, OwnedEnvelope(ask)});
+    held_bytes_ += ask->weight * weight_unit;
+    held_[receiver_key(to)].push_back({to, OwnedEnvelope(ask)});
 }
 
-std::vector<HeldAsks::Ask> HeldAsks::take_for(Address receiver)
+std::vector<MessageSender::HeldAsk> MessageSender::take_held_asks()
 {
-    auto const found = by_receiver_.extract(receiver_key(receiver));
-    if (found.empty()) {
-        return {};
-    }
-    for (Ask const& ask : found.mapped()) {
-        bytes_ -= ask.envelope->weight * weight_unit;
-    }
-    return std::move(found.mapped());
-}
-
-std::vector<HeldAsks::Ask> HeldAsks::take_all()
-{
-    std::vector<Ask> all;
-    for (auto& [receiver, asks] : std::exchange(by_receiver_, {})) {
+    std::vector<HeldAsk> all;
+    for (auto& [receiver, asks] : std::exchange(held_, {})) {
         std::ranges::move(asks, std::back_inserter(all));
     }
-    bytes_ = 0;
+    held_bytes_ = 0;
     return all;
+}
+
+void MessageSender::send_held_asks(Address receiver)
+{
+    if (held_.empty()) [[likely]] {
+        return;
+    }
+    if (auto const found = held_.extract(receiver_key(receiver))) {
+        for (HeldAsk const& ask : found.mapped()) {
+            held_bytes_ -= ask.envelope->weight * weight_unit;
+        }
+        send_unless_expired(std::move(found.mapped()));
+    }
 }
 
 // A transferred ask has been admitted to its mailbox, and its migration waits for it.
 void MessageSender::send(Address to, Envelope* envelope, DeliveryOptions options)
 {
     if (is_ask(*envelope) && !options.is_transferred) {
-        if (!load_.admit(*request_slot(envelope->slot), held_.bytes())) {
+        if (!admit(*request_slot(envelope->slot))) {
             return drop_silently(envelope, AskError{AskError::Overloaded{}});
         }
         if (!can_send()) {
-            return held_.add(to, envelope);
+            return hold(to, envelope);
         }
     }
     send_held_asks(to);
@@ -119,24 +115,25 @@ void MessageSender::send(Address to, Envelope* envelope, DeliveryOptions options
 
 void MessageSender::update()
 {
-    load_.update();
+    measure_load();
     if (has_unacked_sends() && queue_.is_acked(end_of_last_send_)) {
         has_unacked_sends_.store(false, std::memory_order_relaxed);
     }
-    if (!held_.is_empty() && can_send()) {
-        send_unless_expired(held_.take_all());
+    if (!held_.empty() && can_send()) {
+        send_unless_expired(take_held_asks());
     }
 }
 
 void MessageSender::on_node_lost()
 {
-    held_ = {};
+    held_.clear();
+    held_bytes_ = 0;
     has_unacked_sends_.store(false, std::memory_order_relaxed);
-    load_.reset();
+    load_ = {}; // the link begins again at position 0
     forget_head();
 }
 
-bool MessageSender::try_drop_expired(HeldAsks::Ask& ask) const
+bool MessageSender::try_drop_expired(HeldAsk& ask) const
 {
     ReplySlot const& request = *request_slot(ask.envelope->slot);
     if (!request.is_abandoned() && request.deadline > context_.runtime.coarse_milliseconds()) {
@@ -148,16 +145,16 @@ bool MessageSender::try_drop_expired(HeldAsks::Ask& ask) const
 
 void MessageSender::drop_expired_asks()
 {
-    for (HeldAsks::Ask& ask : held_.take_all()) {
+    for (HeldAsk& ask : take_held_asks()) {
         if (!try_drop_expired(ask)) {
-            held_.add(ask.to, ask.envelope.release());
+            hold(ask.to, ask.envelope.release());
         }
     }
 }
 
-void MessageSender::send_unless_expired(std::vector<HeldAsks::Ask> asks)
+void MessageSender::send_unless_expired(std::vector<HeldAsk> asks)
 {
-    for (HeldAsks::Ask& ask : asks) {
+    for (HeldAsk& ask : asks) {
         if (!try_drop_expired(ask)) {
             encode_and_queue(ask.to, ask.envelope.release(), {});
         }

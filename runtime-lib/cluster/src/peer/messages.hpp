@@ -20,61 +20,6 @@
 
 namespace janus::detail {
 
-// LinkLoad follows the acknowledgements of one link. It knows whether the link has stalled, and
-// refuses the asks that would not cross it by their deadline. Use it only in the peer's turn.
-class LinkLoad {
-public:
-    LinkLoad(PeerContext const& context, ReliableLink const& link) : context_(context), link_(link)
-    {}
-
-    /// Call it after frames have been queued or acknowledged.
-    void update();
-    /// Forgets all measurements, because the link begins again at position 0.
-    void reset();
-    /// Returns whether, at the last update, no byte had been acknowledged for half a second.
-    bool is_stalled() const noexcept { return is_stalled_; }
-    /// Returns whether the ask may queue behind the unacknowledged bytes and `held_bytes`. A
-    /// refusal is reported, but the caller must fail the ask.
-    bool admit(ReplySlot const& request, std::size_t held_bytes);
-
-private:
-    std::uint64_t acked() const noexcept { return link_.end() - link_.unacked_bytes(); }
-
-    PeerContext const& context_;
-    ReliableLink const& link_;
-    DelayPredictor predictor_;
-    // These three are positions on the link, in bytes.
-    std::uint64_t round_start_ = 0;
-    std::uint64_t round_end_ = 0;
-    std::uint64_t last_acked_ = 0;
-    Duration last_progress_;
-    bool is_stalled_ = false;
-};
-
-// HeldAsks keeps the asks for another node while the link cannot send. They are not encoded yet, so
-// an ask whose caller gives up can still be dropped. Use it only in the peer's turn.
-class HeldAsks {
-public:
-    struct Ask {
-        Address to;
-        OwnedEnvelope envelope;
-    };
-
-    bool is_empty() const noexcept { return by_receiver_.empty(); }
-    /// Returns the memory of the held messages.
-    std::size_t bytes() const noexcept { return bytes_; }
-
-    void add(Address to, Envelope* ask);
-    /// Removes and returns the asks for one receiver, oldest first.
-    std::vector<Ask> take_for(Address receiver);
-    /// Removes and returns all asks. Those for one receiver keep their order.
-    std::vector<Ask> take_all();
-
-private:
-    std::map<std::uint64_t, std::vector<Ask>> by_receiver_; // by `receiver_key`
-    std::size_t bytes_ = 0;
-};
-
 /// Says how the other node is to deliver a message; see the fields of MessageHead.
 struct DeliveryOptions {
     bool is_transferred = false;
@@ -93,15 +38,10 @@ public:
     /// Queues the message and frees its envelope. A message that cannot leave this node is logged,
     /// and fails with `Unhandled`.
     void send(Address to, Envelope* envelope, DeliveryOptions options);
-    void send_all_held_asks() { send_unless_expired(held_.take_all()); }
+    void send_all_held_asks() { send_unless_expired(take_held_asks()); }
     /// Queues the asks that are held for the receiver. Call it before any other frame for that
     /// receiver is queued, so that the frame does not overtake them.
-    void send_held_asks(Address receiver)
-    {
-        if (!held_.is_empty()) [[unlikely]] {
-            send_unless_expired(held_.take_for(receiver));
-        }
-    }
+    void send_held_asks(Address receiver);
     /// Measures the link, and queues the held asks if it can send again.
     void update();
     /// Drops the held asks whose callers have given up.
@@ -109,7 +49,7 @@ public:
     /// Fails the held asks with `NodeLost`.
     void on_node_lost();
     /// Returns the bytes that are held, queued or unacknowledged.
-    std::size_t pending_bytes() const noexcept { return queue_.unacked_bytes() + held_.bytes(); }
+    std::size_t pending_bytes() const noexcept { return queue_.unacked_bytes() + held_bytes_; }
     /// Returns whether a one-way message is unacknowledged. Any thread may call it.
     bool has_unacked_sends() const noexcept { return has_unacked_sends_.load(); }
     /// Makes the next message carry its head. Call it after the bulk lane has been fed, because a
@@ -124,9 +64,33 @@ private:
         MessageHead head;
     };
 
-    bool can_send() const noexcept { return link_.stream() != nullptr && !load_.is_stalled(); }
-    bool try_drop_expired(HeldAsks::Ask& ask) const;
-    void send_unless_expired(std::vector<HeldAsks::Ask> asks);
+    // An ask that is held is not encoded yet, so it can still be dropped if its caller gives up.
+    struct HeldAsk {
+        Address to;
+        OwnedEnvelope envelope;
+    };
+    // What the acknowledgements show about the link.
+    struct Load {
+        DelayPredictor predictor{};
+        // These three are positions on the link, in bytes.
+        std::uint64_t round_start = 0;
+        std::uint64_t round_end = 0;
+        std::uint64_t last_acked = 0;
+        Duration last_progress{};
+        bool is_stalled =
+            false; // no byte had been acknowledged for half a second at the last update
+    };
+
+    bool can_send() const noexcept { return link_.stream() != nullptr && !load_.is_stalled; }
+    void measure_load();
+    // Returns whether the ask would cross the link by its deadline, behind the unacknowledged and
+    // the held bytes. A refusal is reported, but the caller must fail the ask.
+    bool admit(ReplySlot const& request);
+    void hold(Address to, Envelope* ask);
+    // The asks for one receiver keep their order.
+    std::vector<HeldAsk> take_held_asks();
+    bool try_drop_expired(HeldAsk& ask) const;
+    void send_unless_expired(std::vector<HeldAsk> asks);
     void encode_and_queue(Address to, Envelope* envelope, DeliveryOptions options);
     // Completes the head, and returns the message's frame. Returns an empty string instead if the
     // message can be sent without a head.
@@ -139,8 +103,9 @@ private:
     SendQueue& queue_;
     RemoteCalls& calls_;
     Link const& link_;
-    LinkLoad load_{context_, queue_.reliable()};
-    HeldAsks held_;
+    Load load_;
+    std::map<std::uint64_t, std::vector<HeldAsk>> held_; // by `receiver_key`
+    std::size_t held_bytes_ = 0;
     LastHead last_;
     SendPosition end_of_last_send_;
     std::atomic<bool> has_unacked_sends_{false};

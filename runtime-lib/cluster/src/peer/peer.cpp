@@ -300,7 +300,7 @@ void Peer::add_own_frames(FrameTable& table)
 {
     table.add<ReplyFrame>([](Peer& peer, ReplyFrame const& frame) { peer.calls_.on_reply(frame); });
     table.add<CancelFrame>(
-        [](Peer& peer, CancelFrame const& frame) { peer.calls_.incoming().cancel(frame.call); });
+        [](Peer& peer, CancelFrame const& frame) { peer.calls_.cancel_incoming(frame.call); });
     table.add<WithdrawalFrame>([](Peer& peer, WithdrawalFrame const& frame) {
         peer.calls_.withdrawals().on_frame(frame);
     });

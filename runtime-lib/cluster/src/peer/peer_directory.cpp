@@ -117,7 +117,7 @@ Address PeerReferences::import_plain_actor(ActorName const& name, Protocols cons
 
 void PeerReferences::call_opened(std::uint64_t call, ReplySlot& slot)
 {
-    handle_.peer->calls().incoming().open(call, slot);
+    handle_.peer->calls().open_incoming(call, slot);
     if (is_client_id(node_)) {
         request_opened();
     }

@@ -22,75 +22,6 @@ Duration deadline_of_call(ReplySlot const& slot)
 
 } // namespace
 
-void IncomingCalls::open(std::uint64_t number, ReplySlot& slot)
-{
-    calls_.emplace(number, Call{share(slot)});
-    pending_replies_.fetch_add(1);
-}
-
-SharedRequest IncomingCalls::find(std::uint64_t number) const
-{
-    auto const call = calls_.find(number);
-    return call != calls_.end() ? share(*call->second.slot) : SharedRequest();
-}
-
-void IncomingCalls::cancel(std::uint64_t number)
-{
-    if (auto const call = calls_.find(number); call != calls_.end()) {
-        stop_counting(call->second);
-        abandon(*call->second.slot);
-    }
-}
-
-void IncomingCalls::close(std::uint64_t number)
-{
-    auto const call = calls_.extract(number);
-    if (!call.empty() && call.mapped().is_counted) {
-        ++newer_.count;
-        newer_.latest_deadline =
-            std::max(newer_.latest_deadline, deadline_of_call(*call.mapped().slot));
-    }
-}
-
-void IncomingCalls::expire(Duration now)
-{
-    for (auto& [number, call] : calls_) {
-        if (call.is_counted && deadline_of_call(*call.slot) < now) {
-            stop_counting(call);
-            abandon(*call.slot);
-        }
-    }
-    for (Batch* const batch : {&older_, &newer_}) {
-        if (batch->latest_deadline < now) {
-            release(*batch);
-        }
-    }
-}
-
-void IncomingCalls::clear()
-{
-    for (auto& [number, call] : std::exchange(calls_, {})) {
-        stop_counting(call);
-        abandon(*call.slot);
-    }
-    release(older_);
-    release(newer_);
-}
-
-void IncomingCalls::stop_counting(Call& call)
-{
-    if (std::exchange(call.is_counted, false)) {
-        pending_replies_.fetch_sub(1);
-    }
-}
-
-void IncomingCalls::release(Batch& batch)
-{
-    std::size_t const count = std::exchange(batch, {}).count;
-    std::size_t const before = pending_replies_.fetch_sub(count);
-    JANUS_ASSERT(before >= count);
-}
-
 // `abandon` sets its flag and then reads `handler`. The opposite order here ensures that at least
 // one side notices.
 void Withdrawals::add_sent(std::uint64_t number, Address receiver, ReplySlot& slot)
@@ -163,7 +94,7 @@ void Withdrawals::on_node_lost()
 }
 
 RemoteCalls::RemoteCalls(PeerContext const& context, SendQueue& queue)
-    : context_(context), queue_(queue), incoming_(context.peers.totals().pending_replies),
+    : context_(context), queue_(queue), pending_replies_(context.peers.totals().pending_replies),
       scan_(context.cell)
 {}
 
@@ -232,11 +163,49 @@ void RemoteCalls::cancel_abandoned()
     }
 }
 
+void RemoteCalls::open_incoming(std::uint64_t number, ReplySlot& slot)
+{
+    incoming_.emplace(number, Incoming{share(slot)});
+    pending_replies_.fetch_add(1);
+}
+
+SharedRequest RemoteCalls::find_incoming(std::uint64_t number) const
+{
+    auto const call = incoming_.find(number);
+    return call != incoming_.end() ? share(*call->second.slot) : SharedRequest();
+}
+
+void RemoteCalls::cancel_incoming(std::uint64_t number)
+{
+    if (auto const call = incoming_.find(number); call != incoming_.end()) {
+        give_up(call->second);
+    }
+}
+
+void RemoteCalls::give_up(Incoming& call)
+{
+    if (std::exchange(call.is_counted, false)) {
+        pending_replies_.fetch_sub(1);
+    }
+    abandon(*call.slot);
+}
+
+void RemoteCalls::release(Batch& batch)
+{
+    std::size_t const count = std::exchange(batch, {}).count;
+    std::size_t const before = pending_replies_.fetch_sub(count);
+    JANUS_ASSERT(before >= count);
+}
+
 void RemoteCalls::send_reply(std::uint64_t call, EncodedReply reply)
 {
     is_awaited_ = true;
     add(std::move(reply.calls));
-    incoming_.close(call);
+    if (auto const closed = incoming_.extract(call); closed && closed.mapped().is_counted) {
+        ++newer_.count;
+        newer_.latest_deadline =
+            std::max(newer_.latest_deadline, deadline_of_call(*closed.mapped().slot));
+    }
     ReplyFrame const frame{call, Bytes(reply.bytes)};
     queue_.send_reply(to_frame(frame));
     if (context_.runtime.should_inject(bugs::replies_twice)) {
@@ -246,8 +215,12 @@ void RemoteCalls::send_reply(std::uint64_t call, EncodedReply reply)
 
 void RemoteCalls::release_acked_replies()
 {
-    incoming_.release_acked(queue_.end(),
-                            [this](SendPosition position) { return queue_.is_acked(position); });
+    SendPosition const end = queue_.end();
+    while (older_.count != 0 ? queue_.is_acked(older_end_) : newer_.count != 0) {
+        release(older_);
+        older_ = std::exchange(newer_, {});
+        older_end_ = end;
+    }
 }
 
 // The peer is notified when a request is abandoned, but not when a `Reply` that was forwarded
@@ -256,13 +229,30 @@ void RemoteCalls::check_deadlines()
 {
     schedule_scan();
     withdrawals_.sweep();
-    incoming_.expire(milliseconds(context_.runtime.elapsed_milliseconds()));
+    // No cancellation or acknowledgement arrives while the link is down.
+    Duration const now = milliseconds(context_.runtime.elapsed_milliseconds());
+    for (auto& [number, call] : incoming_) {
+        if (call.is_counted && deadline_of_call(*call.slot) < now) {
+            give_up(call);
+        }
+    }
+    for (Batch* const batch : {&older_, &newer_}) {
+        if (batch->latest_deadline < now) {
+            release(*batch);
+        }
+    }
 }
 
 void RemoteCalls::on_node_lost()
 {
     scan_.stop();
-    incoming_.clear();
+    // A request that is not abandoned could be forwarded to a grain's next host after its caller's
+    // later messages.
+    for (auto& [number, call] : std::exchange(incoming_, {})) {
+        give_up(call);
+    }
+    release(older_);
+    release(newer_);
     frames_.fail_all();
     withdrawals_.on_node_lost();
     while (!outgoing_.empty()) {

@@ -17,73 +17,6 @@
 
 namespace janus::detail {
 
-// IncomingCalls tracks the calls that one other node has made to this node. Every request and every
-// `Reply` inside a message is such a call, and its reply must return over the same link, wherever
-// the `Reply` is forwarded in the meantime. A call therefore counts as a pending reply, for which a
-// drain waits, until the other node has acknowledged the reply or the caller no longer wants it.
-// Use it only in the peer's turn.
-class IncomingCalls {
-public:
-    /// `pending_replies` is the sum over all peers of this node, and must outlive this object.
-    explicit IncomingCalls(std::atomic<std::size_t>& pending_replies)
-        : pending_replies_(pending_replies)
-    {}
-
-    /// Records a call that has just been decoded.
-    void open(std::uint64_t number, ReplySlot& slot);
-    /// Returns the slot of a call whose reply has not been queued, or null.
-    SharedRequest find(std::uint64_t number) const;
-    /// Abandons a call, because its caller has stopped waiting. The reply is still sent.
-    void cancel(std::uint64_t number);
-    /// Closes a call whose reply has been queued on the link.
-    void close(std::uint64_t number);
-    /// Stops counting the replies that the other node has acknowledged. `end` is the position after
-    /// everything that has been queued.
-    template <class IsAcked> void release_acked(SendPosition end, IsAcked is_acked)
-    {
-        while (older_.count != 0 ? is_acked(older_end_) : newer_.count != 0) {
-            release(older_);
-            older_ = std::exchange(newer_, {});
-            older_end_ = end;
-        }
-    }
-    /// Abandons the calls and stops counting the replies whose deadline has passed, because no
-    /// cancellation or acknowledgement arrives while the link is down. `now` is on the runtime's
-    /// clock.
-    void expire(Duration now);
-    /// Abandons and forgets all calls, because the other node is lost. A request that was still
-    /// waiting could otherwise be forwarded to a grain's next host after its caller's later
-    /// messages.
-    void clear();
-
-    /// Returns the number of calls whose reply has not been queued.
-    std::size_t size() const noexcept { return calls_.size(); }
-
-private:
-    struct Call {
-        SharedRequest slot;
-        bool is_counted = true;
-    };
-    // Replies that are queued or in transit.
-    struct Batch {
-        std::size_t count = 0;
-        Duration latest_deadline;
-    };
-
-    void stop_counting(Call& call);
-    void release(Batch& batch);
-
-    std::atomic<std::size_t>& pending_replies_;
-    // By the number that the other node has assigned. The decoder relies on every slot being kept
-    // here, even if a hostile client repeats a number.
-    std::multimap<std::uint64_t, Call> calls_;
-    // Two batches take the place of a queue, so that a reply needs no allocation. `newer_` collects
-    // replies while `older_` waits for the acknowledgement of `older_end_`.
-    Batch older_;
-    Batch newer_;
-    SendPosition older_end_;
-};
-
 // Withdrawals lets `timer.cancel()` reach a message that has left for another node. The sender
 // numbers such a message and keeps its slot, until the program has cancelled it or has dropped its
 // handles. The receiver gives the message a slot of its own, which a mailbox treats like that of a
@@ -161,8 +94,16 @@ public:
     /// Returns the calls that features have made with their own frames; see `Peers::call`.
     FrameCalls& frames() noexcept { return frames_; }
 
-    // -- calls from the other node
-    IncomingCalls& incoming() noexcept { return incoming_; }
+    // -- calls from the other node. A reply must return over the same link, wherever the `Reply` is
+    // forwarded in the meantime. A call therefore counts as a pending reply, for which a drain
+    // waits, until the other node has acknowledged the reply or the caller no longer wants it.
+    /// Records a call that has just been decoded.
+    void open_incoming(std::uint64_t number, ReplySlot& slot);
+    /// Returns the slot of a call whose reply has not been queued, or null.
+    SharedRequest find_incoming(std::uint64_t number) const;
+    /// Abandons a call, because its caller has stopped waiting. The reply is still sent.
+    void cancel_incoming(std::uint64_t number);
+    /// Returns the number of calls whose reply has not been queued.
     std::size_t incoming_count() const noexcept { return incoming_.size(); }
     void send_reply(std::uint64_t call, EncodedReply reply);
     /// Stops counting the replies that the other node has acknowledged.
@@ -186,16 +127,35 @@ private:
         RemoteCall call;
         bool is_cancelled = false; // the other node has been notified
     };
+    struct Incoming {
+        SharedRequest slot;
+        bool is_counted = true;
+    };
+    // Replies that are queued or in transit.
+    struct Batch {
+        std::size_t count = 0;
+        Duration latest_deadline;
+    };
 
     using OutgoingCalls = std::map<std::uint64_t, Outgoing>; // by number
 
     OutgoingCalls::node_type take(std::uint64_t call);
+    void give_up(Incoming& call);
+    void release(Batch& batch);
 
     PeerContext const& context_;
     SendQueue& queue_;
     OutgoingCalls outgoing_;
     mutable Lock lock_; // held by other threads, and while `outgoing_` gains or loses a call
-    IncomingCalls incoming_;
+    std::atomic<std::size_t>& pending_replies_; // the sum over all peers of this node
+    // By the number that the other node has assigned. The decoder relies on every slot being kept
+    // here, even if a hostile client repeats a number.
+    std::multimap<std::uint64_t, Incoming> incoming_;
+    // Two batches take the place of a queue, so that a reply needs no allocation. `newer_` collects
+    // replies while `older_` waits for the acknowledgement of `older_end_`.
+    Batch older_;
+    Batch newer_;
+    SendPosition older_end_;
     FrameCalls frames_{context_.cell};
     Withdrawals withdrawals_{context_, queue_};
     PeerTimer scan_;
