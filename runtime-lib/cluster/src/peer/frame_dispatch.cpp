@@ -49,11 +49,6 @@ void FrameCalls::expire()
     }
 }
 
-void FrameCalls::set_timer()
-{
-    next_expiry_.emplace(cell_, deadlines_.begin()->first - now());
-}
-
 Duration FrameCalls::now() const
 {
     return nanoseconds(cell_.runtime->elapsed_nanoseconds());

@@ -100,7 +100,7 @@ private:
     void insert(std::uint64_t number, FrameKind reply_kind, Duration timeout,
                 std::function<void(Ending)> done);
     void end(std::uint64_t number, Ending ending);
-    void set_timer();
+    void set_timer() { next_expiry_.emplace(cell_, deadlines_.begin()->first - now()); }
     Duration now() const;
 
     Cell& cell_;

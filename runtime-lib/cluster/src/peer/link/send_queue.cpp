@@ -43,43 +43,44 @@ bool ReliableLink::on_ack(std::uint64_t count)
     return true;
 }
 
-void BulkLane::add(Address to, std::string frame)
+void SendQueue::add_to_bulk(Address to, std::string frame)
 {
-    size_ += frame.size();
-    ++receivers_[receiver_key(to)];
-    waiting_.emplace_back(receiver_key(to), std::move(frame));
+    bulk_.size += frame.size();
+    ++bulk_.receivers[receiver_key(to)];
+    bulk_.waiting.emplace_back(receiver_key(to), std::move(frame));
 }
 
-void BulkLane::feed(ReliableLink& link)
+void SendQueue::feed_piece()
 {
-    auto const& [to, frame] = waiting_.front();
+    auto const& [to, frame] = bulk_.waiting.front();
     std::string_view const part =
-        std::string_view(frame).substr(fed_, ClusterThresholds::bulk_piece_bytes());
-    link.send_framed(framed(FrameKind::piece, part));
-    size_ -= part.size();
-    fed_ += part.size();
-    total_fed_ += part.size();
-    last_piece_end_ = link.end();
-    if (fed_ == frame.size()) {
-        if (--receivers_[to] == 0) {
-            receivers_.erase(to);
+        std::string_view(frame).substr(bulk_.fed, ClusterThresholds::bulk_piece_bytes());
+    reliable_.send_framed(framed(FrameKind::piece, part));
+    bulk_.size -= part.size();
+    bulk_.fed += part.size();
+    bulk_.total_fed += part.size();
+    bulk_.last_piece_end = reliable_.end();
+    if (bulk_.fed == frame.size()) {
+        if (--bulk_.receivers[to] == 0) {
+            bulk_.receivers.erase(to);
         }
-        fed_ = 0;
-        waiting_.pop_front();
+        bulk_.fed = 0;
+        bulk_.waiting.pop_front();
     }
 }
 
-bool BulkLane::is_acked(SendPosition position, ReliableLink const& link) const noexcept
+bool SendQueue::is_acked(SendPosition position) const noexcept
 {
-    std::uint64_t const acked = link.end() - link.unacked_bytes();
-    std::uint64_t const max_in_transit = last_piece_end_ - std::min(last_piece_end_, acked);
-    return position.reliable <= acked && position.bulk + max_in_transit <= total_fed_;
+    std::uint64_t const acked = reliable_.end() - reliable_.unacked_bytes();
+    std::uint64_t const max_in_transit =
+        bulk_.last_piece_end - std::min(bulk_.last_piece_end, acked);
+    return position.reliable <= acked && position.bulk + max_in_transit <= bulk_.total_fed;
 }
 
 void SendQueue::send_to(Address receiver, std::string frame)
 {
-    if (bulk_.takes(receiver, frame.size())) {
-        bulk_.add(receiver, std::move(frame));
+    if (needs_bulk_lane(receiver, frame.size())) {
+        add_to_bulk(receiver, std::move(frame));
     } else {
         reliable_.send_framed(frame);
     }
@@ -88,7 +89,7 @@ void SendQueue::send_to(Address receiver, std::string frame)
 void SendQueue::send_reply(std::string frame)
 {
     if (frame.size() > ClusterThresholds::bulk_piece_bytes()) {
-        bulk_.add(BulkLane::unordered, std::move(frame));
+        add_to_bulk(BulkLane::unordered, std::move(frame));
     } else {
         reliable_.send_framed(frame);
     }
@@ -96,8 +97,8 @@ void SendQueue::send_reply(std::string frame)
 
 void SendQueue::send_after_all(Address receiver, std::string frame)
 {
-    if (bulk_.size() != 0) {
-        bulk_.add(receiver, std::move(frame));
+    if (bulk_.size != 0) {
+        add_to_bulk(receiver, std::move(frame));
     } else {
         send_to(receiver, std::move(frame));
     }
@@ -107,7 +108,7 @@ bool SendQueue::feed()
 {
     bool const has_pieces = can_feed();
     while (can_feed()) {
-        bulk_.feed(reliable_);
+        feed_piece();
     }
     return has_pieces;
 }

@@ -65,57 +65,27 @@ struct SendPosition {
     std::uint64_t bulk = 0;
 };
 
-// BulkLane queues large frames, and the frames that must not overtake them. It feeds them to the
-// ReliableLink in pieces, as fast as the other node acknowledges them, so that frames for other
-// receivers can pass in between. It is not thread-safe.
-class BulkLane {
-public:
+// BulkLane holds large frames, and the frames that must not overtake them. SendQueue feeds them to
+// the ReliableLink in pieces, as fast as the other node acknowledges them, so that frames for other
+// receivers can pass in between.
+struct BulkLane {
     // The receiver under which replies are queued, and other frames that any frame may overtake.
     static constexpr Address unordered{};
     // The receiver under which the frames of `Peers::send` are queued. No actor has generation 0.
     static constexpr Address features{nullptr, 0, 1};
 
-    bool holds(Address to) const
-    {
-        return !waiting_.empty() && receivers_.contains(receiver_key(to));
-    }
-    bool takes(Address to, std::size_t size) const
-    {
-        return size > ClusterThresholds::bulk_piece_bytes() || holds(to);
-    }
-    std::size_t size() const noexcept { return size_; }
-    void add(Address to, std::string frame);
-
-    bool can_feed(ReliableLink const& link) const noexcept
-    {
-        return size_ != 0 && link.unacked_bytes() < max_unacked_bytes;
-    }
-    // Sends the next piece.
-    void feed(ReliableLink& link);
-
-    /// Returns the position after everything that has been queued here or on `link`.
-    SendPosition end(ReliableLink const& link) const noexcept
-    {
-        return {link.end(), total_fed_ + size_};
-    }
-    /// Returns whether the other node has acknowledged everything before `position`. While pieces
-    /// are in transit, it may return false for a little longer than necessary.
-    bool is_acked(SendPosition position, ReliableLink const& link) const noexcept;
-
-private:
     static constexpr std::size_t max_unacked_bytes = std::size_t{1} << 20; // 16 pieces
 
-    std::deque<std::pair<std::uint64_t, std::string>> waiting_;
-    std::map<std::uint64_t, std::size_t> receivers_; // number of queued frames for each receiver
-    std::size_t fed_ = 0;                            // bytes of the first frame that have been sent
-    std::size_t size_ = 0;
-    std::uint64_t total_fed_ = 0;
-    std::uint64_t last_piece_end_ = 0; // the link's position after the last piece
+    std::deque<std::pair<std::uint64_t, std::string>> waiting; // with the keys of their receivers
+    std::map<std::uint64_t, std::size_t> receivers; // number of queued frames for each receiver
+    std::size_t fed = 0;                            // bytes of the first frame that have been sent
+    std::size_t size = 0;
+    std::uint64_t total_fed = 0;
+    std::uint64_t last_piece_end = 0; // the link's position after the last piece
 };
 
-// SendQueue holds the frames for another node until that node has acknowledged them. It chooses
-// between two lanes: most frames go straight to the ReliableLink, while large frames, and those
-// that must not overtake them, pass through the BulkLane. Use it only in the peer's turn.
+// SendQueue holds the frames for another node until that node has acknowledged them. Use it only in
+// the peer's turn.
 class SendQueue {
 public:
     /// Queues a small frame, which may overtake the frames in the bulk lane.
@@ -130,21 +100,24 @@ public:
     /// Returns whether a frame of this size for `receiver` must pass through the bulk lane.
     bool needs_bulk_lane(Address receiver, std::size_t size) const
     {
-        return bulk_.takes(receiver, size);
+        return size > ClusterThresholds::bulk_piece_bytes() ||
+               (!bulk_.waiting.empty() && bulk_.receivers.contains(receiver_key(receiver)));
     }
     ReliableLink& reliable() noexcept { return reliable_; }
 
-    bool can_feed() const noexcept { return bulk_.can_feed(reliable_); }
+    bool can_feed() const noexcept
+    {
+        return bulk_.size != 0 && reliable_.unacked_bytes() < BulkLane::max_unacked_bytes;
+    }
     /// Moves pieces from the bulk lane to the reliable link, and returns whether there were any.
     bool feed();
 
-    std::size_t unacked_bytes() const noexcept { return reliable_.unacked_bytes() + bulk_.size(); }
+    std::size_t unacked_bytes() const noexcept { return reliable_.unacked_bytes() + bulk_.size; }
     /// Returns the position after everything that has been queued.
-    SendPosition end() const noexcept { return bulk_.end(reliable_); }
-    bool is_acked(SendPosition position) const noexcept
-    {
-        return bulk_.is_acked(position, reliable_);
-    }
+    SendPosition end() const noexcept { return {reliable_.end(), bulk_.total_fed + bulk_.size}; }
+    /// Returns whether the other node has acknowledged everything before `position`. While pieces
+    /// are in transit, it may return false for a little longer than necessary.
+    bool is_acked(SendPosition position) const noexcept;
     /// Keeps `token` until everything that has been queued so far is acknowledged.
     void keep_until_acked(std::shared_ptr<void const> token);
     void release_acked_tokens();
@@ -154,6 +127,9 @@ private:
         SendPosition end;
         std::shared_ptr<void const> token;
     };
+
+    void add_to_bulk(Address to, std::string frame);
+    void feed_piece();
 
     ReliableLink reliable_;
     BulkLane bulk_;
