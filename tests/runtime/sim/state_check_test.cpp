@@ -26,8 +26,8 @@ struct Lossy {
     template <class Archive> void serialize(Archive& archive, unsigned)
     {
         archive& boost::serialization::make_nvp("value", value);
-        if constexpr (std::is_same_v<Archive, janus::StateReader>) {
-            value = 0;
+        if constexpr (requires { archive.loads_state; }) {
+            value = archive.loads_state ? 0 : value;
         }
     }
 };

@@ -1,18 +1,11 @@
 #include "wire/value_codec.hpp"
 
-#include <bit>
-#include <charconv>
-#include <cmath>
-#include <cstring>
-
 #include <fmt/format.h>
 
 #include <janus/detail/codec/archive_error.hpp>
-#include <janus/values/checked.hpp>
 #include <janus/values/stack.hpp>
 
 #include "codec/encoded_fields.hpp"
-#include "values/assertion.hpp"
 #include "wire/wire_values.hpp"
 
 namespace janus::detail {
@@ -22,14 +15,6 @@ namespace janus::detail {
 namespace {
 
 constexpr std::string_view cannot_travel = "holds something that cannot leave its node";
-
-// Returns the integer as it is encoded, which is in zigzag form for a signed type.
-u128 encoded_integer(void const* place, WireType const& type)
-{
-    bool const is_signed = type.kind == WireKind::signed_number;
-    u128 const bits = load_bits(place, type.size, is_signed);
-    return is_signed ? zigzag(static_cast<i128>(bits)) : bits;
-}
 
 } // namespace
 
@@ -47,12 +32,9 @@ void ValueWriter::field(std::string_view name, void* value, WireType const& type
     }
     std::size_t const key = bytes_.size();
     std::uint32_t const tag = field_tag(name);
-    append_varint(bytes_, std::uint64_t{tag} << 3);
     Place const owner = std::exchange(place_, {tag});
-    auto const kind = static_cast<unsigned>(write_value(value, type));
+    write_keyed(tag, value, type);
     place_ = owner;
-    // The kind sits in the low bits of the key's first byte.
-    bytes_[key] = static_cast<char>(static_cast<unsigned char>(bytes_[key]) | kind);
     if (owner.defaults != nullptr) {
         required_.add(owner.holder, tag, std::string_view(bytes_).substr(key), *owner.defaults);
     }
@@ -76,79 +58,26 @@ void ValueWriter::save_error(ErrorValue const& error, String const& known_text)
 
 bool ValueWriter::element(void* value, WireType const& type)
 {
-    if (failed()) {
-        return false;
-    }
-    bool const in_sequence = std::exchange(in_sequence_, false);
-    bool const writes_kind = in_sequence && type.kind == WireKind::mixed;
-    std::size_t const at = bytes_.size();
-    if (writes_kind) {
-        bytes_ += '\0';
-    }
-    WireKind const kind = write_value(value, type);
-    if (writes_kind) {
-        bytes_[at] = static_cast<char>(kind);
-    }
-    // The header of a sequence has announced the kind of its elements.
-    JANUS_DEBUG_ASSERT(!in_sequence || writes_kind || kind == type.kind || failed());
-    element_kind_ = kind;
-    in_sequence_ = in_sequence;
-    return true;
+    return !failed() && BinaryWriter::element(value, type);
 }
 
-WireKind ValueWriter::write_value(void const* value, WireType const& type)
+WireKind ValueWriter::write_other(void const* value, WireType const& type)
 {
-    switch (type.form) {
-    case WireForm::none:
-        fail(cannot_travel);
-        return WireKind::null;
-    case WireForm::boolean:
-    case WireForm::integer:
-        append_varint(bytes_, encoded_integer(value, type));
-        return type.kind;
-    case WireForm::enumeration:
-        if (!type.enumeration->append(bytes_,
-                                      static_cast<std::uint64_t>(load_bits(value, type.size)))) {
-            fail("is a value that its enum does not declare");
-        }
-        return type.kind;
-    case WireForm::floating:
-        append_fixed(bytes_, static_cast<std::uint64_t>(load_bits(value, type.size)),
-                     static_cast<int>(type.size));
-        return type.kind;
-    case WireForm::duration:
-        append_varint(bytes_, zigzag(static_cast<Duration const*>(value)->nanoseconds()));
-        return type.kind;
-    case WireForm::timestamp:
-        append_varint(bytes_, zigzag(static_cast<Timestamp const*>(value)->micros()));
-        return type.kind;
-    case WireForm::option:
-        return write_option(value, type);
-    case WireForm::wrapper:
-        return write_wrapper(value, type);
-    case WireForm::reply:
+    if (type.form == WireForm::reply) {
         write_reply(value, *type.reply);
         return type.kind;
-    default:
-        write_counted(value, type);
-        return type.kind;
     }
-}
-
-WireKind ValueWriter::write_wrapper(void const* value, WireType const& type)
-{
-    if (type.count(value) == 0) {
-        fail("holds an empty box");
+    if (type.form == WireForm::none || type.count(value) == 0) {
+        fail(type.form == WireForm::none ? cannot_travel : "holds an empty box");
         return WireKind::null;
     }
     memory_ += type.element->size;
-    in_sequence_ = false;
     try {
-        type.show(value, *this);
+        return write_content(value, type);
     } catch (ArchiveError const& error) { // from the `save` of a C++ class
         fail(error.what());
+        return WireKind::null;
     }
-    return element_kind_;
 }
 
 void ValueWriter::write_counted(void const* value, WireType const& type)
@@ -168,25 +97,6 @@ void ValueWriter::write_counted(void const* value, WireType const& type)
     }
 }
 
-WireKind ValueWriter::write_option(void const* value, WireType const& type)
-{
-    if (type.count(value) == 0) {
-        return WireKind::null;
-    }
-    bool const writes_kind = type.element->kind == WireKind::mixed;
-    std::size_t const at = bytes_.size();
-    if (writes_kind) {
-        bytes_ += '\0';
-    }
-    in_sequence_ = false;
-    type.show(value, *this);
-    if (!writes_kind) {
-        return element_kind_;
-    }
-    bytes_[at] = static_cast<char>(element_kind_);
-    return WireKind::some;
-}
-
 void ValueWriter::write_body(void const* value, WireType const& type)
 {
     switch (type.form) {
@@ -198,25 +108,16 @@ void ValueWriter::write_body(void const* value, WireType const& type)
         return write_actor(*static_cast<Address const*>(value));
     case WireForm::pid:
         return write_pid(*static_cast<Pid const*>(value));
-    case WireForm::sum:
-        append_varint(bytes_, type.cases[type.count(value)]);
-        break;
     case WireForm::sequence:
-    case WireForm::array: {
-        std::size_t const count = type.count(value);
-        append_varint(bytes_, u128{count} << 3 | static_cast<unsigned>(type.element->kind));
-        memory_ += type.form == WireForm::sequence ? count * type.element->size : 0;
-        in_sequence_ = true;
+        memory_ += type.count(value) * type.element->size;
         break;
-    }
     default:
         break;
     }
     if (!type.name.empty()) {
         place_.defaults = required_.begin_value(value, type);
     }
-    type.show(value, *this);
-    in_sequence_ = false;
+    write_parts(value, type);
 }
 
 void ValueWriter::write_text(std::string_view text)
@@ -285,55 +186,7 @@ namespace {
 
 constexpr std::string_view unknown_case = "is a case that the program does not know";
 
-template <class T> bool store(void* place, T value)
-{
-    std::memcpy(place, &value, sizeof(T));
-    return true;
-}
-
-template <class T> bool store_number(void* place, WireKind kind, u128 read)
-{
-    if (kind == WireKind::unsigned_number) {
-        return fits<T>(read) && store(place, static_cast<T>(read));
-    }
-    i128 const number = unzigzag(read);
-    return fits<T>(number) && store(place, static_cast<T>(number));
-}
-
-// Returns false if the number does not fit the type.
-bool store_integer(void* place, WireType const& type, WireKind kind, u128 read)
-{
-    bool const is_signed = type.kind == WireKind::signed_number;
-    switch (type.size) {
-    case 1:
-        return is_signed ? store_number<std::int8_t>(place, kind, read)
-                         : store_number<std::uint8_t>(place, kind, read);
-    case 2:
-        return is_signed ? store_number<std::int16_t>(place, kind, read)
-                         : store_number<std::uint16_t>(place, kind, read);
-    case 4:
-        return is_signed ? store_number<std::int32_t>(place, kind, read)
-                         : store_number<std::uint32_t>(place, kind, read);
-    case 8:
-        return is_signed ? store_number<std::int64_t>(place, kind, read)
-                         : store_number<std::uint64_t>(place, kind, read);
-    default:
-        return is_signed ? store_number<i128>(place, kind, read)
-                         : store_number<u128>(place, kind, read);
-    }
-}
-
 } // namespace
-
-double with_same_digits(float number)
-{
-    char digits[32];
-    double wide = number;
-    std::from_chars(
-        digits, std::to_chars(digits, std::end(digits), number, std::chars_format::scientific).ptr,
-        wide);
-    return wide;
-}
 
 ValueReader::ValueReader(std::string_view bytes, ReferenceTable& table)
     : table_(table), message_(bytes), record_{bytes}, rest_(bytes),
@@ -480,91 +333,35 @@ void ValueReader::check_unknown_fields(std::string_view record, void const* valu
     }
 }
 
-void ValueReader::read_value(WireKind kind, ByteCursor& from, void* value, WireType const& type)
+void ValueReader::read_other(WireKind kind, ByteCursor& from, void* value, WireType const& type)
 {
-    switch (type.form) {
-    case WireForm::none:
-        return fail(cannot_travel);
-    case WireForm::option:
-        return read_option(kind, from, value, type);
-    case WireForm::wrapper:
+    if (type.form == WireForm::wrapper) {
         charge(type.element->size);
-        return read_content(kind, from, value, type);
-    case WireForm::floating:
-        return read_float(kind, from, value, type);
-    default:
-        break;
-    }
-    if (type.kind == WireKind::bytes) {
-        if (kind != WireKind::bytes) {
-            return fail("has a different type");
+        read_content(kind, from, value, type);
+    } else if (type.form == WireForm::enumeration) {
+        if (std::string_view body; take_body(kind, from, type, body)) {
+            read_enum(body, value, type);
         }
-        std::string_view const body = from.counted();
-        if (from.failed()) {
-            return fail("is damaged");
-        }
-        if (type.form == WireForm::enumeration) {
-            return read_enum(body, value, type);
-        }
-        depth_ += levels_of(type);
-        if (depth_ > max_message_depth) {
-            fail(too_deep);
-        } else if (levels_of(type) > 1 && is_stack_low()) { // Small values fit in the reserve.
-            fail("nests too deeply for the stack of the receiver");
-        } else {
-            read_counted(body, value, type);
-        }
-        depth_ -= levels_of(type);
-        return;
-    }
-    if (kind != WireKind::unsigned_number && kind != WireKind::signed_number) {
-        return fail("has a different type");
-    }
-    read_number(kind, from.varint(), value, type);
-}
-
-void ValueReader::read_number(WireKind kind, u128 number, void* value, WireType const& type)
-{
-    std::int64_t count = 0;
-    bool fits = false;
-    switch (type.form) {
-    case WireForm::reply:
-        return read_reply(number, value, *type.reply);
-    case WireForm::duration:
-        fits = store_number<std::int64_t>(&count, kind, number);
-        *static_cast<Duration*>(value) = Duration::from_nanoseconds(count);
-        break;
-    case WireForm::timestamp:
-        fits = store_number<std::int64_t>(&count, kind, number);
-        *static_cast<Timestamp*>(value) = Timestamp::from_microseconds(count);
-        break;
-    default:
-        fits = (type.form != WireForm::boolean || number <= 1) &&
-               store_integer(value, type, kind, number);
-    }
-    if (!fits) {
-        fail("is a number that does not fit");
-    }
-}
-
-void ValueReader::read_float(WireKind kind, ByteCursor& from, void* value, WireType const& type)
-{
-    if (kind == WireKind::float32 && type.size == 4) {
-        store(value, static_cast<std::uint32_t>(from.fixed(4)));
-    } else if (kind == WireKind::float32) {
-        auto const number = std::bit_cast<float>(static_cast<std::uint32_t>(from.fixed(4)));
-        store(value, converts_by_digits_ ? with_same_digits(number) : double{number});
-    } else if (kind == WireKind::float64 && type.size == 8) {
-        store(value, from.fixed(8));
-    } else if (kind == WireKind::float64 && converts_by_digits_) {
-        auto const number = std::bit_cast<double>(from.fixed(8));
-        store(value, static_cast<float>(number));
-        if (!std::isnan(number) && with_same_digits(static_cast<float>(number)) != number) {
-            fail("is a number that does not fit");
-        }
+    } else if (type.form == WireForm::none) {
+        fail(cannot_travel);
+    } else if (kind == WireKind::unsigned_number || kind == WireKind::signed_number) {
+        read_reply(from.varint(), value, *type.reply);
     } else {
-        fail("has a different type");
+        fail_as(kind, type);
     }
+}
+
+void ValueReader::read_body(std::string_view body, void* value, WireType const& type)
+{
+    depth_ += levels_of(type);
+    if (depth_ > max_message_depth) {
+        fail(too_deep);
+    } else if (levels_of(type) > 1 && is_stack_low()) { // Small values fit in the reserve.
+        fail("nests too deeply for the stack of the receiver");
+    } else {
+        read_counted(body, value, type);
+    }
+    depth_ -= levels_of(type);
 }
 
 void ValueReader::read_enum(std::string_view body, void* value, WireType const& type)
@@ -577,8 +374,7 @@ void ValueReader::read_enum(std::string_view body, void* value, WireType const& 
     if (!from.at_end()) {
         check_unknown_fields(from.rest(), value, type);
     }
-    constexpr WireKind kind = WireKind::unsigned_number;
-    store_integer(value, {.kind = kind, .size = type.size}, kind, bits);
+    store_bits(value, type.size, bits);
 }
 
 void ValueReader::read_counted(std::string_view body, void* value, WireType const& type)
@@ -631,25 +427,6 @@ bool ValueReader::element(void* value, WireType const& type)
     ByteCursor& from = *element_from_;
     read_value(element_kind_, from, value, type);
     return !failed();
-}
-
-void ValueReader::read_option(WireKind kind, ByteCursor& from, void* value, WireType const& type)
-{
-    if (kind == WireKind::null) {
-        // Clear the option, because its default may be a value.
-        if (type.make != nullptr) {
-            type.make(value, no_part, *this);
-        }
-        return;
-    }
-    if (type.element->kind == WireKind::mixed && kind == WireKind::some) {
-        u128 const inner = from.varint();
-        if (inner > 6) {
-            return fail("is damaged");
-        }
-        kind = static_cast<WireKind>(inner);
-    }
-    read_content(kind, from, value, type);
 }
 
 // Every element takes at least one byte, so a count above the remaining size is refused before

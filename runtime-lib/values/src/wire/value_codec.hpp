@@ -1,6 +1,6 @@
 #pragma once
-// The codec for messages. It reaches the parts of a value through its WireType, and has the format
-// of StateWriter.
+// The codec for messages. It adds references, calls and the limits of a message to BinaryWriter
+// and BinaryReader.
 
 #include <algorithm>
 #include <cstddef>
@@ -12,8 +12,7 @@
 #include <utility>
 #include <vector>
 
-#include <janus/detail/codec/codec_format.hpp>
-#include <janus/detail/wire/wire_type.hpp>
+#include <janus/detail/codec/binary_codec.hpp>
 
 #include "wire/references.hpp"
 #include "wire/required_fields.hpp"
@@ -84,7 +83,7 @@ class ReferenceTable;
 // ValueWriter encodes values of any type in the format of StateWriter, and encodes references as
 // names from a ReferenceTable. It fails if a value cannot leave its node, nests too deeply or is
 // too large. A writer is not thread-safe.
-class ValueWriter final : public PartVisitor {
+class ValueWriter final : public BinaryWriter {
 public:
     // `start_depth` counts the levels of the value that the output will be part of.
     explicit ValueWriter(ReferenceTable& table, std::size_t start_depth = 0)
@@ -119,39 +118,30 @@ private:
         std::string const* defaults = nullptr; // null unless the value's type is stored
     };
 
-    void fail(std::string_view reason);
-    // Returns the kind with which the value was encoded.
-    WireKind write_value(void const* value, WireType const& type);
-    WireKind write_wrapper(void const* value, WireType const& type);
-    void write_counted(void const* value, WireType const& type);
+    void fail(std::string_view reason) override;
+    WireKind write_other(void const* value, WireType const& type) override;
+    void write_counted(void const* value, WireType const& type) override;
     void write_body(void const* value, WireType const& type);
     void write_text(std::string_view text);
-    WireKind write_option(void const* value, WireType const& type);
     void write_reply(void const* value, ReplyWireType const& reply);
     void write_pid(Pid pid);
     void write_actor(Address actor);
 
     ReferenceTable& table_;
-    std::string bytes_;
     std::string reason_;
     std::vector<RemoteCall> calls_;
     std::unordered_map<ReplySlot const*, std::size_t> places_; // of the calls
-    WireKind element_kind_ = WireKind::null;                   // kind of the last element written
     RequiredFields required_;
     Place place_; // of the value that is being written
-    bool in_sequence_ = false;
     std::size_t depth_ = 0;
     std::size_t memory_ = 0; // the bytes that the receiver will allocate for collections and boxes
 };
-
-// Returns the `f64` that is written with the same decimal digits as `number`.
-double with_same_digits(float number);
 
 // ValueReader decodes what ValueWriter wrote, even if the two nodes have different versions of the
 // types. An unknown field is skipped unless the writer requires it (see RequiredFields), and a
 // field may be missing only if it has a default. No input makes it crash or allocate more than a
 // small multiple of the input's size; `failed()` reports invalid input. It is not thread-safe.
-class ValueReader final : public PartVisitor {
+class ValueReader final : public BinaryReader {
 public:
     // The bytes must outlive the reader.
     ValueReader(std::string_view bytes, ReferenceTable& table);
@@ -192,7 +182,7 @@ public:
     ReplySlot* open_call(std::size_t place, ReplyWireType const& type);
 
     bool failed() const { return !reason_.empty(); }
-    void fail(std::string_view reason);
+    void fail(std::string_view reason) override;
     std::string const& reason() const { return reason_; }
     // Returns the error for a caller whose reply the reader has refused.
     AskError error_of_reply() const;
@@ -218,13 +208,13 @@ private:
     void add_field_to_reason(std::string_view name);
 
     void charge(std::size_t bytes);
-    void read_value(WireKind kind, ByteCursor& from, void* value, WireType const& type);
-    void read_number(WireKind kind, u128 number, void* value, WireType const& type);
-    void read_float(WireKind kind, ByteCursor& from, void* value, WireType const& type);
+    void fail_as(WireKind, WireType const&) override { fail("has a different type"); }
+    void fail_to_fit(WireType const&) override { fail("is a number that does not fit"); }
+    void read_other(WireKind kind, ByteCursor& from, void* value, WireType const& type) override;
+    void read_body(std::string_view body, void* value, WireType const& type) override;
     void read_enum(std::string_view body, void* value, WireType const& type);
     void read_counted(std::string_view body, void* value, WireType const& type);
-    void read_option(WireKind kind, ByteCursor& from, void* value, WireType const& type);
-    void read_content(WireKind kind, ByteCursor& from, void* value, WireType const& type);
+    void read_content(WireKind kind, ByteCursor& from, void* value, WireType const& type) override;
     void read_sequence(std::string_view body, void* value, WireType const& type);
     void read_sum(std::string_view body, void* value, WireType const& type);
     void read_pid(Pid& pid);
@@ -247,7 +237,6 @@ private:
     std::size_t memory_ = 0;
     std::size_t const memory_max_;
     std::size_t depth_ = 0;
-    bool converts_by_digits_ = false;
 };
 
 } // namespace janus::detail

@@ -81,6 +81,12 @@ struct Record {
     }
     void serialize(janus::detail::PartVisitor& visitor, unsigned)
     {
+        if (auto* const writer = dynamic_cast<janus::StateWriter*>(&visitor)) {
+            return serialize(*writer, 0);
+        }
+        if (auto* const reader = dynamic_cast<janus::StateReader*>(&visitor)) {
+            return serialize(*reader, 0);
+        }
         RecordType const* const outer = expected_type;
         if (dynamic_cast<janus::detail::ValueReader*>(&visitor) != nullptr) {
             reset(*expected_type);

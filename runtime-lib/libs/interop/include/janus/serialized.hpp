@@ -75,13 +75,10 @@ inline constexpr WireType wire_type<ArchivedValue>{
     .show = &show_archived_value,
     .count = [](void const*) { return std::size_t{1}; },
     .make = &make_archived_value,
-    .element = &wire_type<Bytes>};
+    .element = &wire_type<Bytes>,
+    .variety = WireVariety::archived};
 
 } // namespace detail
-
-/// Used by the runtime's codec to store and load a `Serialized<T>`.
-template <> void StateWriter::write_body(detail::ArchivedValue const& value);
-template <> void StateReader::read_body(std::string_view body, detail::ArchivedValue& value);
 
 /// Holds a `T` that is stored and sent in its `OutputArchive` encoding. It converts from and to
 /// `T`, so a C++ function can take and return the class itself. Copies are independent, and

@@ -282,37 +282,22 @@ void ArchivedValue::load(std::string_view bytes)
 
 void show_archived_value(void const* value, PartVisitor& visitor)
 {
-    Bytes bytes(static_cast<ArchivedValue const*>(value)->save());
-    visitor.element(&bytes, wire_type<Bytes>);
+    std::string const saved = static_cast<ArchivedValue const*>(value)->save();
+    if (std::string_view view = saved; !visitor.archived_bytes(view)) {
+        Bytes bytes(view);
+        visitor.element(&bytes, wire_type<Bytes>);
+    }
 }
 
 void make_archived_value(void* value, std::size_t, PartVisitor& visitor)
 {
-    Bytes bytes;
-    if (visitor.element(&bytes, wire_type<Bytes>)) {
+    if (std::string_view view; visitor.archived_bytes(view)) {
+        static_cast<ArchivedValue*>(value)->load(view);
+    } else if (Bytes bytes; visitor.element(&bytes, wire_type<Bytes>)) {
         static_cast<ArchivedValue*>(value)->load(bytes.view());
     }
 }
 
 } // namespace detail
-
-template <> void StateWriter::write_body(detail::ArchivedValue const& value)
-{
-    try {
-        bytes_ += value.save();
-    } catch (ArchiveError const& error) {
-        throw EscapedError(
-            Error("StorageFailed", String(fmt::format("a C++ value {}", error.what()))));
-    }
-}
-
-template <> void StateReader::read_body(std::string_view body, detail::ArchivedValue& value)
-{
-    try {
-        value.load(body);
-    } catch (ArchiveError const& error) {
-        fail(error.what());
-    }
-}
 
 } // namespace janus

@@ -64,7 +64,7 @@ template <class T> void use_stored_field()
 {
     (void)&use_field<T>;
     (void)&use_archives<T, StateWriter, StateReader, StateParts, CompatibleFieldReader,
-                        EmptyBoxSearch, TextFields, JsonFields>;
+                        StorableFields, TextFields, JsonFields>;
 }
 
 template <class T> void use_option(Option<T> option, T value)

@@ -26,6 +26,10 @@ struct MaybeExecuted {
     {
         if constexpr (requires { requires Archive::is_loading::value; }) {
             value = true; // A missing field proves nothing.
+        } else if constexpr (requires { archive.loads_state; }) {
+            if (archive.loads_state) {
+                value = true;
+            }
         }
         if constexpr (
             requires { typename Archive::is_loading; } || requires { &Archive::save_error; }) {

@@ -57,6 +57,12 @@ template <class T>
 concept TupleShape = is_instance<std::tuple, T>;
 template <class T>
 concept ArrayShape = is_std_array<T>;
+template <class T>
+concept TextShape = std::is_same_v<T, String> || std::is_same_v<T, Bytes>;
+template <class T>
+concept TimeShape = std::is_same_v<T, Duration> || std::is_same_v<T, Timestamp>;
+template <class T>
+concept SequenceShape = ListLike<T> || SetShape<T> || MapShape<T> || ArrayShape<T>;
 
 // A dummy archive for the concept below.
 struct AnyArchive {

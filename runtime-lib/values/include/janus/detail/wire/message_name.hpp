@@ -10,10 +10,12 @@
 #include <type_traits>
 
 #include <janus/actor_ref.hpp>
-#include <janus/detail/codec/state_writer.hpp>
+#include <janus/detail/codec/enum_names.hpp>
 #include <janus/reply.hpp>
+#include <janus/values.hpp>
 #include <janus/values/pid.hpp>
 #include <janus/values/type_spelling.hpp>
+#include <janus/values/value_shape.hpp>
 
 namespace janus::detail {
 

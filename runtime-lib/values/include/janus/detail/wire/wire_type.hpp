@@ -1,10 +1,12 @@
 #pragma once
-// WireType is a compile-time description of a type. The runtime reads and writes messages, JSON,
-// columns and settings through these descriptions, so each type adds only a few small functions to
-// a module. Types that cannot be sent, such as functions, tasks and channels, have the form `none`.
+// WireType is a compile-time description of a type. The runtime reads and writes state, messages,
+// JSON, columns and settings through these descriptions, so each type adds only a few small
+// functions to a module. Types without an encoding, such as functions, tasks and channels, have the
+// form `none`.
 
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <span>
 #include <string_view>
 #include <tuple>
@@ -13,7 +15,8 @@
 
 #include <janus/actor_ref.hpp>
 #include <janus/detail/codec/codec_format.hpp>
-#include <janus/detail/codec/state_writer.hpp>
+#include <janus/detail/codec/enum_names.hpp>
+#include <janus/detail/codec/stored_field.hpp>
 #include <janus/detail/message/protocols.hpp>
 #include <janus/detail/message/reply_slot.hpp>
 #include <janus/detail/wire/message_name.hpp>
@@ -30,6 +33,30 @@ class JsonValue;
 namespace janus::detail {
 
 class PartVisitor;
+
+// Returns the kind that `T` is always encoded with, or `mixed` if that depends on the value.
+template <class T> constexpr WireKind static_kind()
+{
+    if constexpr (std::is_enum_v<T>) {
+        return NamedEnum<T> ? WireKind::bytes : static_kind<std::underlying_type_t<T>>();
+    } else if constexpr (std::is_same_v<T, bool> || std::is_same_v<T, char32_t>) {
+        return WireKind::unsigned_number;
+    } else if constexpr (Integer<T>) {
+        return is_signed<T> ? WireKind::signed_number : WireKind::unsigned_number;
+    } else if constexpr (std::is_same_v<T, float>) {
+        return WireKind::float32;
+    } else if constexpr (std::is_floating_point_v<T>) {
+        return WireKind::float64;
+    } else if constexpr (OptionShape<T>) {
+        return WireKind::mixed;
+    } else if constexpr (BoxShape<T> || UniqueShape<T>) {
+        return static_kind<typename T::value_type>();
+    } else if constexpr (TimeShape<T>) {
+        return WireKind::signed_number;
+    } else {
+        return WireKind::bytes;
+    }
+}
 
 enum class WireForm : std::uint8_t {
     none,
@@ -62,7 +89,8 @@ enum class WireVariety : std::uint8_t {
     caller,
     box,
     result,
-    ask_error
+    ask_error,
+    archived // see ArchivedValue
 };
 
 struct ReplyWireType;
@@ -75,6 +103,8 @@ concept HasDefault = requires { T{}; };
 // Passed to `WireType::make` instead of an index, to empty an option or a collection, or to give a
 // `Unique` its default content.
 inline constexpr std::size_t no_part = static_cast<std::size_t>(-1);
+// Passed to `WireType::make` instead of an index, to change the content that a wrapper already has.
+inline constexpr std::size_t present_part = no_part - 1;
 
 // Lists the fields of a record or sum that a message may leave out.
 struct FieldDefaults {
@@ -122,6 +152,10 @@ struct WireType {
     bool has_fixed_fields = false;
     JsonNames const* json = &no_json_names;
     std::string_view name = {}; // of a struct or sum with `type_info`, unless it is a message
+    std::string_view declared_name = {}; // like `name`, but also of a message
+    bool is_ordered = false;             // see OrderedShape
+    // Constructs a default value and discards it. It is null if that runs no code of the program.
+    void (*run_defaults)() = nullptr;
 };
 
 template <class T> constexpr WireType describe_wire_type();
@@ -159,6 +193,11 @@ public:
     // and calls `on_lost_key` if the key is not found, as happens with a NaN.
     virtual bool checks_keys() const { return false; }
     virtual void on_lost_key() {}
+    // See NewerFields.
+    virtual void remaining_fields(Bytes& /*fields*/) {}
+    // Takes or provides the encoding of an ArchivedValue without a copy. If it returns false, the
+    // encoding is visited as an element.
+    virtual bool archived_bytes(std::string_view& /*bytes*/) { return false; }
 
     template <class T> PartVisitor& operator&(boost::serialization::nvp<T> const& part)
     {
@@ -181,6 +220,7 @@ public:
         return *this;
     }
 
+    bool loads_state = false;                        // the visitor is, or works for, a StateReader
     bool skips_other_elements = false;               // makes `show` leave a collection
     SkippedDefaults skipped = SkippedDefaults::none; // in the parts that `make` constructs
     FieldDefault next_default = nullptr; // see `offer_default`; the visitor must reset it
@@ -369,24 +409,56 @@ template <class T> void add_and_find(T& keyed, typename T::value_type& added, Pa
     }
 }
 
-template <class T> void make_element(T& collection, std::size_t index, PartVisitor& visitor)
+template <class T>
+void keep_element(T& collection, [[maybe_unused]] std::size_t index,
+                  typename T::value_type& element, [[maybe_unused]] PartVisitor& visitor)
 {
-    using Element = typename T::value_type;
     if constexpr (ArrayShape<T>) {
-        visitor.element(&collection[index], wire_type<Element>);
-    } else if (index == no_part) {
-        collection = T{};
-    } else {
-        Element element = detail::without_defaults<Element>(visitor.skipped);
-        if (!visitor.element(&element, wire_type<Element>)) {
-            return;
+        if (index < collection.size()) {
+            collection[index] = std::move(element);
         }
+    } else {
         if constexpr (MayLoseKeys<T>) {
             if (visitor.checks_keys()) {
                 return detail::add_and_find(collection, element, visitor);
             }
         }
-        add_element(collection, std::move(element));
+        detail::add_element(collection, std::move(element));
+    }
+}
+
+template <class Step> [[gnu::noinline]] auto in_own_frame(Step step)
+{
+    return step();
+}
+
+template <class T> void make_element(T& collection, std::size_t index, PartVisitor& visitor)
+{
+    using Element = typename T::value_type;
+    if constexpr (ArrayShape<T>) {
+        // State may be loaded into a used value, of whose elements nothing must remain.
+        if (!visitor.loads_state) {
+            visitor.element(&collection[index], wire_type<Element>);
+            return;
+        }
+    } else if (index == no_part) {
+        collection = T{};
+        return;
+    }
+    // A reader recurses, and must be able to load whatever was stored, so the frames that it
+    // passes through hold no large value.
+    if constexpr (sizeof(Element) > 1'024) {
+        std::unique_ptr<Element> const element(detail::in_own_frame(
+            [&] { return new Element(detail::without_defaults<Element>(visitor.skipped)); }));
+        if (visitor.element(element.get(), wire_type<Element>)) {
+            detail::in_own_frame(
+                [&] { detail::keep_element(collection, index, *element, visitor); });
+        }
+    } else {
+        Element element = detail::without_defaults<Element>(visitor.skipped);
+        if (visitor.element(&element, wire_type<Element>)) {
+            detail::keep_element(collection, index, element, visitor);
+        }
     }
 }
 
@@ -420,7 +492,9 @@ template <class T> void make_part(void* place, std::size_t index, PartVisitor& v
             visitor.element(&*value, wire_type<typename T::value_type>);
         }
     } else if constexpr (BoxShape<T>) {
-        value = T(detail::without_defaults<typename T::value_type>(visitor.skipped));
+        if (index != present_part) {
+            value = T(detail::without_defaults<typename T::value_type>(visitor.skipped));
+        }
         visitor.element(&*value, wire_type<typename T::value_type>);
     } else if constexpr (UniqueShape<T>) {
         if (index == no_part) {
@@ -462,6 +536,13 @@ template <class T> void show_placeholder_of([[maybe_unused]] PartVisitor& visito
     if constexpr (HasDefault<T>) {
         T value = janus::placeholder<T>();
         visitor.element(&value, wire_type<T>);
+    }
+}
+
+template <class T> void run_defaults_of()
+{
+    if constexpr (HasDefault<T>) {
+        static_cast<void>(T{});
     }
 }
 
@@ -574,6 +655,7 @@ template <class T> constexpr WireType describe_wire_type()
     using Form = WireForm;
     constexpr Form form = wire_form<T>();
     WireType type{.form = form, .size = sizeof(T), .is_map = MapShape<T>, .is_set = SetShape<T>};
+    type.is_ordered = OrderedShape<T>;
     type.variety = wire_variety<T>();
     type.is_trivial = __is_trivially_copyable(T);
     type.has_fixed_fields = TupleShape<T> || requires { requires type_info<T>::is_plain; };
@@ -595,11 +677,17 @@ template <class T> constexpr WireType describe_wire_type()
     }
     if constexpr (form == Form::record || form == Form::sum) {
         type.defaults = defaults_of<T>();
-        if constexpr (HasTypeInfo<T> && !requires { &type_info<T>::wire; }) {
-            type.name = type_info<T>::name;
+        if constexpr (HasTypeInfo<T>) {
+            type.declared_name = type_info<T>::name;
+            if constexpr (!requires { &type_info<T>::wire; }) {
+                type.name = type.declared_name;
+            }
         }
     } else if constexpr (form == Form::enumeration) {
         type.enumeration = &enum_names<T>;
+    }
+    if constexpr (form == Form::record || form == Form::sum || ArrayShape<T> || UniqueShape<T>) {
+        type.run_defaults = &run_defaults_of<T>;
     }
     if constexpr (has_parts) {
         type.count = &count_parts<T>;
