@@ -87,6 +87,8 @@ private:
     std::unordered_map<Cell const*, ChildOrder> supervisors_;
 };
 
+// The error of start_child for an unknown pool.
+inline constexpr char const* no_such_child = "no_such_child";
 // The error with which an owner crashes when its supervisor gives up.
 inline constexpr char const* supervisor_failed = "SupervisorFailed";
 [[noreturn]] void throw_supervisor_failed();
