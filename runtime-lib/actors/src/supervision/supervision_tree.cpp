@@ -23,7 +23,7 @@ namespace janus::detail {
 void SupervisionTable::set(ChildOrder order, ChildStatus status, Address address)
 {
     LockGuard guard(lock_);
-    Entry& entry = entries_[order];
+    ChildView& entry = entries_[order];
     entry.status = std::move(status);
     entry.address = address;
 }
@@ -37,9 +37,9 @@ void SupervisionTable::remove(ChildOrder order)
 void SupervisionTable::describe(ChildOrder order, Descriptor descriptor)
 {
     LockGuard guard(lock_);
-    Entry& entry = entries_[order];
-    entry.descriptor = std::move(descriptor);
-    if (entry.descriptor.inner != nullptr) {
+    ChildView& entry = entries_[order];
+    static_cast<Descriptor&>(entry) = std::move(descriptor);
+    if (entry.inner != nullptr) {
         supervisors_[entry.address.cell] = order;
     }
 }
@@ -80,10 +80,10 @@ Address SupervisionTable::find(String const& id, Protocols const& wanted) const
 {
     LockGuard guard(lock_);
     auto const found = locate(id);
-    if (found == entries_.end() || !takes_all(found->second.descriptor.protocols, wanted)) {
+    if (found == entries_.end() || !takes_all(found->second.protocols, wanted)) {
         return {};
     }
-    Address const grain = found->second.descriptor.grain;
+    Address const grain = found->second.grain;
     return grain.cell != nullptr ? grain : found->second.address;
 }
 
@@ -91,7 +91,7 @@ std::shared_ptr<SupervisionTable> SupervisionTable::inner(String const& id) cons
 {
     LockGuard guard(lock_);
     auto const found = locate(id);
-    return found == entries_.end() ? nullptr : found->second.descriptor.inner;
+    return found == entries_.end() ? nullptr : found->second.inner;
 }
 
 std::shared_ptr<SupervisionTable> SupervisionTable::inner(Address child) const
@@ -100,7 +100,7 @@ std::shared_ptr<SupervisionTable> SupervisionTable::inner(Address child) const
     auto const known = supervisors_.find(child.cell);
     auto const found = known == supervisors_.end() ? entries_.end() : entries_.find(known->second);
     bool const is_child = found != entries_.end() && found->second.address == child;
-    return is_child ? found->second.descriptor.inner : nullptr;
+    return is_child ? found->second.inner : nullptr;
 }
 
 List<String> SupervisionTable::ids() const
@@ -137,9 +137,7 @@ std::vector<SupervisionTable::ChildView> SupervisionTable::views(std::size_t lim
         if (all.size() == limit) {
             break;
         }
-        Descriptor const& descriptor = entry.descriptor;
-        all.push_back(
-            {entry.status, descriptor.name, entry.address, descriptor.grain, descriptor.inner});
+        all.push_back(entry);
     }
     return all;
 }
@@ -284,91 +282,76 @@ std::string_view state_of(Phase phase)
     return "dead";
 }
 
-class Description {
-public:
-    explicit Description(Runtime& runtime) : runtime_(runtime) {}
-
-    std::string text()
-    {
-        for (RootSupervisors::Root const& root : runtime_.get<RootSupervisors>().alive()) {
-            text_ += fmt::format("supervisor {} <{}> {}\n", shown_name(root.name),
-                                 root.address.number, state_of(root.address.cell->current_phase()));
-            listed_.insert(root.address.number);
-            children(*root.table, 1);
-        }
-        others();
-        return std::move(text_);
-    }
-
-private:
-    void children(SupervisionTable const& table, std::size_t depth)
+// Collects the text of `describe_actors`.
+struct Description {
+    void add_children(SupervisionTable const& table, std::size_t depth)
     {
         for (SupervisionTable::ChildView const& child : table.views()) {
             ChildStatus const& status = child.status;
-            listed_.insert(child.address.number);
-            text_.append(4 * depth, ' ');
-            text_ += child.inner == nullptr ? "" : "supervisor ";
-            text_ += status.id.view();
+            listed.insert(child.address.number);
+            text.append(4 * depth, ' ');
+            text += child.inner == nullptr ? "" : "supervisor ";
+            text += status.id.view();
             std::string_view const name = shown_name(child.name);
             if (name != status.id.view()) {
-                text_ += fmt::format(" ({})", name);
+                text += fmt::format(" ({})", name);
             }
             if (status.pid.is_some()) {
-                text_ += fmt::format(" <{}>", status.pid.unwrap().number);
+                text += fmt::format(" <{}>", status.pid.unwrap().number);
             }
-            text_ += fmt::format(" {}", status.lifecycle.view());
+            text += fmt::format(" {}", status.lifecycle.view());
             if (status.restarts > 0) {
-                text_ += fmt::format(", restarts: {}", status.restarts);
+                text += fmt::format(", restarts: {}", status.restarts);
             }
             if (status.last_exit.is_some()) {
-                text_ += fmt::format(", last exit: {}", status.last_exit.unwrap().to_text().view());
+                text += fmt::format(", last exit: {}", status.last_exit.unwrap().to_text().view());
             }
             Address const actor = child.grain.cell == nullptr ? child.address : child.grain;
             if (child.inner == nullptr && actor.cell != nullptr && is_alive(actor)) {
-                mailbox_and_counts(*actor.cell, actor.number);
+                add_mailbox_and_counts(*actor.cell, actor.number);
             }
-            text_ += '\n';
+            text += '\n';
             if (child.inner != nullptr) {
-                children(*child.inner, depth + 1);
+                add_children(*child.inner, depth + 1);
             }
         }
     }
 
-    void mailbox_and_counts(Cell const& cell, std::uint32_t number)
+    void add_mailbox_and_counts(Cell const& cell, std::uint32_t number)
     {
         Level const level = level_seen_from_outside(cell);
         if (messages_of(level) > 0) {
-            text_ += fmt::format(", mailbox: {} messages, {} bytes", messages_of(level),
-                                 std::uint64_t{weight_of(level)} * weight_unit);
+            text += fmt::format(", mailbox: {} messages, {} bytes", messages_of(level),
+                                std::uint64_t{weight_of(level)} * weight_unit);
         }
-        Observer const* const observer = runtime_.observer();
+        Observer const* const observer = runtime.observer();
         if (observer == nullptr) {
             return;
         }
         if (std::optional<ActorCounts> const counts = observer->counts_of(Pid{number})) {
-            text_ += fmt::format(", handled: {}, busy: {:.3f} ms", counts->messages,
-                                 static_cast<double>(counts->busy.nanoseconds()) / 1e6);
+            text += fmt::format(", handled: {}, busy: {:.3f} ms", counts->messages,
+                                static_cast<double>(counts->busy.nanoseconds()) / 1e6);
         }
     }
 
     // Lists the actors that have no supervisor on this node, oldest first.
-    void others()
+    void add_unsupervised()
     {
         std::map<std::uint32_t, Cell const*> found;
-        runtime_.for_each_cell([&](Cell& cell) {
+        runtime.for_each_cell([&](Cell& cell) {
             Owner const owner = cell.current_owner();
             std::uint32_t const number = cell.number.load(std::memory_order_relaxed);
             Phase const phase = cell.current_phase();
             // Only in a cluster can a child be missing from the tables of this node's supervisors.
-            bool const may_be_missing = owner != Owner::supervisor || runtime_.nodes != nullptr;
-            if (may_be_missing && phase != Phase::dead && !listed_.contains(number)) {
+            bool const may_be_missing = owner != Owner::supervisor || runtime.nodes != nullptr;
+            if (may_be_missing && phase != Phase::dead && !listed.contains(number)) {
                 found.emplace(number, &cell);
             }
         });
         std::size_t lines = 0;
         for (auto const& [number, cell] : found) {
             if (++lines > max_unsupervised_lines) {
-                text_ += fmt::format("and {} more\n", found.size() - max_unsupervised_lines);
+                text += fmt::format("and {} more\n", found.size() - max_unsupervised_lines);
                 return;
             }
             bool const is_grain = cell->current_owner() == Owner::grain;
@@ -376,24 +359,32 @@ private:
             std::string const name = actor.is_grain()
                                          ? name_for_log(actor)
                                          : std::string(shown_name(cell->actor_kind().name));
-            text_ +=
+            text +=
                 fmt::format("{}{} <{}> {}", is_grain ? "grain " : "", name.empty() ? "task" : name,
                             number, state_of(cell->current_phase()));
-            mailbox_and_counts(*cell, number);
-            text_ += '\n';
+            add_mailbox_and_counts(*cell, number);
+            text += '\n';
         }
     }
 
-    Runtime& runtime_;
-    std::string text_;
-    std::set<std::uint32_t> listed_; // the numbers of the supervisors and their children
+    Runtime& runtime;
+    std::string text = {};
+    std::set<std::uint32_t> listed = {}; // the numbers of the supervisors and their children
 };
 
 } // namespace
 
 std::string describe_actors(Runtime& runtime)
 {
-    return Description(runtime).text();
+    Description all{runtime};
+    for (RootSupervisors::Root const& root : runtime.get<RootSupervisors>().alive()) {
+        all.text += fmt::format("supervisor {} <{}> {}\n", shown_name(root.name),
+                                root.address.number, state_of(root.address.cell->current_phase()));
+        all.listed.insert(root.address.number);
+        all.add_children(*root.table, 1);
+    }
+    all.add_unsupervised();
+    return std::move(all.text);
 }
 
 } // namespace janus::detail

@@ -56,26 +56,16 @@ public:
     List<String> ids() const;
     List<ChildStatus> status() const;
 
-    // Everything that `describe_actors` shows about a child.
-    struct ChildView {
+    struct ChildView : Descriptor {
         ChildStatus status;
-        std::string_view name;
         Address address;
-        Address grain;
-        std::shared_ptr<SupervisionTable> inner;
     };
     // Returns the first children, up to `limit`.
     std::vector<ChildView> views(std::size_t limit = SIZE_MAX) const;
     std::size_t size() const;
 
 private:
-    struct Entry {
-        ChildStatus status;
-        Address address;
-        Descriptor descriptor;
-    };
-
-    using Entries = std::map<ChildOrder, Entry>;
+    using Entries = std::map<ChildOrder, ChildView>;
 
     // The caller holds the lock.
     Entries::const_iterator locate(String const& id) const;
