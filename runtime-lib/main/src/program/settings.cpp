@@ -5,7 +5,6 @@
 #include <optional>
 #include <set>
 #include <string_view>
-#include <variant>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -26,159 +25,14 @@
 
 namespace janus::detail {
 
-// -- the fields of a struct of settings, and their scalars
-
-// The value of a setting, or one element of it. An enum is the position of its case, as an integer.
-using SettingScalar = std::variant<bool, i128, double, String, Duration>;
-// An optional setting has at most one scalar, a list has any number, and others have exactly one.
-using SettingScalars = std::vector<SettingScalar>;
-
-struct SettingType {
-    enum class Kind { boolean, integer, float32, float64, string, duration, enumeration };
-    enum class Count { one, optional, list };
-
-    Kind kind = Kind::string;
-    Count count = Count::one;
-    i128 min = 0; // the range of an integer, including both ends
-    i128 max = 0;
-    std::vector<std::string_view> cases = {};
-};
-
-using SettingKind = SettingType::Kind;
-using SettingCount = SettingType::Count;
-
-namespace {
-
-SettingKind kind_of_setting(WireType const& type)
-{
-    switch (type.form) {
-    case WireForm::boolean:
-        return SettingKind::boolean;
-    case WireForm::integer:
-        return SettingKind::integer;
-    case WireForm::floating:
-        return type.size == sizeof(float) ? SettingKind::float32 : SettingKind::float64;
-    case WireForm::duration:
-        return SettingKind::duration;
-    case WireForm::enumeration:
-        return SettingKind::enumeration;
-    default:
-        return SettingKind::string;
-    }
-}
-
-SettingType type_of_setting(WireType const& whole)
-{
-    WireType const& scalar = whole.element != nullptr ? *whole.element : whole;
-    SettingType type{kind_of_setting(scalar), whole.form == WireForm::sequence ? SettingCount::list
-                                              : whole.form == WireForm::option
-                                                  ? SettingCount::optional
-                                                  : SettingCount::one};
-    if (scalar.form == WireForm::integer) {
-        bool const is_signed = scalar.kind == WireKind::signed_number;
-        type.max = (i128{1} << (8 * scalar.size - (is_signed ? 1 : 0))) - 1;
-        type.min = is_signed ? -type.max - 1 : 0;
-    } else if (scalar.form == WireForm::enumeration) {
-        for (EnumNames::Case const& known : scalar.enumeration->cases) {
-            type.cases.push_back(known.name);
-        }
-    }
-    return type;
-}
-
-SettingScalar load_setting(void const* value, WireType const& type)
-{
-    switch (type.form) {
-    case WireForm::boolean:
-        return *static_cast<bool const*>(value);
-    case WireForm::integer:
-        return static_cast<i128>(load_bits(value, type.size, type.kind == WireKind::signed_number));
-    case WireForm::floating:
-        return type.size == sizeof(float) ? double{*static_cast<float const*>(value)}
-                                          : *static_cast<double const*>(value);
-    case WireForm::duration:
-        return *static_cast<Duration const*>(value);
-    case WireForm::enumeration: {
-        auto const cases = type.enumeration->cases;
-        std::size_t position = 0;
-        while (position + 1 < cases.size() && cases[position].bits != load_bits(value, type.size)) {
-            ++position;
-        }
-        return i128{position};
-    }
-    case WireForm::string:
-        return *static_cast<String const*>(value);
-    default:
-        return String(*static_cast<std::string const*>(value));
-    }
-}
-
-void store_setting(void* value, WireType const& type, SettingScalar const& scalar)
-{
-    switch (type.form) {
-    case WireForm::boolean:
-        *static_cast<bool*>(value) = std::get<bool>(scalar);
-        break;
-    case WireForm::integer:
-        store_bits(value, type.size, static_cast<u128>(std::get<i128>(scalar)));
-        break;
-    case WireForm::floating:
-        if (type.size == sizeof(float)) {
-            *static_cast<float*>(value) = static_cast<float>(std::get<double>(scalar));
-        } else {
-            *static_cast<double*>(value) = std::get<double>(scalar);
-        }
-        break;
-    case WireForm::duration:
-        *static_cast<Duration*>(value) = std::get<Duration>(scalar);
-        break;
-    case WireForm::enumeration:
-        store_bits(value, type.size,
-                   type.enumeration->cases[static_cast<std::size_t>(std::get<i128>(scalar))].bits);
-        break;
-    case WireForm::string:
-        *static_cast<String*>(value) = std::get<String>(scalar);
-        break;
-    default:
-        *static_cast<std::string*>(value) = std::get<String>(scalar).view();
-    }
-}
-
-} // namespace
-
+// A setting has exactly one scalar value, unless it is optional or a list.
 struct SettingField : DeclaredSetting {
-    explicit SettingField(DeclaredSetting const& declared)
-        : DeclaredSetting(declared), type(type_of_setting(*declared.value_type))
-    {}
-
-    SettingScalars get(void const* record) const
+    bool is_list() const { return value_type->form == WireForm::sequence; }
+    bool is_optional() const { return value_type->form == WireForm::option; }
+    WireType const& scalar_type() const
     {
-        void const* const value = static_cast<char const*>(record) + offset;
-        if (type.count == SettingCount::one) {
-            return {load_setting(value, *value_type)};
-        }
-        SettingScalars scalars;
-        visit_elements(value, *value_type, [&](void const* element) {
-            scalars.push_back(load_setting(element, *value_type->element));
-        });
-        return scalars;
+        return value_type->element != nullptr ? *value_type->element : *value_type;
     }
-
-    void set(void* record, SettingScalars const& scalars) const
-    {
-        void* const value = static_cast<char*>(record) + offset;
-        if (type.count == SettingCount::one) {
-            return store_setting(value, *value_type, scalars.at(0));
-        }
-        make_default(value, *value_type, no_part);
-        for (SettingScalar const& scalar : scalars) {
-            make_and_fill(value, *value_type, 0, [&](void* element) {
-                store_setting(element, *value_type->element, scalar);
-            });
-        }
-    }
-
-    SettingType type;
 };
 
 struct SettingsStruct {
@@ -219,7 +73,7 @@ void declare_settings(void const* key, std::shared_ptr<void> (*make_defaults)())
 
 void declare_setting(DeclaredSetting const& field)
 {
-    declared_settings().back().fields.emplace_back(field);
+    declared_settings().back().fields.push_back({field});
 }
 
 void const* find_settings(void const* key, std::source_location where)
@@ -248,184 +102,187 @@ void const* find_settings(void const* key, std::source_location where)
 
 namespace {
 
-std::optional<i128> read_integer_setting(SettingType const& type, std::string const& text)
+// Returns the lowest and the highest value of an integer type.
+std::pair<i128, i128> range_of_setting(WireType const& type)
+{
+    bool const is_signed = type.kind == WireKind::signed_number;
+    i128 const max = (i128{1} << (8 * type.size - (is_signed ? 1 : 0))) - 1;
+    return {is_signed ? -max - 1 : 0, max};
+}
+
+i128 load_integer_setting(void const* value, WireType const& type)
+{
+    return static_cast<i128>(load_bits(value, type.size, type.kind == WireKind::signed_number));
+}
+
+bool read_integer_setting(void* value, WireType const& type, std::string const& text)
 {
     bool const is_negative = text.starts_with('-');
     std::optional<std::uint64_t> const magnitude = read_decimal(text.substr(is_negative ? 1 : 0));
     if (!magnitude) {
-        return std::nullopt;
+        return false;
     }
     i128 const number = is_negative ? -i128{*magnitude} : i128{*magnitude};
-    return number >= type.min && number <= type.max ? std::optional(number) : std::nullopt;
+    if (auto const [min, max] = range_of_setting(type); number < min || number > max) {
+        return false;
+    }
+    store_bits(value, type.size, static_cast<u128>(number));
+    return true;
 }
 
-std::optional<double> read_float_setting(SettingType const& type, std::string const& text)
+template <class Float> bool read_float_setting(void* value, std::string const& text)
 {
-    double const limit = type.kind == SettingKind::float32
-                             ? double{std::numeric_limits<float>::max()}
-                             : std::numeric_limits<double>::max();
     Option<double> const number = String(text).parse_float();
-    return number.is_some() && std::abs(*number) <= limit ? std::optional(*number) : std::nullopt;
+    bool const fits = number.is_some() && std::abs(*number) <= std::numeric_limits<Float>::max();
+    if (fits) {
+        *static_cast<Float*>(value) = static_cast<Float>(*number);
+    }
+    return fits;
 }
 
 // The case of letters matters only if two names differ in nothing else.
-std::optional<i128> read_enum_setting(SettingType const& type, std::string const& text)
+bool read_enum_setting(void* value, WireType const& type, std::string const& text)
 {
-    std::optional<i128> found;
-    for (std::size_t at = 0; at < type.cases.size(); ++at) {
-        if (type.cases[at] == text) {
-            return i128{at};
+    bool is_known = false;
+    for (EnumNames::Case const& known : type.enumeration->cases) {
+        if (String(known.name).to_ascii_uppercase() == String(text).to_ascii_uppercase()) {
+            store_bits(value, type.size, known.bits);
+            is_known = true;
         }
-        if (String(type.cases[at]).to_ascii_uppercase() == String(text).to_ascii_uppercase()) {
-            found = i128{at};
+        if (known.name == text) {
+            break;
         }
     }
-    return found;
+    return is_known;
 }
 
-template <class T> std::optional<SettingScalar> as_setting_scalar(std::optional<T> const& value)
+template <class T> bool store_setting(void* value, std::optional<T> const& parsed)
 {
-    if (!value) {
-        return std::nullopt;
+    if (parsed) {
+        *static_cast<T*>(value) = *parsed;
     }
-    return SettingScalar(std::in_place_type<T>, *value);
+    return parsed.has_value();
 }
 
-// Returns the value that `text` spells, or nothing if it is not a value of the type.
-std::optional<SettingScalar> read_setting(SettingType const& type, std::string const& text)
+// Stores the scalar that `text` spells. Returns false if the text is not a value of the type.
+bool read_setting(void* value, WireType const& type, std::string const& text)
 {
-    switch (type.kind) {
-    case SettingKind::boolean:
-        return as_setting_scalar(read_flag(text));
-    case SettingKind::integer:
-        return as_setting_scalar(read_integer_setting(type, text));
-    case SettingKind::float32:
-    case SettingKind::float64:
-        return as_setting_scalar(read_float_setting(type, text));
-    case SettingKind::duration:
-        return as_setting_scalar(read_duration(text));
-    case SettingKind::enumeration:
-        return as_setting_scalar(read_enum_setting(type, text));
-    case SettingKind::string:
-        break;
+    switch (type.form) {
+    case WireForm::boolean:
+        return store_setting(value, read_flag(text));
+    case WireForm::integer:
+        return read_integer_setting(value, type, text);
+    case WireForm::floating:
+        return type.size == sizeof(float) ? read_float_setting<float>(value, text)
+                                          : read_float_setting<double>(value, text);
+    case WireForm::duration:
+        return store_setting(value, read_duration(text));
+    case WireForm::enumeration:
+        return read_enum_setting(value, type, text);
+    case WireForm::string:
+        return is_utf8(text) && store_setting<String>(value, String(text));
+    default:
+        return is_utf8(text) && store_setting<std::string>(value, text);
     }
-    return as_setting_scalar(is_utf8(text) ? std::optional(String(text)) : std::nullopt);
 }
 
-// Returns what `read_setting` accepts, as in "a whole number from 0 to 255".
-std::string expected_setting(SettingType const& type)
+// Returns the text that `read_setting` turns into the scalar.
+std::string setting_text(void const* value, WireType const& type)
 {
-    switch (type.kind) {
-    case SettingKind::boolean:
-        return "true or false";
-    case SettingKind::integer:
-        return fmt::format("a whole number from {} to {}", to_text(type.min).view(),
-                           to_text(type.max).view());
-    case SettingKind::float32:
-        return "a number that fits into an f32, such as 0.5";
-    case SettingKind::float64:
-        return "a finite number, such as 0.5";
-    case SettingKind::duration:
-        return "a duration, such as 500ms or 30s";
-    case SettingKind::enumeration:
-        return fmt::format("one of {}", fmt::join(type.cases, ", "));
-    case SettingKind::string:
-        break;
+    switch (type.form) {
+    case WireForm::boolean:
+        return *static_cast<bool const*>(value) ? "true" : "false";
+    case WireForm::integer:
+        return to_text(load_integer_setting(value, type)).to_std();
+    case WireForm::floating:
+        return type.size == sizeof(float) ? to_text(*static_cast<float const*>(value)).to_std()
+                                          : to_text(*static_cast<double const*>(value)).to_std();
+    case WireForm::duration: {
+        Duration const time = *static_cast<Duration const*>(value);
+        return time == Duration() ? "0s" : duration_text(time);
     }
-    return "a string in UTF-8";
-}
-
-// Returns the text that `read_setting` turns into the value.
-std::string setting_text(SettingType const& type, SettingScalar const& scalar)
-{
-    switch (type.kind) {
-    case SettingKind::boolean:
-        return std::get<bool>(scalar) ? "true" : "false";
-    case SettingKind::integer:
-        return to_text(std::get<i128>(scalar)).to_std();
-    case SettingKind::float32:
-        return to_text(static_cast<float>(std::get<double>(scalar))).to_std();
-    case SettingKind::float64:
-        return to_text(std::get<double>(scalar)).to_std();
-    case SettingKind::duration:
-        return std::get<Duration>(scalar) == Duration() ? "0s"
-                                                        : duration_text(std::get<Duration>(scalar));
-    case SettingKind::enumeration:
-        return std::string(type.cases.at(static_cast<std::size_t>(std::get<i128>(scalar))));
-    case SettingKind::string:
-        break;
+    case WireForm::enumeration: {
+        auto const cases = type.enumeration->cases;
+        std::size_t position = 0;
+        while (position + 1 < cases.size() && cases[position].bits != load_bits(value, type.size)) {
+            ++position;
+        }
+        return std::string(cases[position].name);
     }
-    return std::get<String>(scalar).to_std();
+    case WireForm::string:
+        return static_cast<String const*>(value)->to_std();
+    default:
+        return *static_cast<std::string const*>(value);
+    }
 }
 
-std::string scalar_toml(SettingType const& type, SettingScalar const& scalar)
+std::string setting_toml(void const* value, WireType const& type)
 {
-    std::string const text = setting_text(type, scalar);
-    bool const is_bare =
-        type.kind == SettingKind::integer
-            ? std::get<i128>(scalar) <= INT64_MAX // the limit of TOML
-            : std::holds_alternative<bool>(scalar) || std::holds_alternative<double>(scalar);
+    std::string const text = setting_text(value, type);
+    bool const is_bare = type.form == WireForm::integer
+                             ? load_integer_setting(value, type) <= INT64_MAX // the limit of TOML
+                             : type.form == WireForm::boolean || type.form == WireForm::floating;
     return is_bare ? text : toml_quoted(text);
 }
 
-// Returns the TOML value of a whole setting. A null is an empty string.
-std::string setting_toml(SettingType const& type, SettingScalars const& scalars)
+// Returns each scalar of a field of `record`, as `spell` writes it.
+std::vector<std::string> spell_setting(SettingField const& field, void const* record,
+                                       std::string (*spell)(void const*, WireType const&))
 {
-    std::vector<std::string> values;
-    for (SettingScalar const& scalar : scalars) {
-        values.push_back(scalar_toml(type, scalar));
+    void const* const value = static_cast<char const*>(record) + field.offset;
+    if (!field.is_list() && !field.is_optional()) {
+        return {spell(value, field.scalar_type())};
     }
-    if (type.count == SettingCount::list) {
-        return fmt::format("[{}]", fmt::join(values, ", "));
-    }
-    return values.empty() ? toml_quoted("") : values.front();
+    std::vector<std::string> texts;
+    visit_elements(value, *field.value_type, [&](void const* element) {
+        texts.push_back(spell(element, field.scalar_type()));
+    });
+    return texts;
 }
 
 // -- options
 
-bool is_flag_setting(SettingType const& type)
-{
-    return type.kind == SettingKind::boolean && type.count == SettingCount::one;
-}
-
-// How a kind of setting appears in janus.toml and in --help.
+// How the scalars of a setting appear in janus.toml, in --help and in an error message.
 struct SettingForm {
     ConfigType in_file;
     std::string in_help;
+    std::string expected;
 };
 
-SettingForm form_of_setting(SettingType const& type)
+SettingForm form_of_setting(SettingField const& field)
 {
-    switch (type.kind) {
-    case SettingKind::boolean:
-        return {ConfigType::boolean, "BOOL"};
-    case SettingKind::integer:
-        return {ConfigType::integer, "INT"};
-    case SettingKind::float32:
-    case SettingKind::float64:
-        return {ConfigType::number, "NUMBER"};
-    case SettingKind::duration:
-        return {ConfigType::duration, "TIME"};
-    case SettingKind::enumeration:
-        return {ConfigType::string, fmt::format("{}", fmt::join(type.cases, "|"))};
-    case SettingKind::string:
-        break;
+    WireType const& type = field.scalar_type();
+    switch (type.form) {
+    case WireForm::boolean:
+        return {ConfigType::boolean, "BOOL", "true or false"};
+    case WireForm::integer: {
+        auto const [min, max] = range_of_setting(type);
+        return {
+            ConfigType::integer, "INT",
+            fmt::format("a whole number from {} to {}", to_text(min).view(), to_text(max).view())};
     }
-    return {ConfigType::string, "TEXT"};
+    case WireForm::floating:
+        return {ConfigType::number, "NUMBER",
+                type.size == sizeof(float) ? "a number that fits into an f32, such as 0.5"
+                                           : "a finite number, such as 0.5"};
+    case WireForm::duration:
+        return {ConfigType::duration, "TIME", "a duration, such as 500ms or 30s"};
+    case WireForm::enumeration: {
+        std::vector<std::string_view> names;
+        for (EnumNames::Case const& known : type.enumeration->cases) {
+            names.push_back(known.name);
+        }
+        return {ConfigType::string, fmt::format("{}", fmt::join(names, "|")),
+                fmt::format("one of {}", fmt::join(names, ", "))};
+    }
+    default:
+        return {ConfigType::string, "TEXT", "a string in UTF-8"};
+    }
 }
 
 std::string flag_of_setting(SettingField const& field)
 {
     return "--" + String(field.name).replace("_", "-").to_std();
-}
-
-std::string default_in_help(SettingField const& field, void const* defaults)
-{
-    std::vector<std::string> values;
-    for (SettingScalar const& scalar : field.get(defaults)) {
-        values.push_back(setting_text(field.type, scalar));
-    }
-    return field.is_required || field.is_secret ? "" : fmt::format("{}", fmt::join(values, ","));
 }
 
 CLI::Option& add_setting(CLI::App& app, SettingField const& field, void const* defaults)
@@ -437,51 +294,63 @@ CLI::Option& add_setting(CLI::App& app, SettingField const& field, void const* d
             fmt::format("the setting '{}' has the name of another option; rename it in the program",
                         field.name));
     }
-    std::string const fallback = default_in_help(field, defaults);
+    std::vector<std::string> const values = spell_setting(field, defaults, &setting_text);
+    std::string const fallback =
+        field.is_required || field.is_secret ? "" : fmt::format("{}", fmt::join(values, ","));
     std::string remark = field.is_required ? " (required)" : "";
     CLI::Option* option = nullptr;
-    if (is_flag_setting(field.type)) {
+    if (field.value_type->form == WireForm::boolean) {
         option = app.add_flag(flag);
         remark += fallback == "true" ? fmt::format(" (on unless {}=false)", flag) : "";
     } else {
         option = app.add_option(flag)->default_str(fallback);
-        option->type_name(form_of_setting(field.type).in_help);
+        option->type_name(form_of_setting(field).in_help);
     }
-    if (field.type.count == SettingCount::list) {
-        option->type_name(form_of_setting(field.type).in_help + ",...")->take_all();
+    if (field.is_list()) {
+        option->type_name(form_of_setting(field).in_help + ",...")->take_all();
     }
     std::string const help = std::string(field.help) + remark;
     return *option->description(String(help).trim_ascii().to_std())->group("Settings");
 }
 
-// Throws ConfigError with a message that does not name the source yet.
-SettingScalars read_setting_values(SettingField const& field, std::vector<std::string> texts)
+// Sets a field of `record`. Throws ConfigError with a message that does not name the source yet.
+void assign_setting(SettingField const& field, void* record, std::vector<std::string> texts)
 {
-    if (field.type.count != SettingCount::list) {
+    if (!field.is_list()) {
         texts.erase(texts.begin(), texts.end() - 1); // a flag may be repeated
     }
-    SettingScalars scalars;
-    if (field.type.count == SettingCount::optional && texts.front().empty()) {
-        return scalars;
+    void* const value = static_cast<char*>(record) + field.offset;
+    bool const has_elements = field.is_list() || field.is_optional();
+    if (has_elements) {
+        make_default(value, *field.value_type, no_part);
+    }
+    if (field.is_optional() && texts.front().empty()) {
+        return;
     }
     for (std::string const& text : texts) {
-        std::optional<SettingScalar> scalar = read_setting(field.type, text);
-        if (!scalar) {
+        bool is_valid = false;
+        auto const read = [&](void* scalar) {
+            is_valid = read_setting(scalar, field.scalar_type(), text);
+        };
+        if (has_elements) {
+            make_and_fill(value, *field.value_type, 0, read);
+        } else {
+            read(value);
+        }
+        if (!is_valid) {
             bool const hides = field.is_secret || may_contain_password(text);
             throw ConfigError(fmt::format("{} is not {}",
                                           hides ? "the value" : fmt::format("'{}'", text),
-                                          expected_setting(field.type)));
+                                          form_of_setting(field).expected));
         }
-        scalars.push_back(std::move(*scalar));
     }
-    return scalars;
 }
 
 std::string missing_setting_message(SettingField const& field)
 {
     return fmt::format("the setting '{}' is required, and must be {}; pass {}, set {}, or add it "
                        "to janus.toml",
-                       field.name, expected_setting(field.type), flag_of_setting(field),
+                       field.name, form_of_setting(field).expected, flag_of_setting(field),
                        variable_of_key(field.name));
 }
 
@@ -496,9 +365,8 @@ void SettingOptions::describe(CLI::App& app, OptionSources& sources)
         std::shared_ptr<void> const record = first_value(declared.make_defaults);
         for (SettingField const& field : declared.fields) {
             CLI::Option const& option = add_setting(app, field, record.get());
-            sources.add_key(option, {form_of_setting(field.type).in_file,
-                                     field.type.count == SettingCount::list,
-                                     field.type.count == SettingCount::optional});
+            sources.add_key(option,
+                            {form_of_setting(field).in_file, field.is_list(), field.is_optional()});
             entries_.push_back({declared.key, record, &field, &option});
         }
     }
@@ -513,7 +381,7 @@ void SettingOptions::read(OptionSources& sources)
             continue;
         }
         try {
-            field.set(entry.record.get(), read_setting_values(field, std::move(*texts)));
+            assign_setting(field, entry.record.get(), std::move(*texts));
         } catch (ConfigError const& error) {
             std::string const flag = entry.option->get_name();
             throw ConfigError(sources.with_origin(flag, fmt::format("{}: {}", flag, error.what())));
@@ -531,9 +399,13 @@ std::string SettingOptions::printed_lines(OptionSources const& sources) const
     std::string lines;
     for (Entry const& entry : entries_) {
         SettingField const& field = *entry.field;
-        SettingScalars const scalars = field.get(entry.record.get());
-        bool const is_null = field.type.count == SettingCount::optional && scalars.empty();
-        std::string line = fmt::format("{} = {}", field.name, setting_toml(field.type, scalars));
+        std::vector<std::string> const values =
+            spell_setting(field, entry.record.get(), &setting_toml);
+        bool const is_null = field.is_optional() && values.empty();
+        std::string line =
+            field.is_list()
+                ? fmt::format("{} = [{}]", field.name, fmt::join(values, ", "))
+                : fmt::format("{} = {}", field.name, is_null ? toml_quoted("") : values.front());
         std::string source = sources.source_of(*entry.option);
         if (!entry.is_given && (field.is_required || is_null)) {
             line = fmt::format("# {} is not set", field.name);
