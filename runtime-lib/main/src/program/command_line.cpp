@@ -114,9 +114,9 @@ void describe(CLI::App& app, Options& options)
                "a key in janus.toml, such as log_level.");
 }
 
-// Refuses values that would make the program use a different file than the intended one.
-void check_values(CLI::App const& app)
-{
+void finish_options(CLI::App const& app, detail::OptionSources const& sources, Options& options)
+try {
+    // A NUL would make the program use a different file than the intended one.
     for (CLI::Option const* const option : app.get_options()) {
         for (std::string const& value : option->results()) {
             if (value.find('\0') != value.npos) {
@@ -124,10 +124,6 @@ void check_values(CLI::App const& app)
             }
         }
     }
-}
-
-void finish_options(CLI::App const& app, detail::OptionSources const& sources, Options& options)
-try {
     for (detail::Component const& component : detail::linked_components()) {
         if (component.finish_options != nullptr) {
             component.finish_options(options, [&](std::string const& name) {
@@ -269,7 +265,6 @@ Options read_options(std::string program, detail::SettingOptions& settings,
         sources.complete();
         settings.read(sources);
         sources.print_if_asked(settings.printed_lines(sources));
-        check_values(app);
         finish_options(app, sources, options);
         options.settings = settings.values();
     } catch (CLI::Success const& request) { // --help or --version

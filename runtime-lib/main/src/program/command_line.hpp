@@ -19,7 +19,4 @@ Options read_command_line(int argc, char const* const* argv, std::string program
                           SettingOptions& settings,
                           std::function<void(CLI::App&)> const& describe_more);
 
-// Returns false, and prints why, if a component finds that the program cannot run.
-bool verify_program(Options const& options);
-
 } // namespace janus::detail

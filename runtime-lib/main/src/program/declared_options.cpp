@@ -50,6 +50,9 @@ std::string duration_text(Duration time)
     return fmt::format("{}ms", time.millis());
 }
 
+namespace {
+
+// Adds an option that stores a duration in `target`, whose present value is the default.
 CLI::Option* add_duration(CLI::App& app, std::string const& name, Duration& target,
                           std::string const& help)
 {
@@ -66,8 +69,6 @@ CLI::Option* add_duration(CLI::App& app, std::string const& name, Duration& targ
         ->type_name("TIME")
         ->default_str(std::to_string(target.millis() / 1'000) + 's');
 }
-
-namespace {
 
 // Adds an option whose values are separated by commas, or are an array in janus.toml.
 CLI::Option* add_list(CLI::App& app, std::string const& name, List<String>& target,
@@ -129,21 +130,6 @@ void add_declared_option(CLI::App& app, OptionSpec const& spec)
     }
 }
 
-} // namespace
-
-void add_options(CLI::App& app, std::vector<OptionSpec> const& specs)
-{
-    std::multimap<int, OptionSpec const*> by_position;
-    for (OptionSpec const& spec : specs) {
-        by_position.emplace(spec.position, &spec);
-    }
-    for (auto const& entry : by_position) {
-        add_declared_option(app, *entry.second);
-    }
-}
-
-namespace {
-
 // Returns the optimal string alignment distance: the number of insertions, deletions, substitutions
 // and swaps of neighbouring characters that turn `left` into `right`.
 std::size_t option_distance(std::string_view left, std::string_view right)
@@ -167,6 +153,17 @@ std::size_t option_distance(std::string_view left, std::string_view right)
 }
 
 } // namespace
+
+void add_options(CLI::App& app, std::vector<OptionSpec> const& specs)
+{
+    std::multimap<int, OptionSpec const*> by_position;
+    for (OptionSpec const& spec : specs) {
+        by_position.emplace(spec.position, &spec);
+    }
+    for (auto const& entry : by_position) {
+        add_declared_option(app, *entry.second);
+    }
+}
 
 std::string suggest_option(std::string_view name, std::vector<std::string> const& known)
 {

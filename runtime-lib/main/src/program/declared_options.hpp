@@ -13,7 +13,6 @@
 
 namespace CLI {
 class App;
-class Option;
 } // namespace CLI
 
 namespace janus::detail {
@@ -24,10 +23,6 @@ std::optional<Duration> read_duration(std::string const& text);
 
 /// Returns a text that `read_duration` accepts, in the largest unit that loses nothing.
 std::string duration_text(Duration time);
-
-/// Adds an option that stores a duration in `target`, whose present value is the default.
-CLI::Option* add_duration(CLI::App& app, std::string const& name, Duration& target,
-                          std::string const& help);
 
 /// Adds the options in the order of their positions.
 void add_options(CLI::App& app, std::vector<OptionSpec> const& specs);

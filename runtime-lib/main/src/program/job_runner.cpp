@@ -120,6 +120,18 @@ void flush_before_terminating()
     });
 }
 
+// Sets the log level. Returns false, and prints why, if a component finds that the program cannot
+// run.
+bool prepare_program(Options const& options)
+try {
+    log::set_level(options.log_level);
+    check_linked_program();
+    return true;
+} catch (StoreError const& error) {
+    eprintln(options.program, ": ", error.what());
+    return false;
+}
+
 int exit_status(std::int64_t code)
 {
     return static_cast<int>(code & 0xFF);
@@ -132,15 +144,6 @@ void fail_before_main() noexcept
     report(std::current_exception());
     output().flush();
     std::_Exit(1);
-}
-
-bool verify_program(Options const& options)
-try {
-    check_linked_program();
-    return true;
-} catch (StoreError const& error) {
-    eprintln(options.program, ": ", error.what());
-    return false;
 }
 
 int run_main(int argc, char const* const* argv, std::string_view name,
@@ -164,8 +167,7 @@ int run_main(int argc, char const* const* argv, std::string_view name,
                                   add_options(app, runner->describe_options());
                               }
                           });
-    log::set_level(options.log_level);
-    if (!verify_program(options)) {
+    if (!prepare_program(options)) {
         return 2;
     }
     if (runner != nullptr && runner->is_selected()) {
@@ -344,8 +346,7 @@ int run_tests(int argc, char const* const* argv, std::string_view name, MainFunc
                 add_options(app, runner->describe_options());
             }
         });
-    log::set_level(options.log_level);
-    if (!verify_program(options)) {
+    if (!prepare_program(options)) {
         return 2;
     }
     std::vector<TestCase> tests = registered_tests();

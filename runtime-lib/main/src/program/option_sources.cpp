@@ -106,15 +106,11 @@ std::string toml_value(CLI::Option const& option, bool& omits_password)
 std::optional<bool> read_flag(std::string const& text)
 {
     String const word = String(text).to_ascii_uppercase();
-    for (char const* const known : {"TRUE", "YES", "ON", "1"}) {
-        if (word.view() == known) {
-            return true;
-        }
+    if (word == "TRUE" || word == "YES" || word == "ON" || word == "1") {
+        return true;
     }
-    for (char const* const known : {"FALSE", "NO", "OFF", "0"}) {
-        if (word.view() == known) {
-            return false;
-        }
+    if (word == "FALSE" || word == "NO" || word == "OFF" || word == "0") {
+        return false;
     }
     return std::nullopt;
 }
