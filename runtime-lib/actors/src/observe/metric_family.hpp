@@ -224,24 +224,14 @@ protected:
                  std::span<MetricLabel const> labels);
     ~MetricFamily() = default;
 
-    /// Returns the series with these label values. The family must be enabled.
-    template <std::size_t label_count, class... Values> MetricSeries& at(Values const&... labels)
-    {
-        static_assert(sizeof...(Values) == label_count);
-        if constexpr (label_count == 0) {
-            return *only_series_;
-        } else {
-            return table_->series(std::array<std::string_view, label_count>{labels...});
-        }
-    }
+    std::unique_ptr<SeriesTable> table_;  // null until the family is enabled
+    MetricSeries* only_series_ = nullptr; // null if the family has labels
 
 private:
     MetricShape shape_;
     std::vector<MetricLabel> const labels_;
     MetricWarning const warn_;
     std::atomic<bool> is_enabled_{false};
-    std::unique_ptr<SeriesTable> table_;  // null until the family is enabled
-    MetricSeries* only_series_ = nullptr; // null if the family has labels
 };
 
 /// Refers to one series of a counter or gauge, so that an update need not look it up. It may
@@ -262,70 +252,38 @@ private:
     std::shared_ptr<MetricSeries> series_;
 };
 
-/// A number of events. Each update takes one value for each label, in the order of the labels.
-template <std::size_t label_count> class CounterMetric final : public MetricFamily {
+/// A counter of events, a gauge whose value can rise and fall, or a histogram of durations, which
+/// are shown in seconds. Each update ends with one value for each label, in the order of the
+/// labels.
+template <MetricType type, std::size_t label_count> class RuntimeMetric : public MetricFamily {
 public:
-    CounterMetric(Registry& registry, std::string_view name, std::string_view help,
+    RuntimeMetric(Registry& registry, std::string_view name, std::string_view help,
                   std::array<MetricLabel, label_count> const& labels = {})
-        : MetricFamily(registry, MetricType::counter, name, help, labels)
+        : MetricFamily(registry, type, name, help, labels)
     {}
 
     /// Counts one event.
-    template <class... Values> void increment(Values const&... labels) { add(1, labels...); }
-    /// Counts several events.
+    template <class... Values> void increment(Values const&... labels)
+    {
+        static_assert(type == MetricType::counter);
+        add(1, labels...);
+    }
+    /// Counts several events, or changes a gauge by an amount that may be negative.
     template <class... Values> void add(double amount, Values const&... labels)
     {
+        static_assert(type != MetricType::histogram);
         if (is_enabled()) {
-            at<label_count>(labels...).add(amount);
+            series(labels...).add(amount);
         }
     }
-    template <class... Values> SeriesHandle handle(Values const&... labels)
-    {
-        return is_enabled() ? SeriesHandle(at<label_count>(labels...)) : SeriesHandle();
-    }
-    /// Returns a series, which lives as long as the metric. The metric must be enabled.
-    template <class... Values> MetricSeries& series(Values const&... labels)
-    {
-        return at<label_count>(labels...);
-    }
-};
-
-/// A value that can rise and fall. Each update takes one value for each label after the number.
-template <std::size_t label_count> class GaugeMetric : public MetricFamily {
-public:
-    GaugeMetric(Registry& registry, std::string_view name, std::string_view help,
-                std::array<MetricLabel, label_count> const& labels = {})
-        : MetricFamily(registry, MetricType::gauge, name, help, labels)
-    {}
-
-    /// Replaces the value.
+    /// Replaces the value of a gauge.
     template <class... Values> void set(double value, Values const&... labels)
     {
+        static_assert(type == MetricType::gauge);
         if (is_enabled()) {
-            at<label_count>(labels...).set(value);
+            series(labels...).set(value);
         }
     }
-    /// Changes the value by an amount that may be negative.
-    template <class... Values> void add(double amount, Values const&... labels)
-    {
-        if (is_enabled()) {
-            at<label_count>(labels...).add(amount);
-        }
-    }
-    template <class... Values> SeriesHandle handle(Values const&... labels)
-    {
-        return is_enabled() ? SeriesHandle(at<label_count>(labels...)) : SeriesHandle();
-    }
-};
-
-/// A distribution of durations, which is shown in seconds.
-template <std::size_t label_count> class LabelledHistogramMetric final : public MetricFamily {
-public:
-    LabelledHistogramMetric(Registry& registry, std::string_view name, std::string_view help,
-                            std::array<MetricLabel, label_count> const& labels = {})
-        : MetricFamily(registry, MetricType::histogram, name, help, labels)
-    {}
-
     /// Records one duration.
     template <class... Values> void observe(Duration duration, Values const&... labels)
     {
@@ -335,17 +293,32 @@ public:
     template <class... Values>
     void observe_sample(Duration duration, double weight, Values const&... labels)
     {
+        static_assert(type == MetricType::histogram);
         if (is_enabled()) {
             series(labels...).observe(duration, weight);
         }
     }
+
+    template <class... Values> SeriesHandle handle(Values const&... labels)
+    {
+        return is_enabled() ? SeriesHandle(series(labels...)) : SeriesHandle();
+    }
     /// Returns a series, which lives as long as the metric. The metric must be enabled.
     template <class... Values> MetricSeries& series(Values const&... labels)
     {
-        return at<label_count>(labels...);
+        static_assert(sizeof...(Values) == label_count);
+        if constexpr (label_count == 0) {
+            return *only_series_;
+        } else {
+            return table_->series(std::array<std::string_view, label_count>{labels...});
+        }
     }
 };
 
+template <std::size_t labels> using CounterMetric = RuntimeMetric<MetricType::counter, labels>;
+template <std::size_t labels> using GaugeMetric = RuntimeMetric<MetricType::gauge, labels>;
+template <std::size_t labels>
+using LabelledHistogramMetric = RuntimeMetric<MetricType::histogram, labels>;
 using HistogramMetric = LabelledHistogramMetric<0>;
 
 // AgeMetric is a gauge that shows for how long the oldest of some items has been waiting. Any
@@ -373,9 +346,7 @@ public:
         std::multiset<Timestamp>::iterator entry_;
     };
 
-    AgeMetric(Registry& registry, std::string_view name, std::string_view help)
-        : GaugeMetric(registry, name, help)
-    {}
+    using RuntimeMetric::RuntimeMetric;
 
     /// Sets the gauge to the age of the oldest item, or to 0 if there is none.
     void update(Timestamp now)

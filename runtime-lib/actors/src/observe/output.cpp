@@ -23,15 +23,6 @@ namespace janus::detail {
 
 namespace {
 
-// Returns the fields that name the current span, or an empty string if there is none.
-std::string span_fields()
-{
-    std::optional<SpanContext> const span = current_span();
-    return span
-               ? fmt::format(" trace_id={} span_id={}", span->trace_id_text(), span->span_id_text())
-               : std::string();
-}
-
 // Returns the time as in RFC 3339, followed by a space.
 std::string log_time_prefix()
 {
@@ -48,8 +39,11 @@ std::string log_time_prefix()
 
 std::string text_log_line(LogFormat format, std::string_view text)
 {
-    return fmt::format("{}{}{}\n", format == LogFormat::timed ? log_time_prefix() : "", text,
-                       span_fields());
+    std::optional<SpanContext> const span = current_span();
+    std::string const ids =
+        span ? fmt::format(" trace_id={} span_id={}", span->trace_id_text(), span->span_id_text())
+             : std::string();
+    return fmt::format("{}{}{}\n", format == LogFormat::timed ? log_time_prefix() : "", text, ids);
 }
 
 std::string json_log_line(LogLevel level, std::string_view message, std::string_view fields)
@@ -101,26 +95,25 @@ std::string describe_log_gap(std::uint64_t lines)
 
 // Standard output goes through stdio, so that it stays in order with what C++ code prints. The
 // relays flush stdio before they write, so that a reader of both streams sees them in order.
-class ProcessOutput final : public Output {
-public:
+struct ProcessOutput final : Output {
     ProcessOutput() { reset(); }
 
     void standard(std::string_view text) override
     {
         if (is_standard_output_a_log) {
-            (are_streams_merged() ? error_relay_ : standard_relay_)->write(text);
+            (are_streams_merged() ? error_relay : standard_relay)->write(text);
             return;
         }
-        if (error_relay_->is_behind() && are_streams_merged()) {
-            error_relay_->catch_up();
+        if (error_relay->is_behind() && are_streams_merged()) {
+            error_relay->catch_up();
         }
-        LockGuard const guard(standard_lock_);
+        LockGuard const guard(standard_lock);
         (void)std::fwrite(text.data(), 1, text.size(), stdout);
         if (text.find('\n') != std::string_view::npos) {
             (void)std::fflush(stdout);
         }
     }
-    void error(std::string_view text) override { error_relay_->write(text); }
+    void error(std::string_view text) override { error_relay->write(text); }
     void flush() override
     {
         if (is_standard_output_a_log) {
@@ -133,14 +126,14 @@ public:
 
     void finish_relays()
     {
-        error_relay_->finish();
-        standard_relay_->finish();
+        error_relay->finish();
+        standard_relay->finish();
     }
     // Makes new relays. The child of a `fork` needs that, because it inherits no threads.
     void reset()
     {
         auto const as_standard = [this](std::function<void()> const& write) {
-            LockGuard const guard(standard_lock_);
+            LockGuard const guard(standard_lock);
             (void)std::fflush(stdout);
             write();
         };
@@ -152,23 +145,17 @@ public:
                 write();
             }
         };
-        std::construct_at(&standard_lock_);
-        standard_relay_ = new LogRelay(STDOUT_FILENO, {as_standard, &describe_log_gap});
-        error_relay_ = new LogRelay(STDERR_FILENO, {as_error, &describe_log_gap});
-        all_relays_.push_back(standard_relay_);
-        all_relays_.push_back(error_relay_);
+        std::construct_at(&standard_lock);
+        standard_relay = new LogRelay(STDOUT_FILENO, {as_standard, &describe_log_gap});
+        error_relay = new LogRelay(STDERR_FILENO, {as_error, &describe_log_gap});
+        all_relays.push_back(standard_relay);
+        all_relays.push_back(error_relay);
     }
-    std::uint64_t dropped_lines() const
-    {
-        return standard_relay_->dropped_lines() + error_relay_->dropped_lines();
-    }
-    bool is_behind() const { return standard_relay_->is_behind() || error_relay_->is_behind(); }
 
-private:
-    Lock standard_lock_; // keeps the texts that go to standard output from interleaving
-    LogRelay* standard_relay_ = nullptr;
-    LogRelay* error_relay_ = nullptr;
-    std::vector<LogRelay*> all_relays_; // keeps replaced relays reachable for leak checkers
+    Lock standard_lock; // keeps the texts that go to standard output from interleaving
+    LogRelay* standard_relay = nullptr;
+    LogRelay* error_relay = nullptr;
+    std::vector<LogRelay*> all_relays; // keeps replaced relays reachable for leak checkers
 };
 
 ProcessOutput& the_process_output()
@@ -201,7 +188,8 @@ void report_dropped_lines_as(LogFormat format) noexcept
 
 std::uint64_t dropped_log_lines()
 {
-    return the_process_output().dropped_lines();
+    ProcessOutput const& streams = the_process_output();
+    return streams.standard_relay->dropped_lines() + streams.error_relay->dropped_lines();
 }
 
 bool is_stdio_blocked()
@@ -210,7 +198,8 @@ bool is_stdio_blocked()
         ::funlockfile(stdout);
         return false;
     }
-    return the_process_output().is_behind();
+    ProcessOutput const& streams = the_process_output();
+    return streams.standard_relay->is_behind() || streams.error_relay->is_behind();
 }
 
 void print_standard(std::string_view text)
