@@ -72,4 +72,18 @@ std::int64_t reset_after(Backoff const& backoff, std::int64_t last_delay)
     return given > 0 ? given : std::max(min_reset_ms, 2 * last_delay);
 }
 
+ChildRules rules_of(ChildSpec const& spec)
+{
+    Shutdown const shutdown = spec.shutdown_limit();
+    return {.id = spec.id().to_std(),
+            .restart = spec.restart_policy(),
+            .significant = spec.is_significant(),
+            .is_pool = spec.is_pool(),
+            .restarts_on_pledge = spec.restarts_on_pledge(),
+            .shutdown = shutdown.is_infinite() ? -1
+                        : shutdown.is_brutal() ? 0
+                                               : shutdown.time().millis(),
+            .start_timeout = spec.start_limit().millis()};
+}
+
 } // namespace janus::detail

@@ -5,6 +5,7 @@
 #include <deque>
 #include <string>
 
+#include <janus/detail/supervision/child_spec.hpp>
 #include <janus/detail/supervision/supervision_types.hpp>
 #include <janus/seams.hpp>
 #include <janus/values/exit_reason.hpp>
@@ -100,6 +101,8 @@ struct ChildRules {
     std::int64_t shutdown = 5'000; // milliseconds; 0 kills at once, and -1 waits forever
     std::int64_t start_timeout = 10'000;
 };
+
+ChildRules rules_of(ChildSpec const& spec);
 
 struct SupervisorRules {
     Strategy strategy = Strategy::one_for_one;

@@ -2,7 +2,6 @@
 // them, and the commands that other actors send to it.
 
 #include <algorithm>
-#include <limits>
 #include <list>
 #include <map>
 #include <set>
@@ -42,7 +41,7 @@ struct ChildRecord {
         running,
         stopping // has been asked to stop
     };
-    static constexpr std::int64_t never = std::numeric_limits<std::int64_t>::max();
+    static constexpr std::int64_t never = INT64_MAX;
 
     ChildRecord(ChildSpec how, ChildOrder rank) : spec(std::move(how)), order(rank) {}
 
@@ -172,25 +171,6 @@ void post_to(Address to, Signal::Kind kind, ExitReason reason, std::int64_t due 
     post_signal(to, std::move(signal));
 }
 
-void post_kill(ChildRecord const& child)
-{
-    post_to(child.address, Signal::Kind::kill, ExitReason{ExitReason::killed{}});
-}
-
-ChildRules rules_of(ChildSpec const& spec)
-{
-    Shutdown const shutdown = spec.shutdown_limit();
-    return {.id = spec.id().to_std(),
-            .restart = spec.restart_policy(),
-            .significant = spec.is_significant(),
-            .is_pool = spec.is_pool(),
-            .restarts_on_pledge = spec.restarts_on_pledge(),
-            .shutdown = shutdown.is_infinite() ? -1
-                        : shutdown.is_brutal() ? 0
-                                               : shutdown.time().millis(),
-            .start_timeout = spec.start_limit().millis()};
-}
-
 } // namespace
 
 // SupervisorBody is the state machine that runs in a supervisor's cell. Events, such as a child's
@@ -229,9 +209,7 @@ public:
         auto_shutdown_ = supervisor_->auto_shutdown();
         Intensity const intensity = supervisor_->intensity();
         intensity_ = IntensityWindow(intensity);
-        List<ChildSpec> const specs = supervisor_->children();
-        std::size_t position = 0;
-        for (ChildSpec const& spec : specs) {
+        for (std::size_t position = 0; ChildSpec const& spec : supervisor_->children()) {
             if (spec.is_pool()) {
                 pools_.push_back({spec, position});
             } else {
@@ -338,7 +316,13 @@ public:
             children_.erase(order);
         }
         ended_members_.clear();
-        update_pending();
+        bool const pending = !group_.empty() || lone_restarts_.earliest() != ChildRecord::never;
+        if (pending && !pending_) {
+            cell().runtime->begin_pending();
+        } else if (!pending && pending_) {
+            cell().runtime->end_pending();
+        }
+        pending_ = pending;
         arm_timer(time);
         return Turn::continues;
     }
@@ -801,7 +785,7 @@ private:
         if (limit.is_brutal()) {
             limits_.set(child, ChildRecord::never);
             trace(TraceEvent::Kind::child_killed, &child);
-            post_kill(child);
+            post_to(child.address, Signal::Kind::kill, ExitReason{ExitReason::killed{}});
             return;
         }
         limits_.set(child,
@@ -823,7 +807,7 @@ private:
                     name_, child.spec.id().view()));
             }
             trace(TraceEvent::Kind::child_killed, &child);
-            post_kill(child);
+            post_to(child.address, Signal::Kind::kill, ExitReason{ExitReason::killed{}});
         }
     }
 
@@ -864,7 +848,7 @@ private:
             if (child.ended) {
                 continue;
             }
-            post_kill(child);
+            post_to(child.address, Signal::Kind::kill, ExitReason{ExitReason::killed{}});
             discard(child);
             // The status is updated here, because this supervisor will not receive the child's
             // exit.
@@ -938,8 +922,7 @@ private:
         if (child.is_alive()) {
             status.pid = Pid{child.address.number};
         }
-        bool const restarting = child.planned && !initial_;
-        status.lifecycle = String(lifecycle_name(child, restarting));
+        status.lifecycle = String(lifecycle_name(child, child.planned && !initial_));
         status.last_exit = child.last_exit;
         status.restarts = child.restarts;
         table_->set(child.order, std::move(status), child.address);
@@ -979,17 +962,6 @@ private:
             // The arguments are not a valid grain key. Starting the child will report that.
         }
         table_->describe(child.order, std::move(descriptor));
-    }
-
-    void update_pending()
-    {
-        bool const pending = !group_.empty() || lone_restarts_.earliest() != ChildRecord::never;
-        if (pending && !pending_) {
-            cell().runtime->begin_pending();
-        } else if (!pending && pending_) {
-            cell().runtime->end_pending();
-        }
-        pending_ = pending;
     }
 
     void arm_timer(std::int64_t time)
