@@ -68,12 +68,9 @@ bool is_machinery(std::string const& function)
 {
     constexpr std::array<std::string_view, 5> beginnings{"janus::", "std::", "_", "start_thread",
                                                          "clone"};
-    for (std::string_view const beginning : beginnings) {
-        if (function.starts_with(beginning)) {
-            return true;
-        }
-    }
-    return function.empty();
+    return function.empty() || std::ranges::any_of(beginnings, [&](std::string_view beginning) {
+               return function.starts_with(beginning);
+           });
 }
 
 #if JANUS_HAS_LIBBACKTRACE

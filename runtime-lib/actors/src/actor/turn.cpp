@@ -147,6 +147,50 @@ Turn resume(Cell& cell)
     return Turn::continues;
 }
 
+// Returns whether the actor is suspended in a handler, waiting for a reply or a task.
+bool waits_for_outcome(Cell const& cell) noexcept
+{
+    Phase const phase = cell.current_phase();
+    return cell.waiter != nullptr && (cell.waiter->asks || cell.waiter->joins) &&
+           (phase == Phase::running || phase == Phase::draining);
+}
+
+// Handles the oldest request that arrived before the actor began to wait for its outcome. Returns
+// nothing if the actor is still not waiting.
+std::optional<Turn> handle_pending_callback(Cell& cell, ColdState& cold_state)
+{
+    if (!cell.waiter->receives && !(waits_for_outcome(cell) && !cell.waiter->ready(*cell.waiter))) {
+        return std::nullopt;
+    }
+    Envelope* const envelope = cold_state.pending_callbacks.front();
+    cold_state.pending_callbacks.erase(cold_state.pending_callbacks.begin());
+    if (cell.waiter->receives) {
+        // The outer handler has finished, so there is no cycle and the request can be queued.
+        post_unlimited(address_of(cell), envelope);
+        return Turn::continues;
+    }
+    return begin_interleaved(cell, envelope);
+}
+
+// Returns whether an interleaved run is suspended at its top-level receive, and not in a handler.
+bool is_between_interleaved(Cell const& cell, ColdState const& cold_state) noexcept
+{
+    return is_interleaved(cold_state) && cell.waiter->receives &&
+           cell.next.address() == cell.root.address();
+}
+
+// Called at the receive of an interleaved run. The first call lets the run take its message, and
+// the second ends the run.
+Turn step_interleaved(Cell& cell, ColdState& cold_state)
+{
+    ColdState::Interrupted& outer = cold_state.interrupted.back();
+    if (!std::exchange(outer.begun, true)) {
+        cell.waiter = nullptr;
+        return Turn::continues;
+    }
+    return resume_interrupted(cell);
+}
+
 Turn begin_turn_of_grain(Cell& cell, Activation& grain)
 {
     if (Behaviour hook = grain.begin_turn()) {
@@ -560,22 +604,6 @@ void run_turns(Runtime& runtime, Worker& worker)
 
 // -- interleaved messages
 
-namespace {
-
-bool is_running(Cell const& cell) noexcept
-{
-    Phase const phase = cell.current_phase();
-    return phase == Phase::running || phase == Phase::draining;
-}
-
-// Returns whether the actor is suspended in a handler, waiting for a reply or a task.
-bool waits_for_outcome(Cell const& cell) noexcept
-{
-    return cell.waiter != nullptr && (cell.waiter->asks || cell.waiter->joins) && is_running(cell);
-}
-
-} // namespace
-
 Turn begin_interleaved(Cell& cell, Envelope* envelope)
 {
     envelope->slot &= ~interleaves;
@@ -615,37 +643,6 @@ Turn begin_interleaved(Cell& cell, Envelope* envelope)
     cell.next = cell.root;
     cell.waiter = nullptr;
     return Turn::continues;
-}
-
-std::optional<Turn> handle_pending_callback(Cell& cell, ColdState& cold_state)
-{
-    if (!cell.waiter->receives && !(waits_for_outcome(cell) && !cell.waiter->ready(*cell.waiter))) {
-        return std::nullopt;
-    }
-    Envelope* const envelope = cold_state.pending_callbacks.front();
-    cold_state.pending_callbacks.erase(cold_state.pending_callbacks.begin());
-    if (cell.waiter->receives) {
-        // The outer handler has finished, so there is no cycle and the request can be queued.
-        post_unlimited(address_of(cell), envelope);
-        return Turn::continues;
-    }
-    return begin_interleaved(cell, envelope);
-}
-
-bool is_between_interleaved(Cell const& cell, ColdState const& cold_state) noexcept
-{
-    return is_interleaved(cold_state) && cell.waiter->receives &&
-           cell.next.address() == cell.root.address();
-}
-
-Turn step_interleaved(Cell& cell, ColdState& cold_state)
-{
-    ColdState::Interrupted& outer = cold_state.interrupted.back();
-    if (!std::exchange(outer.begun, true)) {
-        cell.waiter = nullptr;
-        return Turn::continues;
-    }
-    return resume_interrupted(cell);
 }
 
 Turn resume_interrupted(Cell& cell)
