@@ -608,17 +608,8 @@ void Node::end_on_signals()
         return;
     }
     report_exhausted_stacks(&describe_actor, &describe_message);
-    interrupts_ = std::make_unique<Interrupts>(request_end_, [this] { print_tree(); });
-}
-
-std::string Node::tree()
-{
-    return describe_actors(*runtime_);
-}
-
-void Node::print_tree()
-{
-    runtime_->output().error(tree());
+    interrupts_ = std::make_unique<Interrupts>(
+        request_end_, [this] { runtime_->output().error(describe_actors(*runtime_)); });
 }
 
 } // namespace janus::detail

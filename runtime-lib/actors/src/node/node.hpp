@@ -137,8 +137,6 @@ public:
     bool is_simulated() const noexcept { return seams_.executor != nullptr; }
     bool reads_environment() const noexcept { return environment_ == Environment::read; }
     Runtime& runtime() noexcept { return *runtime_; }
-    std::string tree();
-    void print_tree();
 
     // -- for modules
     /// Replaces what SIGINT and SIGTERM do. Call it before `end_on_signals`.

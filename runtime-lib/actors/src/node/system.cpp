@@ -159,12 +159,12 @@ void ActorSystem::end_on_signals()
 
 String ActorSystem::tree() const
 {
-    return String(node_->tree());
+    return String(detail::describe_actors(node_->runtime()));
 }
 
 void ActorSystem::print_tree() const
 {
-    node_->print_tree();
+    node_->runtime().output().error(detail::describe_actors(node_->runtime()));
 }
 
 Option<ActorCounts> ActorSystem::counts(Pid actor) const
