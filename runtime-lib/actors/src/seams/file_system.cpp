@@ -53,14 +53,6 @@ IoError last_error()
     return IoError::from_errno(errno);
 }
 
-Result<void, IoError> done_unless(std::error_code const& error)
-{
-    if (error) {
-        return IoError::from_errno(error.value());
-    }
-    return ok;
-}
-
 struct ProtectedFiles {
     Lock lock;
     std::multiset<FileId> ids;
@@ -209,7 +201,10 @@ public:
         }
         std::error_code error;
         fs::create_directories(path, error);
-        return done_unless(error);
+        if (error) {
+            return IoError::from_errno(error.value());
+        }
+        return ok;
     }
 
     Result<void, IoError> remove(std::string const& path) override

@@ -91,10 +91,32 @@ void occupy_standard_descriptors()
     }
 }
 
+// Waits for the next events in the pipe and handles them. Returns false after the last one.
+// Signals of one kind that have piled up count as one.
+bool handle_events(int fd, std::function<void()> const& told_to_end,
+                   std::function<void()> const& told_to_show)
+{
+    std::array<char, 4'096> buffer;
+    ssize_t const count = ::read(fd, buffer.data(), buffer.size());
+    if (count <= 0) {
+        return count < 0 && errno == EINTR;
+    }
+    std::string_view const events(buffer.data(), static_cast<std::size_t>(count));
+    if (events.find(finished) != events.npos) {
+        return false;
+    }
+    if (events.find(to_show) != events.npos) {
+        told_to_show();
+    }
+    if (events.find(to_end) != events.npos) {
+        told_to_end();
+    }
+    return true;
+}
+
 } // namespace
 
 Interrupts::Interrupts(std::function<void()> told_to_end, std::function<void()> told_to_show)
-    : told_to_end_(std::move(told_to_end)), told_to_show_(std::move(told_to_show))
 {
     occupy_standard_descriptors();
     std::array<int, 2> ends{};
@@ -103,11 +125,11 @@ Interrupts::Interrupts(std::function<void()> told_to_end, std::function<void()> 
     }
     ::fcntl(ends[1], F_SETFL, O_NONBLOCK); // a signal handler must never wait
     event_fd.store(ends[1], std::memory_order_relaxed);
-    thread_ = start_service_thread([this, fd = ends[0]] {
+    thread_ = start_service_thread([told_to_end, told_to_show, fd = ends[0]] {
         // The handler needs a thread to run on, and the host's threads may all block the signals.
         sigset_t const handled = signal_set({SIGINT, SIGTERM, SIGUSR1});
         ::pthread_sigmask(SIG_UNBLOCK, &handled, nullptr);
-        while (handle_events(fd)) {
+        while (handle_events(fd, told_to_end, told_to_show)) {
         }
         ::close(fd);
     });
@@ -126,27 +148,6 @@ Interrupts::~Interrupts()
     tell(finished);
     thread_.join();
     ::close(event_fd.exchange(-1, std::memory_order_relaxed));
-}
-
-// Signals of one kind that have piled up count as one.
-bool Interrupts::handle_events(int fd)
-{
-    std::array<char, 4'096> buffer;
-    ssize_t const count = ::read(fd, buffer.data(), buffer.size());
-    if (count <= 0) {
-        return count < 0 && errno == EINTR;
-    }
-    std::string_view const events(buffer.data(), static_cast<std::size_t>(count));
-    if (events.find(finished) != events.npos) {
-        return false;
-    }
-    if (events.find(to_show) != events.npos) {
-        told_to_show_();
-    }
-    if (events.find(to_end) != events.npos) {
-        told_to_end_();
-    }
-    return true;
 }
 
 // The other signals are caused by the thread itself, like SIGSEGV and SIGPIPE, or are meant for it,

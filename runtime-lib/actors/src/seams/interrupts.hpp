@@ -18,11 +18,6 @@ public:
     Interrupts& operator=(Interrupts const&) = delete;
 
 private:
-    // Waits for the next events in the pipe and handles them. Returns false after the last one.
-    bool handle_events(int fd);
-
-    std::function<void()> told_to_end_;
-    std::function<void()> told_to_show_;
     std::thread thread_;
 };
 

@@ -67,16 +67,12 @@ std::uint64_t RealRandom::next() noexcept
 
 Duration thread_cpu_time() noexcept
 {
-    timespec time{};
-    ::clock_gettime(CLOCK_THREAD_CPUTIME_ID, &time);
-    return seconds(time.tv_sec) + nanoseconds(time.tv_nsec);
+    return nanoseconds(read_clock(CLOCK_THREAD_CPUTIME_ID));
 }
 
 Duration process_cpu_time() noexcept
 {
-    timespec time{};
-    ::clock_gettime(CLOCK_PROCESS_CPUTIME_ID, &time);
-    return seconds(time.tv_sec) + nanoseconds(time.tv_nsec);
+    return nanoseconds(read_clock(CLOCK_PROCESS_CPUTIME_ID));
 }
 
 std::string host_name()
