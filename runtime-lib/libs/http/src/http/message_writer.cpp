@@ -6,6 +6,43 @@
 
 namespace janus::detail {
 
+namespace {
+
+// Records that a connection is sending `body`. Both must outlive this object.
+// The charges change under the lock, so that no connection is charged after its hold has ended.
+class BodyHold {
+public:
+    BodyHold(HeldBodies& bodies, Connection& connection, std::string_view body)
+        : bodies_(bodies), key_(reinterpret_cast<std::uintptr_t>(body.data()), body.size())
+    {
+        LockGuard const guard(bodies_.lock);
+        HeldBodies::Senders& senders = bodies_.senders[key_];
+        own_ = senders.insert(senders.end(), &connection);
+        senders.front()->set_queued_bytes(key_.second);
+    }
+    BodyHold(BodyHold const&) = delete;
+    BodyHold& operator=(BodyHold const&) = delete;
+    ~BodyHold()
+    {
+        LockGuard const guard(bodies_.lock);
+        HeldBodies::Senders& senders = bodies_.senders.at(key_);
+        (*own_)->set_queued_bytes(0);
+        senders.erase(own_);
+        if (senders.empty()) {
+            bodies_.senders.erase(key_);
+        } else {
+            senders.front()->set_queued_bytes(key_.second);
+        }
+    }
+
+private:
+    HeldBodies& bodies_;
+    HeldBodies::Key const key_;
+    HeldBodies::Senders::iterator own_;
+};
+
+} // namespace
+
 void attach_stream(HttpResponse& response, StreamedBody body)
 {
     response.streamed_body = std::make_shared<StreamedBody>(std::move(body));
@@ -82,7 +119,7 @@ Task<> BodyWriter::write(std::shared_ptr<BodyWriter> self, String part)
     constexpr std::size_t max_write_bytes = 4 * Connection::chunk_size;
     AtExit const release(nullptr, [&connection](void*) { connection->set_queued_bytes(0); });
     // A small part is not worth the lock that all connections of the node share.
-    std::optional<HeldBodies::Hold> hold;
+    std::optional<BodyHold> hold;
     if (Network* const network = connection->limiting_network();
         network != nullptr && part.view().size() > max_write_bytes) {
         hold.emplace(network->held_bodies, *connection, part.view());

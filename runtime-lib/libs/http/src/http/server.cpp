@@ -565,8 +565,8 @@ Task<HttpServer> open_server(std::int64_t port, String address, String tls,
                              std::int64_t max_connections, HttpLimits limits)
 {
     using Headers = detail::TrustedProxies::Headers;
-    auto const& network = detail::current_runtime().get<detail::NodeNetwork>();
-    detail::TrustedProxies const proxies(network.trusted_proxies, network.uses_forwarded_header
+    auto const& options = detail::current_runtime().get<detail::Node>().options();
+    detail::TrustedProxies const proxies(options.trusted_proxies, options.uses_forwarded_header
                                                                       ? Headers::forwarded
                                                                       : Headers::x_forwarded);
     std::shared_ptr<HttpServer::State> const state(new HttpServer::State{

@@ -25,7 +25,7 @@ public:
             runtime.slots.emplace<NetMetrics>(runtime.metrics.registry());
             runtime.slots.emplace<CertificateMonitor>(runtime);
             runtime.slots.emplace<ServedClients>();
-            runtime.slots.emplace<NodeNetwork>(runtime, node_.options());
+            runtime.slots.emplace<NodeNetwork>(runtime);
         }
     }
 
@@ -51,7 +51,7 @@ public:
         if (network != nullptr && stage == NodeStage::actors) {
             network->close_sockets();
         } else if (network != nullptr && stage == NodeStage::io) {
-            network->stop();
+            network->net->stop(); // It wakes no actor afterwards.
         } else if (network != nullptr && stage == NodeStage::objects) {
             forget_stand_ins(node_.runtime());
         }

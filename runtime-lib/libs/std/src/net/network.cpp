@@ -27,8 +27,8 @@ TlsContext new_context()
     return made;
 }
 
-} // namespace
-
+// If the folder has an authority for clients, each client must present a certificate of that
+// authority. Throws ClusterError.
 std::shared_ptr<Certificates> server_certificates(std::string const& folder, Warn warn)
 {
     auto const load = [](TlsFolder const& files) {
@@ -48,6 +48,8 @@ std::shared_ptr<Certificates> server_certificates(std::string const& folder, War
     };
     return std::make_shared<Certificates>(folder, load, std::move(warn));
 }
+
+} // namespace
 
 std::shared_ptr<Certificates> client_certificates(std::string const& folder, Warn warn)
 {
@@ -339,11 +341,6 @@ void Network::close_sockets()
         }
     }
     runtime.block_until(are_gone, due);
-}
-
-void Network::stop()
-{
-    net->stop();
 }
 
 void report_failure(std::string_view what, std::exception_ptr const& failure)

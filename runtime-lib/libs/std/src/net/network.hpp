@@ -16,11 +16,8 @@
 
 namespace janus::detail {
 
-// -- what `tls: "folder"` means for a server and for a client, on any thread
+// -- what `tls: "folder"` means for a client, on any thread
 
-/// Returns the certificates of a server. If the folder has an authority for clients, each client
-/// must present a certificate of that authority. Throws ClusterError.
-std::shared_ptr<Certificates> server_certificates(std::string const& folder, Warn warn);
 /// Returns the certificates of a client, which needs no certificate of its own. The client trusts
 /// the folder's authority, or the system's authorities if there is none or `folder` is "system".
 /// Throws ClusterError.
@@ -91,8 +88,6 @@ public:
     void remove_socket(Address cell);
     // Notifies the sockets' owners and clients, and waits for them for at most half of --shutdown.
     void close_sockets();
-    // Stops the network, which wakes no actor afterwards.
-    void stop();
 
     // Returns false in a simulation, which skips TLS because its bytes would differ between runs.
     bool is_real() const { return runtime.sockets == nullptr; }
@@ -217,10 +212,7 @@ private:
 // for them. Any thread may use it.
 class NodeNetwork {
 public:
-    NodeNetwork(Runtime& runtime, Options const& options)
-        : trusted_proxies(options.trusted_proxies),
-          uses_forwarded_header(options.uses_forwarded_header), runtime_(runtime)
-    {}
+    explicit NodeNetwork(Runtime& runtime) : runtime_(runtime) {}
 
     /// Returns the network, which the first call starts. Throws NetFailure.
     Network& start()
@@ -262,10 +254,6 @@ public:
         LockGuard const guard(lock_);
         return !servers_.empty();
     }
-
-    // These are copied from `Options`.
-    List<String> const trusted_proxies;
-    bool const uses_forwarded_header;
 
 private:
     Runtime& runtime_;
