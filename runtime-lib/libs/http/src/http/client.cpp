@@ -424,8 +424,8 @@ Task<Option<String>> next_part(ClientExchange& exchange)
 // EventParser reads one response of the type text/event-stream, as the HTML standard defines it.
 class EventParser {
 public:
-    EventParser(String const& last_id, std::int64_t max_event_bytes)
-        : max_event_bytes_(max_event_bytes), last_id_(last_id), next_id_(last_id)
+    EventParser(String const& first_id, std::int64_t max_event_bytes)
+        : last_id(first_id), max_event_bytes_(max_event_bytes), next_id_(first_id)
     {}
 
     /// Adds the next bytes, which may end anywhere. Call it only after `take` has returned null.
@@ -464,10 +464,8 @@ public:
         return none;
     }
 
-    /// Returns the id of the last whole event.
-    String const& last_id() const { return last_id_; }
-    /// Returns the delay that the server has asked for before a reconnection, or null.
-    Option<Duration> retry() const { return retry_; }
+    String last_id;         ///< The id of the last whole event.
+    Option<Duration> retry; ///< The delay that the server has asked for before a reconnection.
 
 private:
     Option<HttpEvent> on_line(std::string_view line)
@@ -477,14 +475,14 @@ private:
             line.remove_prefix(byte_order_mark.size());
         }
         if (line.empty()) {
-            last_id_ = next_id_;
+            last_id = next_id_;
             String const name = std::exchange(name_, {});
             if (data_.empty()) {
                 return none;
             }
             data_.pop_back();
             return HttpEvent{name.is_empty() ? String("message") : name, std::exchange(data_, {}),
-                             last_id_};
+                             last_id};
         }
         std::string_view const field = line.substr(0, line.find(':'));
         std::string_view value = line.substr(std::min(field.size() + 1, line.size()));
@@ -497,7 +495,7 @@ private:
             next_id_ = value;
         } else if (field == "retry" && value.find_first_not_of("0123456789") == value.npos) {
             if (Option<std::int64_t> const delay = String(value).parse_int()) {
-                retry_ = clamped_milliseconds(*delay);
+                retry = clamped_milliseconds(*delay);
             }
         }
         return none;
@@ -511,9 +509,7 @@ private:
     bool is_after_return_ = false;
     std::string data_;
     String name_;
-    String last_id_;
     String next_id_;
-    Option<Duration> retry_;
 };
 
 // One task may use a subscription at a time. That task may be cancelled at any wait, and the next
@@ -592,8 +588,8 @@ private:
         for (auto const& [name, value] : options_.headers) {
             request.headers.set(name.to_ascii_lowercase(), value);
         }
-        if (!parser_.last_id().is_empty()) {
-            request.headers.set("last-event-id", parser_.last_id());
+        if (!parser_.last_id.is_empty()) {
+            request.headers.set("last-event-id", parser_.last_id);
         }
         return request;
     }
@@ -616,7 +612,7 @@ private:
         if (!type.split(";")[0].trim().eq_ignore_ascii_case("text/event-stream")) {
             give_up("the content type of the response is not text/event-stream");
         }
-        parser_ = EventParser(parser_.last_id(), options_.max_event);
+        parser_ = EventParser(parser_.last_id, options_.max_event);
         state_ = std::move(exchange);
     }
 
@@ -669,7 +665,7 @@ private:
     // The server's delay is a minimum, and the backoff adds jitter and growth to it.
     void disconnect()
     {
-        retry_ = std::max(parser_.retry().unwrap_or(retry_), min_delay);
+        retry_ = std::max(parser_.retry.unwrap_or(retry_), min_delay);
         if (!backoff_.has_begun()) {
             backoff_ = RetryBackoff(retry_, max_delay);
         }

@@ -103,6 +103,16 @@ std::optional<FormPart> parse_part(std::string_view part)
                     part.substr(head_size == part.npos ? part.size() : head_size + 4)};
 }
 
+bool has_too_many_parts(std::string_view body, std::string_view boundary)
+{
+    std::string const marker = std::string("\r\n--").append(boundary);
+    std::optional<Delimiter> next = find_delimiter(body, marker, 0);
+    for (std::int64_t count = 0; next && !next->is_last && count < max_form_fields; ++count) {
+        next = find_delimiter(body, marker, next->end);
+    }
+    return next && !next->is_last;
+}
+
 } // namespace
 
 std::vector<FormPart> parse_multipart(std::string_view body, std::string_view boundary)
@@ -121,16 +131,6 @@ std::vector<FormPart> parse_multipart(std::string_view body, std::string_view bo
         before = after;
     }
     return parts;
-}
-
-bool has_too_many_parts(std::string_view body, std::string_view boundary)
-{
-    std::string const marker = std::string("\r\n--").append(boundary);
-    std::optional<Delimiter> next = find_delimiter(body, marker, 0);
-    for (std::int64_t count = 0; next && !next->is_last && count < max_form_fields; ++count) {
-        next = find_delimiter(body, marker, next->end);
-    }
-    return next && !next->is_last;
 }
 
 } // namespace janus::detail

@@ -33,9 +33,6 @@ struct TooManyFormFields : Panic {
     TooManyFormFields() : Panic("", "the form has more than 10,000 fields") {}
 };
 
-/// Returns whether the body has more than `max_form_fields` parts.
-bool has_too_many_parts(std::string_view body, std::string_view boundary);
-
 /// Returns whether the query or the form of the request has more than `max_form_fields` fields.
 bool has_too_many_fields(HttpRequest const& request);
 
