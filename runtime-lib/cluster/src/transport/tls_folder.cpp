@@ -46,8 +46,7 @@ CertificateValidity validity_of(X509 const* certificate, bool is_authority)
             seconds_of(X509_get0_notAfter(certificate))};
 }
 
-} // namespace
-
+// Returns the context's own certificate, its intermediates and the authorities that it trusts.
 std::vector<CertificateValidity> certificates_of(SSL_CTX* context)
 {
     std::vector<CertificateValidity> found;
@@ -69,6 +68,7 @@ std::vector<CertificateValidity> certificates_of(SSL_CTX* context)
     return found;
 }
 
+// Returns whether `next` may refuse a peer that `former` has accepted.
 bool trusts_less(SSL_CTX* next, SSL_CTX* former)
 {
     auto const kept = authorities_of(next);
@@ -79,6 +79,8 @@ bool trusts_less(SSL_CTX* next, SSL_CTX* former)
     return SSL_CTX_get_verify_mode(next) != SSL_CTX_get_verify_mode(former) ||
            !std::ranges::all_of(authorities_of(former), is_kept);
 }
+
+} // namespace
 
 bool trusts_peer(SSL_CTX* context, SSL const* session)
 {

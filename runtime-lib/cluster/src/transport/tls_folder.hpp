@@ -26,12 +26,6 @@ struct CertificateValidity {
     std::int64_t not_after = 0;
 };
 
-/// Returns the context's own certificate, its intermediates and the authorities that it trusts.
-std::vector<CertificateValidity> certificates_of(SSL_CTX* context);
-
-/// Returns whether `next` may refuse a peer that `former` has accepted.
-bool trusts_less(SSL_CTX* next, SSL_CTX* former);
-
 /// Returns whether `context` trusts the peer of a session that another context has made. It ignores
 /// expiry, because the peer may have renewed its certificate since the handshake.
 bool trusts_peer(SSL_CTX* context, SSL const* session);
