@@ -277,36 +277,26 @@ private:
         try {
             auto downloading = download_keys(source);
             List<JwtKey> const keys = co_await downloading;
-            on_downloaded(keys, source.options.cache);
+            LockGuard const guard(lock_);
+            Deadline const time = runtime_.elapsed_milliseconds();
+            if (time < renew_at_) {
+                early_renewal_at_ = time + unknown_key_pause_ms;
+            }
+            keys_ = keys;
+            failure_ = none;
+            renew_at_ = time + std::max<std::int64_t>(source.options.cache.millis(), 0);
+            usable_until_ = renew_at_ + stale_keys_ms;
+            ++downloads_;
         } catch (JwtError const& error) {
             runtime_.warn("jwt: " + error.message().to_std());
-            on_failed(error);
+            LockGuard const guard(lock_);
+            Deadline const time = runtime_.elapsed_milliseconds();
+            failure_ = error;
+            early_renewal_at_ =
+                time + (time < usable_until_ ? retry_with_keys_ms : retry_without_keys_ms);
+            renew_at_ = std::max(renew_at_, early_renewal_at_);
+            ++downloads_;
         }
-    }
-
-    void on_downloaded(List<JwtKey> const& keys, Duration cache)
-    {
-        LockGuard const guard(lock_);
-        Deadline const time = runtime_.elapsed_milliseconds();
-        if (time < renew_at_) {
-            early_renewal_at_ = time + unknown_key_pause_ms;
-        }
-        keys_ = keys;
-        failure_ = none;
-        renew_at_ = time + std::max<std::int64_t>(cache.millis(), 0);
-        usable_until_ = renew_at_ + stale_keys_ms;
-        ++downloads_;
-    }
-
-    void on_failed(JwtError const& error)
-    {
-        LockGuard const guard(lock_);
-        Deadline const time = runtime_.elapsed_milliseconds();
-        failure_ = error;
-        early_renewal_at_ =
-            time + (time < usable_until_ ? retry_with_keys_ms : retry_without_keys_ms);
-        renew_at_ = std::max(renew_at_, early_renewal_at_);
-        ++downloads_;
     }
 
     Runtime& runtime_;

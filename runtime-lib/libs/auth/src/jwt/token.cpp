@@ -7,6 +7,7 @@
 #include <openssl/core_dispatch.h>
 #include <openssl/core_names.h>
 #include <openssl/ec.h>
+#include <openssl/err.h>
 #include <openssl/param_build.h>
 #include <openssl/pem.h>
 #include <openssl/provider.h>
@@ -46,6 +47,45 @@ constexpr TokenAlgorithm all_token_algorithms[] = {
 constexpr int min_rsa_bits = 2048;                // RFC 7518 requires this size.
 constexpr int max_rsa_bits = 8192;                // A larger key would hold up a worker.
 constexpr std::int64_t max_key_bytes = 64 * 1024; // The largest key has about 6 KiB.
+
+template <auto free> struct OpensslDeleter {
+    template <class T> void operator()(T* object) const { free(object); }
+};
+template <class T, auto free> using OpensslPointer = std::unique_ptr<T, OpensslDeleter<free>>;
+
+// Empties this thread's queue of OpenSSL errors at the end of a scope, because TLS would take them
+// for its own.
+struct OpensslErrorScope {
+    ~OpensslErrorScope() { ERR_clear_error(); }
+};
+
+unsigned char const* unsigned_bytes(std::string_view bytes)
+{
+    return reinterpret_cast<unsigned char const*>(bytes.data());
+}
+
+// Returns a number in big-endian order, padded to `bytes` unless that is 0.
+std::string big_endian(BIGNUM const& number, int bytes)
+{
+    bytes = std::max(bytes, BN_num_bytes(&number));
+    std::string digits(static_cast<std::size_t>(bytes), 0);
+    BN_bn2binpad(&number, reinterpret_cast<unsigned char*>(digits.data()), bytes);
+    return digits;
+}
+
+// Returns a key from OpenSSL's parameters, or null if they are invalid. `library` may be null.
+std::shared_ptr<EVP_PKEY> key_from_parameters(OSSL_LIB_CTX* library, char const* type,
+                                              OSSL_PARAM* parameters)
+{
+    OpensslPointer<EVP_PKEY_CTX, EVP_PKEY_CTX_free> const context(
+        EVP_PKEY_CTX_new_from_name(library, type, nullptr));
+    EVP_PKEY* made = nullptr;
+    bool const is_valid =
+        context && parameters && EVP_PKEY_fromdata_init(context.get()) == 1 &&
+        EVP_PKEY_fromdata(context.get(), &made, EVP_PKEY_KEYPAIR, parameters) == 1;
+    std::shared_ptr<EVP_PKEY> const pair(made, &EVP_PKEY_free);
+    return is_valid ? pair : nullptr;
+}
 
 using BigNumber = OpensslPointer<BIGNUM, BN_clear_free>;
 
@@ -250,27 +290,6 @@ TokenAlgorithm const* find_token_algorithm(std::string_view name)
 {
     auto const found = std::ranges::find(all_token_algorithms, name, &TokenAlgorithm::name);
     return found == std::end(all_token_algorithms) ? nullptr : found;
-}
-
-std::string big_endian(BIGNUM const& number, int bytes)
-{
-    bytes = std::max(bytes, BN_num_bytes(&number));
-    std::string digits(static_cast<std::size_t>(bytes), 0);
-    BN_bn2binpad(&number, reinterpret_cast<unsigned char*>(digits.data()), bytes);
-    return digits;
-}
-
-std::shared_ptr<EVP_PKEY> key_from_parameters(OSSL_LIB_CTX* library, char const* type,
-                                              OSSL_PARAM* parameters)
-{
-    OpensslPointer<EVP_PKEY_CTX, EVP_PKEY_CTX_free> const context(
-        EVP_PKEY_CTX_new_from_name(library, type, nullptr));
-    EVP_PKEY* made = nullptr;
-    bool const is_valid =
-        context && parameters && EVP_PKEY_fromdata_init(context.get()) == 1 &&
-        EVP_PKEY_fromdata(context.get(), &made, EVP_PKEY_KEYPAIR, parameters) == 1;
-    std::shared_ptr<EVP_PKEY> const pair(made, &EVP_PKEY_free);
-    return is_valid ? pair : nullptr;
 }
 
 JwtKey key_from_jwk(JsonValue const& jwk, JwtKeyOptions options)

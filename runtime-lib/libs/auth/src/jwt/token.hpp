@@ -4,7 +4,6 @@
 
 #include <span>
 
-#include <openssl/err.h>
 #include <openssl/evp.h>
 #include <openssl/types.h>
 
@@ -13,22 +12,6 @@
 namespace janus::detail {
 
 // -- the keys and algorithms of JSON Web Signatures (RFC 7518)
-
-template <auto free> struct OpensslDeleter {
-    template <class T> void operator()(T* object) const { free(object); }
-};
-template <class T, auto free> using OpensslPointer = std::unique_ptr<T, OpensslDeleter<free>>;
-
-/// Empties this thread's queue of OpenSSL errors at the end of a scope, because TLS would take them
-/// for its own.
-struct OpensslErrorScope {
-    ~OpensslErrorScope() { ERR_clear_error(); }
-};
-
-inline unsigned char const* unsigned_bytes(std::string_view bytes)
-{
-    return reinterpret_cast<unsigned char const*>(bytes.data());
-}
 
 /// Returns a member of a JSON object, or an empty string if it is absent or is not a string.
 inline String string_member(JsonValue const& object, String const& name)
@@ -70,11 +53,6 @@ struct TokenKey {
 
 /// Reads a JWK. Throws `BadSetup`.
 JwtKey key_from_jwk(JsonValue const& jwk, JwtKeyOptions options);
-/// Returns a key from OpenSSL's parameters, or null if they are invalid. `library` may be null.
-std::shared_ptr<EVP_PKEY> key_from_parameters(OSSL_LIB_CTX* library, char const* type,
-                                              OSSL_PARAM* parameters);
-/// Returns a number in big-endian order, padded to `bytes` unless that is 0.
-std::string big_endian(BIGNUM const& number, int bytes);
 
 // -- signatures, in the form that they have in a token
 
