@@ -41,18 +41,23 @@ public:
         }
     }
 
-    detail::Address owner() const noexcept { return owner_; }
     bool has_lost_owner() const noexcept
     {
         return owner_.cell != nullptr && owner_token_.expired();
     }
-    void call(detail::Cell const& cell) const
+
+    // Calls the function now if this is its cell's turn, and otherwise in that cell's next turn.
+    static void tell(std::shared_ptr<Callback> const& self)
     {
-        if (cell.cold_state->incarnation == incarnation_) {
-            function_();
+        if (self->owner_.cell == nullptr) {
+            self->function_();
+        } else if (detail::Cell* const cell = detail::this_thread().cell;
+                   cell != nullptr && detail::address_of(*cell) == self->owner_) {
+            self->call(*cell);
+        } else {
+            detail::post_call(self->owner_, self);
         }
     }
-    void call() const { function_(); }
 
     void run(detail::Cell& cell) override
     {
@@ -69,24 +74,18 @@ public:
     }
 
 private:
+    void call(detail::Cell const& cell) const
+    {
+        if (cell.cold_state->incarnation == incarnation_) {
+            function_();
+        }
+    }
+
     Function<void()> function_;
     detail::Address owner_; // empty if it was registered outside any actor
     std::uint64_t incarnation_ = 0;
     std::weak_ptr<void const> owner_token_; // expires after that incarnation has ended
 };
-
-void tell(std::shared_ptr<Callback> const& callback)
-{
-    detail::Address const owner = callback->owner();
-    if (owner.cell == nullptr) {
-        callback->call();
-    } else if (detail::Cell* const cell = detail::this_thread().cell;
-               cell != nullptr && detail::address_of(*cell) == owner) {
-        callback->call(*cell);
-    } else {
-        detail::post_call(owner, callback);
-    }
-}
 
 } // namespace
 
@@ -210,7 +209,7 @@ void CancelToken::cancel() const
         }
     }
     for (std::shared_ptr<Callback> const& callback : callbacks) {
-        tell(callback);
+        Callback::tell(callback);
     }
 }
 
@@ -244,7 +243,7 @@ void CancelToken::on_cancel(Function<void()> function) const
             return;
         }
     }
-    tell(callback);
+    Callback::tell(callback);
 }
 
 // -- contexts
