@@ -30,17 +30,45 @@ SSL* session_with(Certificates& certificates, std::string const& host);
 
 // The metrics of HTTP and sockets. Any thread may use them.
 struct NetMetrics {
-    explicit NetMetrics(MetricFamily::Registry& registry);
+    explicit NetMetrics(MetricFamily::Registry& all) : registry(all) {}
 
-    CounterMetric<2> http_requests;           ///< by method and status
-    LabelledHistogramMetric<1> http_duration; ///< by method
-    GaugeMetric<0> http_in_flight;
-    GaugeMetric<1> connections;           ///< by side
-    CounterMetric<1> connections_opened;  ///< by side
-    CounterMetric<1> connections_evicted; ///< by reason
-    CounterMetric<1> connection_bytes;    ///< by direction
-    GaugeMetric<0> sockets;
-    CounterMetric<1> socket_messages; ///< by event
+    MetricFamily::Registry& registry;
+    CounterMetric<2> http_requests{registry,
+                                   "janus_http_requests_total",
+                                   "HTTP requests to which this node has responded.",
+                                   {MetricLabel{"method", {"GET", "POST"}},
+                                    MetricLabel{"status", {"200", "404", "500", "503"}}}};
+    LabelledHistogramMetric<1> http_duration{
+        registry,
+        "janus_http_request_duration_seconds",
+        "Time from the end of an HTTP request to the head of its response.",
+        {MetricLabel{"method", {"GET", "POST"}}}};
+    GaugeMetric<0> http_in_flight{registry, "janus_http_requests_in_flight",
+                                  "HTTP requests that wait for their response."};
+    GaugeMetric<1> connections{registry,
+                               "janus_connections",
+                               "Open connections of HTTP and of sockets.",
+                               {MetricLabel{"side", {"server", "client"}}}};
+    CounterMetric<1> connections_opened{registry,
+                                        "janus_connections_opened_total",
+                                        "Connections that this node has accepted or made.",
+                                        {MetricLabel{"side", {"server", "client"}}}};
+    CounterMetric<1> connections_evicted{
+        registry,
+        "janus_connections_evicted_total",
+        "Connections that this node has closed to stay within a limit.",
+        {MetricLabel{"reason", {"slow", "connection_limit", "memory"}}}};
+    CounterMetric<1> connection_bytes{
+        registry,
+        "janus_connection_bytes_total",
+        "Bytes on the connections of HTTP and of sockets, before encryption.",
+        {MetricLabel{"direction", {"received", "sent"}}}};
+    GaugeMetric<0> sockets{registry, "janus_sockets",
+                           "Open TCP sockets, WebSockets and event streams."};
+    CounterMetric<1> socket_messages{registry,
+                                     "janus_socket_messages_total",
+                                     "Messages on TCP sockets, WebSockets and event streams.",
+                                     {MetricLabel{"event", {"received", "sent", "dropped"}}}};
 };
 
 class Acceptor;
