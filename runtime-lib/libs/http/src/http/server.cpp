@@ -58,6 +58,79 @@ constexpr std::size_t max_concurrent_bodies = 8;
     out.append("Date: ").append(last.second.view()).append("\r\n");
 }
 
+// HttpMetrics counts and times the requests of one HTTP connection. A request lasts from when it
+// has been read completely until the head of its response is ready.
+class HttpMetrics {
+public:
+    explicit HttpMetrics(Runtime& runtime) : runtime_(runtime) {}
+
+    void on_request(std::string_view method)
+    {
+        if (is_enabled()) {
+            request_ = Request{method_label(method), runtime_.elapsed_nanoseconds()};
+            metrics_.http_in_flight.add(1);
+        }
+    }
+
+    /// Must follow each `on_request`. It is also called for a request that could not be read.
+    void on_response(std::int64_t status)
+    {
+        if (!is_enabled()) {
+            return;
+        }
+        Series const& series = series_for(request_ ? request_->method : other_method, status);
+        series.responses->add(1);
+        if (request_) {
+            metrics_.http_in_flight.add(-1);
+            series.durations->observe(
+                nanoseconds(runtime_.elapsed_nanoseconds() - request_->begun_ns));
+            request_.reset();
+        }
+    }
+
+private:
+    struct Request {
+        std::string_view method;
+        std::int64_t begun_ns;
+    };
+    struct Series {
+        std::string_view method;
+        std::int64_t status = 0;
+        MetricSeries* responses = nullptr;
+        MetricSeries* durations = nullptr;
+    };
+    static constexpr std::string_view other_method = "other";
+
+    // `Metrics::enable` turns the metrics on in the order of their declarations. `http_in_flight`
+    // follows the other two that this class uses, so all three are enabled once it is.
+    bool is_enabled() const noexcept { return metrics_.http_in_flight.is_enabled(); }
+
+    // Most responses on a connection have the same method and status as the previous one.
+    Series const& series_for(std::string_view method, std::int64_t status)
+    {
+        if (method != latest_.method || status != latest_.status) {
+            latest_ = {method, status,
+                       &metrics_.http_requests.series(method, std::to_string(status)),
+                       &metrics_.http_duration.series(method)};
+        }
+        return latest_;
+    }
+
+    // A client can invent methods, so only the standard ones get series of their own.
+    static std::string_view method_label(std::string_view method)
+    {
+        static constexpr std::array<std::string_view, 7> known{"GET",  "POST",  "PUT",    "DELETE",
+                                                               "HEAD", "PATCH", "OPTIONS"};
+        auto const found = std::ranges::find(known, method);
+        return found != known.end() ? *found : other_method;
+    }
+
+    Runtime& runtime_;
+    NetMetrics& metrics_ = runtime_.get<NetMetrics>();
+    std::optional<Request> request_;
+    Series latest_;
+};
+
 class ServerConnection {
 public:
     ServerConnection(std::shared_ptr<Serving> serving, std::shared_ptr<Connection> connection)
@@ -449,7 +522,7 @@ private:
     std::shared_ptr<Connection> connection_; // null once the connection has become a socket
     HttpServer::State& server_ = *serving_->server;
     Runtime& runtime_ = *current_cell().runtime;
-    RequestMetrics request_metrics_{runtime_};
+    HttpMetrics request_metrics_{runtime_};
     bool is_between_requests_ = true;
     bool owes_response_ = false;
 

@@ -4,6 +4,8 @@
 
 #include <fmt/format.h>
 
+#include <janus/detail/scheduler/current.hpp>
+
 #include "transport/tcp_net.hpp"
 
 namespace janus::detail {
