@@ -209,7 +209,8 @@ public:
         auto_shutdown_ = supervisor_->auto_shutdown();
         Intensity const intensity = supervisor_->intensity();
         intensity_ = IntensityWindow(intensity);
-        for (std::size_t position = 0; ChildSpec const& spec : supervisor_->children()) {
+        List<ChildSpec> const specs = supervisor_->children();
+        for (std::size_t position = 0; ChildSpec const& spec : specs) {
             if (spec.is_pool()) {
                 pools_.push_back({spec, position});
             } else {
