@@ -58,11 +58,11 @@ constexpr std::size_t max_concurrent_bodies = 8;
     out.append("Date: ").append(last.second.view()).append("\r\n");
 }
 
-// HttpMetrics counts and times the requests of one HTTP connection. A request lasts from when it
+// RequestMetrics counts and times the requests of one HTTP connection. A request lasts from when it
 // has been read completely until the head of its response is ready.
-class HttpMetrics {
+class RequestMetrics {
 public:
-    explicit HttpMetrics(Runtime& runtime) : runtime_(runtime) {}
+    explicit RequestMetrics(Runtime& runtime) : runtime_(runtime) {}
 
     void on_request(std::string_view method)
     {
@@ -522,7 +522,7 @@ private:
     std::shared_ptr<Connection> connection_; // null once the connection has become a socket
     HttpServer::State& server_ = *serving_->server;
     Runtime& runtime_ = *current_cell().runtime;
-    HttpMetrics request_metrics_{runtime_};
+    RequestMetrics request_metrics_{runtime_};
     bool is_between_requests_ = true;
     bool owes_response_ = false;
 
