@@ -14,7 +14,7 @@
 #include "message/runtime.hpp"
 #include "net/connection.hpp"
 #include "node/node.hpp"
-#include "otlp/otlp_encoding.hpp"
+#include "admin/otlp/otlp_encoding.hpp"
 #include "roles/cluster_member.hpp"
 #include "seams/backoff.hpp"
 #include "transport/tcp_net.hpp"

@@ -5,7 +5,7 @@
 
 #include "node/node.hpp"
 #include "observe/metrics.hpp"
-#include "otlp/otlp_settings.hpp"
+#include "admin/otlp/otlp_settings.hpp"
 #include <memory>
 
 namespace janus::detail {

@@ -1,4 +1,4 @@
-#include "otlp/otlp_encoding.hpp"
+#include "admin/otlp/otlp_encoding.hpp"
 
 #include <iterator>
 

@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-#include "otlp/otlp_settings.hpp"
+#include "admin/otlp/otlp_settings.hpp"
 
 namespace janus::detail {
 

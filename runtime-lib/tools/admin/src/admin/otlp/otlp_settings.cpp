@@ -1,4 +1,4 @@
-#include "otlp/otlp_settings.hpp"
+#include "admin/otlp/otlp_settings.hpp"
 
 #include <algorithm>
 #include <cstdlib>
