@@ -144,7 +144,7 @@ values:
 platform: values
 seams: values platform
 observe: values seams
-codec: values observe
+codec: values observe wire
 spans: values seams observe
 memory: values platform seams
 scheduler: values platform seams memory
@@ -181,7 +181,7 @@ supervision: values seams message actor
 files: values platform seams scheduler message actor task
 net: values seams observe scheduler message actor task transport wire node
 http: values json encoding seams actor task transport net
-http: spans message node
+http: spans scheduler message node
 regex: values
 passwords: values seams message task wire encoding
 jwt: values scheduler message actor task wire node net http encoding
