@@ -126,8 +126,14 @@ TEST_CASE("a main that continues after cluster.run() is ended when --drain is ov
 TEST_CASE("a shutdown counts the messages that it loses", "[program]")
 {
     traced::Trace trace;
-    World world;
-    world.run([&]() -> janus::Task<> {
+    janus::Options options;
+    options.store = "memory";
+    options.shutdown = janus::hours(1); // so that the drain ends first
+    janus::detail::ManualClock clock;
+    janus::detail::SimExecutor executor(clock, 0);
+    virtual_world::KeptLog log;
+    janus::ActorSystem system(options, {.clock = &clock, .log = &log, .executor = &executor});
+    system.run([&]() -> janus::Task<> {
         auto const worker = janus::spawn<traced::Worker>("A", &trace);
         for (int i = 0; i < 4; ++i) {
             worker.send(traced::WorkerMsg::Hang{});
@@ -135,6 +141,6 @@ TEST_CASE("a shutdown counts the messages that it loses", "[program]")
         auto idle = janus::sleep(janus::seconds(1));
         co_await idle;
     });
-    world.system.stop();
-    CHECK(world.log.has("about 3 messages in their mailboxes are lost"));
+    system.stop();
+    CHECK(log.has("about 3 messages in their mailboxes are lost"));
 }
