@@ -469,7 +469,8 @@ TEST_CASE("frozen_formats: every frame, record and enum has a sample", "[formats
     // These are private to their files. The first two make up the membership document, the saved
     // stores have the third, and the fourth has no fields.
     samples.types.insert({"ViewDocument", "ListedMember", "StoredLedger", "QueryError::Refused"});
-    samples.types.insert("Proof"); // is never encoded
+    samples.types.insert({"Proof", "SessionService::Rank"}); // are never encoded
+    samples.types.insert("PostNumber");                      // is a number
     Declarations const declared = scan_runtime();
     REQUIRE(declared.types.contains("StoredTombstones::Bucket"));
     REQUIRE(declared.types.contains("SignalFrame::What"));

@@ -109,7 +109,8 @@ TEST_CASE("the modules have one order, whatever the order of linking", "[modules
         }
     }
     std::erase(names, "sql"); // nothing here needs it, so the linker may drop it
-    CHECK(names == std::vector<std::string>{"grains", "net", "cluster", "admin"});
+    CHECK(names ==
+          std::vector<std::string>{"grains", "net", "cluster", "admin", "clients", "groups"});
 }
 
 TEST_CASE("a field of Options names the absent component that it needs", "[modules]")
