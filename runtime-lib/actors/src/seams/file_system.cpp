@@ -421,7 +421,11 @@ Result<void, IoError> MemoryFileSystem::rename(std::string const& from, std::str
     std::map<std::string, Entry> moved;
     for (auto const& [name, entry] : entries_) {
         bool const inside = name == old_name || name.starts_with(old_name + "/");
-        moved[inside ? new_name + name.substr(old_name.size()) : name] = entry;
+        if (inside) {
+            moved[new_name + name.substr(old_name.size())] = entry;
+        } else {
+            moved.emplace(name, entry); // The renamed entry replaces an existing one.
+        }
     }
     entries_ = std::move(moved);
     return ok;

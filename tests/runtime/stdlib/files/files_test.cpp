@@ -67,6 +67,17 @@ TEST_CASE("files in memory have folders, sizes and errors", "[files]")
     CHECK(files.remove("a/c").is_ok());
 }
 
+TEST_CASE("renaming a file in memory replaces the target", "[files]")
+{
+    MemoryFileSystem files;
+    for (char const* const temporary : {"a.tmp", "z.tmp"}) {
+        CHECK(files.write("notes", "old", false).is_ok());
+        CHECK(files.write(temporary, "new", false).is_ok());
+        CHECK(files.rename(temporary, "notes").is_ok());
+        CHECK(*files.read("notes") == "new");
+    }
+}
+
 TEST_CASE("in virtual time files are read where they are awaited", "[files]")
 {
     MemoryFileSystem files;
