@@ -116,6 +116,7 @@ TEST_CASE("help and version end the program with 0", "[program][options]")
          {"--workers", "--store", "--log-level", "--stuck-after", "--shutdown"}) {
         CHECK(mentions(help.out, option));
     }
+    CHECK(mentions(run({"--print-config"}, &seven).out, "500ms"));
     Finished const version = run({"--version"}, &seven);
     CHECK(version.code == 0);
     CHECK(mentions(version.out, "program (Janus "));

@@ -67,7 +67,8 @@ CLI::Option* add_duration(CLI::App& app, std::string const& name, Duration& targ
                              text);
         })
         ->type_name("TIME")
-        ->default_str(std::to_string(target.millis() / 1'000) + 's');
+        ->default_str(target.millis() % 1'000 == 0 ? fmt::format("{}s", target.millis() / 1'000)
+                                                   : duration_text(target));
 }
 
 // Adds an option whose values are separated by commas, or are an array in janus.toml.
