@@ -189,7 +189,8 @@ void ClusterMember::begin_serving()
 bool ClusterMember::is_listed_as_starting()
 {
     auto const view = placement_.membership();
-    return view->is_live(member_id()) && view->find(member_id())->is_starting;
+    NodeId const self = member_id(); // The network thread changes it when the node joins again.
+    return view->is_live(self) && view->find(self)->is_starting;
 }
 
 void ClusterMember::notify_service_manager_if_ready()
