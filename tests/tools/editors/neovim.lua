@@ -1,4 +1,4 @@
--- Checks the plugin in tools/editors/neovim. The language server has tests of its own.
+-- Checks the plugin in transpiler/tools/editors/neovim. The language server has its own tests.
 
 local function wait_until(what, condition)
   assert(vim.wait(300000, condition), 'waited in vain for ' .. what)
