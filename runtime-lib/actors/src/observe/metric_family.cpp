@@ -102,6 +102,8 @@ SeriesValues MetricSeries::values() const
     return now;
 }
 
+// -- the table of series
+
 std::size_t SeriesTable::chain_of(LabelValues labels) noexcept
 {
     SeededHasher hasher = SeededHasher::of_process();
@@ -185,6 +187,8 @@ MetricValues SeriesTable::values() const
     std::ranges::sort(now.series, {}, &SeriesValues::labels);
     return now;
 }
+
+// -- the family
 
 MetricFamily::MetricFamily(Registry& registry, MetricType type, std::string_view name,
                            std::string_view help, std::span<MetricLabel const> labels)

@@ -39,6 +39,8 @@ std::size_t estimated_bytes(SpanData const& span)
 
 } // namespace
 
+// -- spans
+
 Span::Span(std::shared_ptr<SpanRecorder> recorder, SpanData data)
     : open_(std::make_unique<Open>(Open{std::move(recorder), std::move(data)}))
 {}
@@ -94,6 +96,8 @@ void Span::submit() noexcept
     }
     ended->recorder->submit(std::move(ended->data));
 }
+
+// -- the recorder
 
 std::uint64_t SpanRecorder::new_id()
 {

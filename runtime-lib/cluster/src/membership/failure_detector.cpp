@@ -46,6 +46,8 @@ BootTime reached_by_majority(std::vector<BootTime> instants)
 
 } // namespace
 
+// -- the connection for probes
+
 // ProbeConnection carries this node's probes to one member, and that member's replies. Probes have
 // a connection of their own, so that they never wait behind messages. Create it with
 // `std::make_shared`. A handler may release the last reference.
@@ -131,6 +133,8 @@ private:
     FrameReader reader_;
     bool is_dialling_ = false;
 };
+
+// -- the detector
 
 FailureDetector::Contact* FailureDetector::find(NodeId member)
 {

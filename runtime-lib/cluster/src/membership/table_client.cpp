@@ -28,6 +28,8 @@ Duration pause_among(Heartbeats const& nodes)
 
 } // namespace
 
+// -- heartbeats
+
 Duration Heartbeats::time_to_outlast(Duration grace_period)
 {
     return grace_period + milliseconds(grace_period.millis() / 20) + seconds(1);
@@ -104,6 +106,8 @@ std::map<NodeId, std::int64_t> Heartbeats::loads() const
     }
     return found;
 }
+
+// -- the client of the table
 
 TableClient::TableClient(MembershipContext& context, std::function<void()> on_due)
     : context_(context), on_due_(std::move(on_due)), table_(context.store.open_members())

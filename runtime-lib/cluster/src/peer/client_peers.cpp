@@ -32,6 +32,8 @@ bool may_client_signal(PeerContext const& context, SignalFrame const& signal)
 
 } // namespace
 
+// -- the slots for clients
+
 // Everything is posted to a peer under the lock, so that the peer cannot have passed to another
 // client by the time that it runs the work.
 std::optional<PeerHandle> ClientSlots::accept(Hello const& hello, LinkConnection& connection)
@@ -149,6 +151,8 @@ PeerDirectory::Entry const& ClientSlots::take_free_peer()
     }
     return directory_.of(client_id_bit | ++peer_count_);
 }
+
+// -- the rules for clients
 
 std::size_t weight_of_request(String const& type, Bytes const& key)
 {

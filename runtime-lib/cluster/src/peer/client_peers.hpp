@@ -72,9 +72,10 @@ private:
     std::uint32_t last_generation_ = 0;
 };
 
-// -- What a node accepts from a client, and how much it keeps for one. Everything that these rules
-// do not list is refused, so a new frame or runtime message is closed to clients until it is added
-// here. Call these functions in the turn of the peer.
+// -- the rules for clients
+// These rules say what a node accepts from a client, and how much it keeps for one. Everything that
+// they do not list is refused, so a new frame or runtime message is closed to clients until it is
+// added here. Call these functions in the turn of the peer.
 
 /// Further asks of a client fail with `Overloaded`. It is the number of calls in one message.
 inline constexpr std::size_t max_client_requests = 65'536;

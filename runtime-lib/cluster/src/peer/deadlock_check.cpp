@@ -20,6 +20,8 @@ namespace janus::detail {
 
 namespace {
 
+// -- call chains across nodes
+
 constexpr std::int64_t max_chain_length = 64; // a longer cycle ends by a timeout
 
 // The call with which a request has reached this node.
@@ -147,6 +149,8 @@ bool is_remote_caller(Address actor, ReplySlot const& request, Peers const& peer
     }
     return false;
 }
+
+// -- the check of a cycle
 
 namespace {
 

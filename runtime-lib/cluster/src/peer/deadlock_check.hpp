@@ -13,10 +13,11 @@
 
 namespace janus::detail {
 
-// -- The chain of waiting callers is sent along with a request, so that deadlocks are detected
-// across nodes too; see call_chain.hpp. A received chain is only a copy, whose callers may have got
-// their replies since. It is therefore joined to the real slots of this node's own callers, and it
-// proves no deadlock without the check below.
+// -- call chains across nodes
+// The chain of waiting callers is sent along with a request, so that deadlocks are detected across
+// nodes too; see call_chain.hpp. A received chain is only a copy, whose callers may have got their
+// replies since. It is therefore joined to the real slots of this node's own callers, and it proves
+// no deadlock without the check below.
 
 /// Returns the waiting callers that can receive requests, each with its node, most recent first.
 /// Call it in the peer's turn.
@@ -31,7 +32,8 @@ bool is_remote_caller(Address actor, ReplySlot const& request, Peers const& peer
 class Peer;
 class Peers;
 
-// -- A request that returns to its call chain is a deadlock only if no request of the cycle has a
+// -- the check of a cycle
+// A request that returns to its call chain is a deadlock only if no request of the cycle has a
 // reply. If the chain or one of its `Reply` values has left this node, a reply may exist elsewhere
 // or be in transit. The check therefore follows the chain back to the waiting actor, and every copy
 // of a `Reply` forward to its holders. A reply is final, so requests that have none during the

@@ -117,6 +117,8 @@ void Backpressure::publish(std::size_t unacked)
     }
 }
 
+// -- reports about full mailboxes
+
 void MailboxReports::report_if_full(Address receiver, ActorName const& name, bool was_overfilled)
 {
     MailboxPolicy const policy = receiver.cell->kind.load(std::memory_order_relaxed)->limits.policy;

@@ -24,6 +24,8 @@
 
 namespace janus::detail {
 
+// -- sending
+
 void MessageSender::measure_load()
 {
     // This is longer than a round trip between continents.
@@ -266,6 +268,8 @@ bool can_leave_node(Envelope& message)
     NoReferences references;
     return encode_message(message, references).type != nullptr;
 }
+
+// -- receiving
 
 void MessageReceiver::on_message(std::string_view frame)
 {

@@ -18,6 +18,8 @@ bool is_local_plain_actor(Address actor) noexcept
 
 } // namespace
 
+// -- references in messages
+
 std::uint64_t PeerReferences::this_node() const noexcept
 {
     return peers_.self();
@@ -141,6 +143,8 @@ std::int64_t PeerReferences::elapsed_milliseconds() noexcept
 {
     return peers_.runtime().elapsed_milliseconds();
 }
+
+// -- the directory
 
 std::vector<PeerDirectory::Entry const*> PeerDirectory::begin_as(NodeId self)
 {

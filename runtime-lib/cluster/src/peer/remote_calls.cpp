@@ -22,6 +22,8 @@ Duration deadline_of_call(ReplySlot const& slot)
 
 } // namespace
 
+// -- withdrawals
+
 // `abandon` sets its flag and then reads `handler`. The opposite order here ensures that at least
 // one side notices.
 void Withdrawals::add_sent(std::uint64_t number, Address receiver, ReplySlot& slot)
@@ -93,6 +95,8 @@ void Withdrawals::on_node_lost()
     received_.clear();
 }
 
+// -- calls from this node
+
 RemoteCalls::RemoteCalls(PeerContext const& context, SendQueue& queue)
     : context_(context), queue_(queue), pending_replies_(context.peers.totals().pending_replies),
       scan_(context.cell)
@@ -162,6 +166,8 @@ void RemoteCalls::cancel_abandoned()
         }
     }
 }
+
+// -- calls from the other node
 
 void RemoteCalls::open_incoming(std::uint64_t number, ReplySlot& slot)
 {

@@ -127,7 +127,8 @@ bool Drain::has_work() const
            placement_.migrations.count() != 0 || placement_.peers.pending_replies() != 0;
 }
 
-// -- The first step of a drain on a node with many grains deactivates the idle ones instead of
+// -- unloading idle grains
+// The first step of a drain on a node with many grains deactivates the idle ones instead of
 // migrating them. Their rows keep naming this node, like those of all its inactive grains, and are
 // claimed when they are next needed.
 
@@ -208,7 +209,8 @@ PolledTask<> Drain::deactivate_candidates()
     }
 }
 
-// -- The unused subscriptions to a draining node end with two frames for each member, and without
+// -- ending unused subscriptions
+// The unused subscriptions to a draining node end with two frames for each member, and without
 // giving any grain a cell.
 
 // Asks every other member for the subscriptions to this node's grains that it only caches.

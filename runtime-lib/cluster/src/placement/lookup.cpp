@@ -41,6 +41,8 @@ bool has_member_for(MembershipView const& membership, GrainType const& type)
 
 } // namespace
 
+// -- a subscription to the host
+
 Subscription::Subscription(RouteContext const& context, CachedLocation const& location)
     : host_(address_of(context.cell())), epoch_(location.epoch), is_watching_(location.is_watching)
 {
@@ -185,6 +187,8 @@ void resume_watching(RouteContext& context, NodeId host, std::uint64_t epoch,
         notify_watchers(context.cell(), ExitReason{ExitReason::migrated{}});
     }
 }
+
+// -- the lookup
 
 PolledTask<Location> Lookup::run(NodeId hint)
 {

@@ -133,6 +133,8 @@ void on_arrival_frame(Peer& peer, ArrivalFrame const& frame)
     }
 }
 
+// -- the source
+
 MigrationSource::MigrationSource(RouteContext& context, std::unique_ptr<Hosting> hosting)
     : context_(context), hosting_(std::move(hosting)), migration_(hosting_->take_migration()),
       offer_(context.new_exchange(migration_->target)),
@@ -301,6 +303,8 @@ void MigrationSource::on_control(GrainControl const& control)
         reply_ = control.node;
     }
 }
+
+// -- the target
 
 MigrationTarget::MigrationTarget(RouteContext& context, GrainControl const& offer,
                                  WorkCounter::Token const& in_flight)

@@ -13,6 +13,8 @@ constexpr std::size_t max_remembered_outsiders = 128;
 
 } // namespace
 
+// -- the hosted grains
+
 void HostedGrains::add(std::uint32_t generation, GrainType const& type)
 {
     LockGuard const guard(lock_);
@@ -69,6 +71,8 @@ std::int64_t HostedGrains::total()
     }
     return sum;
 }
+
+// -- placement
 
 Placement::Placement(GrainHost& its_host, Peers& its_peers, Lease const& its_lease)
     : host(its_host), peers(its_peers), lease(its_lease), chooser(host.runtime(), lease, overdue)

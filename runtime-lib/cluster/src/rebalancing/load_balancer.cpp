@@ -82,6 +82,8 @@ constexpr Duration max_return_time = minutes(5);
 
 } // namespace
 
+// -- the balancer
+
 // LoadBalancer measures the load of this node, and migrates grains by load and affinity. A busy
 // node invites another one to an exchange, in which only the inviting node gives grains away. A
 // node takes part in one exchange at a time, so that no other migration spoils the estimate of a
@@ -464,6 +466,8 @@ private:
     double shifted_load_ = 0; // what this node has given away since its history began
 };
 
+// -- levelling
+
 std::map<NodeId, std::int64_t> plan_levelling(std::map<NodeId, std::int64_t> const& counts,
                                               NodeId self, std::int64_t own)
 {
@@ -489,6 +493,8 @@ std::map<NodeId, std::int64_t> plan_levelling(std::map<NodeId, std::int64_t> con
     return plan;
 }
 
+// -- the backoff between migrations
+
 bool MigrationBackoff::allows(std::uint32_t grain, Duration now) const
 {
     auto const found = last_departures_.find(grain);
@@ -513,6 +519,8 @@ void MigrationBackoff::forget_settled(Duration now)
         return now >= last.time + last.delay * departure_delay_factor + max_return_time;
     });
 }
+
+// -- the owner of the balancer
 
 Rebalancer::Rebalancer(Placement& placement) : balancer_(std::make_unique<LoadBalancer>(placement))
 {}

@@ -158,6 +158,8 @@ double LoadHistory::per_second() const
     return total > 0 ? recent_.load() / total : 0;
 }
 
+// -- estimates of the load
+
 namespace {
 
 // A preference for the target is certain beyond this many standard deviations. The number is high

@@ -89,6 +89,8 @@ bool must_wait_for_memory(GrainContext const& grain)
 
 } // namespace
 
+// -- activating and releasing the grain
+
 GrainActivation::GrainActivation(GrainHost& host, GrainType const& type, std::string const& key,
                                  Cell& cell)
     : GrainContext(host, host, type, key, cell),
@@ -326,6 +328,8 @@ bool GrainActivation::hibernate()
     });
 }
 
+// -- turns, and the end of an incarnation
+
 // For the metrics, a turn lasts from when the grain takes a message, a post or a reminder until its
 // handler returns. That includes the handler's waits and the messages that it takes with `receive`,
 // but not the commit that follows.
@@ -543,6 +547,8 @@ void GrainActivation::ended(Phase phase, ExitReason const& reason)
     listeners.notify(ListenerEvent::deactivated);
 }
 
+// -- commands
+
 void GrainActivation::request_activation()
 {
     is_activation_requested_ = !is_in_use() || phase() == Phase::stopping;
@@ -627,6 +633,8 @@ void GrainActivation::refuse_messages(AskError const& error)
     }
     forget_level(cell());
 }
+
+// -- functions of a grain or its cell
 
 bool is_unattached(ColdState const& cold_state)
 {

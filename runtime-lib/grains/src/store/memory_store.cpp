@@ -12,6 +12,8 @@ namespace janus::detail {
 
 namespace {
 
+// -- views
+
 // Carries out view requests by scanning all rows of the grain type.
 struct MemoryView {
     using Entry = std::pair<StoreKey const, StoreRow>;
@@ -125,6 +127,8 @@ struct MemoryView {
 };
 
 } // namespace
+
+// -- the rows and the store
 
 struct MemoryRows::Table {
     static bool is_candidate(StoreRow const& row)

@@ -41,6 +41,8 @@ bool UnknownFields::reorder(std::string_view before, std::string_view after)
 
 namespace janus::detail {
 
+// -- the keeper
+
 namespace {
 
 // Returns the tag of a case, or the header of a collection, as it is encoded.

@@ -122,6 +122,8 @@ std::size_t footprint_of(void const* value, WireType const& type)
     return footprint_within(value, type, budget);
 }
 
+// -- missing fields
+
 bool declares_default(FieldDefaults const& defaults, std::size_t case_index, std::string_view name)
 {
     std::string_view const owner = defaults.cases.empty() ? "" : defaults.cases[case_index];

@@ -19,6 +19,8 @@ bool has_ended_for_good(Address actor) noexcept
     return (is_closed && !may_restart) || cell->generation.load() != actor.generation;
 }
 
+// -- the local actors that other nodes know
+
 ExportedActors::Entry& ExportedActors::entry_for(Address actor)
 {
     if (actors_.size() >= next_sweep_) {
@@ -92,6 +94,8 @@ Address ExportedActors::find(std::uint32_t number, std::uint32_t generation,
     return found->second.actor;
 }
 
+// -- whether remote actors have ended
+
 RemoteLiveness::Status& RemoteLiveness::entry_for(Address actor)
 {
     constexpr std::size_t max_entries = 65'536; // a few megabytes for each node
@@ -137,7 +141,7 @@ void RemoteLiveness::clear()
     std::exchange(keys_, {});
 }
 
-// -- to the other node
+// -- monitors and links: signals to the other node
 
 void RemoteMonitors::send(Signal& signal)
 {
@@ -228,7 +232,7 @@ void RemoteMonitors::send_noproc(SignalFrame::What what, SignalFrame const& requ
     queue_.send_after_all(context_.import_remote(request.from), to_frame(frame));
 }
 
-// -- from the other node
+// -- monitors and links: signals from the other node
 
 void RemoteMonitors::on_signal(SignalFrame const& frame)
 {
@@ -300,7 +304,7 @@ void RemoteMonitors::on_down(SignalFrame const& frame)
     }
 }
 
-// -- without the other node
+// -- monitors and links without the other node
 
 void RemoteMonitors::refuse(Signal& signal)
 {

@@ -45,6 +45,8 @@ void stop_unless_down(Address child, ExitReason const& reason)
 
 } // namespace
 
+// -- starts on the other node
+
 void RemoteStarts::start(std::shared_ptr<StartProgress> progress, ActorType const& type,
                          ActorArguments const& arguments)
 {
@@ -132,6 +134,8 @@ void RemoteStarts::on_node_lost()
         end_start(*progress, StartProgress::End::node_lost);
     }
 }
+
+// -- actors that run here for the other node
 
 void construct_by_type(Cell& cell, ActorType const& type, ActorArguments const& arguments)
 {

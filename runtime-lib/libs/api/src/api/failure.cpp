@@ -211,6 +211,8 @@ std::string json_of(ApiValue const& value, ApiCase const& api_case)
     return text;
 }
 
+// -- the log of refusals
+
 // The line has neither the caller's id nor the grain's key, because both may be secret.
 void RefusalLog::report(ApiFailure const& failure, String const& client)
 {

@@ -5,6 +5,8 @@
 
 namespace janus::detail {
 
+// -- the flusher
+
 void Flusher::add(std::shared_ptr<Outbox> outbox)
 {
     mark_active();
@@ -56,6 +58,8 @@ Turn Flusher::work()
     current().worker->push_back(cell());
     return Turn::over;
 }
+
+// -- the outbox
 
 void Outbox::send(Outgoing const& message)
 {

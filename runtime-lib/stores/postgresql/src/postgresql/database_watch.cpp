@@ -10,6 +10,8 @@
 
 namespace janus::detail {
 
+// -- the proof that a server is the primary
+
 void PrimaryProof::check_standbys(Session& session)
 {
     has_synchronous_standby_ = session.has_synchronous_standby();
@@ -31,6 +33,8 @@ void PrimaryProof::queue(Pipeline& server, bool has_buckets)
     server.queue(has_buckets ? "SELECT FROM janus_buckets LIMIT 1 FOR KEY SHARE"
                              : "SELECT FROM janus_format LIMIT 1 FOR KEY SHARE");
 }
+
+// -- the watch on the database
 
 namespace {
 

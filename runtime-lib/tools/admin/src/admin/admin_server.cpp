@@ -30,6 +30,8 @@
 
 namespace janus::detail {
 
+// -- scraping the metrics
+
 namespace {
 
 // A worker that needs a new cell waits while a batch is copied, which takes microseconds.
@@ -138,6 +140,8 @@ MetricsPage scrape_metrics(Runtime& runtime, std::string_view accept)
     ExpositionFormat const format = format_accepted_by(accept);
     return {exposition(all, format), std::string(content_type_of(format))};
 }
+
+// -- the server
 
 constexpr char const* admin_methods = "GET, HEAD, OPTIONS";
 

@@ -138,8 +138,8 @@ private:
     std::map<AccessLevel, Round> rounds_; // the latest of each level
 };
 
-// -- What an operator can do. Each task ends when the action has been carried out, and throws
-// ApiError if it has not.
+// -- what an operator can do
+// Each task ends when the action has been carried out, and throws ApiError if it has not.
 
 constexpr Duration action_timeout = seconds(10);
 

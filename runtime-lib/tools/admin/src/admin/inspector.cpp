@@ -18,6 +18,8 @@
 
 namespace janus::detail {
 
+// -- requests between members
+
 Inspector::Inspector(ObservedNode node)
     : node_(node), events_(node.runtime.clock()), reporter_(node, events_)
 {
@@ -103,6 +105,8 @@ void Inspector::handle(InspectionFrame const& request, Respond respond)
 namespace {
 
 namespace json = schema::json;
+
+// -- inspecting a grain
 
 // A larger state would delay the grain's node and the browser noticeably.
 constexpr std::size_t max_shown_state_bytes = 256 * 1024;

@@ -43,6 +43,8 @@ Iterator sort_largest(Iterator first, Iterator last, std::size_t count, Measure 
 
 } // namespace
 
+// -- the observed node
+
 NodeId ObservedNode::self() const
 {
     return member != nullptr ? member->member_id() : 0;
@@ -78,6 +80,8 @@ std::string ObservedNode::name_of(NodeId node) const
     Member const* const found = view->find(node);
     return found != nullptr ? found->name.to_std() : "";
 }
+
+// -- the survey of actors
 
 // ActorSurvey finds the busiest grains and the longest mailboxes of a node without looking at all
 // of them. Turns are sampled as they are for rebalancing, but only for a few seconds after each
@@ -183,6 +187,8 @@ private:
     std::size_t next_cell_ = 0; // the cursor of `Runtime::next_cells`
     std::vector<LongMailbox> mailboxes_;
 };
+
+// -- the reports
 
 namespace {
 

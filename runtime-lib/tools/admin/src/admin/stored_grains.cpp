@@ -129,6 +129,8 @@ Task<json::value> GrainListing::list(GrainType const& type, std::int64_t cursor)
     co_return json::value(std::move(response));
 }
 
+// -- searching an index
+
 namespace {
 
 using SearchResult = Result<std::vector<ViewRow>, Error>;
@@ -301,6 +303,8 @@ Task<json::value> IndexSearch::search(GrainType const& type, ApiParameters param
     response["cursor"] = cursors_.remember(std::move(next));
     co_return json::value(std::move(response));
 }
+
+// -- dead letters and pending posts
 
 Task<json::value> DeadLetterSearch::search(std::int64_t cursor)
 {

@@ -34,6 +34,8 @@ Tables tables_of_shard(ShardMap const& map, std::size_t shard)
     return Tables::of_bucket(map.shards[shard].bucket);
 }
 
+// -- listings over several shards
+
 // A listing of a store with buckets asks each shard, and merges the results.
 class MergedListing {
 public:
@@ -120,6 +122,8 @@ std::vector<Request> split_listing(Request listing, std::size_t count)
 }
 
 } // namespace
+
+// -- the lane to a worker
 
 // WorkerLane is the lane to one worker of Citus. A worker would forward a statement for a shard
 // that it lacks, and a forwarded commit can report success before the standby has it. Each
@@ -377,6 +381,8 @@ private:
     bool has_tried_ = false;
     std::optional<PostgresError> first_error_;
 };
+
+// -- the router
 
 ShardRouter::ShardRouter(LaneContext& context, Lane& main,
                          std::shared_ptr<SessionGroup> const& group)

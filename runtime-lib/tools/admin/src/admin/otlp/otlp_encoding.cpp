@@ -14,8 +14,9 @@ namespace janus::detail {
 
 namespace {
 
-// -- OTLP in the binary encoding of Protocol Buffers. The comments name the fields, whose numbers
-// come from trace.proto, common.proto and trace_service.proto.
+// -- OTLP in the binary encoding of Protocol Buffers
+// The comments name the fields, whose numbers come from trace.proto, common.proto and
+// trace_service.proto.
 
 // Our own codec has the same varints and keys as Protocol Buffers, and the same three wire types.
 class ProtobufMessage {
@@ -135,8 +136,9 @@ PartialSuccess response_from_protobuf(std::string_view body)
 
 namespace {
 
-// -- OTLP in JSON. Receivers reject a whole batch for one `null`, so unset fields are left out. Ids
-// are hexadecimal, and 64-bit numbers are strings, because a parser may read numbers as doubles.
+// -- OTLP in JSON
+// Receivers reject a whole batch for one `null`, so unset fields are left out. Ids are hexadecimal,
+// and 64-bit numbers are strings, because a parser may read numbers as doubles.
 
 void append_json_attributes(std::string& out, std::span<SpanAttribute const> attributes)
 {
