@@ -1,3 +1,6 @@
+// The component `grains`: its options, and the module that gives a node its GrainHost and its
+// store.
+
 #include <array>
 
 #include <janus/detail/seams/net.hpp>

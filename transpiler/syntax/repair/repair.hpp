@@ -1,5 +1,6 @@
 //! Guesses from indentation and spelling what a file with syntax errors was meant to be, so that it
-//! can be parsed again. A file without errors is never repaired. The functions are pure.
+//! can be parsed again, and completes unfinished lines. A file without errors is never repaired.
+//! The functions are pure.
 #pragma once
 
 #include <cstddef>

@@ -1,6 +1,6 @@
 #pragma once
-// ColdState holds what only some actors need, such as a supervisor, links, monitors and interrupted
-// coroutines. It is allocated on first use, and only the cell's own turn touches it.
+// The state that only some actors need, and its parts: the node of a supervised child, the
+// resources of an incarnation, and the set of linked actors.
 
 #include <algorithm>
 #include <coroutine>
@@ -158,6 +158,8 @@ class TaskEffects;
 // Called when a monitored actor ends. An empty handler selects the hook on_down.
 using DownHandler = std::function<Behaviour(Pid, ExitReason const&)>;
 
+// ColdState holds what only some actors need, such as a supervisor, links, monitors and interrupted
+// coroutines. It is allocated on first use, and only the cell's own turn touches it.
 struct ColdState : Pooled {
     // The saved state of a behaviour that is interrupted by a hook between messages, or by an
     // interleaved message.

@@ -1,6 +1,7 @@
 #pragma once
 // A durable grain holds the messages and replies of a turn back until the turn is committed. This
-// file has the buffer for these effects, and the queue through which the grain's tasks add theirs.
+// file has the buffer for these effects, the record of their receivers, and the queue through which
+// the grain's tasks add theirs.
 
 #include <atomic>
 #include <cstdint>

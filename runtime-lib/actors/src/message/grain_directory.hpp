@@ -1,7 +1,6 @@
 #pragma once
-// GrainDirectory finds a grain's current cell. A reference to a grain outlives the grain's cells,
-// so delivery consults the directory when a cell's generation does not match. Any thread may use
-// it.
+// What message delivery needs to know of grains: their names, the control messages between their
+// routes, and the directory that finds their cells.
 
 #include <cstddef>
 #include <cstdint>
@@ -83,6 +82,9 @@ struct GrainName {
     std::string key;       // encoded
 };
 
+// GrainDirectory finds a grain's current cell. A reference to a grain outlives the grain's cells,
+// so delivery consults the directory when a cell's generation does not match. Any thread may use
+// it.
 class GrainDirectory {
 public:
     // Returns the address of the grain with this generation, and allocates a cell if it has none.

@@ -1,7 +1,5 @@
 #pragma once
-// Runtime holds what all cells of one node share. `ActorSystem` is its public interface. Higher
-// layers attach objects to it, so that they can be reached from any cell. Any thread may use a
-// member unless it says otherwise.
+// What all cells of one node share, and the interfaces through which the higher layers extend it.
 
 #include <array>
 #include <atomic>
@@ -162,6 +160,9 @@ void record_exemplars() noexcept;
 
 // -- the runtime
 
+// Runtime holds what all cells of one node share. `ActorSystem` is its public interface. Higher
+// layers attach objects to it, so that they can be reached from any cell. Any thread may use a
+// member unless it says otherwise.
 class Runtime final : public Scheduler {
 public:
     struct Settings : Scheduler::Settings {

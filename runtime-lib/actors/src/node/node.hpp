@@ -1,7 +1,5 @@
 #pragma once
-// Node owns the runtime and the modules of one node, and starts and stops them in stages.
-// `ActorSystem` is its public interface. A process may contain several nodes, each with its own
-// seams. Call a node from threads that do not belong to it.
+// A node, the stages in which it starts and stops, and the modules that components add to it.
 
 #include <cstdint>
 #include <functional>
@@ -95,6 +93,9 @@ class Interrupts;
 struct NameRegistry;
 class RootSupervisors;
 
+// Node owns the runtime and the modules of one node, and starts and stops them in stages.
+// `ActorSystem` is its public interface. A process may contain several nodes, each with its own
+// seams. Call a node from threads that do not belong to it.
 class Node {
 public:
     /// Says whether modules may read environment variables, such as those that turn tracing on.

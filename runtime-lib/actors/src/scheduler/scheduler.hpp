@@ -1,7 +1,7 @@
 #pragma once
 // Scheduler owns a node's workers, run queues and timers. It runs Runnables without knowing about
-// actors; the derived class defines what a turn does. Any thread may use a member unless it says
-// otherwise.
+// actors; the derived class defines what a turn does. A Strand keeps the turns of several cells
+// from running at the same time. Any thread may use a member unless it says otherwise.
 
 #include <atomic>
 #include <cstdint>

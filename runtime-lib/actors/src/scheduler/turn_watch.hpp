@@ -1,8 +1,5 @@
 #pragma once
-// TurnWatch samples the running turns from its own thread, so that workers need not read a clock. A
-// turn that has lasted 200 µs ends at its next message or loop iteration. After a millisecond the
-// worker's queue is handed to the other workers, after half a second a spare worker replaces the
-// stuck one, and after a second the turn is logged. See docs/internals/scheduler.md.
+// Watches the running turns from a thread of its own, and limits what a long turn can hold up.
 
 #include <algorithm>
 #include <atomic>
@@ -100,6 +97,10 @@ struct StuckTurn {
     bool is_repeated; ///< The turn has been reported before.
 };
 
+// TurnWatch samples the running turns from its own thread, so that workers need not read a clock. A
+// turn that has lasted 200 µs ends at its next message or loop iteration. After a millisecond the
+// worker's queue is handed to the other workers, after half a second a spare worker replaces the
+// stuck one, and after a second the turn is logged. See docs/internals/scheduler.md.
 class TurnWatch {
 public:
     struct Limits {

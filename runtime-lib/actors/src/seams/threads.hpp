@@ -1,5 +1,6 @@
 #pragma once
-// The threads of a real system, and the primitives with which they sleep and wake each other.
+// The threads of a real system, including the blocking pool, and the primitives with which they
+// sleep and wake each other.
 
 #include <algorithm>
 #include <atomic>

@@ -1,6 +1,5 @@
 #pragma once
-// What the routes of one node's grains share. docs/internals/migration.md describes the protocols
-// of this folder.
+// What the routes of one node's grains share.
 
 #include <atomic>
 #include <bitset>

@@ -1,6 +1,7 @@
 #pragma once
-// The real network: TCP with one background thread. Addresses have the form `host:port` or
-// `[::1]:port`. A write is sent on the caller's thread if the kernel's buffer has space.
+// The real network: TCP with one background thread, its addresses, and the limit of open files.
+// Addresses have the form `host:port` or `[::1]:port`. A write is sent on the caller's thread if
+// the kernel's buffer has space.
 
 #include <algorithm>
 #include <cstddef>

@@ -1,8 +1,6 @@
 #pragma once
-// GrainActivation activates and deactivates one grain in this process. It exists as long as the
-// grain has a cell, and so spans several incarnations. It keeps what outlives an incarnation, and
-// leaves the rest to the Incarnation. Except for the constructor and `resume`, everything runs in
-// the turns of the grain's own cell.
+// The activation and deactivation of one grain in this process, and the listeners that wait for
+// them.
 
 #include <cstdint>
 #include <memory>
@@ -73,6 +71,10 @@ class RowHandover;
 struct Hibernation;
 struct PendingAlarm;
 
+// GrainActivation activates and deactivates one grain in this process. It exists as long as the
+// grain has a cell, and so spans several incarnations. It keeps what outlives an incarnation, and
+// leaves the rest to the Incarnation. Except for the constructor and `resume`, everything runs in
+// the turns of the grain's own cell.
 class GrainActivation final : public Pooled, public Activation, public GrainContext {
 public:
     /// `key` must outlive the activation.

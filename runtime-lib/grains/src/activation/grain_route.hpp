@@ -1,7 +1,6 @@
 #pragma once
-// GrainRoute decides which node of a cluster hosts a grain. Every node that uses the grain has a
-// cell for it, so references are always local. The grain runs in one of these cells, and the others
-// forward their messages (decision 79). Only the turns of the local cell may use the route.
+// The interfaces through which a grain learns which node of a cluster hosts it, and what a route
+// keeps while the grain has no cell.
 
 #include <janus/store.hpp>
 
@@ -30,6 +29,9 @@ public:
     virtual ~HibernatingRoute() = default;
 };
 
+// GrainRoute decides which node of a cluster hosts a grain. Every node that uses the grain has a
+// cell for it, so references are always local. The grain runs in one of these cells, and the others
+// forward their messages (decision 79). Only the turns of the local cell may use the route.
 class GrainRoute {
 public:
     enum class Place : std::uint8_t {

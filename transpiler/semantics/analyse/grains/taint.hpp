@@ -1,4 +1,5 @@
-//! The abstract values with which `check_replied_secrets` follows secrets. Not thread-safe.
+//! The abstract values with which `check_replied_secrets` follows secrets, and the evaluation of
+//! calls on those values. Not thread-safe.
 #pragma once
 
 #include "semantics/program/program.hpp"

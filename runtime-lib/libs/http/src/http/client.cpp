@@ -1,4 +1,5 @@
-// The HTTP client: buffered requests, which follow redirects, and streamed requests.
+// The HTTP client: buffered requests, which follow redirects, streamed requests, server-sent
+// events, and the stand-ins that replace a server in a test.
 
 #include "http/client.hpp"
 

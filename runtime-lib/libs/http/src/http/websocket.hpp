@@ -1,5 +1,6 @@
 #pragma once
-// WebSocket (RFC 6455): its opening handshake, its frames and their compression.
+// The frames of WebSocket (RFC 6455) and their compression. websocket.cpp also has the opening
+// handshake, whose functions <janus/http.hpp> declares.
 
 #include <optional>
 #include <string>

@@ -1,4 +1,5 @@
 #pragma once
+// Transactions and savepoints, and the check for statements that bypass an open transaction.
 // SqlTransaction is a transaction or a savepoint. Its handle may reach other actors and may outlive
 // it, so whatever uses the session takes it out, and puts it back afterwards. If that user is
 // cancelled or killed, the session is destroyed instead, and the transaction can no longer commit.

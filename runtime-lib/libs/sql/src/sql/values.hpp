@@ -1,6 +1,6 @@
 #pragma once
-// Reads the values and rows that a database has returned, and has the text forms of values that
-// both engines share.
+// The text forms of values that both engines share. values.cpp also reads the values and rows that
+// a database has returned.
 
 #include <optional>
 #include <string>

@@ -1,3 +1,5 @@
+// Runs another program to its end, and collects its output and its errors.
+
 #include <array>
 #include <cerrno>
 #include <csignal>

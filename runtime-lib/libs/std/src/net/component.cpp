@@ -1,3 +1,5 @@
+// The component `net`: its options, and the module that it adds to each node.
+
 #include <algorithm>
 
 #include <fmt/format.h>

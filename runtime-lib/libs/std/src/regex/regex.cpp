@@ -1,3 +1,5 @@
+// Implements <janus/regex.hpp> with RE2.
+
 #include <variant>
 #include <vector>
 

@@ -1,5 +1,6 @@
-// The store in a PostgreSQL server or in Citus. It passes each request to a lane, which is one
-// connection with its own queue. docs/internals/postgresql.md explains how the parts fit.
+// The store in a PostgreSQL server or in Citus, and its table of members. The store passes each
+// request to a lane, which is one connection with its own queue. docs/internals/postgresql.md
+// explains how the parts fit.
 
 #include "postgresql/postgresql_store.hpp"
 

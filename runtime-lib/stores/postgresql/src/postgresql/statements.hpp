@@ -1,7 +1,7 @@
 #pragma once
-// The prepared statements of the PostgreSQL store. On Citus, each of them must run on the server
-// that has its bucket and involve no other server. A small change can break that, so run
-// `./dev test citus` after any change.
+// The prepared statements of the PostgreSQL store, and the keys under which it stores rows. On
+// Citus, each statement must run on the server that has its bucket and involve no other server. A
+// small change can break that, so run `./dev test citus` after any change.
 
 #include <map>
 #include <span>

@@ -1,6 +1,7 @@
 #pragma once
 // Thin wrappers for the parts of SQLite's interface that the store needs. They throw SqliteError
-// instead of returning result codes. One thread at a time may use a connection.
+// instead of returning result codes. This file also explains those errors, and gathers the writes
+// of a commit. One thread at a time may use a connection.
 
 #include <cstdint>
 #include <stdexcept>

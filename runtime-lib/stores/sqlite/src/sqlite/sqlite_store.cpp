@@ -1,4 +1,5 @@
-// SqliteStore keeps grains in an SQLite file, in WAL mode with synchronous=FULL.
+// The store in an SQLite file, with its table of members and its watch for restores under a running
+// process.
 
 #include "sqlite/sqlite_store.hpp"
 
@@ -401,6 +402,7 @@ bool is_permanent(SqliteError const& error)
            code == SQLITE_MISMATCH;
 }
 
+// SqliteStore keeps grains in an SQLite file, in WAL mode with synchronous=FULL.
 class SqliteStore final : public BatchingStore, public StoreViews, public StoreDiagnosis {
 public:
     SqliteStore(std::string const& path, StoreFile::Mode mode)

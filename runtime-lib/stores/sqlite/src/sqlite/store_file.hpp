@@ -1,6 +1,5 @@
 #pragma once
-// StoreFile opens or creates an SQLite file, and checks that it is a usable Janus store.
-// If the constructor throws StoreError, it has changed nothing. One thread at a time may use it.
+// The file of an SQLite store: opening it, checking its format, and marking an unfinished restore.
 
 #include <atomic>
 #include <cstdint>
@@ -27,6 +26,8 @@ void require_sqlite_store(SqliteConnection& connection, std::string const& path)
 /// transaction. Throws SqliteError.
 std::string find_unfitting_part(SqliteConnection& connection);
 
+// StoreFile opens or creates an SQLite file, and checks that it is a usable Janus store.
+// If the constructor throws StoreError, it has changed nothing. One thread at a time may use it.
 class StoreFile {
 public:
     /// With `read`, the file stays as it is, and the process takes no number and can own no row.

@@ -1,3 +1,5 @@
+// The component `admin`: its options, and the module that it adds to each node.
+
 #include <algorithm>
 #include <cctype>
 #include <optional>

@@ -1,5 +1,5 @@
 #pragma once
-// How the dashboard of one member looks into the other members and their grains.
+// The requests with which the dashboard of one member inspects the other members and their grains.
 
 #include <functional>
 #include <map>

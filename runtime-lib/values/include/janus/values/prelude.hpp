@@ -1,5 +1,4 @@
 #pragma once
-
 // The free functions of Janus's prelude that belong to no value type. Any thread may call them.
 
 #include <cstdint>
