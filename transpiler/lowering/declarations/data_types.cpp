@@ -30,8 +30,8 @@ namespace {
 
 // -- The order of types
 
-// Each type comes after the types that it holds by value, and after forward
-// declarations of the types that it only refers to.
+// Each type comes after the types that it holds by value, and after forward declarations of the
+// types that it only refers to.
 
 struct OrderedType {
     Declaration const* declaration = nullptr;

@@ -1,5 +1,3 @@
-// Reads `@expose` on a grain, and decides which types may travel between it and a client.
-
 #include "semantics/declare/exposure.hpp"
 
 #include "semantics/declare/actor_signature.hpp"

@@ -9,6 +9,7 @@ namespace janus::detail {
 
 namespace {
 
+// A region takes small pieces until it has `small_total` bytes, and then pieces of huge pages.
 constexpr std::size_t small_piece = std::size_t{64} << 10;
 constexpr std::size_t small_total = std::size_t{1} << 20;
 constexpr std::size_t huge_page = std::size_t{2} << 20;

@@ -156,7 +156,7 @@ public:
     /// Requests a migration to a member that has failed to activate the grain, if it is harmless.
     void request_probe(NodeId target);
 
-    // -- Unloading in a drain; see IdleUnloading
+    // -- Unloading in a drain; see drain.cpp
 
     /// Deactivates the grain if it is idle, and keeps the token until the route has forgotten it.
     /// `was_idle` means that the grain had no cell a moment ago.

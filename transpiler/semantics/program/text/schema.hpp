@@ -26,7 +26,7 @@
 //! `work` accompanies `messages`. It says whether the grain can handle reminders and posts, and
 //! whether some grain may post to it. `in_place` and `edited` are those of `Actor`, and `edited`,
 //! `instances`, `stored_types` and `workflow` also accompany `messages`. The driver adds `api`;
-//! see tools/api/openapi.hpp.
+//! see tools/api/description.hpp.
 #pragma once
 
 #include "semantics/program/program.hpp"
