@@ -140,6 +140,7 @@ public:
     Runtime& runtime() noexcept { return *runtime_; }
 
     // -- for modules
+
     /// Replaces what SIGINT and SIGTERM do. Call it before `end_on_signals`.
     void set_end_request(std::function<void()> request) { request_end_ = std::move(request); }
     void record_lost_work() noexcept { has_lost_work_ = true; }

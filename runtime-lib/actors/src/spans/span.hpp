@@ -112,6 +112,7 @@ public:
     void submit(SpanData span) noexcept;
 
     // -- for the exporter
+
     /// Sets the function that is called when a batch has filled up, and by `close`. It runs under
     /// the recorder's lock, so it must only wake the exporter.
     void set_listener(std::function<void()> listener);

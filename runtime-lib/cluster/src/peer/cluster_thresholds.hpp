@@ -7,6 +7,7 @@ namespace janus::detail {
 
 struct ClusterThresholds {
     // -- links
+
     /// A larger frame is sent in pieces, so that frames for other receivers can pass it.
     static constexpr Threshold bulk_piece_bytes{64 << 10, 64, Threshold::pacing};
     /// So many bytes are written or acknowledged without waiting for more.
@@ -20,6 +21,7 @@ struct ClusterThresholds {
     static constexpr Threshold max_mailboxes_checked_per_turn{64, 0, Threshold::pacing};
 
     // -- placement
+
     /// A draining node with more grains than this unloads idle ones instead of migrating them.
     static constexpr Threshold many_hosted_grains{2'048, 0, Threshold::pacing};
     /// A migrating state is sent in pieces, which stay far below the limit of a frame.
@@ -30,6 +32,7 @@ struct ClusterThresholds {
     static constexpr Threshold max_concurrent_unloadings{2'048, 1, Threshold::pacing};
 
     // -- clients, groups and sessions
+
     /// A cell and its route take about a kilobyte. Beyond this number, idle routes are dropped
     /// sooner.
     static constexpr Threshold max_idle_routes{65'536, 0};

@@ -65,6 +65,7 @@ public:
     explicit Backpressure(PeerContext const& context) : context_(context) {}
 
     // -- any thread
+
     /// Returns whether a `send` to the receiver may continue without a pause.
     bool has_capacity(Address receiver) const noexcept;
     /// Returns whether so much is queued that `ask` and `try_send` are refused for every receiver.
@@ -81,6 +82,7 @@ public:
     void count_posted(std::size_t bytes) noexcept { queued_bytes_ += bytes; }
 
     // -- only in the peer's turn
+
     /// Removes a message from the level of the messages that wait for the peer's turn.
     void count_taken(Level message) noexcept
     {

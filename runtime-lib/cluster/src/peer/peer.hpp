@@ -44,6 +44,7 @@ public:
     void expect_joined() noexcept { has_joined_.store(true); }
 
     // -- only in the peer's turn. What is sent to a node that is not a member is dropped.
+
     /// See `Peers::joined`.
     void joined(std::string address);
     /// See `Peers::lost`.
@@ -64,6 +65,7 @@ public:
     HostedActors& hosted() noexcept { return hosted_; }
 
     // -- for simulations, between turns
+
     /// Counts what is in progress between the two nodes.
     struct Open {
         std::size_t bytes;    // sent but not yet acknowledged

@@ -42,6 +42,7 @@ public:
     std::string listen(std::string const& address);
 
     // -- membership, on the network thread
+
     /// Gives this node a new member id. All peers of the former id are treated as lost, so the
     /// messages that they have not delivered are discarded.
     void begin_as(NodeId self);
@@ -62,6 +63,7 @@ public:
     std::function<void(Peer&)> on_client_link_event;
 
     // -- sending
+
     /// Sends a feature's frame to a member, exactly once unless one of the two nodes is lost. The
     /// frames from this function arrive in order, but have no order relative to messages.
     template <class F> void send(NodeId node, F const& frame)
@@ -88,6 +90,7 @@ public:
     void keep_until_acked(Cell& target, std::shared_ptr<void const> token);
 
     // -- state
+
     /// Returns the number of replies that must still pass through this node on their way to another
     /// node. A reply counts from the arrival of its request, or of a message that contains its
     /// `Reply`, until that node has acknowledged it or the caller has stopped waiting.

@@ -33,12 +33,14 @@ public:
     }
 
     // -- messages from this node
+
     /// Watches the slot of a message that has been queued for `receiver`.
     void add_sent(std::uint64_t number, Address receiver, ReplySlot& slot);
     /// Looks for withdrawn messages at once, or after a short time if there are many to look at.
     void request_scan();
 
     // -- messages from the other node
+
     /// Makes a one-way message that has just been decoded withdrawable.
     void add_received(std::uint64_t number, Envelope& envelope);
     void on_frame(WithdrawalFrame const& frame);
@@ -75,6 +77,7 @@ public:
     RemoteCalls(PeerContext const& context, SendQueue& queue);
 
     // -- calls from this node
+
     /// Keeps the calls of a message that is being sent, until their replies arrive.
     void add(std::vector<RemoteCall> calls);
     /// Forgets a call that the other node has ignored. The call stays open if its `Reply` has

@@ -193,6 +193,7 @@ public:
     void begin_scan();
 
     // -- for the primaries
+
     /// Simulations also inspect the copies, between turns.
     CopyTable& copies() { return copies_; }
     Runtime& runtime() const { return placement.host.runtime(); }

@@ -108,6 +108,7 @@ public:
     bool ends_unnoticed(ExitReason const& reason) const override;
 
     // -- Commands
+
     /// Activates the grain even if it has no message.
     void request_activation();
     /// Activates the grain again once its present incarnation has ended.

@@ -208,6 +208,7 @@ public:
     void note_overdue_row(Address grain);
 
     // -- The end of the program; see shutdown.hpp.
+
     /// From now on alarms do not fire, and every deactivation has the reason `shutdown`.
     void begin_stopping() noexcept { stage_ = Stage::stopping; }
     /// From now on messages to inactive grains fail with ActorDead.

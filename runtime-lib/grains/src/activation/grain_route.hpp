@@ -48,12 +48,14 @@ public:
     virtual ~GrainRoute() = default;
 
     // -- Before the cell's first turn, on any thread. These must not call back into the GrainHost.
+
     /// Continues as the host of a grain that has hibernated.
     virtual void resume(std::unique_ptr<HibernatingRoute> kept) = 0;
     /// Continues with the subscription that an earlier route has cached.
     virtual void resume(std::unique_ptr<CachedLocation> location) = 0;
 
     // -- While the grain is inactive
+
     /// With `is_wanted`, the grain should be activated even though it has no message.
     virtual Place locate(bool is_wanted) = 0;
     /// Releases the cell if the route has nothing to keep, or only a CachedLocation. If it returns
@@ -69,6 +71,7 @@ public:
     virtual bool has_row() const = 0;
 
     // -- While the grain is active
+
     /// Loads the grain's row.
     virtual void load(StoreKey key, Store::Loaded done) = 0;
     /// Returns whether this node's lease allows the grain to reply.
@@ -91,6 +94,7 @@ public:
     virtual std::unique_ptr<HibernatingRoute> hibernate() = 0;
 
     // -- At any time
+
     /// Returns whether no migration and no lookup is in progress.
     virtual bool is_settled() const = 0;
     /// Returns whether the route's state is invalid. The grain's next turn then resets it.

@@ -73,6 +73,7 @@ public:
     virtual bool has_backlog(Runtime&, GrainType const&) const { return false; }
 
     // -- The life of a node, on the thread that starts or stops it
+
     /// Adds to the runtime's slots what the parts of one node share.
     virtual void attach(Runtime&) const {}
     /// Starts the kind's own background work on a real node that hosts grains.
@@ -85,6 +86,7 @@ public:
     virtual std::string_view drain_problem(Runtime&) const { return {}; }
 
     // -- Requests from callers who may have no permission; see `Incarnation::Purpose::screening`
+
     /// Returns true if a grain of the type can deny the kind's requests before its hooks have run.
     virtual bool screens(GrainType const&) const { return false; }
     /// Replies to the request and returns true, if the restored state denies it.

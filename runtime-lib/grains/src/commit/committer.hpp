@@ -74,6 +74,7 @@ public:
     ~Committer();
 
     // -- A turn begins
+
     /// Reports that a turn begins which may change the state. `is_send` marks a one-way message.
     void begin_turn(TurnCause cause, bool is_send = false);
     /// Makes the turn that has just begun atomic.
@@ -82,6 +83,7 @@ public:
     void begin_interleaved();
 
     // -- The turn runs
+
     /// Returns the queue for the effects of the grain's tasks, which is made on first use.
     std::shared_ptr<TaskEffectQueue> const& task_effect_queue();
     /// Adds what the tasks have sent to `effects()`. Returns whether they have sent anything.
@@ -98,6 +100,7 @@ public:
     void settle_wait(bool is_independent);
 
     // -- The turn ends
+
     /// Undoes the atomic turn, whose handler has returned. Held replies fail with `reason`.
     void undo_turn(AskError const& reason);
     void end_atomic_turn();
@@ -111,6 +114,7 @@ public:
     void collect();
 
     // -- Outside of turns
+
     /// Ends the hooks of an activation. Their effects leave at once if there is nothing to commit,
     /// and otherwise wait for the commit that precedes the first message.
     void end_activation();

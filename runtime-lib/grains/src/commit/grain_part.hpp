@@ -51,6 +51,7 @@ public:
     virtual ~GrainPart() = default;
 
     // -- The life of an incarnation
+
     /// Returns a task that loads what the part keeps outside the row, and yields whether it could.
     virtual std::optional<PolledTask<bool>> load(StoreRow const&) { return std::nullopt; }
     /// Called when the row has been decoded, before any hook runs.
@@ -63,6 +64,7 @@ public:
     virtual void on_leave() {}
 
     // -- Whenever the grain waits for a message outside an atomic turn, in this order
+
     /// Continues the part's protocol. The commit that follows releases what it sends.
     virtual void before_commit() {}
     /// Returns true if the part needs a turn at once, which shares the next commit with what has
@@ -75,6 +77,7 @@ public:
     virtual bool hold_messages() { return false; }
 
     // -- Turns and requests
+
     /// Runs a turn that the part has asked for, and returns the result of `start_turn`.
     virtual Behaviour begin_turn() { return {}; }
     /// Called after each turn that may have changed the state, before its commit.

@@ -7,6 +7,7 @@ namespace janus::detail {
 
 struct GrainThresholds {
     // -- state and commits
+
     /// A state of this size is written as changes.
     static constexpr Threshold large_state_bytes{1'024, 1};
     /// A state of this size is not encoded again after it has been loaded.
@@ -22,6 +23,7 @@ struct GrainThresholds {
     static constexpr Threshold max_store_permits{512, 2, Threshold::pacing};
 
     // -- memory
+
     /// Idle grains release their cells once a node has more grains than this.
     static constexpr Threshold max_cells{2'048, 0};
     /// Each of the 64 shards of names archives its inactive grains beyond this number.
@@ -30,6 +32,7 @@ struct GrainThresholds {
     static constexpr Threshold max_resumed_at_shutdown{8'192, 1, Threshold::pacing};
 
     // -- scans
+
     /// This many grains begin their due work together. They fill one transaction of the store.
     static constexpr Threshold due_batch_size{256, 1, Threshold::pacing};
     /// The next page is read when half of a page has been handled, which bounds the grains in
@@ -48,6 +51,7 @@ struct GrainThresholds {
     static constexpr Threshold listing_page_size{128, 2, Threshold::pacing};
 
     // -- posts
+
     /// A post to each of many grains would otherwise queue all their activations ahead of any call.
     /// Receivers that are slow for reasons of their own stop counting after the interval.
     static constexpr Threshold max_recent_sequences{512, 1, Threshold::pacing};
@@ -65,6 +69,7 @@ struct GrainThresholds {
     static constexpr Threshold max_outbox_queries{4'096, 1, Threshold::pacing};
 
     // -- keys
+
     /// A larger request is stored as digests, so that it takes no more of the space for keys.
     static constexpr Threshold max_recorded_request_bytes{128, 0, Threshold::pacing};
     /// The callers of a grain's exposed cases share this space for their replies.
@@ -75,6 +80,7 @@ struct GrainThresholds {
     static constexpr Threshold tombstone_bucket_bytes{1'024, 64, Threshold::pacing};
 
     // -- workflows and the quarantine
+
     /// Further effects of one type of workflow on a node wait for a permit.
     static constexpr Threshold max_running_effects{4'096, 1, Threshold::pacing};
     /// Beyond so many effects that wait for a permit, the due rows of their type are left in the
@@ -86,6 +92,7 @@ struct GrainThresholds {
     static constexpr Threshold max_stale_attempts{4'096, 0, Threshold::pacing};
 
     // -- the copies of an idle grain's state
+
     /// Smaller copies are not worth the cell that the grain keeps until it has freed them.
     static constexpr Threshold min_trimmed_bytes{16 << 10, 1};
     /// A grain frees them after this idle time, and another millisecond for each kilobyte. Making

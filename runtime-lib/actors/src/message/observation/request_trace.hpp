@@ -17,6 +17,7 @@
 namespace janus::detail {
 
 // -- the sender
+
 /// Begins the span of an ask, in a new trace if there is no current span. Any thread may call it
 /// before the request is delivered. `runtime` must be tracing.
 void begin_ask_span(Runtime& runtime, Envelope& envelope, ReplySlot& slot);
@@ -40,6 +41,7 @@ inline void trace_send(Envelope& envelope)
 std::optional<SpanContext> trace_post(Envelope& message, std::string_view receiver_type);
 
 // -- on the way
+
 /// Returns the span that has sent the message, or null.
 SpanContext const* sender_span(Envelope const& envelope) noexcept;
 /// Makes `context` the span that has sent the message, which has none yet.
@@ -56,6 +58,7 @@ inline bool is_plain_send(Envelope const& envelope) noexcept
 OwnedTrace remove_trace_mark(Envelope& envelope) noexcept;
 
 // -- the receiver
+
 /// Begins the span of the turn that takes the message, whose slot must have a trace.
 void begin_turn_span(Cell& cell, Envelope& envelope);
 /// Begins the span of a grain's activation, if `cell.request` has a trace. It ends like a turn's.

@@ -43,6 +43,7 @@ public:
     Link(PeerContext const& context, ReliableLink& reliable);
 
     // -- membership
+
     /// Opens the link, because the other node is a member. With a non-empty `address`, the other
     /// node is certain to know this node, so that a connection is expected.
     void open(std::string address);
@@ -67,6 +68,7 @@ public:
     bool is_reported_down() const noexcept { return is_reported_down_.load(); }
 
     // -- events
+
     /// Handles a connection that the other node has dialled, and on which it has sent `hello`.
     void on_accepted(LinkConnection connection, Hello hello);
     /// Makes a client's link use this connection instead of dialling, unless it has a working one.

@@ -45,6 +45,7 @@ public:
     std::uint64_t end() const noexcept { return dropped_ + bytes_.size(); }
 
     // -- receiving
+
     /// Counts a received frame towards the next acknowledgement.
     void count_received(Frame const& frame) noexcept { received_ += frame.size(); }
     std::uint64_t received() const noexcept { return received_; }

@@ -60,6 +60,7 @@ public:
     bool on_notice(StoredMessage const& notice);
 
     // -- Segments
+
     /// Returns false if the step has failed at once, because the workflow is cancelled.
     bool enter(StoredStep step);
     /// Gives the present step the arguments that a retry has evaluated. Returns false if they do
@@ -81,6 +82,7 @@ public:
     void get_stuck(std::string_view reason, StuckCause cause = StuckCause::code);
 
     // -- Between turns
+
     /// Ends a call or a join whose post has become a dead letter, for example in a version without
     /// `on_run`, and a join whose child has refused its `Start`. A call fails with `NodeLost` if a
     /// repair of a row has lost its reply.
