@@ -19,6 +19,7 @@ namespace janus {
 
 namespace detail {
 
+// Implements `run_program`, so that only `run` is compiled with the program.
 JANUS_NEEDS_PROGRAM int run_main(int argc, char const* const* argv, std::string_view name,
                                  std::function<std::int64_t(ActorSystem&)> const& run,
                                  Readiness readiness);

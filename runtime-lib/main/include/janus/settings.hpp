@@ -27,6 +27,7 @@ struct DeclaredSetting {
     std::ptrdiff_t offset; // of the field in its struct
 };
 
+// The types that a setting may have; see `Setting`.
 template <class T>
 concept ScalarSetting = Among<T, bool, float, double, String, std::string, Duration> ||
                         NamedEnum<T> || (Integer<T> && sizeof(T) <= 8);

@@ -206,6 +206,7 @@ std::string unknown_option_message(CLI::App const& app, std::string const& argum
                        detail::suggest_option(name, known));
 }
 
+// Prints the error, and exits with the code for an invalid command line.
 [[noreturn]] void leave(std::string const& program, std::string const& text)
 {
     std::cerr << program << ": " << text << "\nTry '" << program << " --help' for the options.\n";

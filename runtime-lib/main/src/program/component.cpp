@@ -1,3 +1,5 @@
+// Registers the component `program`, which has neither options nor a part in the node.
+
 #include "node/component.hpp"
 
 namespace janus::detail {

@@ -1,3 +1,6 @@
+// Parses janus.toml with toml++, checks each value against the type of its key, and converts it to
+// the text that a command line would have.
+
 #include "program/config_file.hpp"
 
 #include <algorithm>

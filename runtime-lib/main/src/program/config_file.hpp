@@ -19,6 +19,7 @@ enum class ConfigType {
     any,      ///< Any value. Only a boolean or a string keeps its text.
 };
 
+/// What one key of the file accepts.
 struct ConfigKey {
     ConfigType type = ConfigType::string;
     bool is_array = false;    ///< The value is an array whose elements are of `type`.
@@ -40,9 +41,10 @@ struct ConfigError : std::runtime_error {
     using std::runtime_error::runtime_error;
 };
 
-/// Reads the values of `keys` from the TOML 1.0 file at `path`, and skips its `[project]` table.
-/// Throws ConfigError for a file that cannot be read, and, with the file and the line, for a syntax
-/// error, a refused key or a value of the wrong type.
+/// Reads the values of `keys` from the TOML 1.0 file at `path`, and skips janusc's tables
+/// `[project]`, `[package]` and `[dependencies]`. Throws ConfigError for a file that cannot be
+/// read, and, with the file and the line, for a syntax error, a refused key or a value of the wrong
+/// type.
 std::map<std::string, ConfigEntry> read_config_file(std::string const& path, ConfigKeys const& keys,
                                                     UnknownKeys unknown);
 

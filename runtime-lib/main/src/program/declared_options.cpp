@@ -1,3 +1,6 @@
+// Reads and writes durations, adds each OptionSpec to CLI11, and suggests the nearest option for a
+// misspelt name.
+
 #include "program/declared_options.hpp"
 
 #include <algorithm>
@@ -49,6 +52,8 @@ std::string duration_text(Duration time)
     }
     return fmt::format("{}ms", time.millis());
 }
+
+// -- options and their names
 
 namespace {
 
@@ -169,6 +174,7 @@ void add_options(CLI::App& app, std::vector<OptionSpec> const& specs)
 std::string suggest_option(std::string_view name, std::vector<std::string> const& known)
 {
     std::string nearest;
+    // Allow one edit for every four characters, but at least one and at most three.
     std::size_t limit = std::clamp<std::size_t>(name.size() / 4, 1, 3) + 1;
     for (std::string const& candidate : known) {
         if (std::size_t const distance = option_distance(name, candidate); distance < limit) {

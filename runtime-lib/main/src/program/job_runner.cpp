@@ -1,3 +1,6 @@
+// The entry points of a generated program. `run_main` runs `main` and `run_tests` runs the tests,
+// each after reading the command line, unless the options hand the work to a JobRunner.
+
 #include "program/job_runner.hpp"
 
 #include <algorithm>
@@ -191,7 +194,8 @@ int run_main(int argc, char const* const* argv, std::string_view name,
         }
         system.stop();
         code = code == 0 ? system.exit_code() : code;
-        // A lost thread may be blocked in a `print`, and a signal must end the program in any case.
+        // An abandoned thread may be blocked in a `print`, and a signal must end the program in any
+        // case.
         if (system.has_lost_threads() || system.runtime().is_ending()) {
             treat_standard_output_as_log();
         }

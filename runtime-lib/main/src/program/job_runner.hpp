@@ -65,14 +65,14 @@ struct TestFailure {
     std::string place; // file:line
 };
 
-// Returns all tests of the program, ordered by file and line.
+// Returns all tests of the program, in the order of their modules' numbers.
 std::vector<TestCase> registered_tests();
 
 // Runs `body` and describes its exception, if any. `start` is the location to report if the
 // exception has none in the program.
 std::optional<TestFailure> failure_of(std::function<void()> const& body, std::string const& start);
 
-// Runs the test on a new actor system with the given seams.
+// Runs the test on a new actor system with the given seams. Returns nothing if the test passes.
 std::optional<TestFailure> run_test(TestCase const& test, Options const& options, Seams seams);
 
 } // namespace janus::detail

@@ -1,3 +1,6 @@
+// Fills the options that the command line has left unset from the environment and janus.toml, and
+// remembers the origin of each value for error messages and for --print-config.
+
 #include "program/option_sources.hpp"
 
 #include <filesystem>

@@ -1,3 +1,6 @@
+// Keeps the structs of settings that a program has declared, converts their fields from and to
+// text, and makes an option of each field.
+
 #include "program/settings.hpp"
 
 #include <algorithm>
