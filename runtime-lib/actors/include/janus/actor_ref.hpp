@@ -195,6 +195,7 @@ private:
             envelope->slot = reinterpret_cast<std::uintptr_t>(&slot);
             return envelope;
         } else {
+            // Bit 0 makes the mailbox send the reply; see `Envelope::slot`.
             detail::Envelope* envelope = make(std::forward<P>(payload));
             envelope->slot = reinterpret_cast<std::uintptr_t>(&slot) | 1;
             return envelope;

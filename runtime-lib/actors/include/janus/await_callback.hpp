@@ -17,9 +17,10 @@ namespace janus {
 
 namespace detail {
 
+// The state that the waiting coroutine shares with its completers.
 template <class T> struct CallbackJob final : BlockingJob {
     void start(std::shared_ptr<BlockingJob> const&) override { on_start(); }
-    void run() noexcept override {} // A simulation then calls `start` too.
+    void run() noexcept override {} // so that a simulation calls `start` too
 
     // Only the first call has an effect.
     void complete(std::optional<UnitIfVoid<T>> result, std::exception_ptr error)

@@ -26,6 +26,7 @@ namespace detail {
 // Panics if the capacity is negative.
 void check_capacity(std::int64_t capacity, std::source_location where);
 
+// Adds the buffer for values of type `T` to the untyped queue.
 template <class T> class ChannelOf final : public ChannelQueue {
 public:
     using ChannelQueue::ChannelQueue;

@@ -28,7 +28,7 @@ namespace janus::metrics {
 /// refers to the strings, so use it only as an argument.
 class Labels {
 public:
-    /// The most labels that a metric can have.
+    /// The maximum number of labels of a metric.
     static constexpr std::size_t max_size = 8;
 
     /// Creates the argument for a metric without labels.
@@ -40,7 +40,7 @@ public:
             append(value);
         }
     }
-    /// Takes the values from a list of Janus.
+    /// Takes the values from a Janus list.
     Labels(List<String> const& values)
     {
         for (String const& value : values) {
@@ -79,10 +79,9 @@ struct Amount {
     double value;
 };
 
-/// What counters, gauges and histograms have in common. Each of their methods panics if it gets
-/// another number of label values than the metric has labels. A metric holds up to 1,000 series.
-/// Further label values, and those that exceed 256 bytes or are not UTF-8, are recorded as
-/// `_other`, with one warning in the log.
+/// What counters, gauges and histograms have in common. Each of their methods panics if it gets too
+/// few or too many label values. A metric holds up to 1,000 series. Further label values, and those
+/// that exceed 256 bytes or are not UTF-8, are recorded as `_other`, with one warning in the log.
 class Metric {
 public:
     /// Creates a handle without a metric, whose methods panic.
@@ -92,6 +91,7 @@ public:
 
     /// Returns the name of the metric, which is the text that `println` shows.
     String to_text() const;
+    /// Returns whether both handles refer to the same metric.
     friend bool operator==(Metric const&, Metric const&) = default;
 
 protected:

@@ -18,6 +18,7 @@
 namespace janus {
 
 namespace detail {
+// Returns the file name of the executable, or "janus" if that is unknown.
 std::string executable_name();
 } // namespace detail
 
@@ -55,7 +56,7 @@ struct ClusterOptions {
     /// The capabilities for `@requires`, in addition to those that the node detects by itself.
     List<String> offers = {};
     /// The time limit for the whole shutdown, even outside a cluster. It includes `drain_delay`,
-    /// migrating grains away, and the wait for a store that is away.
+    /// migrating grains away, and the wait for an unavailable store.
     Duration drain = seconds(25);
     /// How long the node keeps running normally after a signal has made `/readyz` fail.
     Duration drain_delay = {};
@@ -99,8 +100,8 @@ struct Options {
     /// The secret that unlocks the details and the actions of the dashboard. If it is empty, a node
     /// whose `admin` is a loopback address logs a random one, and any other node stays locked.
     std::string admin_token = {};
-    /// The IP addresses and CIDR ranges of the reverse proxies whose headers HTTP servers believe.
-    /// If one is invalid, `http_listen` fails. See docs/guides/deployment.md.
+    /// The IP addresses and CIDR ranges of the reverse proxies whose headers HTTP servers trust. If
+    /// one is invalid, `http_listen` fails. See docs/guides/deployment.md.
     List<String> trusted_proxies = {};
     /// Whether those proxies write the `Forwarded` header instead of the `X-Forwarded-` headers.
     bool uses_forwarded_header = false;

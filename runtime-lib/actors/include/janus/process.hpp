@@ -1,6 +1,6 @@
 #pragma once
-// The command line, the environment and the clocks. Any thread may call these functions at any
-// time.
+// The command line, the environment, the clocks, and conversions of times. Any thread may call
+// these functions unless they say otherwise.
 
 #include <cstdint>
 
@@ -14,7 +14,7 @@ namespace janus {
 /// Returns the command-line arguments that follow the runtime's own options. Panics
 /// unless the caller is `main`, a test, an actor or a task.
 List<String> args();
-/// Returns the value of an environment variable, or null if it is not set.
+/// Returns the value of an environment variable, or `none` if it is not set.
 Option<String> env(String const& name);
 /// Flushes standard output and ends the process at once.
 [[noreturn]] void exit(std::int64_t code);
@@ -47,11 +47,11 @@ std::int64_t time_days_to_seconds(std::int64_t days);
 std::int64_t time_elapsed_millis(std::int64_t start, std::int64_t end);
 /// Returns `end - start` for two times in seconds.
 std::int64_t time_elapsed_seconds(std::int64_t start, std::int64_t end);
-/// Returns the year in UTC of a time in seconds since 1970.
+/// Returns the year in UTC of a time in seconds since 1970. Panics if the year overflows.
 std::int32_t time_year_from_timestamp(std::int64_t seconds);
 /// Returns 1 for a leap year of the Gregorian calendar, and otherwise 0.
 std::int32_t time_is_leap_year(std::int32_t year);
-/// Returns the number of days in a month. January is 1.
+/// Returns the number of days in a month. January is 1. Returns 0 for an invalid month.
 std::int32_t time_days_in_month(std::int32_t year, std::int32_t month);
 
 } // namespace janus

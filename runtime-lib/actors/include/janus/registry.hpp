@@ -21,11 +21,13 @@ namespace janus {
 
 namespace detail {
 
+// Returns false if another living actor has the name.
 bool register_address(String const& name, Address address, Protocols protocols);
 void unregister_address(String const& name);
 // Returns an empty address if the name is unknown, or its actor is gone or lacks a protocol.
 Address find_registered(String const& name, Protocols const& protocols);
 
+// These implement the monitors and links below for untyped addresses.
 void monitor_address(Address address,
                      std::function<Behaviour(Pid, ExitReason const&)> handler = nullptr);
 void demonitor_address(Address address);
@@ -34,6 +36,7 @@ void unlink_address(Address address);
 void trap_exits_here(bool on);
 
 class DelayedSend;
+// Schedules the envelope. The caller owns one reference to the result, and must release it.
 DelayedSend* send_later(Duration time, Address to, Envelope* envelope);
 void cancel_delayed(DelayedSend* sending) noexcept;
 void share_delayed(DelayedSend* sending) noexcept;

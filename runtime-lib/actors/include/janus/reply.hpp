@@ -180,6 +180,7 @@ public:
 private:
     template <class> friend class Reply;
 
+    // `bits_` holds the address of the slot, with these flags in its two low bits.
     static constexpr std::uintptr_t waiting_end = 1;
     static constexpr std::uintptr_t already_sent = 2;
 

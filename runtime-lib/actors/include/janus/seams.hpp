@@ -1,6 +1,7 @@
 #pragma once
 // Seams are the interfaces through which the runtime reaches the outside world. The real
-// implementations are in seams/. Tests and the simulator pass their own to a system.
+// implementations are in runtime-lib/actors/src/seams. Tests and the simulator pass their own to a
+// system.
 
 #include <cstdint>
 #include <functional>
@@ -114,6 +115,7 @@ class Scheduler;
 class Executor {
 public:
     virtual ~Executor() = default;
+    // Queues a turn of the runnable.
     virtual void ready(Runnable& runnable) noexcept = 0;
     // Runs turns until `done(context)` is true. Returns false if the clock reaches
     // `due_nanoseconds` first, or if nothing is left to run.

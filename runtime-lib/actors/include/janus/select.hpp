@@ -78,7 +78,7 @@ private:
     int end_wait() noexcept;
     int finish_wait();
 
-    static constexpr std::size_t few = 4;
+    static constexpr std::size_t few = 4; // this many cases need no allocation
     std::array<detail::ChannelOperation*, few> few_;
     std::unique_ptr<detail::ChannelOperation*[]> many_;
     std::span<detail::ChannelOperation*> operations_; // views few_ or many_

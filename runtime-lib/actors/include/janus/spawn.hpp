@@ -38,6 +38,7 @@ private:
     Strand* outer_strand_;
 };
 
+// Returns the runtime of the running actor, task or `main`. Panics on other threads.
 Runtime& current_runtime();
 
 template <class T, class... Arguments>
@@ -54,6 +55,7 @@ ActorRef<MessageOf<T>> spawn_in(Runtime& runtime, Arguments&&... arguments)
     return ActorRef<MessageOf<T>>(spawning.start(body, std::move(failure)));
 }
 
+// Returns the address of the running actor. In a task, that is the actor that spawned the task.
 Address own_address();
 void stop_running(ExitReason reason);
 

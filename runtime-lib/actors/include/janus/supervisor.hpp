@@ -37,10 +37,13 @@ namespace detail {
 
 class SupervisionTable; // the status of the children, readable from any thread
 
+// Starts a supervisor without a parent, and stores its table in `table`. `started` gets its reply
+// when all children have started.
 Address start_root(Runtime& runtime, std::unique_ptr<Supervisor> supervisor, std::string_view name,
                    std::shared_ptr<SupervisionTable>& table, ReplySlotOf<void>* started);
 // Throws the error `SupervisorFailed` if the supervisor has given up while it was starting.
 void require_started(ReplySlotOf<void> const& slot);
+// Each of these three sends a command to a supervisor, which replies through the slot.
 void post_stop_command(Address supervisor, ReplySlotOf<void>* stopped);
 void post_stop_child_command(Address supervisor, String id, ReplySlotOf<void>* stopped);
 void post_start_child_command(Address supervisor, String id, std::shared_ptr<Factory const> factory,

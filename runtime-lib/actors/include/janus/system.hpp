@@ -102,7 +102,7 @@ public:
     /// Returns the actor's counters, or `none` if `Options::observe` is off or the actor has ended.
     Option<ActorCounts> counts(Pid actor) const;
     /// Returns 1 if one of its supervisors gave up, or if `stop` has lost work because the store
-    /// was away. Otherwise returns 0.
+    /// was unavailable. Otherwise returns 0.
     int exit_code() const;
     /// Returns whether `stop` abandoned a thread because an actor never finished its turn. Such a
     /// thread may still access any object, so end the process without running destructors.

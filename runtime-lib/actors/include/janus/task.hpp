@@ -28,6 +28,7 @@ void continue_with(std::coroutine_handle<> caller) noexcept;
 // Allocates like `allocate_block`, and remembers the size for a RecursiveCall.
 void* allocate_large_frame(std::size_t size);
 
+// The part of a task's promise that does not depend on the type of the result.
 struct TaskPromiseBase : AwaitsOwnAwaiters {
     static void* operator new(std::size_t size)
     {
@@ -84,7 +85,7 @@ template <class T> struct TaskPromise : TaskPromiseBase {
         has_value = true;
     }
 
-    // This compiles faster than an Option.
+    // A union with a flag compiles faster than an Option.
     union {
         T value;
     };

@@ -1,5 +1,6 @@
 #pragma once
-// ActorBody<T> is the Body of an actor of class T. It calls whichever hooks the class defines.
+// ActorBody<T> is the Body of an actor of class T, and calls whichever hooks the class defines.
+// Other modules construct the body through `actor_table`, which spares them the class's definition.
 
 #include <string_view>
 #include <tuple>
@@ -24,6 +25,7 @@ namespace janus::detail {
 // variables.
 void share_variables(Cell& cell);
 
+// Sets the cell's kind before the actor's constructor runs, and returns the cell.
 inline Cell& cell_of_kind(Cell& cell, ActorKind const& kind)
 {
     if (kind.shares_variables) [[unlikely]] {
@@ -32,6 +34,8 @@ inline Cell& cell_of_kind(Cell& cell, ActorKind const& kind)
     cell.kind.store(&kind, std::memory_order_relaxed);
     return cell;
 }
+
+// -- hooks
 
 // Wraps a suspending hook in a coroutine that the turn can run.
 Behaviour run_hook(Task<> hook);
@@ -64,6 +68,7 @@ struct HookProbe : std::conditional_t<std::is_final_v<T>, std::false_type, T>, H
     static_assert((is_callable) || requires { &HookProbe<T>::name; }, \
                   "the runtime cannot call `" #name "`; it must be public and take " parameters)
 
+// This function and the next call the hook with as many arguments as it takes, if it exists.
 template <class T>
 Behaviour call_on_down([[maybe_unused]] T& actor, [[maybe_unused]] Pid const& pid,
                        [[maybe_unused]] ExitReason const& reason)
@@ -95,6 +100,8 @@ void call_on_crash([[maybe_unused]] T& actor, [[maybe_unused]] Error const& erro
     static_assert(std::is_void_v<decltype(hook())>, "`on_crash` cannot wait, and must return void");
     hook();
 }
+
+// -- the body
 
 template <class T> class ActorBody final : public Body {
     using Message = typename actor_traits<T>::message;

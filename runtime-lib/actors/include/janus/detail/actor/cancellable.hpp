@@ -22,7 +22,7 @@ protected:
     ~Cancellable() = default;
 
     std::atomic<bool> cancelled_{false};
-    // The group, which is set before this object is shared and outlives it
+    // The group, which is set before this object is shared, and outlives this object.
     Cancellable const* part_of_ = nullptr;
 };
 

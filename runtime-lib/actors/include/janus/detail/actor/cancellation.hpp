@@ -10,6 +10,7 @@
 
 namespace janus {
 
+/// The exception with which a cancelled wait ends. Its error is `AskError::Cancelled`.
 class Cancelled final : public EscapedError {
 public:
     explicit Cancelled(std::source_location where = std::source_location::current());
@@ -17,6 +18,7 @@ public:
 
 namespace detail {
 
+// The slow path of `must_cancel`, for a cell that has a ColdState. Returns false under a Shield.
 bool looks_cancelled(Cell const& cell) noexcept;
 
 // Returns whether the running task was cancelled. Call it only in the cell's turn.
@@ -35,7 +37,7 @@ inline bool may_continue(Cell& cell) noexcept
 
 } // namespace detail
 
-// Hides cancellation from the running task while it exists, so that clean-up code can wait.
+/// Hides cancellation from the running task while it exists, so that clean-up code can wait.
 class Shield {
 public:
     Shield();

@@ -30,6 +30,7 @@ private:
 
 } // namespace detail
 
+/// The closure that `confined` and `confined_to_actor` return.
 template <class F> class Confined {
 public:
     Confined(F function, bool is_of_actor, std::source_location where)
@@ -49,6 +50,7 @@ private:
     detail::Home home_;
 };
 
+/// Confines a function to the caller's strand. A call from elsewhere panics and names `where`.
 template <class F>
 Confined<F> confined(F function, std::source_location where = std::source_location::current())
 {

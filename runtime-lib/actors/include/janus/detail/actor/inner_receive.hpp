@@ -22,6 +22,7 @@ void end_inner_message(Cell& cell, std::uintptr_t outer_request, bool failed) no
 
 } // namespace detail
 
+/// Sets the current message aside while it exists. Used by generated code.
 template <class M> class InnerReceive {
 public:
     InnerReceive()
@@ -35,8 +36,9 @@ public:
         detail::end_inner_message(cell_, outer_request_, std::uncaught_exceptions() > exceptions_);
     }
 
+    /// Returns an awaitable that yields the next message.
     typename Mailbox<M>::Receive message() { return typename Mailbox<M>::Receive(cell_); }
-    // Yields `none` if no message arrives within `time`.
+    /// Works like `message`, but yields `none` if no message arrives within `time`.
     typename Mailbox<M>::ReceiveFor message_for(Duration time)
     {
         return typename Mailbox<M>::ReceiveFor(cell_, time);
@@ -48,8 +50,8 @@ private:
     int exceptions_;
 };
 
-// Returns the `Reply` of the message that is being handled, or else its acknowledgement. The result
-// may only fail, unless the request has no value.
+/// Returns the `Reply` of the message that is being handled, or else its acknowledgement. Unless
+/// the request has no value, use the result only to fail the request.
 template <class M> Reply<void> any_reply(M const& message)
 {
     if constexpr (HasReplyField<M>) {

@@ -19,6 +19,7 @@ public:
 
 template <class T, class M> class InterleavedRuns<T, M, true> {
 public:
+    // Returns another run of the actor's behaviour. Call `end` after that run has been destroyed.
     Behaviour begin(Cell& cell, T& actor)
     {
         inboxes_.push_back(std::make_unique<Mailbox<M>>(cell));

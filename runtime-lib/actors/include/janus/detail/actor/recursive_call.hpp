@@ -32,6 +32,7 @@ private:
     std::size_t inherited_depth_ = 0;
 };
 
+/// The untyped part of a RecursiveCall, which is a link of the list.
 class RecursiveCallBase : OwnAwaiter {
 public:
     RecursiveCallBase(RecursiveCallBase const&) = delete;
@@ -59,7 +60,8 @@ private:
 
 } // namespace detail
 
-/// Used by generated code. Is awaited once, in place of the task that it wraps.
+/// Wraps a task, and is awaited once in its place. Awaiting it panics with P008 if the recursion is
+/// too deep. Used by generated code.
 template <class T = void> class RecursiveCall final : detail::RecursiveCallBase {
 public:
     template <class Other>

@@ -22,6 +22,7 @@ namespace janus {
 
 namespace detail {
 
+// Returns whether the error is of type `E`. Every error is of type `Error`.
 template <class E> bool is_error_of(Error const& error)
 {
     if constexpr (std::is_same_v<E, Error>) {
@@ -58,6 +59,7 @@ template <class M> void drop_failed_message(M& message, Error const& error)
 
 } // namespace detail
 
+/// Runs an arm that does not wait, and drops `message` if one of `Errors` escapes from the arm.
 template <class... Errors, class M, std::invocable Handling>
 void resume_after(M& message, Handling handling)
 {
@@ -73,6 +75,7 @@ void resume_after(M& message, Handling handling)
     }
 }
 
+/// Works like the other overload, for an arm that waits.
 template <class... Errors, class M> Task<> resume_after(M& message, Task<> handling)
 {
     try {

@@ -51,6 +51,7 @@ inline void* allocate_block(std::size_t size)
     return allocate_small((size - 1) / block_class_size);
 }
 
+// `size` must be the size with which the block was allocated.
 inline void free_block(void* block, std::size_t size) noexcept
 {
     if (size > largest_block || size == 0) {

@@ -34,7 +34,10 @@ struct ActorKind {
     Protocols (*protocols)() = nullptr; // lists the message types that the actor accepts
 };
 
+// The kind of a task, and of a cell whose actor has not been constructed yet.
 inline constexpr ActorKind unknown_kind{};
+
+// -- the optional members of `actor_traits<T>`, with their defaults
 
 template <class T> constexpr MailboxOptions mailbox_of()
 {
@@ -81,6 +84,7 @@ template <class T> constexpr std::span<std::string_view const> reentrant_message
     }
 }
 
+// The kind of the actors of class `T`.
 template <class T>
 inline constexpr ActorKind actor_kind{actor_traits<T>::name,
                                       MailboxLimits(mailbox_of<T>()),

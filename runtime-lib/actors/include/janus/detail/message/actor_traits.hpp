@@ -12,6 +12,7 @@
 
 namespace janus {
 
+/// Specialise it for each actor class, with the type `message` and the string `name`.
 template <class T> struct actor_traits;
 
 /// Holds what the users of a generated class need: `message`, `name`, and the `key` of a grain or
@@ -22,7 +23,7 @@ template <class T> struct actor_interface;
 
 namespace detail {
 
-// Says that `T` and its traits may be incomplete. Only `actor_table` or `grain_table` may use them.
+// True if `T` and its traits may be incomplete. Only `actor_table` or `grain_table` may use them.
 template <class T>
 concept Opaque = requires { actor_interface<T>::name; };
 
@@ -34,6 +35,7 @@ template <class T> using MessageOf = typename InterfaceOf<T>::message;
 
 } // namespace detail
 
+/// True if `T` is the class of an actor or a grain, and false for a supervisor.
 template <class T>
 concept ActorClass = requires {
     typename detail::MessageOf<T>;

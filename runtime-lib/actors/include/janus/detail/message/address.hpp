@@ -49,10 +49,12 @@ Delivery post_if_capacity(Address to, Envelope* envelope);
 // Delivers a request. If that is impossible, the slot fails with the reason at once.
 void post_request(Address to, Envelope* envelope, ReplySlot& slot) noexcept;
 
+// Returns whether the actor still accepts messages. An inactive grain counts as alive.
 bool is_alive(Address address) noexcept;
 // Returns the grain's current address, and allocates a cell if the grain has none. The result is
 // empty for other actors and, with `for_message`, once the node has closed the grain's mailbox.
 Address present_address(Address grain, bool for_message = false) noexcept;
+// These implement `id`, `stop` and `kill` of ActorRef.
 Pid pid_of(Address address) noexcept;
 void request_stop(Address address, ExitReason reason) noexcept;
 void request_kill(Address address) noexcept;

@@ -28,8 +28,10 @@ std::int64_t request_deadline(Cell const& cell, Duration timeout) noexcept;
 /// milliseconds. Call it on the turn of that cell, just before the cell parks.
 bool defer_timer(ReplySlot const& slot, std::int64_t deadline) noexcept;
 
+// Deadlines are in milliseconds since the cell's system started.
 bool has_passed(Cell const& cell, std::int64_t deadline) noexcept;
 
+// Creates the slot for a request that `waiter` makes now.
 template <class T> ReplySlotOf<T>* open_slot(Cell& waiter, Duration timeout)
 {
     auto* slot = new ReplySlotOf<T>;
@@ -63,10 +65,11 @@ template <class T> struct SlotOwner {
 
 } // namespace detail
 
+/// The awaitable that `ActorRef::ask` and `Reply::wait` return. It yields a `Result<T>`.
 template <class T> class [[nodiscard]] Asking : detail::Waiter {
 public:
-    // Takes over the waiting end. With `is_request`, this is the only wait for the reply. Otherwise
-    // the slot belongs to a `Reply`, which may be waited for again.
+    /// Takes over the waiting end. With `is_request`, this is the only wait for the reply.
+    /// Otherwise the slot belongs to a `Reply`, which may be waited for again.
     Asking(detail::ReplySlotOf<T>* slot, std::int64_t deadline, bool is_request)
         : Waiter{.ready = &Asking::is_ready,
                  .cancellable = true,

@@ -12,6 +12,7 @@
 
 namespace janus {
 
+/// Owns a coroutine that has not started. An empty behaviour converts to false.
 class [[nodiscard]] Behaviour {
 public:
     struct promise_type : detail::Pooled, detail::AwaitsOwnAwaiters {
@@ -44,7 +45,7 @@ public:
     }
 
     explicit operator bool() const { return static_cast<bool>(handle_); }
-    // The caller owns the coroutine from now on.
+    /// Returns the coroutine, which the caller must destroy, and leaves this object empty.
     Handle release() { return std::exchange(handle_, {}); }
 
 private:

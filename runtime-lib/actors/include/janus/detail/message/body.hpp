@@ -20,6 +20,7 @@ public:
 
     // Returns the name from actor_traits.
     virtual std::string_view name() const noexcept = 0;
+    // Returns the actor's own coroutine, which receives its messages.
     virtual Behaviour run() = 0;
     // Each hook returns an empty behaviour if it is absent or has already run to completion.
     virtual Behaviour on_start() { return {}; }

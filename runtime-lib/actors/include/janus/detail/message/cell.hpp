@@ -66,6 +66,9 @@ struct MessageWaiter : Waiter {
     Envelope* taken = nullptr; // set by the turn for the coroutine that it resumes
 };
 
+// The stages in the life of a cell. A grain without an activation is `inactive`, and a supervised
+// child without an incarnation is `down`. Before it runs `on_stop` in the phase `stopping`, an
+// actor finishes either its mailbox (`draining`) or only its current message (`halting`).
 enum class Phase : std::uint8_t {
     inactive,
     down,
@@ -117,19 +120,20 @@ struct alignas(64) CellFront {
     ActorKind const& actor_kind() const noexcept { return *kind.load(std::memory_order_relaxed); }
 };
 
+// Adds the second cache line. Apart from the atomic members, only the cell's turn touches it.
 struct Cell : CellFront, Runnable {
     std::atomic<std::uint8_t> handled{0}; // see `message_number`
     std::atomic<Signal*> signal_list{nullptr};
-    Envelope* queue = nullptr;
+    Envelope* queue = nullptr;    // the messages that were taken from `inbox`, oldest first
     std::coroutine_handle<> next; // resumed by the next step of the turn
-    Waiter* waiter = nullptr;
+    Waiter* waiter = nullptr;     // what `next` waits for, or null if it can run
     // The slot of the request being handled, which the cell co-owns. It is encoded like
     // `Envelope::slot`.
     std::uintptr_t request = 0;
     std::coroutine_handle<> root; // the actor's own coroutine, or the hook that is running
 };
 
-static_assert(sizeof(Cell) == 128);
+static_assert(sizeof(Cell) == 128); // two cache lines
 
 // Set in `Cell::handled` while HandlerAges times the handler.
 inline constexpr std::uint8_t watched_handler_bit = 128;

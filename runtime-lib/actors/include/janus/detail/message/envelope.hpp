@@ -61,12 +61,13 @@ struct Envelope {
     void* payload() { return reinterpret_cast<char*>(this) + operations->offset; }
 };
 
+// Returns the slot in a value of `Envelope::slot`, without the two flags.
 inline ReplySlot* request_slot(std::uintptr_t slot) noexcept
 {
     return reinterpret_cast<ReplySlot*>(slot & ~std::uintptr_t{3});
 }
 
-inline constexpr std::uintptr_t interleaves = 2;
+inline constexpr std::uintptr_t interleaves = 2; // bit 1 of `Envelope::slot`
 
 // A message that is alone in the inbox may stay there while it is handled, which saves an atomic
 // exchange with the senders. Its block must then outlive the message.
@@ -82,7 +83,9 @@ constexpr bool is_acknowledged(std::uintptr_t slot) noexcept
 
 static_assert(sizeof(Envelope) == 48);
 
-// Blocks are aligned to 16 bytes; few payloads need that.
+// -- payloads
+
+// The payload follows the header at its own alignment, which is at most that of the block.
 template <class M>
 inline constexpr std::size_t payload_offset =
     (sizeof(Envelope) + alignof(M) - 1) / alignof(M) * alignof(M);
@@ -143,11 +146,14 @@ inline constexpr PayloadOperations payload_operations{&destroy_payload<M>,
                                                       wire_of_type<M>(),
                                                       IsForRuntime<M>};
 
+// -- making and freeing envelopes
+
 // True if P is a whole message of type M, or one case of M.
 template <class P, class M>
 concept PayloadFor = std::is_same_v<std::remove_cvref_t<P>, M> ||
                      CaseOf<std::remove_cvref_t<P>, M> || (!Sum<M> && detail::Converts<P&&, M>);
 
+// Returns a new envelope with a message of type `M`. Throws std::bad_alloc.
 template <class M, class P> Envelope* make_envelope(P&& content)
 {
     static_assert(alignof(M) <= block_alignment,

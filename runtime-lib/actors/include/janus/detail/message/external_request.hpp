@@ -13,6 +13,7 @@
 
 namespace janus::detail {
 
+// Says where the callback of a request runs.
 enum class CallbackKind : std::uint8_t {
     // Wakes the thread in `ExternalRequest::wait`.
     unblocks,
@@ -23,7 +24,7 @@ enum class CallbackKind : std::uint8_t {
     deferred
 };
 
-// Any thread may use a request.
+// The untyped part of a request, with its state and its deadline. Any thread may use it.
 class ExternalRequest : ReplyListener {
 public:
     enum class State : std::uint8_t { pending, replied, timed_out, cancelled, refused };
@@ -35,7 +36,7 @@ public:
     // Begins the request and delivers its message.
     static void send(std::shared_ptr<ExternalRequest> const& self, Address to, Envelope* message,
                      Duration timeout);
-    // Panics on a worker thread. Call it before sending a request to `wait` for.
+    // Panics on a worker thread. Call it before sending a request for which the thread will `wait`.
     static void check_may_block(char const* function);
     // Blocks until the request has ended.
     void wait();
@@ -64,6 +65,7 @@ private:
     std::shared_ptr<ExternalRequest> self_; // a listener must live until its slot has called it
 };
 
+// A request that owns the slot for a reply of type `T`.
 template <class T> class RequestFor : SlotOwner<T>, public ExternalRequest {
 public:
     explicit RequestFor(CallbackKind kind) : ExternalRequest(*slot, kind) {}
@@ -74,6 +76,7 @@ public:
     Result<T> take() { return state() == State::replied ? SlotOwner<T>::take() : error(); }
 };
 
+// A request that passes its `Result<T>` to a callback.
 template <class T, class F> class CallbackRequest final : public RequestFor<T> {
 public:
     CallbackRequest(CallbackKind kind, F callback)

@@ -51,6 +51,8 @@ struct YieldWaiter : Waiter {
 
 } // namespace detail
 
+/// Counts one iteration each time it is awaited, and yields when the turn has none left. Construct
+/// it only in an actor, a task or `main`.
 class FairTurn : detail::YieldWaiter {
 public:
     FairTurn() : YieldWaiter(&FairTurn::is_ready), cell_(detail::current_cell())
@@ -85,8 +87,8 @@ private:
     detail::Cell& cell_;
 };
 
-// A FairTurn with its own iteration limit, which applies until the function returns
-// (`@reductions(limit: 500)`).
+/// A FairTurn with its own iteration limit, which applies until the function returns
+/// (`@reductions(limit: 500)`).
 class LimitedTurn : public FairTurn {
 public:
     explicit LimitedTurn(std::uint32_t reductions);

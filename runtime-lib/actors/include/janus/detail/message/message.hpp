@@ -17,7 +17,7 @@
 
 namespace janus {
 
-// The message type of an actor with several protocols. `value.index()` identifies the protocol.
+/// The message type of an actor with several protocols. `value.index()` identifies the protocol.
 template <class... Messages> struct OneOf {
     Variant<Messages...> value;
 
@@ -32,6 +32,7 @@ template <class... Messages> struct OneOf {
 
 namespace detail {
 
+// `type` is the protocol of the message type `M` in which a payload `P` is sent, if `M` accepts it.
 template <class M, class P> struct ProtocolFor {
     using type = M;
     static constexpr bool accepts = PayloadFor<P, M>;
@@ -57,6 +58,7 @@ template <class P, class First, class... Others> struct ProtocolFor<OneOf<First,
 template <class T> struct is_one_of : std::false_type {};
 template <class... Messages> struct is_one_of<OneOf<Messages...>> : std::true_type {};
 
+// Moves the payload, which must be one of `Messages`, into a OneOf.
 template <class... Messages>
 OneOf<Messages...> take_one_of(Envelope& envelope, std::type_identity<OneOf<Messages...>>)
 {
@@ -70,6 +72,7 @@ OneOf<Messages...> take_one_of(Envelope& envelope, std::type_identity<OneOf<Mess
     return std::move(*message);
 }
 
+// Moves the message out of the envelope, and frees the envelope.
 template <class M> M open_envelope(Envelope* envelope)
 {
     struct Disposal {
@@ -124,8 +127,8 @@ void dead_letter_unmatched(std::string_view type_name, std::string_view case_nam
 
 } // namespace detail
 
-// Handles a message that no receive arm matched. Its caller gets `Unhandled`, and the actor
-// continues. `maybe_executed` says that the message may have had an effect, as through a guard.
+/// Handles a message that no receive arm matched. Its caller gets `Unhandled`, and the actor
+/// continues. Set `maybe_executed` if the message may have had an effect, for example in a guard.
 template <class M> void unhandled(M& message, bool maybe_executed = false)
 {
     if constexpr (detail::is_one_of<M>::value) {

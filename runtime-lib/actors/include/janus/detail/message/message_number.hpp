@@ -46,6 +46,7 @@ template <class... Messages> std::size_t number_of_case(OneOf<Messages...> const
     return found;
 }
 
+// Records the number of the message that the actor has just taken. Call it in the cell's turn.
 template <class M> void note_message(Cell& cell, M const& message) noexcept
 {
     std::size_t const number = number_of_case(message);
@@ -55,6 +56,8 @@ template <class M> void note_message(Cell& cell, M const& message) noexcept
     cell.handled.store(static_cast<std::uint8_t>(fits ? number : max_message_number),
                        std::memory_order_relaxed);
 }
+
+// -- from a number back to a name
 
 inline std::string name_among(std::string_view type, std::span<std::string_view const> cases,
                               std::size_t number)

@@ -9,6 +9,7 @@ namespace janus {
 
 namespace detail {
 
+// The address of one variable, and how to copy the variable for another node.
 struct ModuleVariable {
     void* place;
     void* (*copy)(void const* value) = nullptr; // if null, all nodes share the variable
@@ -28,13 +29,14 @@ struct ModuleVariable {
 
 } // namespace detail
 
-// Registers a module's variables. It is constructed before `main`.
+/// Registers a module's variables. It is constructed before `main`.
 class ModuleVariables {
 public:
     ModuleVariables(std::initializer_list<detail::ModuleVariable> variables);
 };
 
-// Returns the running actor's node's copy of the variable, or the variable itself outside actors.
+/// Returns the copy of the variable on the running actor's node, or the variable itself outside
+/// actors.
 template <class T> T& node_local(T& variable) noexcept
 {
     return *static_cast<T*>(detail::place_on_this_node(&variable));

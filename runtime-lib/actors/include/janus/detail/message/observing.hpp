@@ -8,9 +8,10 @@
 
 namespace janus {
 
+/// The result of `ActorSystem::counts`.
 struct ActorCounts {
-    std::uint64_t messages = 0;
-    // The estimated running time, from measuring one turn in 16.
+    std::uint64_t messages = 0; ///< The number of messages that the actor has taken.
+    /// The estimated running time, from measuring one turn in 16.
     Duration busy;
 };
 

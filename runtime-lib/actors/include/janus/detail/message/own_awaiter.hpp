@@ -10,7 +10,8 @@
 
 namespace janus::detail {
 
-// The base of an awaiter that leaves the resumption to the turn, unless its base is Waiter.
+// Marks an awaiter that lets the turn resume its coroutine. An awaiter that derives from Waiter
+// needs no such mark.
 struct OwnAwaiter {};
 
 // g++ 12 copies an awaiter that `await_transform` returns by reference, so it gets this instead.

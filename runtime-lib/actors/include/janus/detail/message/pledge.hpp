@@ -9,8 +9,10 @@
 
 namespace janus {
 
+/// The type of `actor_traits<T>::pledge`. By default it forbids nothing.
 class Pledge {
 public:
+    /// The operations that a pledge can forbid. `fs` is the file system, and `sys` the process.
     enum Ability : std::uint8_t {
         fs_read,
         fs_write,
@@ -23,6 +25,7 @@ public:
     };
 
     constexpr Pledge() = default;
+    /// Creates a pledge that forbids the listed abilities.
     constexpr Pledge(std::initializer_list<Ability> given_up)
     {
         for (Ability const ability : given_up) {
@@ -30,6 +33,7 @@ public:
         }
     }
 
+    /// Returns whether the ability has been renounced.
     constexpr bool forbids(Ability ability) const { return (given_up_ >> ability & 1) != 0; }
 
 private:

@@ -17,6 +17,7 @@ inline Protocols protocols_in(std::initializer_list<PayloadOperations const*> li
     return listed;
 }
 
+// Lists the protocols of the message type `M`. Only a OneOf has more than one.
 template <class M> struct ProtocolsOf {
     static Protocols list() { return detail::protocols_in({&payload_operations<M>}); }
 };
@@ -24,6 +25,7 @@ template <class... Messages> struct ProtocolsOf<OneOf<Messages...>> {
     static Protocols list() { return detail::protocols_in({&payload_operations<Messages>...}); }
 };
 
+// Returns whether each of the `wanted` protocols is among the `known` ones.
 inline bool takes_all(Protocols const& known, Protocols const& wanted)
 {
     return std::all_of(wanted.begin(), wanted.end(), [&](auto const* one) {

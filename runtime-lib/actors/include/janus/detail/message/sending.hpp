@@ -20,6 +20,8 @@ bool post_in_loop(Address to, Envelope* envelope, Address& full);
 
 } // namespace detail
 
+/// The awaitable that `ActorRef::send_when_ready` returns. Only an actor, a task or `main` may
+/// await it.
 class [[nodiscard]] Sending : detail::OwnAwaiter {
 public:
     Sending(detail::Address to, detail::Envelope* envelope)

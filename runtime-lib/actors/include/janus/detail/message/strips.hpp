@@ -14,15 +14,16 @@
 
 namespace janus {
 
-// Runs a loop outside its coroutine, because g++ keeps all variables of a coroutine in memory.
+/// Runs a loop outside its coroutine, because g++ keeps all variables of a coroutine in memory.
 template <class Loop> [[gnu::noinline, gnu::flatten]] void outlined(Loop const& loop)
 {
     Loop{loop}(); // the copy stays in registers, which avoids a store-forwarding stall
 }
 
-// The range over which a `while` loop iterates.
+/// The range over which a `while` loop iterates.
 inline constexpr Range<std::uint64_t> endless = range(std::uint64_t{1}, ~std::uint64_t{0});
 
+/// Tracks the progress of one loop over `View`. Use it only in the turns of the loop's actor.
 template <class View> class Strips {
     using Length = detail::Length;
 
@@ -32,6 +33,7 @@ public:
         : iterations_left_(turn.cell().iterations_left), items_(indexed(items))
     {}
 
+    /// One piece of the loop, as a range. Its destructor charges the iterations to the turn.
     class Strip {
     public:
         explicit Strip(Strips& whole) : whole_(whole), items_(whole.items_), at_(whole.done_)
@@ -73,7 +75,7 @@ public:
 
     View items() const { return items_; }
     bool remain() const { return done_ != items_.length; }
-    // Returns the next piece. Leaving a piece early ends the whole loop.
+    /// Returns the next piece. Leaving a piece early ends the whole loop.
     Strip next() { return Strip(*this); }
 
 private:

@@ -26,7 +26,8 @@ private:
 // Returns the milliseconds since the cell's system started.
 std::int64_t now_milliseconds(Cell const& cell) noexcept;
 
-// Wakes `cell` no earlier than `due`. The timer must not be armed.
+// Wakes `cell` no earlier than `due`, which is a time like `now_milliseconds`. The timer must not
+// be armed.
 void arm(Timer& timer, Cell& cell, std::int64_t due) noexcept;
 // Ensures that the timer does not fire after this call.
 void disarm(Timer& timer) noexcept;

@@ -87,6 +87,7 @@ void wait_until(Runtime& runtime, std::atomic<bool> const& done);
 // Blocks like `wait_until`, but cancels `main` if the program is asked to end while `main` is not
 // waiting for that. Returns false if `main` is stuck or late, and has been abandoned.
 bool wait_for_main(Runtime& runtime, Address main, std::atomic<bool> const& done);
+// Throws `Cancelled`, whose header this file does not include.
 [[noreturn]] void throw_cancelled();
 
 // Runs the function as an actor and returns its result; a task is awaited first. Rethrows any

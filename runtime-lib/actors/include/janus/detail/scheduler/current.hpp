@@ -46,6 +46,7 @@ struct Current {
     std::uint8_t sends_left = 0;
 };
 
+// Returns the state of this thread. Do not keep the reference across a suspension.
 Current& current() noexcept;
 
 // Returns the running actor, task or `main`. Panics if this thread runs none.

@@ -21,6 +21,7 @@ public:
     FileSystem& operator=(FileSystem const&) = delete;
     virtual ~FileSystem() = default;
 
+    // Returns `none` if nothing is found at the path.
     virtual FileKind kind(std::string const& path) = 0;
     virtual Result<std::int64_t, IoError> size(std::string const& path) = 0;
     virtual Result<std::string, IoError> read(std::string const& path) = 0;
@@ -29,6 +30,7 @@ public:
                                                    std::size_t size) = 0;
     // Returns a number that changes when the file changes, or 0 if the path is not a regular file.
     virtual std::uint64_t version(std::string const& path) = 0;
+    // Creates the file if it is missing. Without `append`, replaces its content.
     virtual Result<void, IoError> write(std::string const& path, std::string_view content,
                                         bool append) = 0;
     // Returns the sorted names of the entries, without the directory's own path.
@@ -40,6 +42,7 @@ public:
     virtual Result<void, IoError> rename(std::string const& from, std::string const& to) = 0;
 };
 
+// Returns the real file system, which refuses to open the files of the program's store.
 FileSystem& machine_files() noexcept;
 // Returns the file system of the calling actor's system, or the machine's outside actors.
 FileSystem& file_system() noexcept;

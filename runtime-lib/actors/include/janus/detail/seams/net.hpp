@@ -15,6 +15,7 @@ namespace janus::detail {
 
 class Poller;
 
+// One end of a connection.
 class Stream {
 public:
     using Received = std::function<void(std::string_view piece)>;
@@ -28,6 +29,7 @@ public:
     // Starts reading, and may be called only once. `received` also gets the bytes that arrived
     // earlier. An empty piece marks the end of the stream.
     virtual void read(Received received) = 0;
+    // Queues the bytes for sending; see `unsent`.
     virtual void write(std::string_view bytes) = 0;
     // Lets the threads that use `poller` read the stream, which saves a hand-over between threads.
     // `received` may then run on any of them, beside other callbacks and after `Net::stop`, but
@@ -54,17 +56,20 @@ public:
     // Returns why the stream ended, or the empty string if the peer finished it normally. Call it
     // only after the end was reported.
     virtual std::string failure() = 0;
+    // Returns the address of the peer.
     virtual std::string other_address() = 0;
     // Returns whether the other side has a certificate that allows it to be only a client. Call it
     // after the first bytes have arrived.
     virtual bool has_client_certificate() { return false; }
 };
 
+// Thrown by `Net::listen` if another socket has the address.
 class AddressInUse : public ClusterError {
 public:
     using ClusterError::ClusterError;
 };
 
+// Accepts and opens streams, and owns the network thread.
 class Net {
 public:
     // The stream is null if the process has no file descriptor left for a waiting client.
@@ -78,6 +83,7 @@ public:
     // Takes an address that `listen` returned.
     virtual void stop_listening(std::string const& address) = 0;
     virtual void connect(std::string const& address, Connected connected) = 0;
+    // Runs `call` on the network thread after the delay.
     virtual void after(std::int64_t milliseconds, std::function<void()> call) = 0;
     // Waits for the running callback and prevents further ones. Do not call it on the network
     // thread.

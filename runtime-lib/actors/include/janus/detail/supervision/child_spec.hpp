@@ -44,6 +44,7 @@ public:
 Body* make_supervisor_body(Cell& cell, std::unique_ptr<Supervisor> supervisor,
                            std::string_view name);
 
+// The factory for an actor, a grain or a supervisor of class `T`.
 template <class T, class... Arguments> class FactoryOf final : public Factory {
 public:
     template <class... Given>
@@ -109,26 +110,35 @@ template <class T, class... Given> std::shared_ptr<Factory const> make_factory(G
 
 } // namespace detail
 
+/// An element of `Supervisor::children`. Create it with `child` or `pool`. Each of the methods that
+/// set a policy returns a changed copy.
 class ChildSpec {
 public:
-    // The factory may be null for a pool, which starts empty.
+    /// Used by `child` and `pool`. The factory may be null for a pool, which starts empty.
     ChildSpec(String id, std::shared_ptr<detail::Factory const> factory, Shutdown shutdown)
         : id_(std::move(id)), factory_(std::move(factory)), shutdown_(shutdown)
     {}
 
+    /// Sets after which exits the child is restarted. The default is `permanent`.
     ChildSpec restart(Restart policy) const { return with(&ChildSpec::restart_, policy); }
+    /// Sets how long the child may take to stop before it is killed.
     ChildSpec shutdown(Shutdown limit) const { return with(&ChildSpec::shutdown_, limit); }
+    /// Sets how long the child may take to start before it is killed. The default is 10 seconds.
     ChildSpec start_timeout(Duration limit) const
     {
         return with(&ChildSpec::start_timeout_, limit);
     }
+    /// Lets the end of the child stop its supervisor; see `AutoShutdown`.
     ChildSpec significant(bool yes = true) const { return with(&ChildSpec::significant_, yes); }
+    /// Allows a restart after the child has broken its pledge.
     ChildSpec restart_on_pledge(bool yes = true) const
     {
         return with(&ChildSpec::restart_on_pledge_, yes);
     }
-    // Makes this a pool, whose members `start_child` starts, each with its own arguments.
+    /// Makes this a pool, whose members `start_child` starts, each with its own arguments.
     ChildSpec pool(bool yes = true) const { return with(&ChildSpec::pool_, yes); }
+
+    // -- used by the runtime
 
     String const& id() const { return id_; }
     std::shared_ptr<detail::Factory const> const& factory() const { return factory_; }

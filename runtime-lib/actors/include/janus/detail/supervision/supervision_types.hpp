@@ -36,6 +36,7 @@ struct Intensity {
 /// defaults to 10 seconds or twice the last delay, whichever is longer.
 class Backoff {
 public:
+    /// Returns a backoff with these settings. A zero `reset_after` selects the default.
     static constexpr Backoff exponential(Duration base, Duration cap, double jitter = 0.2,
                                          Duration reset_after = Duration())
     {
@@ -46,8 +47,10 @@ public:
         made.reset_after_ = reset_after;
         return made;
     }
+    /// Returns a backoff with which every restart is immediate.
     static constexpr Backoff none() { return exponential(Duration(), Duration(), 0.0); }
 
+    /// These return the arguments of `exponential`.
     constexpr Duration base() const { return base_; }
     constexpr Duration cap() const { return cap_; }
     constexpr double jitter() const { return jitter_; }
@@ -63,8 +66,11 @@ private:
 /// Limits how long a child may take to stop before it is killed.
 class Shutdown {
 public:
+    /// Allows the child `time` to stop.
     constexpr Shutdown(Duration time) : time_(time) {}
+    /// Kills the child at once, without running `on_stop`.
     static constexpr Shutdown brutal_kill() { return Shutdown(Duration()); }
+    /// Waits for the child without a limit.
     static constexpr Shutdown infinity() { return Shutdown(nanoseconds(INT64_MAX)); }
 
     constexpr bool is_brutal() const { return time_ <= Duration(); }
@@ -78,9 +84,9 @@ private:
 /// Describes one child. `lifecycle` is starting, running, restarting, stopped or tombstone.
 struct ChildStatus {
     String id;
-    Option<Pid> pid;
+    Option<Pid> pid; ///< Is `none` while the child has no incarnation.
     String lifecycle;
-    Option<ExitReason> last_exit;
+    Option<ExitReason> last_exit; ///< Is `none` until the child has ended for the first time.
     std::int64_t restarts = 0;
 
     friend bool operator==(ChildStatus const&, ChildStatus const&) = default;
@@ -94,6 +100,7 @@ struct ChildStatus {
     }
 };
 
+/// Describes `ChildStatus` for printing and encoding. Used by generated code.
 template <> struct type_info<ChildStatus> {
     static constexpr std::string_view name = "ChildStatus";
     static constexpr bool may_skip_defaults = true;

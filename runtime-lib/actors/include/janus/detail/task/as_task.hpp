@@ -19,6 +19,7 @@ template <class T> Task<T> finished_task(T value)
 
 } // namespace detail
 
+/// Returns the adapter. An exception from `function` is thrown by the call, and not by the task.
 template <class F> auto as_task(F function)
 {
     return [function = std::move(function)]<class... Arguments>(Arguments&&... arguments) mutable {

@@ -37,6 +37,7 @@ struct ChannelOperation {
     ChannelOperation* next;
 };
 
+// Decides which of the operations of one wait completes. Its owner is the waiting coroutine.
 class Selection {
 public:
     // The outcomes other than the index of an operation.
@@ -98,6 +99,7 @@ private:
     bool is_contested_ = false; // threads that hold different locks may claim it
 };
 
+// Holds the wait lists and counts the buffered values. ChannelOf<T> holds the values themselves.
 class ChannelQueue : public RefCounted {
 public:
     explicit ChannelQueue(std::int64_t capacity) : capacity_(capacity) {}
@@ -110,6 +112,7 @@ public:
     bool attempt(ChannelOperation& operation);
 
 protected:
+    // These run under the lock. `from` and `into` are the `slot` of a send and of a receive.
     virtual void push(void* from) = 0;
     virtual void pop(void* into) = 0;
     virtual void hand_over(void* from, void* into) = 0;

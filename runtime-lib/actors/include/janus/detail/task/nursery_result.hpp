@@ -19,13 +19,14 @@
 
 namespace janus {
 
+/// Says whether all tasks of a nursery succeeded, one failed, or the nursery was cancelled.
 struct NurseryResult {
     struct success {
         friend bool operator==(success const&, success const&) = default;
         template <class Archive> void serialize(Archive&, unsigned) {}
     };
     struct child_failed {
-        Error item0;
+        Error item0; ///< The error of the first task that failed.
         friend bool operator==(child_failed const&, child_failed const&) = default;
         template <class Archive> void serialize(Archive& archive, unsigned)
         {
@@ -44,29 +45,34 @@ struct NurseryResult {
     friend bool operator==(NurseryResult const&, NurseryResult const&) = default;
 };
 
+/// Describes `NurseryResult` for printing and encoding. Used by generated code.
 template <> struct type_info<NurseryResult> {
     static constexpr std::string_view name = "NurseryResult";
     static constexpr bool may_skip_defaults = true;
     static constexpr std::array<std::string_view, 3> cases{"success", "child_failed", "cancelled"};
 };
 
+/// The value that awaiting `Nursery::close` yields.
 class NurseryOutcome {
 public:
     NurseryOutcome() = default;
+    /// `failure` is the exception of the first failed task, or null. It outranks `cancelled`.
     NurseryOutcome(bool cancelled, std::exception_ptr failure);
 
     NurseryResult const& result() const { return result_; }
+    /// Returns whether a task has failed.
     bool is_error() const { return failure_ != nullptr; }
-    // Returns the error of the first failed task. A panic is reported as the error `panic`.
+    /// Returns the error of the first failed task. A panic is reported as the error `panic`.
     Error const& error() const { return error_; }
-    // Rethrows the failure, if there is one.
+    /// Rethrows the failure, if there is one.
     void rethrow() const
     {
         if (failure_) {
             std::rethrow_exception(failure_);
         }
     }
-    // Returns the failure as an error of type E, and rethrows any other failure.
+    /// Returns the failure as an error of type `E`, and rethrows any other failure. Call it only if
+    /// `is_error()`.
     template <class E> Failure<E> failure() const
     {
         if constexpr (std::is_same_v<E, Error>) {

@@ -49,6 +49,7 @@ private:
     std::unique_ptr<Rendezvous> rendezvous_;
 };
 
+// A job that calls a function, and keeps its result or its exception.
 template <class F> class BlockingCall final : public BlockingJob {
 public:
     using R = std::invoke_result_t<F&>;
@@ -86,6 +87,8 @@ private:
     std::exception_ptr failure_;
 };
 
+// Starts a job and waits for it. In a grain, the job starts only after the earlier turns are
+// committed. Awaiting it throws `Cancelled` if the caller is cancelled first.
 class [[nodiscard]] BlockingWait : Waiter {
 public:
     explicit BlockingWait(std::shared_ptr<BlockingJob> job, WaitsFor what = WaitsFor::work)
@@ -110,6 +113,8 @@ private:
 
 } // namespace detail
 
+/// Returns a task that runs `function` on the blocking pool and yields its result. The function may
+/// outlive the caller, so it must own all that it uses.
 template <class F> Task<std::invoke_result_t<F&>> spawn_blocking(F function)
 {
     auto job = std::make_shared<detail::BlockingCall<F>>(std::move(function));

@@ -18,6 +18,7 @@
 
 namespace janus {
 
+/// The awaitable that `SpawnedTask::join` returns.
 template <class T> class [[nodiscard]] Joining : detail::Waiter {
 public:
     Joining(std::shared_ptr<detail::TaskRecordOf<T>> record, std::source_location where)
@@ -58,6 +59,7 @@ private:
     std::source_location where_;
 };
 
+/// Refers to a task that yields a `T`. Destroying the handle does not cancel the task.
 template <class T = void> class SpawnedTask {
 public:
     /// Creates an empty handle, which must be assigned a task before it is used.
@@ -67,16 +69,20 @@ public:
         requires std::is_same_v<T, Unit>
     SpawnedTask(SpawnedTask<Void> other) : record_(std::move(other.record_))
     {}
+    /// Used by the runtime.
     explicit SpawnedTask(std::shared_ptr<detail::TaskRecordOf<T>> record)
         : record_(std::move(record))
     {}
 
+    /// Returns an awaitable that yields a copy of the result, or rethrows the task's exception. It
+    /// throws `Cancelled` if the caller is cancelled first.
     Joining<T> join(std::source_location where = std::source_location::current()) const
     {
         return Joining<T>(record_, where);
     }
-    // Cancels the task, which notices that at its next wait.
+    /// Cancels the task, which notices that at its next wait.
     void cancel() const noexcept { record_->cancel(); }
+    /// Returns whether the task has ended. Any thread may call it.
     bool is_done() const noexcept { return record_->is_done(); }
     String to_text() const { return String("Task"); }
     // A defaulted `==` would instantiate the record, but a `T` that holds this task is incomplete.
@@ -93,6 +99,8 @@ private:
 
 namespace detail {
 
+// Spawns a task in `group`, or outside any nursery if that is null. With `shares`, the task runs on
+// its spawner's strand.
 template <class F>
 auto spawn_in_group(F function, std::shared_ptr<TaskGroup> group, bool shares,
                     std::source_location where)
@@ -108,16 +116,16 @@ auto spawn_in_group(F function, std::shared_ptr<TaskGroup> group, bool shares,
 
 } // namespace detail
 
-// Spawns a task outside any nursery. The task ends no later than its spawner.
+/// Spawns a task outside any nursery. The task ends no later than its spawner.
 template <class F>
 auto spawn_task(F function, std::source_location where = std::source_location::current())
 {
     return detail::spawn_in_group(std::move(function), nullptr, false, where);
 }
 
-// Like `spawn_task`, for a function that shares variables or state with its spawner. Both run on
-// one strand, so they never run at the same time. In a grain, the task must end before its handler
-// does if it uses stored or session fields, which janusc proves.
+/// Like `spawn_task`, for a function that shares variables or state with its spawner. Both run on
+/// one strand, so they never run at the same time. In a grain, the task must end before its handler
+/// does if it uses stored or session fields, which janusc proves.
 template <class F>
 auto spawn_sharing_task(F function, std::source_location where = std::source_location::current())
 {

@@ -1,6 +1,7 @@
 #pragma once
 // TaskRecord is the state that a task shares with its waiters: whether and how it has ended, and
-// which cells to wake. Any thread may use it unless a member says otherwise.
+// which cells to wake. `run_task` is the coroutine that fills the record in. Any thread may use a
+// record unless a member says otherwise.
 
 #include <atomic>
 #include <cstdint>
@@ -76,6 +77,7 @@ private:
     std::vector<Cell*> waiters_;
 };
 
+// Adds the result of the task, which other threads may read once `is_done` is true.
 template <class Value> struct TypedTaskRecord final : TaskRecord {
     std::optional<Value> value;
 
@@ -92,6 +94,8 @@ template <class Value> struct TypedTaskRecord final : TaskRecord {
 
 /// `SpawnedTask<void>` and `SpawnedTask<Unit>` use the same records.
 template <class T> using TaskRecordOf = TypedTaskRecord<UnitIfVoid<T>>;
+
+// -- running a task
 
 // The function of a task. Held by pointer, because a coroutine whose frame holds a lambda makes g++
 // warn of a type without linkage.
@@ -113,6 +117,7 @@ private:
     F function_;
 };
 
+// Runs the function of a task, and stores its result or its exception in the record.
 template <class T, class R>
 Behaviour run_task(std::unique_ptr<Work<R>> work, std::shared_ptr<TaskRecordOf<T>> record)
 {
