@@ -27,12 +27,13 @@ public:
         proceed,
         wait,             // park until the cell is woken
         wait_for_message, // park until the cell is woken or a message arrives
-        failed,
-        begin_turn, // a turn that the runtime starts, instead of the next message
-        yield,      // let other actors run first
-        hibernate,
-        sleep
+        failed,           // crash with `failure()`
+        begin_turn,       // a turn that the runtime starts, instead of the next message
+        yield,            // let other actors run first
+        hibernate,        // call `hibernate`
+        sleep             // deactivate the grain
     };
+    // What the grain is about to wait for.
     enum class Wait : std::uint8_t {
         message,     // the grain waits for its next message
         interleaved, // an interleaved message is done, and the interrupted one resumes

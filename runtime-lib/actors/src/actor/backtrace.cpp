@@ -1,3 +1,5 @@
+// Turns return addresses into function names and source lines, with libbacktrace or else with
+// `dladdr`. A background thread does that work for crash reports.
 #include "actor/backtrace.hpp"
 
 #include <algorithm>

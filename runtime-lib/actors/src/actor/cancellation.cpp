@@ -1,3 +1,6 @@
+// Decides whether a wait ends early, because its task or nursery was cancelled, or because its
+// actor was told to stop and has used up its grace period.
+
 #include "actor/cancellation.hpp"
 
 #include <algorithm>
@@ -60,6 +63,7 @@ namespace {
 // A wait is not cancelled this close to the limit, because the limit is about to end the actor.
 constexpr std::int64_t min_gain_ms = 10;
 
+// Returns how many milliseconds one wait of this kind may last.
 std::int64_t allowance(StopGrace const& stop_grace, WaitsFor what, bool is_stopping) noexcept
 {
     if (what == WaitsFor::time) {

@@ -28,6 +28,8 @@ public:
     Scope* outer = nullptr;
 };
 
+// -- the grace period of a stop
+
 struct ColdState;
 
 // StopGrace limits the waits of an actor that was told to stop. The actor finishes its current

@@ -40,6 +40,8 @@ Behaviour run_hook(Task<> hook)
     co_await hook;
 }
 
+// -- confined functions
+
 namespace {
 
 /// Returns the token of the actor that runs in this cell, or that the task in it belongs to.
@@ -157,6 +159,8 @@ void RecursiveCalls::destroy_all() noexcept
 } // namespace janus::detail
 
 namespace janus {
+
+// -- `@reductions`
 
 LimitedTurn::LimitedTurn(std::uint32_t reductions)
     : outer_left_(cell().iterations_left.load(std::memory_order_relaxed))

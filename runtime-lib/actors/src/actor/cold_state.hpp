@@ -35,6 +35,8 @@
 
 namespace janus::detail {
 
+// -- the node of a supervised child
+
 // ChildHome records the node that was chosen for a supervised child. It belongs to the child's
 // cell and outlives the incarnations, so that a restart finds the mailbox on that node again.
 class ChildHome {
@@ -47,6 +49,9 @@ public:
     NodeId const node; // 0 while the child has no node
 };
 
+// -- the resources of an incarnation
+
+// Something that ends with the incarnation that has set it up, such as a timer or a link.
 class IncarnationResource {
 public:
     IncarnationResource() = default;
@@ -97,6 +102,8 @@ void post_resource(Address actor, std::unique_ptr<IncarnationResource> resource)
 /// Makes a one-way message that the cell's actor sends to itself end with the present incarnation,
 /// as the message of a timer does. The envelope must not have been delivered yet.
 void bind_message_to_incarnation(Cell& cell, Envelope& envelope);
+
+// -- links
 
 // LinkedActors is the set of actors that are linked to one actor. One actor may be linked to many
 // thousands, so the set is a tree. It occupies a single pointer while it is empty, because most
@@ -151,6 +158,8 @@ private:
 
     std::unique_ptr<Actors> actors_;
 };
+
+// -- the cold state
 
 class Activation;
 class TaskEffects;
@@ -220,9 +229,10 @@ struct ColdState : Pooled {
     std::list<Notice> postponed;                     // ready to be delivered
     std::map<std::uint64_t, Notice> awaiting_marker; // keyed by the number of the end marker
     Notice noticing;                                 // being delivered
-    // Overfilled by the last handler; wait for its capacity before the next message
+    // The receiver that the last handler has overfilled. The next message waits for its capacity.
     Address full_target;
-    // A request to one of this cell's callers, until whose reply the cell does not pause
+    // A request that waits in the mailbox of one of this cell's callers, and whose reply a full
+    // receiver needs. This cell does not pause for a full mailbox until that request has its reply.
     SharedRequest blocked_request;
 
     std::uint64_t incarnation = 0; // the number of incarnations that have ended
@@ -231,7 +241,7 @@ struct ColdState : Pooled {
     IncarnationResources resources;
 
     std::unique_ptr<CrashRecord> crashes;
-    std::int64_t crash_window = 30'000; // milliseconds
+    std::int64_t crash_window = 30'000; // in milliseconds; a supervisor sets its own period
 
     // The SQL transactions that this cell or the spawner of its task has begun; see `SqlScope`.
     std::shared_ptr<void const> sql_transactions;
@@ -267,6 +277,7 @@ inline bool is_interleaved(ColdState const& cold_state) noexcept
 // Ends the cell's tasks and its recursive calls. Call it before its root coroutine is destroyed.
 void end_tasks_and_calls(ColdState& cold_state) noexcept;
 
+// Returns the cell's cold state, and allocates it on first use.
 inline ColdState& cold_state_of(Cell& cell)
 {
     if (cell.cold_state == nullptr) {

@@ -12,6 +12,7 @@ namespace janus::detail {
 
 template <class Ready> class ConditionWait : Waiter {
 public:
+    // `how` is a waiter such as `plain_wait` or `message_wait`. `is_ready` must not throw.
     ConditionWait(Cell& cell, Waiter how, Ready is_ready)
         : Waiter(how), cell_(cell), is_ready_(is_ready)
     {
@@ -37,6 +38,7 @@ private:
     Ready is_ready_;
 };
 
+// Neither a message nor a cancellation ends this wait.
 inline constexpr Waiter plain_wait{nullptr};
 // A message wakes the cell, and a stop takes effect, during this wait. Like `Mailbox::receive`, it
 // acknowledges the previous message, whose sender may send nothing more until then.

@@ -1,3 +1,6 @@
+// Translates the exception of a crash into an exit reason, and writes the reports of crashes,
+// poison messages and failed hooks.
+
 #include "actor/failure.hpp"
 
 #include <algorithm>

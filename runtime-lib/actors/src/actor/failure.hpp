@@ -17,8 +17,8 @@
 namespace janus::detail {
 
 // -- the description of a failure
-// Translates the exception of a crash into the exit reason that other actors see, the error that
-// `on_crash` gets, and the text of the crash report.
+// The exit reason that other actors see, the error that `on_crash` gets, and the text of the crash
+// report.
 
 struct FailureText {
     ExitReason reason;
@@ -48,14 +48,15 @@ struct PropagatedExit {
     ExitReason reason;
 };
 
+// Describes an exception of any type. `failure` must not be null.
 FailureText describe_failure(std::exception_ptr const& failure);
 
 // These identify the exits of a grain that its supervisor does not count. The grain is activated
 // again at once after the first kind, and after a pause after the second.
 bool is_uncounted_exit(ExitReason const& reason);
 bool is_unavailability(ExitReason const& reason);
-// Returns the exit reason for an error that the program has chosen, which must not pass for one of
-// those.
+// Returns the exit reason for an error that the program has chosen, renamed if it would be mistaken
+// for one of the two kinds above.
 ExitReason as_own_failure(ExitReason const& reason);
 
 // -- reports in the log

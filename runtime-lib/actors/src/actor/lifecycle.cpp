@@ -1,3 +1,6 @@
+// The life of an incarnation in three parts: its start, the hooks and stops that interrupt its
+// behaviour, and its end, which fails its requests and notifies its watchers.
+
 #include "actor/lifecycle.hpp"
 
 #include <string>
@@ -37,6 +40,7 @@ namespace {
 AskError const actor_crashed{AskError::ActorCrashed{}};
 AskError const actor_dead{AskError::ActorDead{}};
 
+// Makes the behaviour the root coroutine, which the next step of the turn starts.
 void run_next(Cell& cell, Behaviour behaviour)
 {
     cell.root = behaviour.release();
@@ -143,6 +147,7 @@ void report_end_to_other_nodes(Cell const& cell) noexcept
     }
 }
 
+// Closes the mailbox, and drops its messages as dead letters.
 void drain(Cell& cell) noexcept
 {
     cell.inbox.fetch_or(closed, std::memory_order_acq_rel);
@@ -455,8 +460,9 @@ void notify_watchers(Cell& cell, ExitReason const& reason)
     });
 }
 
-// A plain actor loses only messages from other nodes. A service, such as that of the groups, would
-// take a grain for gone.
+// A plain actor loses only messages from other nodes, so only watchers there are notified. The
+// runtime's services, such as that of the groups, are skipped, because they would conclude that the
+// grain has ended.
 void notify_of_lost_message(Cell& cell, std::uint64_t next_monitor)
 {
     Address const self = address_of(cell);

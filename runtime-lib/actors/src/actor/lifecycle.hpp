@@ -13,6 +13,7 @@
 
 namespace janus::detail {
 
+// Says whether the turn continues after a step.
 enum class Turn : bool { over, continues };
 
 // Prepares a new cell that accepts messages and is in the phase `starting`.
@@ -22,17 +23,21 @@ Cell& open_cell(Cell& allocated);
 // Prepares a new cell for a supervisor's child. Messages queue up until the child is started.
 Cell& open_down_cell(Runtime& runtime, Address supervisor);
 
+// Runs `on_start` and then the behaviour. Crashes the actor if its constructor has thrown.
 Turn start_incarnation(Cell& cell);
+// Takes the next step after the behaviour or a hook has returned or thrown.
 Turn root_ended(Cell& cell);
 // Called when the stop marker is reached. The actor handles its queued messages and then ends.
 void stop_was_requested(Cell& cell, ExitReason const& reason) noexcept;
 // Prepares the cell for a new incarnation, and makes it accept messages again.
 void reopen(Cell& cell) noexcept;
+// Destroys the behaviour, runs `on_stop`, and then ends the incarnation.
 Turn begin_stop(Cell& cell);
 /// Runs a hook in place of the behaviour, which waits for a message and continues afterwards.
 void run_between_messages(Cell& cell, Behaviour hook);
 // Runs on_down, or the monitor's handler, for the oldest pending notification.
 Turn deliver_down(Cell& cell);
+// Reports the failure, runs `on_crash`, and ends the incarnation.
 Turn crash(Cell& cell, std::exception_ptr const& failure);
 // Destroys the incarnation's frames and object, and notifies its monitors, links and supervisor.
 Turn end_incarnation(Cell& cell, ExitReason const& reason);

@@ -1,3 +1,6 @@
+// Registers and looks up the names of actors for janus/registry.hpp. The name of a dead actor
+// counts as free, and such entries are swept whenever the table has doubled.
+
 #include "actor/name_registry.hpp"
 
 #include <algorithm>

@@ -1,3 +1,5 @@
+// Checks an operation against the pledge of the running actor, which also binds the actor's tasks.
+
 #include "actor/pledge.hpp"
 
 #include <array>
@@ -15,6 +17,7 @@ namespace janus::detail {
 
 namespace {
 
+// The order is that of `Pledge::Ability`.
 constexpr std::array<std::string_view, 8> names{"fs_read",     "fs_write",   "fs_exec",
                                                 "net_connect", "net_listen", "actor_spawn",
                                                 "sys_env",     "sys_args"};

@@ -1,3 +1,6 @@
+// What each signal does to an ordinary actor, and the functions with which the running actor stops
+// itself, monitors and links.
+
 #include "actor/signals.hpp"
 
 #include <algorithm>
@@ -30,6 +33,7 @@ bool is_running(Phase phase) noexcept
     return phase == Phase::starting || phase == Phase::running;
 }
 
+// Starts the shutdown timeout of an actor that finishes its mailbox before it stops.
 Turn stop_by_request(Cell& cell, Signal& signal)
 {
     Phase const phase = cell.current_phase();
@@ -57,6 +61,7 @@ Turn stop_by_request(Cell& cell, Signal& signal)
     return Turn::continues;
 }
 
+// Stops a supervised child after its current message. The mailbox stays for the next incarnation.
 Turn halt(Cell& cell, Signal& signal)
 {
     Phase const phase = cell.current_phase();
@@ -75,6 +80,7 @@ Turn halt(Cell& cell, Signal& signal)
     return Turn::continues;
 }
 
+// Ends the actor if a linked actor has ended abnormally, or notifies it if it traps exits.
 Turn linked_exit(Cell& cell, Signal& signal)
 {
     ColdState& cold_state = cold_state_of(cell);
@@ -94,7 +100,7 @@ Turn linked_exit(Cell& cell, Signal& signal)
     if (!signal.reason.is_abnormal()) {
         return Turn::continues;
     }
-    // The runtime gives the reasons that supervisors do not count only to grains and lost nodes.
+    // Only a grain or a lost node may cause an exit that supervisors do not count.
     bool const is_own =
         cold_state.grain != nullptr && !signal.from.is_grain() && signal.reason != node_lost();
     return end_incarnation(cell, is_own ? as_own_failure(signal.reason) : signal.reason);

@@ -1,3 +1,6 @@
+// Finds the source line of a handler that keeps running or stays blocked, and logs a warning. The
+// header describes how such a handler is noticed.
+
 #include "actor/stuck_handlers.hpp"
 
 #include <algorithm>
@@ -30,6 +33,7 @@ constexpr int max_stack_samples = 5;
 constexpr int max_yield_requests = 4;
 // A younger handler may pass its age on to the next message, which saves a suspension.
 constexpr Duration max_inherited_age = milliseconds(10);
+// A handler that has waited this long, while messages pile up, is reported as blocked.
 constexpr Duration min_blocked_time = minutes(1);
 
 // Sampling the stacks of very many stuck turns would delay their reports and the program's end.
@@ -83,11 +87,11 @@ void report_loop(Cell& cell, Duration age, std::source_location where)
                                    activity_text(cell, age), at_place(where)));
 }
 
-// Stays silent for an actor that waits in C++, because the runtime's own actors do so for good.
+// Stays silent for an actor that waits in C++, because the runtime's own actors wait indefinitely.
 void report_waiting_function(Cell& cell, Duration age)
 {
     // In g++ and clang, a coroutine's frame begins with the address of its code. A backtrace holds
-    // addresses that lie behind their instruction.
+    // addresses that point past the start of their instruction.
     void* const code = *static_cast<char**>(cell.next.address()) + 1;
     bool const is_grain_handler = address_of(cell).is_grain() && message_number(cell) != 0;
     std::string const name = name_for_log(address_of(cell));

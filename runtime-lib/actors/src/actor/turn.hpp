@@ -16,6 +16,7 @@ namespace janus::detail {
 
 inline constexpr std::uint8_t turn_budget = 250; // messages
 
+// The budgets of one turn.
 struct TurnLimits {
     std::uint8_t messages = turn_budget;
     bool watches_handler = false;      // see `watch_waiting_handler`
@@ -37,6 +38,7 @@ void leave_strand(Current& now) noexcept;
 // (`@reentrant`). The outer handler stays suspended until the inner handler is done. These
 // functions are steps of the cell's own turn.
 
+// Starts to handle the request, or keeps it until the actor waits for a reply or a task.
 Turn begin_interleaved(Cell& cell, Envelope* envelope);
 // Resumes the interrupted behaviour.
 Turn resume_interrupted(Cell& cell);

@@ -1,3 +1,6 @@
+// Chooses which turns a worker times for the metrics and which it samples for rebalancing and the
+// dashboard, so that neither costs more than a small share of a core.
+
 #include "actor/turn_sampler.hpp"
 
 #include <algorithm>
@@ -147,7 +150,7 @@ TurnSample TurnSampler::measure(Cell& cell, TurnLimits limits)
 // The gap varies at random, because turns often repeat in a fixed cycle.
 void TurnSampler::choose_gap(TurnSample const& last, std::int64_t slowdown)
 {
-    constexpr double decay = 0.875;
+    constexpr double decay = 0.875; // the rate reflects about the last eight samples
     constexpr double max_mean_gap = 65'536;
     Duration const now = nanoseconds(runtime_.elapsed_nanoseconds());
     Duration const passed =

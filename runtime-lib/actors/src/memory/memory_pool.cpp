@@ -1,3 +1,6 @@
+// The pool of small blocks. Each thread allocates from magazines of its own without a lock, and
+// exchanges full and empty magazines at a shared depot, which also returns unused pages.
+
 #include <janus/detail/memory/memory_pool.hpp>
 
 #include <array>
@@ -22,7 +25,7 @@ namespace {
 // last, and allows the next blocks to be prefetched. Threads exchange whole magazines, so a
 // producer and a consumer synchronise only once per `magazine_size` blocks.
 constexpr std::size_t magazine_size = 128;
-constexpr std::size_t ahead = 8;
+constexpr std::size_t ahead = 8; // an allocation prefetches the block this many slots further on
 
 struct Magazine {
     Magazine* next = nullptr; // in the depot
@@ -92,6 +95,7 @@ void discard_free_pages(Magazine* magazines, std::size_t block_size)
     }
 }
 
+// Holds the magazines that no thread is using, and cuts new blocks. Any thread may use it.
 class Depot {
 public:
     // Returns a magazine with at least one block.
@@ -105,7 +109,7 @@ public:
         LockGuard const guard(lock_);
         return shelves.discarded != nullptr ? pop(shelves.discarded) : carve(index);
     }
-    // Moves the magazines one shelf down.
+    // Discards the pages of the `aged` magazines, and makes the `recent` magazines the `aged` ones.
     void discard_aged(std::size_t index)
     {
         Shelves& shelves = shelves_[index];
@@ -119,7 +123,8 @@ public:
         for (; Magazine* const magazine = pop(aged); ++count) {
             magazine->next = std::exchange(shelves.discarded, magazine);
         }
-        // A page may need blocks of earlier calls, so all are visited. A few do not pay for that.
+        // A page may also hold blocks of earlier calls, so all discarded magazines are visited.
+        // That is not worth doing for only a few new ones.
         constexpr std::size_t min_magazines = 8;
         if (count >= min_magazines && !JANUS_SANITIZED) {
             discard_free_pages(shelves.discarded, (index + 1) * block_class_size);

@@ -1,3 +1,5 @@
+// Implements MemoryRegion and the prefaulting. memory_pool.cpp releases the unused memory.
+
 #include "memory/pages.hpp"
 
 #include <algorithm>

@@ -29,6 +29,7 @@ private:
 // Faults large amounts of memory in with a few system calls, instead of one page fault per 4 KiB.
 // Sizes up to 1 MiB are left alone. Any thread may use these functions.
 
+// Reserves a capacity of `size` bytes in the string, and faults its pages in.
 void reserve_prefaulted(std::string& bytes, std::size_t size);
 
 // Keeps `size` bytes of this thread's heap ready for small allocations while it exists. Otherwise

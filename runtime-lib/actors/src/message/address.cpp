@@ -1,4 +1,4 @@
-// Tells whether the actor at an address is alive, where a grain is now, and which Pid names it.
+// Finds out whether the actor at an address is alive, where a grain is now, and which Pid names it.
 
 #include <fmt/format.h>
 

@@ -1,3 +1,6 @@
+// Walks the chain of requests to detect and describe deadlocks, and lets a `@reentrant` request
+// bypass the mailbox of an actor that is waiting for it.
+
 #include "message/call_chain.hpp"
 
 #include <algorithm>

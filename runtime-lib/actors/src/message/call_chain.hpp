@@ -65,13 +65,15 @@ inline ReplySlot* served_request(Cell const& cell) noexcept
     }
     return request;
 }
+// Returns whether `actor` is the caller that waits for the request's reply.
 bool was_made_by(ReplySlot const& request, Address actor) noexcept;
 // Returns whether the actor `to` waits, directly or indirectly, for the sender of this request.
 bool closes_cycle(ReplySlot const& request, Address to) noexcept;
-// Returns the durable message whose handler waits, directly or indirectly, for the request. Both
-// may be null.
+// Returns the durable message whose handler waits, directly or indirectly, for the request. The
+// argument and the result may be null.
 ReplySlot const* post_served_by(ReplySlot const* request) noexcept;
-// Returns whether the message is such a request, and may enter the mailbox although that is full.
+// Returns whether the message is an ask for which the handler of a durable message waits, and may
+// therefore enter the full mailbox of a grain.
 bool may_exceed_limit(Cell const& cell, Envelope const& envelope) noexcept;
 // Describes the cycle that the request closes, as in `Bank <4> -> Account <5> -> Bank <4>`.
 String cycle_text(ReplySlot const& request, Address to);

@@ -1,3 +1,6 @@
+// Drops and reports the messages that cannot be delivered or are not handled, and fires the
+// monitors on a receiver that has lost a message.
+
 #include "message/dead_letter.hpp"
 
 #include <string>

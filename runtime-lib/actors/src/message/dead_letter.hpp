@@ -34,8 +34,9 @@ void report_send_without_node(Address to);
 bool is_wanted_send(Envelope const& envelope) noexcept;
 // Destroys the message and logs a warning. Its replies fail with ActorDead or MailboxFull.
 void drop_undelivered(Address to, Envelope* envelope, Delivery why) noexcept;
-// Drops a message that its sender has taken for delivered, and fires the monitors if the full
-// mailbox is a grain's. Those on a plain actor stay, because they would report it as ended.
+// Drops a message that its sender believes to be delivered, and fires the monitors if the full
+// mailbox is a grain's. The monitors on a plain actor do not fire, because they would report it as
+// ended.
 void drop_overflow(Address to, Envelope* envelope) noexcept;
 // Destroys the message without a warning. Its replies fail with `reason`.
 void drop_silently(Envelope* envelope, AskError const& reason) noexcept;

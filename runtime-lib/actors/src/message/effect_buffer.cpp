@@ -1,3 +1,6 @@
+// Holds the effects of a grain's turn, and releases or drops them in order. RecentReceivers records
+// where they went, and TaskEffectQueue merges those of the grain's tasks into them.
+
 #include "message/effect_buffer.hpp"
 
 #include <algorithm>

@@ -21,7 +21,9 @@
 
 namespace janus::detail {
 
-// AfterCommit is a callback disguised as a held reply, so that it runs when a grain's commit
+// -- callbacks and receivers
+
+// AfterCommit is a callback that is held like a reply, so that it runs when a grain's commit
 // releases the turn's effects. The EffectBuffer owns it.
 class AfterCommit final : public ReplySlot, ReplyListener {
 public:
@@ -81,6 +83,8 @@ private:
     std::map<Key, Sent> last_;
     std::size_t kept_ = 0; // the size of last_ after the last clean-up
 };
+
+// -- the buffer
 
 class TaskEffects;
 struct AtomicEffects;
@@ -145,6 +149,7 @@ public:
     std::unique_ptr<SpanContext> ended_turn;
 
 private:
+    // A turn that holds more crashes with P006 at its next yield, before it exhausts the memory.
     static constexpr std::size_t max_effects = 2'000'000;
     static constexpr std::size_t max_bytes = std::size_t{1} << 30;
 
@@ -189,6 +194,7 @@ inline bool is_buffer_of_grain(EffectBuffer const* effects)
 // The tasks of a grain may know values that the grain has not committed. They therefore pass their
 // messages and replies to the grain, which releases them with its own after its next commit.
 
+/// The state of the commits that were in flight at `mark_earlier_commits`.
 enum class EarlierCommits : std::uint8_t { pending, stored, failed };
 
 /// Carries effects from the tasks of one incarnation to their grain. Only the grain's turns call

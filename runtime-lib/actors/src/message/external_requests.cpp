@@ -1,3 +1,6 @@
+// The requests of threads that run no actor: how each begins and ends, and the node's table of
+// pending requests, whose thread times them out and runs their callbacks.
+
 #include "message/external_requests.hpp"
 
 #include <cstdlib>
@@ -22,6 +25,8 @@ thread_local constinit int refusals_in_progress = 0; // since the outermost one 
 thread_local constinit ExternalRequests const* served_by_this_thread = nullptr;
 
 } // namespace
+
+// -- one request
 
 bool ExternalRequest::try_begin(std::shared_ptr<ExternalRequest> const& self, Address to,
                                 Duration timeout)
@@ -122,6 +127,8 @@ void ExternalRequest::answered() noexcept
     std::shared_ptr<ExternalRequest> const last_use = std::move(self_);
     end(State::replied);
 }
+
+// -- the pending requests of a node
 
 bool ExternalRequests::try_add(std::shared_ptr<ExternalRequest> const& request)
 {

@@ -45,7 +45,7 @@ struct GrainControl {
         // This carries a piece of a TransferredState to the target, before `transferred`.
         state,
         // These commands make the host give the row to the tool `node`; see RowHandover.
-        hand_over, // is ignored by a grain that works
+        hand_over, // is ignored by an active grain that has finished starting
         deactivate_and_hand_over,
         supervise, // to the host, from a supervisor; see `is_supervised`
         lost       // to the host: `node` has dropped a send, and has fired its own monitors
@@ -96,11 +96,12 @@ public:
     virtual GrainName name_of(std::uint32_t generation) = 0;
     // Returns the grain's name for the log, such as `Account("ann")`.
     virtual std::string text_of(std::uint32_t generation) = 0;
-    // Returns whether the grain stores its state, and the store is known to be away.
+    // Returns whether the grain stores its state, and the store is known to be unavailable.
     virtual bool lacks_store(std::uint32_t generation) = 0;
     // Returns the cell that stands for the grain's shard of the store, if that shard is congested.
     virtual Cell* congested_store_of(std::uint32_t generation) = 0;
     virtual bool is_congested_store(Cell const& cell) = 0;
+    // Passes a control message to the grain's route on this node.
     virtual void tell(Address grain, GrainControl control) = 0;
     // Delivers a message that was transferred from the grain's mailbox on its former host.
     virtual void accept_transferred(Address grain, OwnedEnvelope message) = 0;

@@ -22,6 +22,7 @@ constexpr bool is_client_id(NodeId id) noexcept
 // NodeDirectory tells message delivery about the other nodes of a cluster. Any thread may use it.
 class NodeDirectory {
 public:
+    // Returns the node of a remote actor. For any other address it returns this node.
     virtual NodeId home_of(Address actor) noexcept = 0;
     // Returns a description for the log, such as `node 'a'`.
     virtual std::string describe(NodeId node) = 0;
@@ -42,6 +43,7 @@ inline bool is_node_lost(Address actor) noexcept
     return actor.cell->current_phase() > Phase::running;
 }
 
+// The exit reason of an actor whose node has been lost.
 inline ExitReason node_lost()
 {
     return ExitReason{ExitReason::error{String("node_lost")}};

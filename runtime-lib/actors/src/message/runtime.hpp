@@ -129,6 +129,7 @@ public:
     NodeVariables(NodeVariables const&) = delete;
     NodeVariables& operator=(NodeVariables const&) = delete;
 
+    // Returns the address of this node's copy, or `variable` if the node uses the original.
     void* place_of(void* variable) const noexcept;
     // Destroys the copies. Call it while the node can still fail the replies that they hold.
     void clear() noexcept { copies_.clear(); }
@@ -218,6 +219,8 @@ public:
     bool has_waiting_sender(Cell& target, Cell const& sender) noexcept;
     void release_waiting_senders(Cell& target) noexcept;
 
+    // -- seams, observers and the start of the node
+
     Random& random() noexcept { return *random_; }
     Tracer* tracer() noexcept { return tracer_; }             // usually null
     Observer* observer() noexcept { return observer_.get(); } // usually null
@@ -244,8 +247,10 @@ public:
     std::atomic<bool> is_starting{false};
 
     // -- the end of the program (`cluster.run()`)
+
     // Makes the exit code 1. The caller also requests the end.
     void root_failed() noexcept { root_failed_.store(true, std::memory_order_release); }
+    // Ends `cluster.run()`, or cancels `main` if no cell is waiting there.
     void request_end() noexcept;
     bool is_ending() const noexcept { return ending_.load(std::memory_order_acquire); }
     // Returns whether the program was told to end while no cell was waiting in `cluster.run()`.
@@ -254,6 +259,8 @@ public:
     void wait_for_end(Cell& cell);
     bool has_end_waiter() noexcept;
     bool has_root_failed() const noexcept { return root_failed_.load(std::memory_order_acquire); }
+
+    // -- the objects of higher layers
 
     /// Returns the object of type `T` that a higher layer has put into `slots`. It must exist.
     template <class T> T& get() const noexcept
@@ -307,6 +314,7 @@ public:
     // Wakes `cell` when the node is idle; see `check_idle`.
     void wait_for_idle(Cell& cell);
     bool is_idle_wanted() const noexcept { return idle_wanted_.load(); }
+    // Wakes the cells of `wait_for_idle` if the node is idle, and returns whether it woke any.
     bool check_idle() noexcept;
     // Returns whether this node has no runnable, busy or pending work.
     bool is_idle() noexcept;

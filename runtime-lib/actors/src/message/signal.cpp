@@ -1,3 +1,6 @@
+// Posts signals to a cell, and responds to those whose receiver is gone. End markers keep the
+// notification of a monitor in order with the messages that the ended actor has sent.
+
 #include "message/signal.hpp"
 
 #include <utility>

@@ -1,3 +1,5 @@
+// The timers of cells (janus/detail/message/timer.hpp), and Countdown, which is built on them.
+
 #include "message/timer.hpp"
 
 #include <algorithm>

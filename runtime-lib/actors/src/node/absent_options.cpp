@@ -1,3 +1,5 @@
+// Refuses, or warns about, the options that need a component with which the program is not linked.
+
 #include "node/absent_options.hpp"
 
 #include <algorithm>

@@ -1,3 +1,6 @@
+// Records what the linked code registers before `main`: its components, and the C++ functions that
+// cannot be simulated.
+
 #include "node/component.hpp"
 
 #include <algorithm>

@@ -14,6 +14,8 @@
 
 namespace janus::detail {
 
+// -- options
+
 /// The target of an option that takes a decimal number from `min` to `max`.
 struct NumberTarget {
     std::uint64_t min = 0;
@@ -55,6 +57,8 @@ struct OptionError {
     std::string option;
     std::string problem;
 };
+
+// -- components
 
 class Node;
 class NodeModule;
@@ -105,8 +109,8 @@ std::string absent_component_message(std::string_view component);
 } // namespace janus::detail
 
 /// Begins the function that registers a component when the program starts. A linker drops the
-/// members of an archive that nothing refers to, so whoever links a component also passes
-/// `-u janus_component_NAME`. The function runs once, even if several shared libraries of a program
+/// members of an archive that nothing refers to, so a build that links a component also passes `-u
+/// janus_component_NAME`. The function runs once, even if several shared libraries of a program
 /// contain the component.
 #define JANUS_COMPONENT(name)                                          \
     static void register_##name##_component();                         \

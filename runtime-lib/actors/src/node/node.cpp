@@ -1,3 +1,6 @@
+// Starts and stops a node. The first part stops the program's actors within the time that the
+// shutdown allows, and the second takes the node and its modules through their stages.
+
 #include "node/node.hpp"
 
 #include <algorithm>
@@ -49,7 +52,7 @@ namespace {
 constexpr Duration end_check_interval = seconds(1);
 // Most programs stop within this time, and thus in the exact reverse of their start order.
 constexpr Duration max_time_one_by_one = seconds(1);
-constexpr std::size_t max_named_actors = 10;
+constexpr std::size_t max_named_actors = 10; // keeps the warning about unfinished actors readable
 
 // Checks whether the monitor has fired, which happens before the actor's reference is dead.
 bool has_monitor_fired(Address actor) noexcept
@@ -73,7 +76,8 @@ bool awaits_owner(RootSupervisors::Root const& root, Runtime& runtime)
            owner.cell->current_phase() != Phase::dead && !runtime.is_stuck(*owner.cell);
 }
 
-// Returns the live ones, newest first. An actor whose turn is stuck could not be stopped.
+// Returns the living actors without an owner, newest first. An actor whose turn is stuck is left
+// out, because it could not be stopped.
 std::vector<Unowned> find_unowned(Runtime& runtime)
 {
     std::map<Cell const*, std::string_view> supervisors; // they all have the same ActorKind
@@ -103,6 +107,7 @@ std::vector<Unowned> find_unowned(Runtime& runtime)
 // starts as far as the time allows. The steps say which actors stop together.
 enum class Step : std::uint8_t { one_by_one, by_type, all };
 
+// Returns the time that remains for the step, in a shutdown that began at `start` and has `time`.
 Duration time_left(Runtime& runtime, Step step, Duration start, Duration time)
 {
     // Any number of actors may wait for a stuck turn, and the others need no more than this.

@@ -76,13 +76,14 @@ public:
 
     // A worker may call the next four functions too.
 
-    /// Is called when a node that did not serve from its start begins to serve.
+    /// Called when a node that did not serve from its start begins to serve.
     virtual void begin_serving() {}
     /// Begins to hand work over to other nodes, once and before any stage stops. Returns for how
     /// long the node should wait until `has_drained`.
     virtual Duration begin_draining() { return {}; }
     virtual bool has_drained() { return true; }
-    /// Returns whether the drain has got so far that `main` may stop what the module's work uses.
+    /// Returns whether the drain has progressed so far that `main` may stop what the module's work
+    /// uses.
     virtual bool may_end_main() { return has_drained(); }
     /// Returns an error for the log about each thing that has kept the module from draining in
     /// time.
@@ -130,6 +131,7 @@ public:
     bool has_stopped() const noexcept { return stopped_; }
     /// Returns whether `stop` had to discard changes or messages, or could not leave the cluster.
     bool has_lost_work() const noexcept { return has_lost_work_; }
+    /// Implements `ActorSystem::end_on_signals`. Further calls do nothing.
     void end_on_signals();
 
     Options const& options() const noexcept { return options_; }

@@ -107,6 +107,8 @@ std::int64_t time_monotonic_nanos()
     return read_clock(false);
 }
 
+// -- conversions and the calendar
+
 std::int64_t time_seconds_to_millis(std::int64_t seconds)
 {
     return multiply(seconds, 1'000);
@@ -171,6 +173,8 @@ std::int32_t time_days_in_month(std::int32_t year, std::int32_t month)
         return month >= 1 && month <= 12 ? 31 : 0;
     }
 }
+
+// -- random numbers
 
 std::uint64_t random_bits()
 {

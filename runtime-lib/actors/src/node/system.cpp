@@ -20,6 +20,8 @@ namespace janus {
 
 namespace detail {
 
+// -- functions that run as actors, such as `main`
+
 namespace {
 
 constexpr ActorKind function_kind{"main", MailboxLimits()};
@@ -109,6 +111,8 @@ void throw_cancelled()
 }
 
 } // namespace detail
+
+// -- ActorSystem
 
 static std::unique_ptr<detail::Node> make_system_node(Options options, Seams seams)
 {

@@ -1,3 +1,6 @@
+// Records metrics in three layers: the striped numbers of one series, the table that finds a series
+// by its labels, and the family that creates the table when it is enabled.
+
 #include "observe/metric_family.hpp"
 
 #include <fmt/format.h>

@@ -56,6 +56,7 @@ struct SeriesValues {
     std::vector<std::optional<Exemplar>> exemplars = {};
 };
 
+/// One metric with all its series.
 struct MetricValues {
     std::string name;
     std::string help;

@@ -1,3 +1,6 @@
+// Validates the metrics that a program declares, holds their values beside the runtime's own, and
+// writes all of them in the text formats of Prometheus.
+
 #include "observe/metrics.hpp"
 
 #include <algorithm>

@@ -23,6 +23,7 @@ namespace janus::detail {
 /// The limit keeps names that are computed from a program's input from using up the memory.
 inline constexpr std::size_t max_declared_metrics = 1'000;
 
+/// The arguments of `metrics::counter`, `metrics::gauge` or `metrics::histogram`.
 struct MetricDeclaration {
     MetricType type;
     std::string name;

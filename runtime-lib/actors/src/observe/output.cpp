@@ -1,3 +1,5 @@
+// Formats log lines, and writes them and the program's own output to the streams of the process.
+
 #include "observe/output.hpp"
 
 #include <array>

@@ -51,7 +51,8 @@ private:
 
 // -- the standard output and error of the process, which every system uses by default
 
-// The object is never destroyed, because actors may print during static destruction.
+// Returns both streams. The object is never destroyed, because actors may print during static
+// destruction.
 Output& process_output();
 
 /// Makes standard output drop lines when its reader stalls, as standard error always does. Until

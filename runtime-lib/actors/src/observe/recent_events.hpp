@@ -16,11 +16,12 @@
 
 namespace janus::detail {
 
+/// The crash of an actor. Crashes in one message and at one place count as repetitions.
 struct CrashEvent {
-    std::string actor;   ///< The name of the actor's type.
-    std::uint32_t grain; ///< The generation of the grain, or 0 for another actor.
-    std::string handling;
-    std::string place; ///< Such as `till.jan:12`, or empty if it is unknown.
+    std::string actor;    ///< The name of the actor's type.
+    std::uint32_t grain;  ///< The generation of the grain, or 0 for another actor.
+    std::string handling; ///< The name of the message that was being handled, or empty.
+    std::string place;    ///< Such as `till.jan:12`, or empty if it is unknown.
     std::string text;
 
     bool repeats(CrashEvent const& earlier) const
@@ -30,6 +31,7 @@ struct CrashEvent {
     }
 };
 
+/// An attempt to migrate a grain to the node `target`.
 struct MigrationEvent {
     std::uint32_t grain; ///< The generation of the grain.
     std::uint64_t target;
@@ -72,7 +74,7 @@ public:
 
     struct Entry {
         Event event;
-        Duration wall_time;
+        Duration wall_time; ///< The time since 1970.
         std::int64_t count; ///< Includes the events that this one has replaced.
     };
 

@@ -1,3 +1,5 @@
+// Parses and writes a SpanContext, both as the headers of W3C Trace Context and as bytes.
+
 #include "observe/span_context.hpp"
 
 #include <algorithm>
@@ -113,7 +115,7 @@ std::optional<SpanContext> SpanContext::from_headers(std::string_view traceparen
 
 std::optional<SpanContext> SpanContext::from_bytes(std::string_view bytes)
 {
-    constexpr std::size_t state_offset = 26;
+    constexpr std::size_t state_offset = 26; // after three 8-byte numbers, the flags and the hops
     if (bytes.size() < state_offset) {
         return std::nullopt;
     }

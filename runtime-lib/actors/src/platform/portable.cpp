@@ -1,3 +1,6 @@
+// The parts of the platform layer that are the same on all systems: locks on single bytes of a
+// file, and a memory barrier by signal.
+
 #include "platform/portable.hpp"
 
 #include <atomic>

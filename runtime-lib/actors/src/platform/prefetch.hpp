@@ -1,5 +1,5 @@
 #pragma once
-// Prefetching what is about to be written.
+// Prefetches a cache line that is about to be written.
 
 namespace janus::detail {
 

@@ -1,3 +1,6 @@
+// Handles the fault of a stack overflow on an alternate signal stack, and names the actor and its
+// message on standard error.
+
 #include "scheduler/stack_guard.hpp"
 
 #include <atomic>

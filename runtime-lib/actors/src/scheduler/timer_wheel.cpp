@@ -1,3 +1,6 @@
+// Each slot of the timer wheel is a doubly linked list of timers. When the time reaches a slot of a
+// higher level, its timers cascade to the lower levels, and those of level 0 fire.
+
 #include "scheduler/timer_wheel.hpp"
 
 #include <algorithm>
@@ -10,6 +13,7 @@ namespace janus::detail {
 
 namespace {
 
+// The longest delay in milliseconds, about 35 years. Seven levels of six bits cover 2^42 ms.
 constexpr std::int64_t furthest = std::int64_t{1} << 40;
 // Reading this many timers costs less than waking a thread only to cascade them.
 constexpr std::size_t max_searched_timers = 64;

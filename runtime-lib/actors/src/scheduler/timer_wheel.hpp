@@ -23,7 +23,10 @@ class TimerWheel {
 public:
     static constexpr std::int64_t never = INT64_MAX;
 
+    // Arms a timer that is not armed. All times are in milliseconds since the system started. A
+    // time that has passed becomes the next millisecond.
     void insert(WheelEntry& timer, std::int64_t due) noexcept;
+    // Does nothing if the timer has already fired.
     void remove(WheelEntry& timer) noexcept;
     // Fires everything due up to and including `now`.
     void advance(std::int64_t now) noexcept;

@@ -12,10 +12,10 @@
 
 namespace janus::detail {
 
-// Rests tells whether a node is quiet, which means that it works in short bursts with rests between
-// them. A burst of a quiet node will probably end before any other thread could help with it, and
-// waking one would cost as much as the burst itself. Any thread may use it. The result is only a
-// guess, so the threads need not agree on it.
+// Rests estimates whether a node is quiet, which means that it works in short bursts with rests
+// between them. A burst of a quiet node will probably end before any other thread could help with
+// it, and waking one would cost as much as the burst itself. Any thread may use it. The result is
+// only a guess, so the threads need not agree on it.
 class Rests {
 public:
     /// With shorter rests, it is cheaper to let TurnWatch look once in a millisecond than to set

@@ -1,3 +1,6 @@
+// The two file systems: that of the machine, which protects the files of the store, and the one in
+// memory for tests and simulations.
+
 #include "seams/file_system.hpp"
 
 #include <algorithm>
@@ -148,7 +151,8 @@ public:
         if (::stat(c_name(path), &status) != 0 || !S_ISREG(status.st_mode)) {
             return 0;
         }
-        // Unlike the time of modification, which reproducible builds fix, this one cannot be set.
+        // Unlike the time of modification, which reproducible builds fix, the change time cannot be
+        // set.
         timespec const changed = platform::change_time(status);
         std::uint64_t const time = static_cast<std::uint64_t>(changed.tv_sec) << 30 |
                                    static_cast<std::uint64_t>(changed.tv_nsec);

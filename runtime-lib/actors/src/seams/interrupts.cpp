@@ -1,3 +1,6 @@
+// The signal handler writes one byte to a pipe, and a thread reads the pipe and runs the callbacks.
+// The file also sets the signal masks of the runtime's threads.
+
 #include "seams/interrupts.hpp"
 
 #include <array>

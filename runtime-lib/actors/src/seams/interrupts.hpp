@@ -1,7 +1,6 @@
 #pragma once
-// Interrupts turns SIGINT and SIGTERM into one callback, and SIGUSR1 into another. If another
-// SIGINT or SIGTERM follows after a second or more, it has its default effect and ends the process.
-// At most one object may exist at a time.
+// The signals of the operating system: those that end the program, those that the runtime's threads
+// leave to a host program, and SIGXFSZ.
 
 #include <csignal>
 #include <functional>
@@ -9,6 +8,9 @@
 
 namespace janus::detail {
 
+// Interrupts turns SIGINT and SIGTERM into one callback, and SIGUSR1 into another. If another
+// SIGINT or SIGTERM follows after a second or more, it has its default effect and ends the process.
+// At most one object may exist at a time.
 class Interrupts {
 public:
     // Both callbacks run on a dedicated thread.

@@ -15,6 +15,7 @@ class LimitedWarnings {
 public:
     explicit LimitedWarnings(Log& log) : log_(log) {}
 
+    // Logs the line unless `each_second` lines have already been logged in this `second`.
     void write(std::int64_t second, std::string_view line) noexcept
     {
         if (second_.exchange(second, std::memory_order_relaxed) != second) {

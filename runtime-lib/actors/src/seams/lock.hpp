@@ -1,4 +1,5 @@
 #pragma once
-// Lock is declared with the public headers, since some of their classes hold one.
+// Includes Lock, SpinLock and LockGuard for the runtime's own files. They are declared with the
+// public headers, because some classes there hold a lock.
 
 #include <janus/detail/seams/lock.hpp>

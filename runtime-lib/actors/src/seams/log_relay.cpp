@@ -1,3 +1,6 @@
+// The queue and the thread of a LogRelay. A position is a count of the bytes that have entered the
+// queue, so a writer waits for its text by comparing its position with `written_bytes_`.
+
 #include "seams/log_relay.hpp"
 
 #include <algorithm>

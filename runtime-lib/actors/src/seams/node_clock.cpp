@@ -1,3 +1,6 @@
+// Keeps a node's wall time steady by comparing three clocks: the machine's wall clock, its
+// monotonic clock and the clock of the store's server. It warns when they disagree.
+
 #include "seams/node_clock.hpp"
 
 #include <algorithm>

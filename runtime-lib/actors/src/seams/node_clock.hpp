@@ -62,6 +62,7 @@ public:
     Duration difference();
 
 private:
+    // `follows` is the first mode. `begin_alone` selects `logs_jumps`, and `begin_with` `steady`.
     enum class Mode : std::uint8_t { follows, logs_jumps, steady };
 
     static constexpr std::int64_t never_ticked = INT64_MIN;

@@ -1,3 +1,6 @@
+// Starts other programs and exchanges data with them through pipes, and runs functions in forked
+// copies of this process.
+
 #include "seams/processes.hpp"
 
 #include <algorithm>
@@ -288,6 +291,7 @@ bool ChildProcess::is_over() const noexcept
            info.si_pid == pid_;
 }
 
+// The loop of the dedicated thread. It returns after the process and its group have ended.
 void ChildProcess::run()
 {
     sigset_t every;

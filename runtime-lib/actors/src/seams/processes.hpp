@@ -35,6 +35,7 @@ private:
     std::array<int, 2> ends_{-1, -1};
 };
 
+/// The pipes that become the standard streams of a new process.
 struct ProcessSetup {
     ProcessPipe const* input; ///< Null gives the process an empty input.
     ProcessPipe const& output;
@@ -58,7 +59,7 @@ std::optional<int> wait_for_process(int pid) noexcept;
 // members are killed when it ends by itself. The destructor kills the whole group and waits for it.
 class ChildProcess {
 public:
-    /// Is reported if the exit status is lost; see `wait_for_process`.
+    /// This status is reported if the exit status is lost; see `wait_for_process`.
     static constexpr int unknown_status = -1;
 
     struct Listener {

@@ -1,3 +1,5 @@
+// Reads the clocks, the entropy and the host name of the operating system.
+
 #include "seams/real_world.hpp"
 
 #include <array>
@@ -31,7 +33,7 @@ std::int64_t RealClock::boot_nanoseconds() noexcept
 
 std::int64_t RealClock::coarse_nanoseconds() noexcept
 {
-    constexpr std::int64_t interval = 100'000'000;
+    constexpr std::int64_t interval = 100'000'000; // nanoseconds between measurements of `ahead_`
     std::int64_t const coarse = read_clock(platform::coarse_clock);
     if (coarse - measured_.load(std::memory_order_acquire) > interval) [[unlikely]] {
         std::int64_t const boot = boot_nanoseconds();

@@ -11,6 +11,7 @@
 
 namespace janus::detail {
 
+// The clocks of the operating system. The coarse clock lags by at most 10 ms.
 class RealClock final : public Clock {
 public:
     std::int64_t boot_nanoseconds() noexcept override;
@@ -41,6 +42,7 @@ Duration thread_cpu_time() noexcept;
 /// Returns the CPU time that all threads of the process have used. It costs a system call.
 Duration process_cpu_time() noexcept;
 
+/// Returns the name of the machine, or "node" if it has none.
 std::string host_name();
 
 } // namespace janus::detail

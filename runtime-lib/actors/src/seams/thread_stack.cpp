@@ -1,3 +1,5 @@
+// Starts threads with large stacks, and turns a recursion that passes its limit into a P008 panic.
+
 #include "seams/thread_stack.hpp"
 
 #include <algorithm>

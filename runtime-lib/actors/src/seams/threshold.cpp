@@ -1,3 +1,5 @@
+// Derives the value of each threshold from the seed of the simulation on the calling thread.
+
 #include "seams/threshold.hpp"
 
 #include <algorithm>
@@ -13,6 +15,7 @@ thread_local constinit ThresholdScope::Choice threshold_choice;
 // Half of the values are tiny, a quarter are real, and the rest have any order of magnitude.
 [[gnu::noinline]] std::size_t draw_threshold(std::uint64_t bits, std::size_t min, std::size_t real)
 {
+    // Mix the bits by shifting and by multiplying with 2^64 divided by the golden ratio.
     for (int round = 0; round < 3; ++round) {
         bits = (bits ^ bits >> 31) * 0x9E37'79B9'7F4A'7C15U;
     }

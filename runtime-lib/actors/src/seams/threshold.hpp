@@ -36,13 +36,14 @@ private:
     Choice const outer_;
 };
 
+/// One threshold. Declare it as a constant, and call it for its value.
 class Threshold {
 public:
     /// A lower value of a `pacing` threshold makes work take longer.
     enum Kind : std::uint8_t { invisible, pacing };
 
-    /// `min` is the lowest value with which the code works. The line makes equal thresholds vary
-    /// independently.
+    /// `min` is the lowest value with which the code works. The source line makes equal thresholds
+    /// vary independently.
     constexpr Threshold(std::size_t real, std::size_t min, Kind kind = invisible,
                         unsigned line = __builtin_LINE())
         : real_(real), min_(min), line_(line), kind_(kind)

@@ -1,3 +1,5 @@
+// Fills in spans, decides which traces are sampled, and queues the ended spans in batches.
+
 #include "spans/span.hpp"
 
 #include <algorithm>

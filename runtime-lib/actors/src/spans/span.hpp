@@ -28,6 +28,7 @@ struct SpanAttribute {
     std::variant<std::string, std::int64_t> value; ///< A string is valid UTF-8.
 };
 
+/// What is exported about one span.
 struct SpanData {
     SpanContext context;
     std::uint64_t parent_id = 0; ///< It is 0 for the first span of a trace.

@@ -1,3 +1,6 @@
+// Computes whether a supervisor's restart intensity is exceeded, and the delay before each restart.
+// `rules_of` passes the policies of a child on to the simulator.
+
 #include "supervision/restart_policy.hpp"
 
 #include <algorithm>

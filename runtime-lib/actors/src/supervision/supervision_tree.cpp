@@ -1,3 +1,6 @@
+// Publishes the children of each supervisor, ties root supervisors to their owners, and prints the
+// trees from those two records.
+
 #include "supervision/supervision_tree.hpp"
 
 #include <algorithm>

@@ -22,6 +22,8 @@
 
 namespace janus::detail {
 
+// -- the table of children
+
 // The start order of children. It follows the declaration, and the members of a pool share the
 // pool's position.
 struct ChildOrder {
@@ -34,6 +36,7 @@ struct ChildOrder {
 // any thread may read it.
 class SupervisionTable {
 public:
+    // Adds the child, or updates its status.
     void set(ChildOrder order, ChildStatus status, Address address);
     void remove(ChildOrder order);
 
@@ -79,6 +82,9 @@ private:
 
 // The error of start_child for an unknown pool.
 inline constexpr char const* no_such_child = "no_such_child";
+
+// -- root supervisors
+
 // The error with which an owner crashes when its supervisor gives up.
 inline constexpr char const* supervisor_failed = "SupervisorFailed";
 [[noreturn]] void throw_supervisor_failed();
@@ -127,6 +133,8 @@ private:
     // the owner and then that of the supervisor.
     std::map<std::pair<std::uint32_t, std::uint32_t>, Address> orphans_;
 };
+
+// -- the description as text
 
 class Runtime;
 

@@ -21,6 +21,8 @@
 
 namespace janus {
 
+// -- tokens
+
 namespace {
 
 // A callback of a token. It runs in the cell that registered it, so it may use that cell's

@@ -32,6 +32,8 @@ void check_capacity(std::int64_t capacity, std::source_location where)
     }
 }
 
+// -- the queue
+
 void ChannelQueue::link(ChannelOperation& operation) noexcept
 {
     List& list = operation.sends ? senders_ : receivers_;

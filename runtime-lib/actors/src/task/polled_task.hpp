@@ -47,6 +47,7 @@ template <> struct PolledResult<void> {
     void return_void() {}
 };
 
+// Owns the coroutine, which starts at the first `poll`.
 template <class T = void> class [[nodiscard]] PolledTask final : public PollCondition {
 public:
     struct promise_type : PolledResult<T> {
@@ -109,6 +110,7 @@ private:
     Handle handle_;
 };
 
+// The awaitable that `until` returns.
 template <class Predicate> class [[nodiscard]] Until final : public PollCondition {
 public:
     explicit Until(Predicate predicate) : predicate_(std::move(predicate)) {}

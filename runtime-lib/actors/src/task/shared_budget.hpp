@@ -1,5 +1,6 @@
 #pragma once
-// Divides a node's limited resources fairly among the clients that it serves.
+// Divides a node's limited resources fairly among the clients that it serves. SharedBudget decides
+// which client loses at the limit, and ServedClients finds the client to charge.
 
 #include <algorithm>
 #include <atomic>
@@ -32,6 +33,7 @@ public:
     /// the share is in use.
     using IdleSince = std::atomic<std::int64_t>;
 
+    /// The result of `Share::try_resize`.
     struct Outcome {
         bool is_granted = true;
         /// The client of each share that was evicted, and then the requester if it was refused.
@@ -116,6 +118,7 @@ public:
         }
         bool is_evicted() const { return state_ == State::evicted; }
 
+        /// Charges this share to another client from now on.
         void move_to(ClientId client)
         {
             LockGuard const guard(budget_->lock_);

@@ -1,3 +1,6 @@
+// Tasks and nurseries in four parts: the log of failures that are never awaited, the group that
+// tracks running tasks, the start and end of one task, and the public Nursery on top of a group.
+
 #include "task/tasks.hpp"
 
 #include <algorithm>
@@ -341,6 +344,7 @@ std::shared_ptr<TaskFailure> make_task_failure(std::exception_ptr const& error,
     return std::make_shared<TaskFailure>(current_cell(), std::move(described), kind);
 }
 
+// The body of a task's cell. Its destructor marks the task as done.
 class TaskBody final : public Body {
 public:
     TaskBody(Behaviour behaviour, std::shared_ptr<TaskRecord> record)
@@ -438,8 +442,8 @@ void inherit(Cell& cell, Cell& spawner, ReplySlot* link, bool shares)
     }
 }
 
-// A task that shares variables with the grain is in its strand, so it is not running at that
-// moment.
+// Ends the task if the grain's atomic turn is undone. A task that shares variables with the grain
+// is in its strand, so it is not running at that moment.
 void end_if_undone(AtomicEffects& turn, std::shared_ptr<TaskRecord> const& record, Address task,
                    bool shares)
 {

@@ -98,6 +98,7 @@ class TaskGroup final : public Scope {
 public:
     enum class Kind : std::uint8_t { nursery, loose };
 
+    // At most `limit` tasks run at a time, and 0 means no limit.
     TaskGroup(Cell& parent, Kind kind, std::int64_t limit)
         : parent_(parent), kind_(kind), limit_(limit)
     {}
@@ -109,6 +110,7 @@ public:
     // Adds a task. Returns false if the limit is reached, and wakes the task later when it may
     // start.
     bool enter(TaskRecord& record);
+    // Removes a task that has ended. The first failure in a nursery cancels the group.
     void ended(TaskRecord& record) noexcept;
     bool is_empty() const noexcept { return pending_.load(std::memory_order_acquire) == 0; }
 

@@ -1,3 +1,5 @@
+// Wakes the actors that wait for a Completion, and implements the wait for a grain's commits.
+
 #include "task/until.hpp"
 
 #include "actor/activation.hpp"

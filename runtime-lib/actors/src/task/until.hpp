@@ -30,6 +30,7 @@ namespace janus::detail {
 // A timer ends the wait, but the code that makes the condition true must wake the waiting party.
 // There is one overload for each kind of coroutine.
 
+// The awaitable of `until` in a PolledTask.
 template <class F> class [[nodiscard]] PolledUntil final : public PollCondition {
 public:
     PolledUntil(F holds, Countdown const& deadline) : holds_(holds), deadline_(deadline) {}
@@ -67,6 +68,7 @@ inline Deadline deadline_in(std::int64_t time_ms)
     return current_cell().runtime->instant_after(clamped_milliseconds(time_ms));
 }
 
+// The awaitable of `until` in an actor.
 template <class F> class [[nodiscard]] ActorUntil : Waiter {
 public:
     ActorUntil(F holds, Deadline deadline, WaitsFor what)
@@ -219,7 +221,8 @@ void mark_earlier_commits(Cell& cell);
 /// Returns the state of those commits. The cell is woken when they are no longer pending.
 EarlierCommits state_of_earlier_commits(Cell const& cell) noexcept;
 
-/// Does both. Throws Cancelled if the caller is cancelled, or if it is a task and a commit fails.
+/// Marks the commits and waits for them. Throws Cancelled if the caller is cancelled, or if it is a
+/// task and a commit fails.
 Task<> wait_for_earlier_commits(WaitsFor what = WaitsFor::io);
 
 } // namespace janus::detail

@@ -1,6 +1,7 @@
 #pragma once
 // Admission control decides whether a mailbox accepts a request. It refuses an ask that would miss
-// its deadline, and limits the requests of each public caller. See docs/internals/overload.md.
+// its deadline, limits the requests of each public caller, and marks the messages that it has
+// already accepted. See docs/internals/overload.md.
 
 #include <array>
 #include <atomic>
@@ -68,10 +69,11 @@ public:
     /// Returns how long the queue is known to have been slow, which is the time of the last round
     /// and the current one.
     Duration slow_time(Duration now) const noexcept;
-    /// Returns the delay behind `items`. It is at least the age of the current round, and at least
-    /// `waited`, which is how long the oldest item has waited if the owner knows that.
+    /// Returns the delay of an item with `items` ahead of it. It is at least the age of the current
+    /// round, and at least `waited`, which is how long the oldest item has waited if the owner
+    /// knows that.
     Duration predict(std::uint64_t items, Duration now, Duration waited = {}) const noexcept;
-    /// Returns the delay behind `items` if at least `gone` have left in the current round.
+    /// Returns the same delay if at least `gone` have left in the current round.
     Duration predict_from_progress(std::uint64_t items, std::uint64_t gone,
                                    Duration now) const noexcept;
     /// Returns whether an ask may enter the queue, and remembers a refusal. For a second after a
@@ -127,14 +129,15 @@ private:
 // limits of the mailbox, so that they neither keep out nor evict another party's message. Any
 // thread may call these functions.
 
-/// The runtime has it in a slot, which is empty unless the program exposes a grain. A grain is
-/// identified by its generation.
+/// Counts those requests. The runtime has such an object in its slots only if the program exposes a
+/// grain. A grain is identified by its generation.
 class ExposedRequests {
 public:
     virtual bool includes(Envelope const& message) const noexcept = 0;
     /// Counts an exposed request until its envelope is destroyed. Returns false instead if its
     /// caller has reached the limit.
     virtual bool try_count(Address grain, Envelope& request) = 0;
+    /// Returns the level of the exposed requests that are counted for the grain.
     virtual Level level_in(std::uint32_t generation) noexcept = 0;
     /// Returns how many of the waiting requests would come after this ask if the callers took
     /// turns. An ask of the program counts as the only request of its caller.

@@ -1,3 +1,6 @@
+// Keeps the newest messages of a full `drop_oldest` mailbox in a marker envelope, and trims the
+// mailbox to its limits in the owner's turn.
+
 #include "message/mailbox/overflow.hpp"
 
 #include <memory>

@@ -1,6 +1,7 @@
-// This file is always compiled with debug information, so that gdb knows the types that the scripts
-// read. It also embeds the scripts, so that gdb finds them wherever the program is. Neither is
-// loaded at run time, and `strip` removes both.
+// Lists the runtimes of the process for the gdb scripts. This file is always compiled with debug
+// information, so that gdb knows the types that the scripts read. It also embeds the scripts, so
+// that gdb finds them wherever the program is. Neither is loaded at run time, and `strip` removes
+// both.
 
 #include "message/runtime.hpp"
 

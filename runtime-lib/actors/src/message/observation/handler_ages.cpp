@@ -1,3 +1,6 @@
+// Keeps one record for each handler that is being timed. A record is valid only while its cell has
+// `watched_handler_bit` set, and the others are pruned whenever the table has doubled.
+
 #include "message/observation/handler_ages.hpp"
 
 #include <janus/reply.hpp>

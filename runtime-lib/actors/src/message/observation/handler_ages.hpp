@@ -17,7 +17,8 @@ namespace janus::detail {
 /// A handler that keeps running is logged again when it is this many times as old.
 inline constexpr std::int64_t stuck_report_backoff = 30;
 
-/// Call the members only on the worker that runs the cell's turn.
+/// Each `now` is the time since the runtime started. Call the members only on the worker that runs
+/// the cell's turn.
 class HandlerAges {
 public:
     static constexpr Duration scan_interval = seconds(5); ///< See `scan_for_blocked_handlers`.
@@ -31,7 +32,7 @@ public:
     int watch(Cell& cell, Duration now);
     /// Returns the age of the cell's handler if it is overdue, and then extends its time.
     std::optional<Duration> take_overdue(Cell const& cell, Duration now);
-    /// Returns the `present` backlog of the first call that was made during the cell's handler.
+    /// Returns the backlog that the first call during the cell's handler has passed as `present`.
     Backlog first_backlog(Cell& cell, Backlog present);
     /// Records that the cell's handler is blocked. Returns true for the handler's first call.
     bool record_blocked(Cell& cell, std::string const& warning, Duration now);

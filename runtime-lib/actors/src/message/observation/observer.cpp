@@ -1,3 +1,6 @@
+// Counts the messages and the running time of actors, reports their events to the tracer, and
+// collects the samples of turns. It also formats a TraceEvent as a line.
+
 #include "message/observation/observer.hpp"
 
 #include <string>
@@ -133,8 +136,11 @@ std::vector<TurnSample> TurnSamples::take()
 
 } // namespace janus::detail
 
+// -- events as text
+
 std::string janus::to_line(TraceEvent const& event)
 {
+    // The order is that of `TraceEvent::Kind`.
     static constexpr std::array<std::string_view, 15> kinds{"begins",
                                                             "has started its children",
                                                             "starts",

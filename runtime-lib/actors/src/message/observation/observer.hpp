@@ -23,6 +23,8 @@
 
 namespace janus::detail {
 
+// -- events and counts
+
 void write_trace(Tracer& tracer, Cell& cell, TraceEvent::Kind kind, ExitReason const* reason,
                  std::string_view text) noexcept;
 
@@ -52,11 +54,12 @@ public:
     // Discards the counts of an actor that is gone.
     void forget(Cell const& cell) noexcept;
 
+    // Returns nothing if the actor has taken no message, or is gone.
     std::optional<ActorCounts> counts_of(Pid actor) const;
 
 private:
     friend class MeasuredTurn;
-    static constexpr std::uint32_t sampled = 16;
+    static constexpr std::uint32_t sampled = 16; // one turn in this many is timed
 
     struct Shard {
         mutable Lock lock;

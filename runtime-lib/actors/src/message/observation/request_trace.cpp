@@ -1,3 +1,6 @@
+// Begins and ends the spans of asks, posts and handlers. A RequestTrace on the request's reply slot
+// holds both the caller's span and the handler's.
+
 #include "message/observation/request_trace.hpp"
 
 #include <atomic>
@@ -26,7 +29,8 @@ struct RequestTrace : Pooled {
     SpanContext const sender;
     std::atomic<std::uint32_t> owners{1};
 
-    // -- The caller's span, which the reply or the caller's giving up ends, whichever is first
+    // -- The caller's span, which the reply or the caller's abandoning of the request ends,
+    // whichever is first
     Span ask;
     std::atomic<bool> is_ask_open{false};
     Runtime* runtime = nullptr;
@@ -258,7 +262,7 @@ std::optional<SpanContext> trace_post(Envelope& message, std::string_view receiv
     return context;
 }
 
-// -- on the way
+// -- in transit
 
 SpanContext const* sender_span(Envelope const& envelope) noexcept
 {

@@ -1,5 +1,5 @@
 #pragma once
-// How a trace follows messages. The context hangs on the reply slot of a request, so it goes
+// How a trace follows messages. The context is attached to the reply slot of a request, so it goes
 // wherever the request goes, and `Cell::request` makes it the current span of the handler. A
 // one-way message gets a slot for that purpose, the trace mark. No slot has a trace while tracing
 // is off. Call these functions in a turn unless they say otherwise.
@@ -40,7 +40,7 @@ inline void trace_send(Envelope& envelope)
 /// trace if there is no current span. Returns nothing if tracing is off.
 std::optional<SpanContext> trace_post(Envelope& message, std::string_view receiver_type);
 
-// -- on the way
+// -- in transit
 
 /// Returns the span that has sent the message, or null.
 SpanContext const* sender_span(Envelope const& envelope) noexcept;

@@ -58,6 +58,8 @@ public:
     virtual void reports(Cell& cell, std::string_view event, Envelope const* message) = 0;
 
     // -- messages
+
+    // Called when a message leaves for another node, and when it arrives there.
     virtual void departs(Crossing const& message) = 0;
     virtual void arrives(Crossing const& message) = 0;
     // Called for a `@reentrant` request, which may overtake queued messages.
@@ -77,11 +79,13 @@ public:
     virtual void responds(Cell const& task) = 0;
 
     // -- grains
+
+    // Called when a grain is activated, and when it writes to the store.
     virtual void wakes(GrainActivation& grain) = 0;
     virtual void writes(GrainActivation& grain, std::uint64_t write_id) = 0;
     // Called when a reminder fires. `due` is in milliseconds since 1970.
     virtual void reminds(GrainActivation& grain, std::int64_t due) = 0;
-    // Called when a grain gives up `what`, such as "the state", which had to last until `end`.
+    // Called when a grain discards `what`, such as "the state", which had to last until `end`.
     virtual void expires(Cell& grain, std::string_view what, Timestamp end) = 0;
 
     // -- groups. A member is identified by its node and the number of its monitor.
@@ -104,6 +108,8 @@ public:
     virtual void contains_panic(std::string_view report) = 0;
 
     // -- supervisors
+
+    // Called when a supervisor begins, with the policies against which its events are checked.
     virtual void supervises(Cell& cell, SupervisorRules const& rules,
                             std::vector<ChildRules> children) = 0;
     // `is_grain` describes the child that the event names.

@@ -1,4 +1,5 @@
-// Reads the ELF headers of the executable and of its shared libraries.
+// Reads the ELF headers of the executable and of its shared libraries, to find the build id and to
+// tell code from data.
 
 #include <algorithm>
 #include <cerrno>

@@ -25,6 +25,7 @@ bool is_on_network_file_system(char const* path) noexcept
     if (::statfs(path, &facts) != 0) {
         return false;
     }
+    // The numbers are those of <linux/magic.h>.
     switch (static_cast<unsigned long>(facts.f_type) & 0xFFFFFFFFul) {
     case 0x6969:     // NFS
     case 0x517B:     // SMB

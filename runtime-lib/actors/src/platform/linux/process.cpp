@@ -24,6 +24,8 @@
 
 namespace janus::detail::platform {
 
+// -- threads
+
 namespace {
 
 // Registering happens before `main`, because it takes 10 to 20 ms once there is a second thread.
@@ -72,6 +74,8 @@ AddressRange stack_range() noexcept
     return {begin, begin + size};
 }
 
+// -- clocks and memory
+
 clockid_t const boot_clock = CLOCK_BOOTTIME;
 clockid_t const coarse_clock = CLOCK_MONOTONIC_COARSE;
 
@@ -90,6 +94,8 @@ void prefault(void* first, std::size_t size) noexcept
     std::align(static_cast<std::size_t>(::getpagesize()), 1, first, size);
     ::madvise(first, size, MADV_POPULATE_WRITE);
 }
+
+// -- processes
 
 bool open_pipe(std::array<int, 2>& ends) noexcept
 {

@@ -1,5 +1,6 @@
-// Samples a stack with a timer on the thread's CPU clock. Such a timer fires only while the thread
-// runs, whereas `pthread_kill` would cut a `sleep` or `poll` of the program short.
+// Inspects other threads on Linux: their CPU time, their priority and their stacks. A stack is
+// sampled with a timer on the thread's CPU clock. Such a timer fires only while the thread runs,
+// whereas `pthread_kill` would cut a `sleep` or `poll` of the program short.
 
 #include "platform/platform.hpp"
 

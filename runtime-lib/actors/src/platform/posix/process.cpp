@@ -1,4 +1,5 @@
-// Clocks, timers, memory, child processes and the machine with POSIX alone, which offers little.
+// Clocks, timers, memory, child processes and the machine with POSIX alone. Where POSIX offers
+// nothing, a function does nothing or reports that its result is unknown; see platform.hpp.
 
 #include <cerrno>
 #include <csignal>
