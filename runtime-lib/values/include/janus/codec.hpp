@@ -31,8 +31,8 @@ template <class T> Option<T> decode(std::string_view bytes, Unknown policy = Unk
 
 namespace detail {
 
-// Encodes the key of a grain. These bytes identify the grain's row and must never change, so enums
-// keep their numbers here. `janusc schema diff` rejects a change of these numbers.
+/// Encodes the key of a grain. These bytes identify the grain's row and must never change, so enums
+/// keep their numbers here. `janusc schema diff` rejects a change of these numbers.
 template <class Key> Option<std::string> encode_key(Key const& key)
 {
     StateWriter writer(Enums::by_number);

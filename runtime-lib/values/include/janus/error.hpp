@@ -21,7 +21,8 @@ namespace janus {
 class Error;
 
 namespace detail {
-// This is not inline, so that a component can instantiate it once for its own error type.
+/// Converts an error of a declared type to an `Error`. It is not inline, so that a component can
+/// instantiate it once for its own error type.
 template <class E> Error declared_error(E const& error);
 } // namespace detail
 

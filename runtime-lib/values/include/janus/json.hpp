@@ -123,6 +123,7 @@ inline Result<JsonValue, JsonError> json_parse(String const& text)
 
 namespace detail {
 
+/// Writes a float, or `null` for an infinity or NaN, which JSON cannot represent.
 JANUS_NEEDS_STDLIB void write_json_float(std::string& out, double value);
 JANUS_NEEDS_STDLIB void write_json_float(std::string& out, float value);
 
@@ -133,11 +134,12 @@ JANUS_NEEDS_STDLIB void write_json_duration(std::string& out, Duration duration)
 JANUS_NEEDS_STDLIB void write_json_timestamp(std::string& out, Timestamp time);
 /// Reverses `write_json_timestamp`. Returns nothing for a value that is not such a time.
 JANUS_NEEDS_STDLIB Option<Timestamp> read_json_timestamp(JsonValue const& value);
-// Reformats compact JSON with line breaks and two spaces for each level.
+/// Reformats compact JSON with line breaks and two spaces for each level.
 JANUS_NEEDS_STDLIB std::string indented_json(std::string_view compact);
-// Parses what `write_json` has written. Panics with P008 if that nests too deeply.
+/// Parses what `write_json` has written. Panics with P008 if that nests too deeply.
 JANUS_NEEDS_STDLIB JsonValue parse_written_json(std::string_view text, std::source_location where);
 
+/// Appends the compact JSON of any value; see `json_stringify`.
 template <class T> void write_json(std::string& out, T const& value);
 
 /// Returns the name in JSON of a field or a case. For a field of a case, `case_name` is the name of
@@ -158,7 +160,7 @@ inline constexpr bool is_json_text =
     (std::is_enum_v<K> && !TaggedInJson<K>);
 template <class K, class Tag> inline constexpr bool is_json_text<Unique<K, Tag>> = is_json_text<K>;
 
-// Writes the brackets of an array or object, and the commas between its parts.
+/// Writes the brackets of an array or object, and the commas between its parts.
 class JsonParts {
 public:
     JsonParts(std::string& out, char open, char close) : out_(out), close_(close) { out_ += open; }
@@ -274,7 +276,7 @@ void write_json_fields(std::string& out, T const& record, JsonNames const& names
     } while (fields.end_pass());
 }
 
-/// Parsers, ours included, round an integer beyond 64 bits, so it is written in a string.
+/// Writes an integer. One beyond 64 bits is written as a string, because parsers would round it.
 template <class T> void write_json_integer(std::string& out, T value)
 {
     bool const is_exact = fits<std::int64_t>(value) || fits<std::uint64_t>(value);

@@ -1,5 +1,5 @@
 #pragma once
-// Decodes JSON into typed values.
+// Decodes JSON into typed values, and checks at compile time that a type can be read from JSON.
 
 #include <janus/json.hpp>
 #include <janus/values/decode_error.hpp>
@@ -8,6 +8,7 @@ namespace janus {
 
 namespace detail {
 
+/// Parses `text` into the value of `type` at `into`. Returns the first error, if there is one.
 JANUS_NEEDS_STDLIB Option<DecodeError> decode_json_text(String const& text, void* into,
                                                         WireType const& type);
 
@@ -48,7 +49,8 @@ void check_json_cases(Pack<Cases...> const&)
     ((void)&detail::check_json_case<Cases>, ...);
 }
 
-// This function is only instantiated, and never called. It follows `read_json_into`.
+/// Does not compile if a part of `T` has no form in JSON. It is instantiated but never called, and
+/// its cases correspond to those of `read_json_into`.
 template <class T> void check_json_parts([[maybe_unused]] T& value)
 {
     using Form = WireForm;

@@ -32,7 +32,7 @@ namespace detail {
 
 struct ListStorage;
 
-// Returns the number of bits without the leading zeros.
+/// Returns the number of bits without the leading zeros.
 template <Number T> int significant_bits(T value)
 {
     if constexpr (std::floating_point<T>) {
@@ -47,7 +47,7 @@ template <Number T> int significant_bits(T value)
     }
 }
 
-// Panics with P001 if the length of a collection has changed while `method` was running.
+/// Panics with P001 if the length of a collection has changed while `method` was running.
 inline void require_length(std::int64_t now, std::int64_t before, char const* method,
                            std::source_location where)
 {

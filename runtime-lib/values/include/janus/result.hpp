@@ -1,5 +1,5 @@
 #pragma once
-// Janus's `T ! E`.
+// Janus's `T ! E`, and `Failure`, which carries an error from one result to another.
 
 #include <source_location>
 #include <string_view>
@@ -52,8 +52,8 @@ template <class E, class U> E to_error(U&& from)
                                std::source_location where);
 [[noreturn, gnu::cold]] void panic_no_error(std::source_location where);
 
-// Returns `where`, unless that location is inside the runtime or the standard library. Then returns
-// `here`, where the program received the error. `header` is the path of any public header.
+/// Returns `where`, unless that location is inside the runtime or the standard library. Then
+/// returns `here`, where the program received the error. `header` is the path of any public header.
 std::source_location place_in_program(std::source_location where, std::source_location here,
                                       std::string_view header);
 

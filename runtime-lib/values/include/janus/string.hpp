@@ -252,7 +252,7 @@ private:
         return {stored<char*>(0), stored<std::size_t>(size_at)};
     }
     void assign_shared(std::string_view text);
-    void reserve(std::size_t size); // The string must be empty.
+    void reserve(std::size_t size); // allocates capacity for an empty string
     void adopt(Buffer* buffer, std::size_t size, std::uint32_t offset = 0) noexcept;
     // Returns `text`, which must be a part of `view()`, as a string.
     String part(std::string_view text) const

@@ -1,3 +1,5 @@
+// Parses cron expressions, reads time zones through the cctz in Abseil, and combines the two into
+// schedules. `calendar_next` offers those to programs.
 #include "calendar/schedule.hpp"
 
 #include <algorithm>
@@ -21,6 +23,7 @@ namespace janus::detail {
 
 namespace {
 
+// One of the five fields of an expression, with its inclusive range.
 struct CronField {
     std::string_view name;
     unsigned min;

@@ -25,8 +25,8 @@ namespace janus::detail {
 /// A date and a time of day as a clock shows them, without a time zone.
 using LocalTime = std::chrono::local_seconds;
 
-// CronExpression is a set of local times, written in the five fields of crontab(5). It knows
-// nothing of time zones.
+/// CronExpression is a set of local times, written in the five fields of crontab(5). It knows
+/// nothing of time zones.
 class CronExpression {
 public:
     /// Fails if the text is invalid or can never match. The transpiler checks literals by the same
@@ -63,8 +63,8 @@ struct Instants {
     Timestamp transition; ///< When the clocks jump, unless the time is unique.
 };
 
-// TimeZone converts between instants and the local times of one zone in the system's time zone
-// database.
+/// TimeZone converts between instants and the local times of one zone in the system's time zone
+/// database.
 class TimeZone {
 public:
     /// Returns the zone with a name such as `Europe/Berlin`. Its file is in the folder `TZDIR`, or
@@ -80,11 +80,13 @@ private:
     absl::time_internal::cctz::time_zone zone_; // UTC by default
 };
 
+/// One time at which a schedule is due.
 struct Occurrence {
     Timestamp instant;
     LocalTime local_time; ///< The time that matched the expression, even if the clocks skipped it.
 };
 
+/// Combines an expression with a zone by the rule at the top of this file.
 class Schedule {
 public:
     /// Fails if the expression is invalid, or if this machine does not have the zone.

@@ -1,3 +1,4 @@
+// The encoding of scalars, options, sums and collections that stored state and messages share.
 #include <janus/detail/codec/binary_codec.hpp>
 
 #include <bit>
@@ -279,7 +280,7 @@ void BinaryReader::read_option(WireKind kind, ByteCursor& from, void* value, Wir
     }
     if (type.element->kind == WireKind::mixed && kind == WireKind::some) {
         u128 const inner = from.varint();
-        if (inner > 6) {
+        if (inner > 6) { // `mixed` and above are not kinds of values
             return fail("is damaged");
         }
         kind = static_cast<WireKind>(inner);

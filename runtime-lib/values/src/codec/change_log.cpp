@@ -1,3 +1,5 @@
+// Writes the changes of a state and folds them into its snapshot, in the format that change_log.hpp
+// describes. The second part, Baseline, finds those changes in a live state.
 #include "codec/change_log.hpp"
 
 #include <algorithm>
@@ -55,6 +57,8 @@ struct FieldChanges {
     std::map<u128, FieldChanges> fields;
     std::vector<std::int64_t>* numbers = nullptr; // receives those of the elements that are written
 
+    // Adds the operations of one change. This and the `write_` methods return false for damaged
+    // bytes.
     bool add(std::string_view operations)
     {
         ByteCursor from(operations);
@@ -80,6 +84,7 @@ struct FieldChanges {
         return !from.failed();
     }
 
+    // Makes each changed collection at or below `path` read and update its entry in `all`.
     void report_numbers_to(ElementNumbers& all, std::vector<std::uint32_t> path)
     {
         if (!replaced.empty()) {
@@ -131,6 +136,7 @@ struct FieldChanges {
         return true;
     }
 
+    // Appends the collection with its changes, merging both in the order of their numbers.
     bool write_collection(std::string& out, std::string_view collection)
     {
         ByteCursor from(collection);
@@ -301,6 +307,7 @@ template <class F> void for_each_part(LiveState& state, F function)
     state.show(visitor);
 }
 
+// Returns the unknown fields of the value at `path`, or null if it has none.
 UnknownFields const* unknown_at(UnknownFields const& all, FieldPath path)
 {
     UnknownFields const* fields = &all;

@@ -28,14 +28,16 @@
 
 namespace janus::detail {
 
+/// The tags that lead through nested structs to a field.
 using FieldPath = std::span<std::uint32_t const>;
 
+/// These three append operation 0, 1 or 2 to `operations`. `path` must not be empty.
 void append_replace(std::string& operations, FieldPath path, std::string_view field);
 void append_put(std::string& operations, FieldPath path, std::int64_t number,
                 std::string_view element);
 void append_remove(std::string& operations, FieldPath path, std::int64_t number);
 
-// Returns the bytes to append to the stored state.
+/// Returns the bytes to append to the stored state.
 std::string change_of(std::string_view operations, bool supersedes);
 
 /// Returns the field `@layout`, which follows a snapshot and precedes its changes.
@@ -48,11 +50,12 @@ using ElementNumbers = std::map<std::vector<std::uint32_t>, std::vector<std::int
 /// Returns whether a stored state has changes, and so may hold values that these have removed.
 bool has_changes(std::string_view stored);
 
+/// What `fold_changes` has found in a stored state.
 enum class Folded : std::uint8_t { nothing, changes, damaged };
 
-// Replaces `stored` with a single snapshot that includes all its changes. A trailer is not a
-// change, and is moved to `layout`. `numbers` gives the numbers of the snapshot's elements, and
-// receives those of the result.
+/// Replaces `stored` with a single snapshot that includes all its changes. A trailer is not a
+/// change, and is moved to `layout`. `numbers` gives the numbers of the snapshot's elements, and
+/// receives those of the result.
 Folded fold_changes(std::string& stored, std::string* layout = nullptr,
                     ElementNumbers* numbers = nullptr);
 
@@ -62,47 +65,49 @@ bool try_replace_field(std::string& stored, std::uint32_t tag, std::string_view 
 
 // -- finding the changes of a state
 
-// The decoded state that the program works on.
+/// The decoded state that the program works on.
 class LiveState {
 public:
-    // Throws if the state nests too deeply to be stored, or has a change that must be refused.
+    /// Returns the encoding of the whole state. Throws if the state nests too deeply to be stored,
+    /// or has a change that must be refused.
     virtual std::string encoded() = 0;
+    /// Passes the fields of the state to `parts`.
     virtual void show(StateParts& parts) = 0;
-    // Returns the unknown fields of the present state. Throws like `encoded`.
+    /// Returns the unknown fields of the present state. Throws like `encoded`.
     virtual UnknownFields const& unknown_fields() = 0;
-    // Returns true if the state equals its last write whenever a turn that may be undone begins.
+    /// Returns true if the state equals its last write whenever a turn that may be undone begins.
     virtual bool begins_turns_unchanged() const = 0;
 
 protected:
     ~LiveState() = default;
 };
 
-// Baseline remembers enough of a state to work out later what has changed. It starts a journal in
-// each collection, shares each text, and keeps the encoding of any other field. Not thread-safe.
+/// Baseline remembers enough of a state to work out later what has changed. It starts a journal in
+/// each collection, shares each text, and keeps the encoding of any other field. Not thread-safe.
 class Baseline {
 public:
-    // Makes the present state the baseline. That state must have been stored, as a snapshot before
-    // the first call and through `changes` before later ones. No references into its collections
-    // may exist, because a journal would miss writes through them.
+    /// Makes the present state the baseline. That state must have been stored, as a snapshot before
+    /// the first call and through `changes` before later ones. No references into its collections
+    /// may exist, because a journal would miss writes through them.
     void advance(LiveState& state);
 
-    // Returns the operations that turn the baseline into `state`. Returns
-    // nothing if only a new snapshot can express the difference, or if a field of more than
-    // `max_field_bytes` has changed.
+    /// Returns the operations that turn the baseline into `state`. Returns
+    /// nothing if only a new snapshot can express the difference, or if a field of more than
+    /// `max_field_bytes` has changed.
     std::optional<std::string> changes(LiveState& state, std::size_t max_field_bytes);
 
-    // Relates a new encoding of `state` to the row, so that later changes can be folded into it.
-    // Fills in `numbers`, and returns the operations that must precede those changes.
-    // Returns nothing if the state has other parts than the baseline.
+    /// Relates a new encoding of `state` to the row, so that later changes can be folded into it.
+    /// Fills in `numbers`, and returns the operations that must precede those changes.
+    /// Returns nothing if the state has other parts than the baseline.
     std::optional<std::string> number_elements(LiveState& state, ElementNumbers& numbers) const;
 
-    // Returns about how much memory `trim` would free.
+    /// Returns about how much memory `trim` would free.
     std::size_t trimmable_bytes() const { return trimmable_bytes_; }
-    // Replaces the encodings of fields with their digests, until the next comparison.
+    /// Replaces the encodings of fields with their digests, until the next comparison.
     void trim();
 
-    // Starts new journals in the collections that have just been decoded again from `folded`, which
-    // must be the state of the baseline. `numbers` comes from folding it.
+    /// Starts new journals in the collections that have just been decoded again from `folded`,
+    /// which must be the state of the baseline. `numbers` comes from folding it.
     void restart_journals(LiveState& state, std::string_view folded, ElementNumbers const& numbers);
 
 private:

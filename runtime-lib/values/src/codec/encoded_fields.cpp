@@ -1,4 +1,5 @@
-// The binary format below the level of types: numbers, the names of enums, fields and elements.
+// The binary format below the level of types. It implements the numbers of codec_format.hpp, the
+// names of enum_names.hpp, and the fields and elements of encoded_fields.hpp.
 
 #include "codec/encoded_fields.hpp"
 
@@ -86,6 +87,7 @@ u128 ByteCursor::long_varint()
     }
     std::uint64_t low = 0; // the first nine bytes, which is enough for most values
     u128 high = 0;
+    // 128 bits take 19 bytes, of which the last may use only two bits.
     for (std::size_t i = 0; i < std::min<std::size_t>(rest_.size(), 19); ++i) {
         auto const byte = static_cast<unsigned char>(rest_[i]);
         std::uint64_t const bits = byte & 0x7F;
@@ -164,6 +166,7 @@ namespace {
 
 constexpr std::uint32_t unnamed_tag = 0;
 
+// Returns whether every one of the bits belongs to some case.
 bool are_declared(EnumNames const& names, u128 bits)
 {
     for (EnumNames::Case const& flag : names.cases) {

@@ -23,6 +23,7 @@ struct EncodedPart {
     std::optional<std::string_view> content = {};
 };
 
+/// Iterates over the fields of an encoded record.
 class FieldCursor {
 public:
     explicit FieldCursor(std::string_view record) : rest_(record) {}

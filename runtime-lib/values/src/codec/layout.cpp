@@ -1,3 +1,4 @@
+// Builds, encodes and merges layouts, and compares the layout of a writer with that of a reader.
 #include "codec/layout.hpp"
 
 #include <algorithm>
@@ -293,7 +294,7 @@ Layout merge_layouts(LayoutType own, LayoutType other)
 
 namespace {
 
-// Both forms must be of one family.
+// Returns whether `wide` can hold every value of `narrow`. Both forms must be of one family.
 bool holds_all_of(LayoutForm wide, LayoutForm narrow)
 {
     if (family_of(wide) == LayoutForm::int64) {
@@ -314,7 +315,7 @@ bool form_has_fields(LayoutForm form)
     return family_of(form) == LayoutForm::record || form == LayoutForm::tuple;
 }
 
-// The forms must be different ones of one family.
+// Returns whether two different forms of one family encode equal keys with equal bytes.
 bool have_same_key_bytes(LayoutForm one, LayoutForm other)
 {
     if (family_of(one) == LayoutForm::int64) {
@@ -452,7 +453,8 @@ private:
         }
     }
 
-    // This takes a comparison of its own, because the type of the keys may have appeared before.
+    // Reports the new fields in the keys of a set or a map. That takes a comparison of its own,
+    // because the type of the keys may have appeared before.
     void compare_element_keys(LayoutType written, LayoutType reader)
     {
         LayoutForm const form = reader.form();
@@ -493,6 +495,8 @@ private:
         return found == other.members().end() ? nullptr : &*found;
     }
 
+    // Returns the name of the member of `other` that may have replaced `member`, or an empty
+    // string.
     std::string find_counterpart(Member const& member, LayoutType own, LayoutType other) const
     {
         auto const last_word = [](std::string_view name) {
@@ -510,6 +514,7 @@ private:
         return found;
     }
 
+    // Adds a step for each member of the two types.
     void add_members(LayoutType written, LayoutType reader)
     {
         if (use_ == LayoutUse::key && form_has_fields(reader.form()) &&
@@ -593,8 +598,8 @@ private:
         found_.push_back(std::move(difference));
     }
 
-    // A place within a protocol begins at the protocol. A missing protocol has its reference's
-    // place.
+    // Fills in the place and the path. A place within a protocol begins at the protocol, and a
+    // missing protocol has the place of its actor reference.
     void locate(LayoutDifference& difference) const
     {
         constexpr std::size_t max_place_bytes = 1'000; // an untrusted layout may nest without end

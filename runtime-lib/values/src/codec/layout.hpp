@@ -94,13 +94,15 @@ struct Layout {
 
     /// Returns the id of a new type of this form, which has no members yet.
     Id add(LayoutForm form);
+    /// Returns the id of a new `opaque` type with this name.
     Id add_opaque(std::string const& name);
     /// Appends the types of another layout, and returns the new id of its root.
     Id add_copy(Layout const& other);
-    /// These results are valid until the next `add`.
+    /// Return the node of a type, and its members. The results are valid until the next `add`.
     Node& node_of(Id id) { return nodes[id - first_node]; }
     std::vector<Member>& members_of(Id id) { return node_of(id).members; }
 
+    /// Returns the bytes to store. With `omitted`, enums and flags list no cases.
     std::string encoded(EnumCases cases = EnumCases::listed) const;
     /// Returns nothing if the bytes are damaged. No bytes at all yield an unknown type.
     static std::optional<Layout> decode(std::string_view bytes);
@@ -154,6 +156,7 @@ Layout merge_layouts(LayoutType own, LayoutType other);
 // A comparison says whether one version of a program can read what another has written. Loading
 // enforces the result, and `janusc schema diff` prints it.
 
+/// Names the decoder whose rules a comparison applies.
 enum class LayoutUse : std::uint8_t {
     state,       ///< StateReader reads a row or a session.
     newer_state, ///< Like `state`, but the writer must also understand all that is written back.
@@ -170,6 +173,7 @@ enum class ReadEffect : std::uint8_t {
     conflict, ///< The decoder may not notice, so the bytes must not be used.
 };
 
+/// One difference between the type that was written and the type that reads it.
 struct LayoutDifference {
     enum class Kind : std::uint8_t {
         retyped,

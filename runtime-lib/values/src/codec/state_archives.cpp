@@ -1,4 +1,5 @@
-// The archives for stored state: what they add to BinaryWriter and BinaryReader.
+// The archives for stored state. StateWriter and StateReader add limits and the rules of evolution
+// to BinaryWriter and BinaryReader. StateParts and OldState, at the end, work on their encodings.
 
 #include <algorithm>
 
@@ -75,8 +76,8 @@ std::string wanted_name(detail::WireType const& type)
     }
 }
 
-// A field may be absent only if its default value has no empty box, because a program cannot use an
-// empty box.
+// Returns whether a value contains an empty box. A field with such a default must not be absent,
+// because a program cannot use an empty box.
 bool keeps_empty_box(void const* value, detail::WireType const& type)
 {
     bool is_found = type.variety == detail::WireVariety::box && type.count(value) == 0;
@@ -176,7 +177,7 @@ void StateWriter::write_text(std::string_view text)
 {
     constexpr std::size_t min_large_text = 4'096;
     if (text.size() >= min_large_text && bytes_.size() + text.size() >= bytes_.capacity()) {
-        // Without room to spare, the next field would copy the whole text again.
+        // Without spare capacity, the next field would copy the whole text again.
         bytes_.reserve(bytes_.size() + text.size() + text.size() / 32);
     }
     detail::append_counted(bytes_, text);
@@ -641,7 +642,7 @@ std::size_t StateReader::read_elements(std::string_view body, void* value, Type 
     return count;
 }
 
-// -- other archives
+// -- StateParts and OldState
 
 void detail::StateParts::remaining_fields(Bytes const& fields)
 {

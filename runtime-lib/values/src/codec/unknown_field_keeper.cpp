@@ -1,3 +1,5 @@
+// Follows the unknown fields of a state through its changes, by comparing the encodings before and
+// after each change, and inserts those fields into a new encoding.
 #include "codec/unknown_field_keeper.hpp"
 
 #include <algorithm>
@@ -118,6 +120,7 @@ public:
         return result;
     }
 
+    // The tag of a top-level field whose change is refused.
     std::optional<std::uint32_t> refused;
 
 private:
@@ -126,11 +129,13 @@ private:
     using Parts = std::vector<EncodedPart>;
     using Successors = std::vector<std::optional<std::size_t>>; // the new place of each element
 
+    // The values of one type that had unknown fields and are gone, counted by their encoding.
     struct Removals {
         std::uint32_t variable = 0;
         std::unordered_map<std::string_view, std::int64_t, SeededHash> counts;
     };
 
+    // Returns the unknown fields that a value has after its content has changed to `after`.
     UnknownFields follow(UnknownFields const& unknown, std::string_view before, Content after)
     {
         if (unknown.is_empty() || after == before) {
@@ -348,6 +353,8 @@ bool UnknownFieldKeeper::forget(std::uint32_t field, std::uint32_t member)
     }
     return true;
 }
+
+// -- writing the unknown fields back
 
 std::string with_nested_unknown_fields(std::string_view known, UnknownFields const& record)
 {

@@ -1,3 +1,4 @@
+// Registers the component `stdlib`.
 #include "node/component.hpp"
 
 namespace janus::detail {

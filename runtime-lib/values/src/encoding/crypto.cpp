@@ -1,4 +1,4 @@
-// Digests, secure random bytes and UUIDs, and the Base64 and hexadecimal forms of bytes.
+// Base64 and hexadecimal, and then digests, secure random bytes and UUIDs, which use those forms.
 
 #include <boost/algorithm/hex.hpp>
 #include <fmt/format.h>
@@ -31,6 +31,7 @@ Option<DecodeError> check_digits(std::string_view text, std::string_view alphabe
                              at == text.npos ? name + " ends too early" : String("not ") + name}};
 }
 
+// Runs OpenSSL's base64 encoder or decoder in blocks, because its lengths have the type `int`.
 std::string transcoded(int (*step)(unsigned char*, unsigned char const*, int),
                        std::string_view input)
 {
@@ -86,6 +87,7 @@ Result<Bytes, DecodeError> hex_decode(String const& text)
 
 namespace {
 
+// Sets the version and the variant in 16 bytes, and writes them as a UUID (RFC 9562, section 4).
 String uuid_of(Bytes bytes, unsigned version)
 {
     bytes[6] = static_cast<std::uint8_t>(version << 4 | (bytes[6] & 0x0FU));
@@ -134,7 +136,7 @@ Bytes crypto_random(Index count)
 {
     Bytes made(List<std::uint8_t>::filled(0, count));
     detail::Cell const* const cell = detail::current().cell;
-    if (cell != nullptr && cell->runtime->executor() != nullptr) {
+    if (cell != nullptr && cell->runtime->executor() != nullptr) { // in a simulation
         for (std::int64_t i = 0; i < made.len(); ++i) {
             made[i] = static_cast<std::uint8_t>(cell->runtime->random().next() >> 32);
         }
@@ -161,6 +163,7 @@ String uuid_v4()
 String uuid_v7()
 {
     Bytes bytes = crypto_random(16);
+    // The first six bytes hold the milliseconds since 1970, in big-endian order.
     for (std::int64_t time = now().millis(), i = 5; i >= 0; --i, time >>= 8) {
         bytes[i] = static_cast<std::uint8_t>(time);
     }

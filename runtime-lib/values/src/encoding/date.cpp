@@ -1,4 +1,4 @@
-// Dates as text (RFC 3339, RFC 9110).
+// Parses and formats dates in the forms of RFC 3339 and RFC 9110, and with `strftime` patterns.
 
 #include <algorithm>
 #include <chrono>
@@ -96,6 +96,7 @@ std::chrono::year_month_day day_of(DateFields const& date)
     return std::chrono::year(date.year) / date.month / date.day;
 }
 
+// Returns nothing if a field is out of range.
 Option<Timestamp> timestamp_of(DateFields const& date)
 {
     namespace chrono = std::chrono;
@@ -182,6 +183,7 @@ std::size_t length_of_conversion(std::string_view text)
     return letter < text.size() && text[letter] != '\0' ? letter + 1 : 0;
 }
 
+// Returns the text for one conversion of `strftime`, in UTC.
 std::string convert_time(std::string const& conversion, std::time_t seconds)
 {
     if (conversion.ends_with('s')) { // `strftime` would take the fields for a local time.

@@ -1,4 +1,6 @@
-// URLs and URI references (RFC 3986), and the fields of forms.
+// Parses, resolves and escapes URLs, and encodes query strings. The first part follows the grammar
+// of URI references in RFC 3986 strictly. The second builds the `url_` functions on it, and adds
+// what programs need in practice.
 
 #include <algorithm>
 #include <charconv>

@@ -1,4 +1,5 @@
-// Parses and prints JsonValue, and writes the JSON of the values that need no knowledge of a type.
+// Parses JSON into nodes, implements JsonValue on those nodes, and writes the parts of JSON that
+// the templates of <janus/json.hpp> share.
 
 #include <algorithm>
 #include <array>
@@ -30,6 +31,7 @@ namespace {
 using JsonText = boost::json::string_view;
 using JsonFailure = boost::system::error_code;
 
+// Parsing, printing and comparing are recursive, so the depth is limited to protect the stack.
 constexpr std::size_t max_json_depth = 512;
 // Comparing this many keys costs about as much as building an index.
 constexpr std::size_t max_unindexed_members = 16;
@@ -59,7 +61,7 @@ double nearest_double(JsonText digits, double about)
 // Returns the integer that a JSON number denotes exactly, as `25.0` and `2.5e1` do.
 std::optional<std::int64_t> exact_integer(std::string_view number)
 {
-    constexpr std::int64_t max_digits = 19;
+    constexpr std::int64_t max_digits = 19; // of an `std::int64_t`
     std::size_t const mark = std::min(number.find_first_of("eE"), number.size());
     std::string digits(number.substr(0, mark));
     std::int64_t zeros = 0; // the power of ten by which `digits` must be multiplied
@@ -185,6 +187,7 @@ private:
         stack_.push_back(JsonNode{content});
         return true;
     }
+    // Also records the exact integer that the digits denote, which the double may have rounded.
     bool push_double(double value, JsonText digits)
     {
         push(value);
@@ -529,6 +532,7 @@ std::string indented_json(std::string_view compact)
 
 namespace {
 
+// Returns the name in JSON of a case or of some flags, or the number of an undeclared value.
 std::string name_of_enum_value(void const* value, WireType const& type)
 {
     EnumNames const& names = *type.enumeration;

@@ -1,4 +1,5 @@
-// Decodes JSON into a value of any type, through its WireType.
+// Decodes JSON into a value of any type, through its WireType. Durations and timestamps are also
+// written here, next to the code that must read them back exactly.
 
 #include "json/json_decoding.hpp"
 

@@ -26,7 +26,7 @@ protected:
     ~ApiRules() = default;
 };
 
-// A JSON value with its path from the root, for error messages. The methods throw DecodeError.
+/// A JSON value with its path from the root, for error messages. The methods throw DecodeError.
 struct JsonPlace {
     JsonValue value;
     JsonPlace const* parent = nullptr;
@@ -36,10 +36,15 @@ struct JsonPlace {
     ApiRules* api = parent != nullptr ? parent->api : nullptr; // null except for `http_api`
     Option<std::string_view> tag = none; // the member of this object that has named its case
 
+    /// Parses a document. A syntax error names its line and column.
     static JsonPlace root(String const& text);
+    /// Returns the place of an element of this array. The element must exist.
     JsonPlace at(std::int64_t position) const { return {*value.at(position), this, {}, position}; }
+    /// Fails with `problem` and the path of this value.
     [[noreturn]] void fail(String problem) const;
+    /// Fails because this value is not what `expected` describes, such as "a string".
     [[noreturn]] void is_not(std::string_view expected) const;
+    /// Returns the content of `found`, or calls `is_not`.
     template <class T> T expect(Option<T> found, std::string_view expected) const
     {
         if (found.is_none()) {
@@ -47,12 +52,13 @@ struct JsonPlace {
         }
         return *std::move(found);
     }
-    // Returns the length of an array. Unless `exactly` is negative, any other length is an error.
+    /// Returns the length of an array. Unless `exactly` is negative, any other length is an error.
     std::int64_t length(std::int64_t exactly = -1) const;
     /// Reads an integer of at most 64 bits.
     i128 integer(std::size_t bytes, bool is_signed) const;
     /// Reads the bits of a 128-bit integer from a number or from a string of digits.
     u128 wide_integer(bool is_signed) const;
+    /// These read what `write_json_duration`, `write_json_timestamp` and `write_json_float` write.
     Duration duration() const;
     Timestamp timestamp() const;
     double number() const;
@@ -82,7 +88,7 @@ void read_missing_json_field(void* into, WireType const& type, JsonPlace const& 
 bool has_json_default(WireType const& owner, std::size_t case_index, std::string_view field);
 /// Returns the JSON value from which the key of a map was written.
 JsonValue read_json_key(String const& key, WireType const& type, JsonPlace const& map);
-/// Works like `is_json_text`.
+/// Returns whether every value of the type is written as a string, like `is_json_text`.
 bool is_written_as_text(WireType const& type);
 /// Panics with P004. Only hand-written C++ gets here, because janusc refuses such types (S2030).
 [[noreturn]] void panic_no_json_form();

@@ -40,7 +40,7 @@ struct JsonNode {
     /// Only an integer that is too large for `std::int64_t` is a `std::uint64_t`.
     [[no_unique_address]] std::variant<std::monostate, bool, std::int64_t, std::uint64_t, double,
                                        std::string_view, Array, Object> content;
-    /// For a double, what its digits have more than it, if they denote an `std::int64_t`.
+    /// If a double was written as an exact `std::int64_t`, this is that integer minus the double.
     std::optional<std::int16_t> integer_excess = {};
 };
 

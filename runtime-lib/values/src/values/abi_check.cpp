@@ -1,3 +1,5 @@
+// Defines the two functions of <janus/values/abi_check.hpp> for the settings of the runtime's
+// build.
 #include <janus/values/abi_check.hpp>
 
 namespace janus::abi_check {

@@ -1,3 +1,4 @@
+// Reports a failed assertion without hanging on a standard error that nothing reads.
 #include "values/assertion.hpp"
 
 #include <cstdio>

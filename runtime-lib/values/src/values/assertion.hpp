@@ -6,11 +6,11 @@
 
 namespace janus::detail {
 
-/// Waits up to a second until standard error can take the last words of a process that must die.
+/// Waits up to a second until standard error can take the last message of a process that aborts.
 /// Returns false if writing would block. A signal handler may call it.
 bool wait_for_standard_error() noexcept;
 
-// Prints the failed condition to standard error and aborts the process.
+/// Prints the failed condition to standard error and aborts the process.
 [[noreturn]] void assertion_failed(char const* condition, char const* file, int line) noexcept;
 
 } // namespace janus::detail

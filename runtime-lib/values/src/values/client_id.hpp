@@ -13,6 +13,7 @@ namespace janus::detail {
 class ClientId {
 public:
     ClientId() = default;
+    /// These take numbers whose most significant byte is the first byte of the address.
     static ClientId of_ipv4(std::uint32_t address) { return ClientId(ipv4_mark | address); }
     static ClientId of_ipv6(std::uint64_t prefix) { return ClientId(prefix); }
 
@@ -20,6 +21,7 @@ public:
     /// An IPv4 address is a site of its own.
     ClientId site() const { return is_ipv4() ? *this : ClientId(bits_ >> 16 << 16); }
 
+    /// Returns the IPv4 address, or a prefix such as `2001:db8:0:1::/64`.
     std::string text() const
     {
         auto const part = [this](int shift, unsigned mask) { return bits_ >> shift & mask; };

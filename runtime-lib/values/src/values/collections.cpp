@@ -18,7 +18,7 @@ namespace janus::detail {
 struct Journal::Notes {
     std::uint64_t baseline = 0;
     Number front = 0;
-    std::size_t limit = 0;
+    std::size_t limit = 0; // the journal closes when `numbers` would exceed this size
     std::vector<Number> numbers;
 };
 
@@ -65,7 +65,7 @@ std::uint64_t Journal::begin(std::size_t elements)
         notes_ = new Notes;
     }
     notes_->numbers.clear();
-    notes_->limit = elements + 64;
+    notes_->limit = elements + 64; // the margin lets a small collection grow
     return notes_->baseline = last_baseline.fetch_add(1, std::memory_order_relaxed) + 1;
 }
 
@@ -108,7 +108,8 @@ void ArrayHeader::set_journal(Journal given) noexcept
 
 namespace {
 
-// The key is public anyway, so it is the one of the paper's test vectors.
+// SipHash-2-4 follows Aumasson and Bernstein (2012), which also gives its rotations and its initial
+// state. The key is public anyway, so it is the one of the paper's test vectors.
 constexpr std::uint64_t sip_key_low = 0x0706'0504'0302'0100;
 constexpr std::uint64_t sip_key_high = 0x0F0E'0D0C'0B0A'0908;
 constexpr int sip_rounds_per_word = 2;

@@ -1,4 +1,5 @@
-// The built-in error types, and the texts with which failures are reported.
+// The methods of the built-in error types, and the two parts of a report of a failure: its text,
+// and its place in the Janus source. See error_text.hpp.
 
 #include <cerrno>
 #include <cstdlib>
@@ -201,6 +202,7 @@ constexpr bool is_runtime_file(std::string_view file)
 }
 static_assert(is_runtime_file(__FILE__), "errors would be reported at places in the runtime");
 
+// A generated header with the map of its lines, as `HeaderLines` has registered it.
 struct KnownHeader {
     std::string_view header;
     std::string_view source;

@@ -1,4 +1,5 @@
-// Panics, and the failures of checked operations that raise them.
+// Panics, and the out-of-line parts of checked operations: their failures, and the float functions
+// that would need <cmath> in a header.
 
 #include <algorithm>
 #include <cmath>

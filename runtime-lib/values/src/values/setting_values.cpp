@@ -1,3 +1,5 @@
+// The storage of SettingValues: a short list of type-erased values, searched by the key of their
+// type.
 #include <janus/setting_values.hpp>
 
 namespace janus {

@@ -24,6 +24,7 @@ namespace janus {
 
 // -- storage
 
+// The header of a long string's memory. The text follows it directly.
 struct String::Buffer {
     std::atomic<std::size_t> count{1};
     std::size_t capacity = 0;

@@ -1,4 +1,5 @@
-// Turns values into text, with or without a format specifier.
+// Writes numbers, quoted strings and bytes as text, and applies the format specifiers of
+// interpolated strings. <janus/values/text.hpp> builds the text of all other values from these.
 
 #include <algorithm>
 #include <charconv>
@@ -18,7 +19,7 @@ namespace janus::detail {
 
 void write_unsigned(std::string& out, u128 value)
 {
-    char digits[40];
+    char digits[40]; // 128 bits have at most 39 decimal digits
     char* at = digits + sizeof digits;
     for (; value > UINT64_MAX; value /= 10) {
         *--at = static_cast<char>('0' + static_cast<int>(value % 10));
@@ -161,6 +162,7 @@ void panic_secret_key(std::source_location where)
 
 namespace {
 
+// A parsed format specifier; see `format_text`. A `char` that is 0 and `digits` of -1 are absent.
 struct Spec {
     char fill = ' ';
     char align = 0;
@@ -218,7 +220,8 @@ Spec parse_spec(std::string_view text)
     return spec;
 }
 
-// Width counts characters, not bytes.
+// Pads the text to the width, which counts characters. `natural_align` applies if the specifier has
+// no alignment.
 String padded(std::string text, Spec const& spec, char natural_align)
 {
     std::size_t size = 0;

@@ -21,6 +21,8 @@ namespace janus::detail {
 
 namespace {
 
+// What the first byte of a character says about it (RFC 3629, section 3). The size is 0 if no
+// character of several bytes can begin with that byte.
 struct Lead {
     std::size_t size;
     char32_t bits;
@@ -234,6 +236,7 @@ bool is_digit(char32_t c, std::int64_t radix, std::source_location where)
     return to_digit(c, radix, where).is_some();
 }
 
+// These are the characters with the property White_Space in Unicode's PropList.txt.
 bool is_whitespace(char32_t c)
 {
     return c == ' ' || (c >= '\t' && c <= '\r') || c == 0x85 || c == 0xA0 || c == 0x1680 ||

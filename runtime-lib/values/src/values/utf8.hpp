@@ -9,17 +9,19 @@
 
 namespace janus::detail {
 
+/// One character from the front of a text.
 struct Decoded {
     char32_t character; // U+FFFD if the bytes are not valid UTF-8
     std::size_t size;   // bytes taken, at least 1
     bool valid;
 };
 
-// Decodes the first character. The text must not be empty.
+/// Decodes the first character. The text must not be empty.
 Decoded decode_utf8(std::string_view text) noexcept;
 
+/// Returns whether the whole text is valid UTF-8.
 bool is_utf8(std::string_view text) noexcept;
-// Returns the text with U+FFFD in place of each invalid byte.
+/// Returns the text with U+FFFD in place of each invalid byte.
 std::string as_utf8(std::string_view text);
 
 /// Selects how a control character such as a newline is written. The columns of stored rows use

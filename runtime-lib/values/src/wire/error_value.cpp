@@ -41,9 +41,12 @@ namespace detail {
 
 namespace {
 
+// The flags of an encoded ErrorValue: its type implements `Display`, and its text is left out
+// because the caller stores it.
 constexpr unsigned error_shows_text = 1;
 constexpr unsigned error_has_known_text = 2;
 
+// An error from a store or another node, whose fields are not decoded yet.
 struct EncodedError final : HeldError {
     std::string type_name;
     std::string fields;

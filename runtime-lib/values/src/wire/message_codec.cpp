@@ -1,3 +1,5 @@
+// Converts between envelopes and encoded messages. ValueWriter and ValueReader handle the content;
+// this file adds the request with its deadline, and the sender's span.
 #include "wire/message_codec.hpp"
 
 #include <algorithm>
@@ -34,6 +36,7 @@ void write_request(ValueWriter& writer, Envelope const& envelope, ReferenceTable
     writer.write(wire_field::time_left, slot->deadline - table.elapsed_milliseconds());
 }
 
+// Reverses `write_request`, and attaches the slot of the call to the envelope.
 void read_request(ValueReader& reader, Envelope& envelope, ReferenceTable& table)
 {
     if (reader.calls().empty()) {

@@ -1,3 +1,5 @@
+// The two ends of a call between nodes. RemoteCall decodes the reply on the caller's node, and
+// RemoteCaller encodes it on the handler's node.
 #include "wire/references.hpp"
 
 #include <janus/detail/scheduler/current.hpp>

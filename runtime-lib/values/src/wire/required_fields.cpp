@@ -1,3 +1,5 @@
+// Finds the fields of a message that differ from their defaults and belong to a stored type, and
+// keeps the table of the types that the program's grains store.
 #include "wire/required_fields.hpp"
 
 #include <algorithm>
@@ -75,6 +77,7 @@ struct DefaultsWriter final : PartVisitor {
     ValueWriter writer{references};
 };
 
+// Collects the tags of the fields that this program knows in a value.
 struct TagCollector final : PartVisitor {
     void field(std::string_view key, void*, WireType const&) override
     {

@@ -17,10 +17,13 @@ namespace janus::detail {
 inline constexpr std::string_view lacks_required_field =
     "has a field that only another version of the program knows";
 
-/// Registers the arguments of a `GrainSchema`. Call it before `main`.
+/// Records the types that one revision of a grain stores, as its `GrainSchema` lists them. Call it
+/// before `main`.
 void declare_stored_types(std::string_view grain, std::uint32_t revision,
                           std::span<std::string_view const> types);
 
+/// The list of one message. A ValueWriter builds it, and a ValueReader checks unknown fields
+/// against it.
 class RequiredFields {
 public:
     RequiredFields() = default;
@@ -35,8 +38,10 @@ public:
     /// the tag of the innermost field that contains the value.
     void add(std::uint32_t holder, std::uint32_t tag, std::string_view field,
              std::string_view defaults);
+    /// Appends the list to an encoded message as one more field, unless the list is empty.
     void append_to(std::string& message) const;
 
+    /// Returns whether the field `tag` inside the field `holder` is listed.
     bool contains(std::uint32_t holder, std::uint32_t tag) const;
     /// Returns whether `record` has a listed field that `value`, which was read from it, lacks.
     bool is_missing_any(std::uint32_t holder, std::string_view record, void const* value,

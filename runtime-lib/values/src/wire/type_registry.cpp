@@ -1,3 +1,5 @@
+// Both registries are linked lists that static constructors extend. This file also compares the
+// message types of two nodes, and encodes the arguments of an actor that starts on another node.
 #include "wire/type_registry.hpp"
 
 #include <algorithm>
@@ -30,6 +32,7 @@ WireMessage::WireMessage(std::string_view name_, std::span<std::string_view cons
 
 namespace detail {
 
+// A plain `i64` is a message too, and no module declares its type.
 WireMessage const number_message = wire_message<std::int64_t>();
 
 namespace {
@@ -37,6 +40,7 @@ namespace {
 // Bounds the work that the untrusted names in one message can cause.
 constexpr std::size_t max_wire_names_bytes = 16'384;
 
+// Returns the first of a node's types for which `holds` is true, or null.
 template <class Predicate>
 WireMessage const* first_message_type(ProgramTypes const* types, Predicate holds)
 {
@@ -60,6 +64,7 @@ std::string_view take_wire_name(std::string_view& names)
     return first;
 }
 
+// Returns whether `name` is a former name of the type, with the same type arguments.
 bool was_called(WireMessage const& type, std::string_view name)
 {
     std::string_view const arguments = arguments_in(name);

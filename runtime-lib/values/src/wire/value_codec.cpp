@@ -1,3 +1,5 @@
+// ValueWriter and ValueReader. Each keeps only its first failure, and prefixes it with the name of
+// the innermost field.
 #include "wire/value_codec.hpp"
 
 #include <fmt/format.h>

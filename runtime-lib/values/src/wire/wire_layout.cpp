@@ -1,3 +1,5 @@
+// Builds a layout by walking a value through its WireType. The layouts of stored values are cached
+// for each thread, and the hash of a message type is that of its layout.
 #include "wire/wire_layout.hpp"
 
 #include <algorithm>
@@ -57,6 +59,8 @@ LayoutForm layout_form_of(WireType const& type)
     }
 }
 
+// Adds the types that it visits to a layout. With `Parts::all`, it constructs each element and case
+// that the value lacks.
 class LayoutWalk final : public PartVisitor {
 public:
     enum class Parts : bool { present, all };
@@ -301,7 +305,8 @@ private:
     std::size_t size_ = 0;
 };
 
-// The result is valid until this thread's next call.
+// Returns the encoded layout of a value from a small cache that is keyed by its outline. The result
+// is valid until this thread's next call.
 std::string_view encoded_layout_of(void const* value, WireType const& type)
 {
     struct Cached {

@@ -28,7 +28,7 @@ void append_value_layout(std::string& bytes, void const* value, WireType const& 
 /// discarded. Returns an empty string if the types agree, or if the bytes have no layout.
 std::string find_misread_part(std::string_view bytes, void const* value, WireType const& type);
 
-// A 64-bit FNV-1a hash.
+/// A 64-bit FNV-1a hash.
 class TypeHash {
 public:
     void add(std::string_view text);

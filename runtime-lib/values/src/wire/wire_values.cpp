@@ -1,3 +1,5 @@
+// Walks values through their WireTypes: it finds their parts, estimates their memory, and decides
+// which fields may be missing.
 #include "wire/wire_values.hpp"
 
 #include <algorithm>
@@ -19,7 +21,7 @@ std::size_t footprint_within(void const* value, WireType const& type, std::size_
 
 std::size_t footprint_of_sequence(void const* value, WireType const& type, std::size_t& budget)
 {
-    constexpr std::size_t sample = 32;
+    constexpr std::size_t sample = 32; // as in `FootprintWalk`
     WireType const& element = *type.element;
     std::size_t const length = type.count(value);
     std::size_t seen = 0;

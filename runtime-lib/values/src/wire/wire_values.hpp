@@ -94,6 +94,7 @@ void make_default(void* value, WireType const& type, std::size_t index);
 
 /// Returns the content of an option or a wrapper, or the first element of a collection, or null.
 void const* first_part(void const* value, WireType const& type);
+/// Returns the number of fields that `visit_fields` visits.
 std::size_t count_fields(void const* value, WireType const& type);
 
 /// Returns whether the type is a `unique` type, whose content is its `element`.
@@ -114,6 +115,7 @@ struct EntryParts {
     void* value;
     WireType const* value_type;
 };
+/// Splits an element of a map. `type` is the type of the element.
 EntryParts parts_of_entry(void const* entry, WireType const& type);
 
 /// Does the same as `load_bits` for the size of `Unsigned`.
@@ -149,10 +151,10 @@ void store_bits(void* value, std::size_t size, u128 bits);
 /// Returns what `janus::footprint` returns for the value.
 std::size_t footprint_of(void const* value, WireType const& type);
 
-// Returns whether the declaration of a record, or of one case of a sum, gives the field a default.
+/// Returns whether the declaration of a record, or of one case of a sum, gives the field a default.
 bool declares_default(FieldDefaults const& defaults, std::size_t case_index, std::string_view name);
 
-// Returns whether the value contains a box without content, which a program cannot use.
+/// Returns whether the value contains a box without content, which a program cannot use.
 bool has_empty_box(void* value, WireType const& type);
 
 } // namespace janus::detail

@@ -16,8 +16,8 @@ namespace janus {
 
 namespace detail {
 
-// The field `maybe_executed` of the cases of `AskError` that refuse a request. Codecs store and
-// send it, but it takes no part in patterns, equality, hashes and text.
+/// The field `maybe_executed` of the cases of `AskError` that refuse a request. Codecs store and
+/// send it, but it takes no part in patterns, equality, hashes and text.
 struct MaybeExecuted {
     bool value = false;
 
@@ -38,8 +38,8 @@ struct MaybeExecuted {
     }
 };
 
-// A fact about the cause of an `AskError`, which helps to explain the error. It reaches the caller
-// also from another node, but is not stored, and takes no part in patterns, equality and text.
+/// A fact about the cause of an `AskError`, which helps to explain the error. It reaches the caller
+/// also from another node, but is not stored, and takes no part in patterns, equality and text.
 struct AskErrorHint {
     bool value = false;
 

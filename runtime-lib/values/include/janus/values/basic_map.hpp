@@ -27,7 +27,7 @@ namespace detail {
 
 [[noreturn]] void panic_secret_key(std::source_location where);
 
-// A key with the source location of its use, so that `operator[]` can report where it panicked.
+/// A key with the source location of its use, so that `operator[]` can report where it panicked.
 template <class K> struct KeyAt {
     template <class U>
         requires std::is_convertible_v<U const&, K>

@@ -44,17 +44,17 @@ template <class R> struct TaskValueOf {
 template <class T> struct TaskValueOf<Task<T>> {
     using type = T;
 };
-// The result type of a call, after awaiting it if it is a task.
+/// The result type of a call, after awaiting it if it is a task.
 template <class R> using TaskValue = typename TaskValueOf<R>::type;
 
 template <class F, class... Arguments>
 concept Waits = is_task<CallResult<F&, Arguments...>>;
 
-// The final value of a call. It is a Unit if the function returns nothing.
+/// The final value of a call. It is a Unit if the function returns nothing.
 template <class F, class... Arguments>
 using Returned = UnitIfVoid<std::remove_cvref_t<TaskValue<CallResult<F&, Arguments...>>>>;
 
-// Returns `next(value)`, or a task that does so when the value has arrived.
+/// Returns `next(value)`, or a task that does so when the value has arrived.
 template <class T, class Next> auto then(T value, Next next)
 {
     return next(std::move(value));
@@ -66,7 +66,7 @@ template <class T, class Next> Task<CallResult<Next&, UnitIfVoid<T>>> then(Task<
     co_return next(std::move(value));
 }
 
-// The coroutine's frame keeps the function and its arguments alive while the function waits.
+/// The coroutine's frame keeps the function and its arguments alive while the function waits.
 template <class F, class Next, class... Arguments>
 Task<CallResult<Next&, Returned<F, Arguments const&...>>> call_waiting(F function, Next next,
                                                                        Arguments... arguments)
@@ -77,7 +77,7 @@ Task<CallResult<Next&, Returned<F, Arguments const&...>>> call_waiting(F functio
     co_return next(std::move(value));
 }
 
-// Returns `next(function(arguments...))`, as a task if the function waits.
+/// Returns `next(function(arguments...))`, as a task if the function waits.
 template <class F, class Next, class... Arguments>
 auto call_then(F& function, Next next, Arguments const&... arguments)
 {
@@ -93,7 +93,7 @@ template <class T> Task<T> ready_task(T value)
     co_return std::move(value);
 }
 
-// Returns `value` in the form that `call_then` has for F, in the branch that does not call F.
+/// Returns `value` in the form that `call_then` has for F, in the branch that does not call F.
 template <class F, class... Arguments, class T> auto without_call(T value)
 {
     if constexpr (Waits<F, Arguments const&...>) {
@@ -103,7 +103,7 @@ template <class F, class... Arguments, class T> auto without_call(T value)
     }
 }
 
-// A `next` that converts the value to T.
+/// A `next` that converts the value to T.
 template <class T> struct Becomes {
     template <class U> T operator()(U value) const { return T(std::move(value)); }
 };
@@ -123,9 +123,9 @@ Task<State> walk_waiting(Items items, State state, Call call, Step step)
     co_return std::move(state);
 }
 
-// Runs `step(state, element, call(state, element))` for one element after the other until a step
-// returns false, and returns the state, as a task if `call` waits. `items` is a copy, so that
-// `call` may change or destroy the original collection.
+/// Runs `step(state, element, call(state, element))` for one element after the other until a step
+/// returns false, and returns the state, as a task if `call` waits. `items` is a copy, so that
+/// `call` may change or destroy the original collection.
 template <class Items, class State, class Call, class Step>
 auto walk(Items items, State state, Call call, Step step)
 {
@@ -141,7 +141,7 @@ auto walk(Items items, State state, Call call, Step step)
     }
 }
 
-// Adapts a function of one element to the `call` parameter of `walk`.
+/// Adapts a function of one element to the `call` parameter of `walk`.
 template <class F> struct OnElement {
     template <class State, class T> auto operator()(State&, T const& element)
     {

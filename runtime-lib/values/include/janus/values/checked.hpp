@@ -26,6 +26,7 @@ double float_remainder(double a, double b);
 float float_remainder(float a, float b);
 double float_power(double base, double exponent);
 
+/// The source location that a panic reports.
 using Place = std::source_location;
 
 } // namespace detail
@@ -198,14 +199,14 @@ constexpr T shift_right(T a, N amount, detail::Place where = detail::Place::curr
 
 namespace detail {
 
-// Returns whether `To` can represent the integer.
+/// Returns whether `To` can represent the integer.
 template <Integer To, Integer From> constexpr bool fits(From value)
 {
     To converted{};
     return !__builtin_add_overflow(value, From{}, &converted);
 }
 
-// The bound is a power of two, so it is exact in any float type.
+/// The bound is a power of two, so it is exact in any float type.
 template <Integer To, std::floating_point From> constexpr bool fits(From value)
 {
     constexpr int bits = width_of<To> - (is_signed<To> ? 1 : 0);

@@ -10,6 +10,7 @@
 namespace janus {
 namespace detail {
 
+/// Compares one field in a total order, even if its own `<=>` is partial or missing.
 template <class T> std::strong_ordering compare_field(T const& a, T const& b)
 {
     if constexpr (BoxShape<T>) {

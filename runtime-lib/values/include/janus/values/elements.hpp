@@ -16,7 +16,7 @@ template <class Self, class T> class Sequence;
 
 namespace detail {
 
-// Adds an element to a collection of any kind. An element of a map is a pair.
+/// Adds an element to a collection of any kind. An element of a map is a pair.
 template <class Collection, class T> void add_element(Collection& collection, T&& element)
 {
     if constexpr (requires { typename Collection::mapped_type; }) {
@@ -29,7 +29,7 @@ template <class Collection, class T> void add_element(Collection& collection, T&
     }
 }
 
-// Returns a Sequence as it is, and the elements of an array, a slice or an option as a list.
+/// Returns a Sequence as it is, and the elements of an array, a slice or an option as a list.
 template <class Items> auto as_sequence(Items const& items)
 {
     using T = typename Items::value_type;
@@ -46,8 +46,8 @@ template <class Items> auto as_sequence(Items const& items)
     }
 }
 
-// Returns the elements of a collection one at a time. The position stays valid when the cursor is
-// moved, because moving a collection does not move its elements.
+/// Returns the elements of a collection one at a time. The position stays valid when the cursor is
+/// moved, because moving a collection does not move its elements.
 template <class Items> class Cursor {
 public:
     explicit Cursor(Items items) : items_(std::move(items)), at_(items_.begin()), end_(items_.end())
@@ -81,7 +81,7 @@ private:
     std::int64_t taken_ = 0;
 };
 
-// Returns an object whose `next()` yields the elements. An iterator is returned as it is.
+/// Returns an object whose `next()` yields the elements. An iterator is returned as it is.
 template <class Items> auto cursor_of(Items const& items)
 {
     if constexpr (requires { items.next(); }) {
@@ -91,7 +91,7 @@ template <class Items> auto cursor_of(Items const& items)
     }
 }
 
-// Adds all elements to a list, or to the output of a lazy adapter, which reads them on demand.
+/// Adds all elements to a list, or to the output of a lazy adapter, which reads them on demand.
 template <class Out, class Items> void add_all(Out& out, Items const& items)
 {
     if constexpr (requires { out.push_lazily(items); }) {
@@ -104,7 +104,7 @@ template <class Out, class Items> void add_all(Out& out, Items const& items)
     }
 }
 
-// A collection knows its length, whereas an iterator or a fused chain has to count.
+/// A collection knows its length, whereas an iterator or a fused chain has to count.
 template <class Items>
 concept HasLength = requires(Items const& items) { items.is_empty(); };
 

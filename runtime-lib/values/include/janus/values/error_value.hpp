@@ -32,12 +32,12 @@ struct ErrorCodec {
 
 namespace detail {
 
-// The name of the optional field that holds an encoded ErrorValue. In stored state it counts only
-// as the first field of its record. A version of the program that has a struct in place of the
-// error does not know the field, and writes it back last even if the struct has changed.
+/// The name of the optional field that holds an encoded ErrorValue. In stored state it counts only
+/// as the first field of its record. A version of the program that has a struct in place of the
+/// error does not know the field, and writes it back last even if the struct has changed.
 inline constexpr std::string_view error_value_field = "@value";
 
-// Each error type has one such object, whose address identifies the type within the process.
+/// Each error type has one such object, whose address identifies the type within the process.
 struct ErrorIdentity {
     ErrorCodec const* codec = nullptr;
 };
@@ -51,6 +51,8 @@ template <class E> constexpr ErrorCodec const* codec_of_error()
 }
 template <class E> inline constexpr ErrorIdentity error_identity{codec_of_error<E>()};
 
+/// An error with its text, which copies of an ErrorValue share. It is either typed or still
+/// encoded.
 struct HeldError : RefCounted {
     ~HeldError() override;
 
@@ -59,10 +61,11 @@ struct HeldError : RefCounted {
     String text;
     bool shows_text = false;                 // the type implements `Display`
     std::atomic<bool> is_loss_logged{false}; // the log says that the fields cannot be encoded
-    // An encoded error owns a list of its decoded forms, one for each type that has its name.
+    /// An encoded error owns a list of its decoded forms, one for each type that has its name.
     std::atomic<HeldError*> next{nullptr};
 };
 
+/// A HeldError that owns a value of the type `E`.
 template <class E> struct TypedError final : HeldError {
     explicit TypedError(E its_error) : error(std::move(its_error))
     {
@@ -73,6 +76,7 @@ template <class E> struct TypedError final : HeldError {
     E error;
 };
 
+/// A shared, immutable error of any declared type. The default value is empty.
 class ErrorValue {
 public:
     ErrorValue() = default;
@@ -90,32 +94,33 @@ public:
     }
 
     bool is_empty() const { return held_.operator->() == nullptr; }
-    // Returns whether the value may be handed to another actor, which is so if it has a codec.
+    /// Returns whether the value may be handed to another actor, which is so if it has a codec.
     bool can_travel() const;
     String text() const { return is_empty() ? String() : held_->text; }
     bool shows_text() const { return !is_empty() && held_->shows_text; }
-    // Returns the name under which the type is encoded. `can_travel()` must be true.
+    /// Returns the name under which the type is encoded. `can_travel()` must be true.
     std::string type_name() const;
-    // Returns whether the value has one of the library's types, and not one of the program's.
+    /// Returns whether the value has one of the library's types, and not one of the program's.
     bool is_of_library() const;
 
-    // Returns null if the value is not an `E`. The result lives as long as any copy of this object.
+    /// Returns null if the value is not an `E`. The result lives as long as any copy of this
+    /// object.
     template <class E> E const* as() const
     {
         return static_cast<E const*>(find(error_identity<E>));
     }
 
-    // Returns whether the types and the texts are equal, or either value is empty.
+    /// Returns whether the types and the texts are equal, or either value is empty.
     friend bool operator==(ErrorValue const& a, ErrorValue const& b) { return a.may_equal(b); }
 
-    // Returns an empty string unless the value can travel. The text is left out if it equals
-    // `known_text`, which the caller stores itself. Throws as `ErrorCodec::encode` does.
+    /// Returns an empty string unless the value can travel. The text is left out if it equals
+    /// `known_text`, which the caller stores itself. Throws as `ErrorCodec::encode` does.
     std::string encoded(String const& known_text) const;
-    // Reverses `encoded`. Returns an empty value if `bytes` is empty or malformed.
+    /// Reverses `encoded`. Returns an empty value if `bytes` is empty or malformed.
     static ErrorValue from_encoded(std::string_view bytes, String const& known_text);
 
-    // Passes the value to an archive, and calls `other_fields` for the rest of the record, which
-    // may load `known_text`. Only Janus's codecs see the value; to all else it is not a field.
+    /// Passes the value to an archive, and calls `other_fields` for the rest of the record, which
+    /// may load `known_text`. Only Janus's codecs see the value; to all else it is not a field.
     template <class Archive, class OtherFields>
     void serialize_with(Archive& archive, String const& known_text, OtherFields other_fields)
     {

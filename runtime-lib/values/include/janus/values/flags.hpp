@@ -25,7 +25,7 @@ template <class F> constexpr F flags_of(std::int64_t bits)
     return static_cast<F>(static_cast<std::underlying_type_t<F>>(bits));
 }
 
-// Writes `Read | Write`, or `none` if no flag is set.
+/// Writes `Read | Write`, or `none` if no flag is set.
 template <Flags F> void write_flags(std::string& out, F flags)
 {
     std::size_t const begin = out.size();

@@ -13,11 +13,11 @@ namespace janus {
 
 namespace detail {
 
-// Limits the boxes and collections that one estimate opens. Copies share those, so that a small
-// value can have exponentially many paths to them.
+/// Limits the boxes and collections that one estimate opens. Copies share those, so that a small
+/// value can have exponentially many paths to them.
 inline constexpr std::size_t footprint_budget = 16'384;
 
-// The walk through one value. As an archive, it adds up the footprints of fields.
+/// The walk through one value. As an archive, it adds up the footprints of fields.
 class FootprintWalk {
 public:
     template <class T> std::size_t of(T const& value);
@@ -40,7 +40,7 @@ private:
             return bytes;
         }
         --budget_;
-        constexpr std::size_t sample = 32;
+        constexpr std::size_t sample = 32; // the rest is extrapolated from this many elements
         std::size_t seen = 0;
         std::size_t beyond = 0;
         for (auto const& element : collection) {

@@ -13,7 +13,7 @@ namespace janus {
 namespace detail {
 
 struct ObjectLock;
-// Creates the lock that the copies of a `Foreign` share; see `ObjectLocks`.
+/// Creates the lock that the copies of a `Foreign` share; see `ObjectLocks`.
 std::shared_ptr<ObjectLock> make_object_lock();
 
 } // namespace detail

@@ -12,6 +12,7 @@ namespace janus {
 
 namespace detail {
 
+/// These implement `format_text` for the three kinds of values.
 String format_integer(bool negative, u128 magnitude, std::string_view spec);
 String format_float(double value, std::string_view spec);
 String format_string(std::string_view text, std::string_view spec);

@@ -14,8 +14,8 @@ namespace janus {
 
 namespace detail {
 
-// A closure that returns void is accepted for the result Unit, which is how generic code spells
-// void.
+/// A closure that returns void is accepted for the result Unit, which is how generic code spells
+/// void.
 template <class F, class R, class... Arguments>
 concept InvocableAs =
     Converts<CallResult<F, Arguments...>, R> || std::is_invocable_r_v<R, F, Arguments...> ||
@@ -68,6 +68,7 @@ private:
         }
         F closure;
     };
+    // Holds the closure of `recursive`.
     template <class F> struct Itself final : Callable {
         explicit Itself(F&& from) : closure(std::move(from)) {}
         R call(Arguments... arguments) override

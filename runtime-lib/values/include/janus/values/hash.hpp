@@ -17,10 +17,11 @@ namespace janus {
 
 namespace detail {
 
-// A type that implements Janus's `Hash` has a `janus_hash`, found by argument-dependent lookup.
+/// A type that implements Janus's `Hash` has a `janus_hash`, found by argument-dependent lookup.
 template <class T>
 concept HasCustomHash = requires(T const& value) { janus_hash(value); };
 
+/// Holds for the types whose values a hasher takes as one 64-bit word.
 template <class T>
 concept HashedAsWord =
     HasCustomHash<T> || std::is_floating_point_v<T> ||
@@ -38,8 +39,8 @@ template <HashedAsWord T> [[gnu::always_inline]] inline std::uint64_t word_to_ha
     }
 }
 
-// Passes a value to a hasher. Lengths and cases precede the contents, so that two different values
-// of one type never give the same input, which would collide with every seed.
+/// Passes a value to a hasher. Lengths and cases precede the contents, so that two different values
+/// of one type never give the same input, which would collide with every seed.
 template <class Hasher, class T> void add_to_hash(Hasher& hasher, T const& value);
 
 template <class Hasher, class T> void add_fields_to_hash(Hasher& hasher, T const& record)
@@ -96,8 +97,8 @@ template <class Hasher, class T> void add_to_hash(Hasher& hasher, T const& value
     }
 }
 
-// The hash function for a table whose keys a client can choose. Never let the order of such a
-// table have an effect, because the order differs between two runs of one simulation.
+/// The hash function for a table whose keys a client can choose. Never let the order of such a
+/// table have an effect, because the order differs between two runs of one simulation.
 class SeededHash {
 public:
     template <class T> [[gnu::always_inline]] std::size_t operator()(T const& value) const

@@ -21,7 +21,7 @@
 
 namespace janus::detail {
 
-// The two ways to find the key of an entry: a set's entry is its key, and a map's begins with it.
+/// The two ways to find the key of an entry: a set's entry is its key, and a map's begins with it.
 struct Itself {
     template <class T> T const& operator()(T const& entry) const { return entry; }
 };
@@ -29,11 +29,12 @@ struct FirstOfTuple {
     template <class T> auto const& operator()(T const& entry) const { return std::get<0>(entry); }
 };
 
+/// `KeyOf` returns the key of an entry. Adding or removing one may invalidate pointers to others.
 template <class Entry, class KeyOf> class HashTable {
 public:
     struct Slot {
         std::uint32_t hash;
-        // Identifies the entry in the journal; ascending while a journal is open
+        /// Identifies the entry in the journal. The numbers ascend while a journal is open.
         std::uint32_t number;
         Option<Entry> entry;
     };
@@ -42,15 +43,16 @@ public:
 
     std::size_t size() const { return size_; }
     Slots const& slot_array() const { return slots_; }
-    // Returns the number of holes before the oldest entry.
+    /// Returns the number of holes before the oldest entry.
     std::size_t leading_holes() const { return leading_holes_; }
 
+    /// Returns the entry with that key, or null.
     template <class Key> Entry const* find(Key const& key) const
     {
         std::size_t const at = position(key, hash_key(key));
         return at == missing ? nullptr : &*slots_[at].entry;
     }
-    // Returns the entry with that key for changing it, or null.
+    /// Returns the entry with that key for changing it, or null.
     template <class Key> Entry* change(Key const& key)
     {
         std::size_t const at = position(key, hash_key(key));
@@ -61,7 +63,7 @@ public:
         return &*slots_[at].entry;
     }
 
-    // Returns the entry with that key, which `make()` creates if there is none.
+    /// Returns the entry with that key, which `make()` creates if there is none.
     template <class Key, class Make> Inserted<Entry> insert(Key const& key, Make make)
     {
         std::uint32_t hash = hash_key(key);
@@ -81,6 +83,7 @@ public:
         return {&add(hash, make), true};
     }
 
+    /// Removes the entry with that key, and returns it if there was one.
     template <class Key> Option<Entry> remove(Key const& key)
     {
         std::size_t const at = position(key, hash_key(key));
@@ -104,7 +107,7 @@ private:
     friend JournalAccess;
 
     static constexpr std::size_t missing = static_cast<std::size_t>(-1);
-    static constexpr std::uint32_t unused = 0xFFFFFFFF;
+    static constexpr std::uint32_t unused = 0xFFFFFFFF; // marks a free place in `index_`
 
     template <class Key> [[gnu::always_inline]] std::uint32_t hash_key(Key const& key) const
     {
@@ -202,7 +205,7 @@ private:
     Journal journal_;
 };
 
-// Iterates over the entries of a table and skips the holes.
+/// Iterates over the entries of a table and skips the holes.
 template <class Entry, class Slot> class TableIterator {
 public:
     using value_type = Entry;
@@ -249,6 +252,7 @@ private:
     Slot const* end_ = nullptr;
 };
 
+/// These two return the iterators of a table. A null pointer stands for an empty table.
 template <class Table> auto table_begin(Table const* table)
 {
     using Slot = typename Table::Slot;

@@ -12,10 +12,10 @@
 
 namespace janus::detail {
 
-// 2^64 divided by the golden ratio. Its multiples are spread evenly.
+/// 2^64 divided by the golden ratio. Its multiples are spread evenly.
 inline constexpr std::uint64_t golden_multiplier = 0x9E37'79B9'7F4A'7C15;
 
-// Two numbers that, together with the size, identify a text of at most `max_size` bytes.
+/// Two numbers that, together with the size, identify a text of at most `max_size` bytes.
 struct ShortText {
     static constexpr std::size_t max_size = 16;
 
@@ -45,15 +45,15 @@ struct ShortText {
     std::uint64_t tail = 0;
 };
 
-// Hashes the keys of tables with a secret seed, so that a client cannot choose keys that collide.
-// No result may be stored, sent or shown, or decide the order in which anything happens.
-//
-// Each step is the folded multiplication of wyhash (Wang Yi) and foldhash (Orson Peters). Both of
-// its factors contain a secret, because a factor of zero would erase all earlier input.
+/// Hashes the keys of tables with a secret seed, so that a client cannot choose keys that collide.
+/// No result may be stored, sent or shown, or decide the order in which anything happens.
+///
+/// Each step is the folded multiplication of wyhash (Wang Yi) and foldhash (Orson Peters). Both of
+/// its factors contain a secret, because a factor of zero would erase all earlier input.
 class SeededHasher {
 public:
-    // Returns a hasher without input that has the random seed of this process. Any thread may call
-    // it, also during static initialisation.
+    /// Returns a hasher without input that has the random seed of this process. Any thread may call
+    /// it, also during static initialisation.
     static SeededHasher of_process() noexcept;
 
     SeededHasher(std::uint64_t state, std::uint64_t factor) : state_(state), factor_(factor) {}
@@ -68,7 +68,7 @@ public:
             state_ = state_after_long_text(*this, bytes);
         }
     }
-    // Multiplies once more, because some random factors would leave consecutive keys in clusters.
+    /// Multiplies once more, because some random factors would leave consecutive keys in clusters.
     [[gnu::always_inline]] std::uint64_t finish() const { return fold(state_, golden_multiplier); }
 
 private:
@@ -89,7 +89,7 @@ private:
     std::uint64_t factor_;
 };
 
-// Computes SipHash-2-4 (Aumasson and Bernstein, 2012) of whole words, with a fixed key.
+/// Computes SipHash-2-4 (Aumasson and Bernstein, 2012) of whole words, with a fixed key.
 class FixedHasher {
 public:
     FixedHasher() noexcept;

@@ -14,6 +14,7 @@
 
 namespace janus::detail {
 
+/// Holds for the library's collections and slices, whose elements have addresses.
 template <class T>
 concept Collection = !std::is_same_v<T, String> && requires(T const& collection) {
     collection.len();

@@ -1,6 +1,7 @@
 #pragma once
-// The optimisations of generic code that change when a value is destroyed. Each applies only to the
-// instances for which the program cannot observe that (docs/internals/moves.md).
+// The optimisations of generic code that change when a value is destroyed. Each applies only to
+// plain types, whose destruction releases nothing but memory, so that the program cannot observe
+// the change (docs/internals/moves.md).
 
 #include <cstdint>
 #include <source_location>

@@ -42,7 +42,7 @@ struct Index {
 
 namespace detail {
 
-// Checks the half-open range [first, end) against a length; panics with P001.
+/// Checks the half-open range [first, end) against a length; panics with P001.
 constexpr void check_slice(std::int64_t first, std::int64_t end, std::size_t length,
                            std::source_location where)
 {

@@ -41,7 +41,7 @@ template <class T> using unsigned_of = typename make_unsigned<T>::type;
 
 template <class T> inline constexpr int width_of = static_cast<int>(sizeof(T) * 8);
 
-// Returns whether a `char` can hold the number: it is at most U+10FFFF, and is not a surrogate.
+/// Returns whether a `char` can hold the number: it is at most U+10FFFF, and is not a surrogate.
 constexpr bool is_unicode_scalar(std::uint32_t code)
 {
     return code <= 0x10FFFF && (code < 0xD800 || code > 0xDFFF);

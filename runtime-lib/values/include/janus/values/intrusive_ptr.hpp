@@ -12,7 +12,7 @@
 
 namespace janus::detail {
 
-// The base class of objects that an IntrusivePtr can own.
+/// The base class of objects that an IntrusivePtr can own.
 class RefCounted {
 public:
     RefCounted(RefCounted const&) = delete;
@@ -31,7 +31,7 @@ private:
 template <class T> class IntrusivePtr {
 public:
     IntrusivePtr() noexcept = default;
-    // `object` is null, newly allocated with `new`, or already owned by other IntrusivePtrs.
+    /// `object` is null, newly allocated with `new`, or already owned by other IntrusivePtrs.
     explicit IntrusivePtr(T* object) noexcept : object_(object)
     {
         if (object_ != nullptr) {

@@ -1,5 +1,5 @@
 #pragma once
-// Janus's lazy iterators, `xs.iter()`.
+// Janus's lazy iterators: the type that `xs.iter()` returns, and the functions of `std.iter`.
 
 #include <cstdint>
 #include <memory>
@@ -17,7 +17,8 @@ namespace detail {
 
 enum class Side : std::uint8_t { front, back };
 
-// What an iterator can do besides producing its first element. Each level includes those before it.
+/// What an iterator can do besides producing its first element. Each level includes those before
+/// it.
 enum class Traversal : std::uint8_t { forward, reversible, sized };
 
 } // namespace detail

@@ -11,7 +11,7 @@ namespace janus::detail {
 
 class Journal {
 public:
-    // Elements are numbered in order, and keep their numbers when others are added or removed.
+    /// Elements are numbered in order, and keep their numbers when others are added or removed.
     using Number = std::int64_t;
 
     Journal() = default;
@@ -26,33 +26,33 @@ public:
     }
 
     bool is_open() const noexcept { return notes_ != nullptr; }
-    // Records a change of the element at this offset from `front()`. Closes the journal once it
-    // would be cheaper to compare all elements.
+    /// Records a change of the element at this offset from `front()`. Closes the journal once it
+    /// would be cheaper to compare all elements.
     void note(std::size_t offset) noexcept
     {
         if (notes_) [[unlikely]] {
             write(offset);
         }
     }
-    // Records that the first element was removed (1), or that one was inserted before it (-1).
+    /// Records that the first element was removed (1), or that one was inserted before it (-1).
     void shift(int by) noexcept
     {
         if (notes_) [[unlikely]] {
             move_front(by);
         }
     }
-    // Stops recording, so every element must be treated as changed.
+    /// Stops recording, so every element must be treated as changed.
     void close() noexcept;
 
     // The remaining methods are for the code that stores the collection.
 
-    // Opens an empty journal, and returns a baseline id that is unique in the process.
+    /// Opens an empty journal, and returns a baseline id that is unique in the process.
     std::uint64_t begin(std::size_t elements);
-    // Returns the baseline id, or 0 if the journal is closed.
+    /// Returns the baseline id, or 0 if the journal is closed.
     std::uint64_t baseline() const noexcept;
-    // Returns the number of the first element. The journal must be open.
+    /// Returns the number of the first element. The journal must be open.
     Number front() const noexcept;
-    // Returns the recorded numbers in ascending order, without duplicates.
+    /// Returns the recorded numbers in ascending order, without duplicates.
     std::vector<Number> noted() const;
 
 private:
@@ -65,7 +65,7 @@ private:
     Notes* notes_ = nullptr;
 };
 
-// The only friend of the collections that may access their journals.
+/// The only friend of the collections that may access their journals.
 struct JournalAccess;
 
 } // namespace janus::detail

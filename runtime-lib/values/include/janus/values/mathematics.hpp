@@ -18,6 +18,8 @@
 
 namespace janus {
 
+// -- math
+
 /// Returns the square root.
 inline double sqrt(double x)
 {
@@ -128,6 +130,9 @@ inline double math_e()
 {
     return std::numbers::e;
 }
+
+// -- conversions
+
 /// Widens an integer to 64 bits.
 inline std::int64_t i32_to_i64(std::int32_t x)
 {
@@ -172,6 +177,8 @@ template <class To, class From> Result<To, ConvertError> convert_checked(From va
     }
     return convert<To>(value);
 }
+
+// -- random numbers
 
 /// Returns 64 random bits.
 std::uint64_t random_bits();

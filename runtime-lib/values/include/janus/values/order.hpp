@@ -12,11 +12,11 @@
 
 namespace janus::detail {
 
-// A type that holds floats, so that `<` leaves some of its values unordered.
+/// A type that holds floats, so that `<` leaves some of its values unordered.
 template <class T>
 concept PartlyOrdered = std::same_as<std::compare_three_way_result_t<T>, std::partial_ordering>;
 
-// Returns `a < b`, except that NaN comes after every number, so that floats have a total order.
+/// Returns `a < b`, except that NaN comes after every number, so that floats have a total order.
 template <class T> constexpr bool comes_before(T const& a, T const& b)
 {
     if constexpr (std::is_floating_point_v<T>) {
@@ -26,7 +26,7 @@ template <class T> constexpr bool comes_before(T const& a, T const& b)
     }
 }
 
-// These overloads give floats inside other values the same order, and call each other.
+/// These overloads give floats inside other values the same order, and call each other.
 template <PartlyOrdered T> bool comes_before(Option<T> const& a, Option<T> const& b);
 template <PartlyOrdered T> bool comes_before(List<T> const& a, List<T> const& b);
 template <class T, class Tag>
@@ -70,7 +70,7 @@ bool comes_before(Unique<T, Tag> const& a, Unique<T, Tag> const& b)
     return comes_before(a.value(), b.value());
 }
 
-// Interprets the result of a program's comparison: `a < b`, or a number like `compare(a, b)`.
+/// Interprets the result of a program's comparison: `a < b`, or a number like `compare(a, b)`.
 struct MeansLess {
     bool operator()(bool is_less) const { return is_less; }
     bool operator()(std::int64_t difference) const { return difference < 0; }

@@ -20,6 +20,7 @@ namespace janus::detail {
 
 enum class Direction : std::uint8_t { ascending, descending };
 
+/// `KeyOf` returns the key of an entry. Keys are compared with `comes_before`.
 template <class Entry, class KeyOf, Direction direction> class OrderedTable {
     // The members are mutable because the tree treats all of a node as its key.
     struct Node {
@@ -86,7 +87,7 @@ public:
     std::size_t size() const { return nodes_.size(); }
     Iterator begin() const { return {nodes_.begin()}; }
     Iterator end() const { return {nodes_.end()}; }
-    // These two have the meaning that they have in `std::multiset`.
+    /// These two have the meaning that they have in `std::multiset`.
     template <class Key> Iterator lower_bound(Key const& key) const
     {
         return {nodes_.lower_bound(key)};
@@ -96,12 +97,13 @@ public:
         return {nodes_.upper_bound(key)};
     }
 
-    // Adds an entry after all entries with an equal key.
+    /// Adds an entry after all entries with an equal key.
     void add(Entry entry)
     {
         auto const at = nodes_.upper_bound(KeyOf{}(entry));
         note(*nodes_.insert(at, Node{std::move(entry), next_number_++}));
     }
+    /// Removes an entry, and returns it.
     Entry extract(Iterator at)
     {
         journal_.note(at.node->number);

@@ -59,7 +59,7 @@ struct Never {
 
 namespace detail {
 
-// These functions are out of line, so that the checks that call them stay small.
+/// These functions are out of line, so that the checks that call them stay small.
 [[noreturn, gnu::cold]] void panic_index(long long index, long long length,
                                          std::source_location where);
 [[noreturn, gnu::cold]] void panic_count(long long count, std::source_location where);

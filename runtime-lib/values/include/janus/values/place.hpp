@@ -1,5 +1,7 @@
 #pragma once
-// Paths from a variable to a part of it, such as `place_of(graph).field(&Graph::edges).at(3)`.
+// Paths from a variable to a part of it, such as `place_of(graph).field(&Graph::edges).at(3)`. A
+// `PlaceOf` holds a route, which is a chain of steps with one type for each kind of step. loan.hpp
+// builds references on these places.
 
 #include <array>
 #include <cstddef>
@@ -160,7 +162,7 @@ template <class Outer, std::size_t n> struct TupleRoute {
     Outer outer;
 };
 
-// The route to the content of an option, a result or a box.
+/// The route to the content of an option, a result or a box.
 template <class Outer> struct ContentRoute {
     using Value = typename Outer::Value::value_type;
     static constexpr std::size_t lists = Outer::lists;
@@ -204,7 +206,7 @@ template <class Outer> struct EntryRoute {
     bool is_secret = false;
 };
 
-// The route to an element of a list, slice, array or deque.
+/// The route to an element of a list, slice, array or deque.
 template <class Outer> struct ElementRoute {
     using Whole = std::remove_const_t<typename Outer::Value>;
     using Value = typename Whole::value_type;

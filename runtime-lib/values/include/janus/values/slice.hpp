@@ -1,5 +1,5 @@
 #pragma once
-// Janus's `[]T`.
+// Janus's `[]T`, and the functions that take slices of lists and arrays.
 
 #include <array>
 #include <cstdint>

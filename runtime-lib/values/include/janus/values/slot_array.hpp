@@ -38,6 +38,7 @@ public:
     T* end() const { return end_; }
     T& operator[](std::size_t at) const { return begin_[at]; }
 
+    /// Appends an element and returns it. Growing invalidates all pointers into the array.
     T& push_back(T&& element)
     {
         if (end_ == limit_) [[unlikely]] {
@@ -47,7 +48,7 @@ public:
         ++end_;
         return *made;
     }
-    // Keeps only the first `count` elements.
+    /// Keeps only the first `count` elements.
     void truncate(std::size_t count)
     {
         detail::destroy_elements(begin_ + count, size() - count);

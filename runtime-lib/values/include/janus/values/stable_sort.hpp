@@ -17,11 +17,12 @@ template <class T, class Less> void insertion_sort(T* first, std::size_t count, 
     }
 }
 
-// Wrapping the element avoids the specialization `std::vector<bool>`.
+/// Wrapping the element avoids the specialization `std::vector<bool>`.
 template <class T> struct Spare {
     T element;
 };
 
+/// Merges the sorted runs before and after `middle`. `spare` is scratch space for the first run.
 template <class T, class Less>
 void merge(T* first, std::size_t middle, std::size_t count, std::vector<Spare<T>>& spare,
            Less& less)
@@ -51,7 +52,7 @@ void merge(T* first, std::size_t middle, std::size_t count, std::vector<Spare<T>
 template <class T, class Less>
 void merge_sort(T* first, std::size_t count, std::vector<Spare<T>>& spare, Less& less)
 {
-    if (count <= 12) {
+    if (count <= 12) { // a short run is not worth merging
         insertion_sort(first, count, less);
         return;
     }
@@ -61,6 +62,7 @@ void merge_sort(T* first, std::size_t count, std::vector<Spare<T>>& spare, Less&
     merge(first, middle, count, spare, less);
 }
 
+/// Sorts `count` elements by `less(a, b)`, and keeps the order of equal ones.
 template <class T, class Less> void stable_sort(T* first, std::size_t count, Less less)
 {
     std::vector<Spare<T>> spare;

@@ -1,5 +1,5 @@
 #pragma once
-// How a hash table compares its keys. Short strings, the most common keys, need no call.
+// The handling of keys that HashTable, OrderedTable and their collections share.
 
 #include <string_view>
 #include <type_traits>
@@ -10,12 +10,13 @@
 
 namespace janus::detail {
 
-// The result of a table's `insert`.
+/// The result of a table's `insert`.
 template <class Entry> struct Inserted {
     Entry* entry;
     bool is_new;
 };
 
+/// Returns `stored == key`. Short strings, the most common keys, are compared without a call.
 template <class Key>
 [[gnu::always_inline]] inline bool is_same_key(Key const& stored, Key const& key)
 {
@@ -28,7 +29,8 @@ template <class Key>
     return stored == key;
 }
 
-// Called for a key that `retain` has rejected and then not found.
+/// Panics with P004 if a key is unequal to itself. `retain` calls it for a rejected key that it has
+/// not found.
 template <class Key> void require_findable(Key const& key)
 {
     if (!detail::is_same_key(key, key)) {

@@ -37,6 +37,8 @@ template <class T> String masked(T const&)
 
 namespace detail {
 
+/// These append the text of one scalar to `out`. `write_quoted` and `write_bytes` write Janus
+/// literals, and `write_json_text` writes a JSON string.
 void write_signed(std::string& out, i128 value);
 void write_unsigned(std::string& out, u128 value);
 void write_float(std::string& out, double value);
@@ -46,6 +48,7 @@ void write_quoted(std::string& out, std::string_view text);
 void write_json_text(std::string& out, std::string_view text);
 void write_bytes(std::string& out, std::string_view bytes);
 
+/// Appends the text of any value. With `nested`, as inside a container, a string is quoted.
 template <class T> void write_text(std::string& out, T const& value, bool nested);
 
 template <class T>
@@ -53,7 +56,7 @@ concept HasToText = requires(T const& value) {
     { value.to_text() } -> std::convertible_to<String>;
 };
 
-// A type that implements Janus's `Display` has a `janus_text`, found by argument-dependent lookup.
+/// A type that implements Janus's `Display` has a `janus_text`, found by argument-dependent lookup.
 template <class T>
 concept HasCustomText = requires(T const& value) { janus_text(value); };
 
@@ -101,8 +104,8 @@ template <class T> void write_tuple(std::string& out, T const& tuple)
     out += ')';
 }
 
-// An archive that writes fields. Those named "0", "1", … are a tuple payload, which is written as
-// `(1, 2)` instead of ` { a: 1 }`.
+/// An archive that writes fields. Those named "0", "1", … are a tuple payload, which is written as
+/// `(1, 2)` instead of ` { a: 1 }`.
 class TextFields {
 public:
     explicit TextFields(std::string& out) : out_(out) {}
@@ -262,7 +265,7 @@ template <class T> void write_text(std::string& out, T const& value, bool nested
     }
 }
 
-// Writes a part of an interpolated string. The overload serves literals of every length.
+/// Writes a part of an interpolated string. The overload serves literals of every length.
 template <class T> void write_part(std::string& out, T const& part)
 {
     detail::write_text(out, part, false);
@@ -272,7 +275,8 @@ inline void write_part(std::string& out, char const* literal)
     detail::write_text(out, std::string_view(literal), false);
 }
 
-// Returns the text that an Error keeps: `Other { code: 5 }`, or the result of the type's `Display`.
+/// Returns the text that an Error keeps: `Other { code: 5 }`, or the result of the type's
+/// `Display`.
 template <class E> String describe_error(E const& error)
 {
     if constexpr (HasCustomText<E>) {

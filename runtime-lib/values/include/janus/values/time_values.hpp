@@ -114,7 +114,7 @@ constexpr Duration days(std::int64_t count, detail::Place where = detail::Place:
 }
 
 namespace detail {
-// The runtime limits its waits to a century, so that adding one to a clock cannot overflow.
+/// The runtime limits its waits to a century, so that adding one to a clock cannot overflow.
 inline constexpr Duration max_timer_delay = days(36'500);
 } // namespace detail
 
@@ -266,7 +266,7 @@ private:
 };
 
 namespace detail {
-// Stored due times count milliseconds. They are rounded up, so that nothing happens early.
+/// Stored due times count milliseconds. They are rounded up, so that nothing happens early.
 constexpr std::int64_t millis_rounded_up(Timestamp time)
 {
     return time.millis() + (time.micros() % 1'000 != 0 ? 1 : 0);

@@ -69,7 +69,7 @@ concept HasReplyField = requires { reply_field<Case>::pointer; };
 
 namespace detail {
 
-// Lists the cases of a Variant, or of the std::variant in a hand-written type.
+/// Lists the cases of a Variant, or of the std::variant in a hand-written type.
 template <class V> struct CasesOf;
 template <template <class...> class V, class... Cases> struct CasesOf<V<Cases...>> {
     static constexpr std::size_t count = sizeof...(Cases);

@@ -1,5 +1,6 @@
 #pragma once
-// Spells C++ types in Janus syntax at compile time, for the stored names of generic grains.
+// Spells C++ types in Janus syntax at compile time, for the names of generic grains and messages.
+// These names are stored and sent, so a spelling must never change.
 
 #include <array>
 #include <cstddef>
@@ -29,7 +30,7 @@ template <class M> class ActorRef;
 
 namespace detail {
 
-// A string that can be a template argument.
+/// A string that can be a template argument.
 template <std::size_t N> struct FixedText {
     constexpr FixedText(char const (&text)[N])
     {
@@ -42,7 +43,7 @@ template <std::size_t N> struct FixedText {
     std::array<char, N> letters{};
 };
 
-// Appends text to `to`, or only counts its size if `to` is null.
+/// Appends text to `to`, or only counts its size if `to` is null.
 struct SpellingBuffer {
     char* to = nullptr;
     std::size_t size = 0;
@@ -58,7 +59,7 @@ struct SpellingBuffer {
     }
 };
 
-// Returns the name that `@name` gives a message type, or else the declared name.
+/// Returns the name that `@name` gives a message type, or else the declared name.
 template <class T> constexpr std::string_view stored_name_of()
 {
     if constexpr (requires { type_info<T>::stored_name; }) {
@@ -68,6 +69,7 @@ template <class T> constexpr std::string_view stored_name_of()
     }
 }
 
+/// `write` appends the spelling of `T`. This template serves the types that the program declares.
 template <class T> struct Spelled {
     static constexpr void write(SpellingBuffer& out) { out.add(stored_name_of<T>()); }
 };
@@ -94,7 +96,7 @@ template <class... Parts> constexpr void write_arguments(SpellingBuffer& out)
     out.add("]");
 }
 
-// Spells a generic type that the program declares.
+/// Spells a generic type that the program declares.
 template <template <class...> class G, class... Parts> struct Spelled<G<Parts...>> {
     static constexpr void write(SpellingBuffer& out)
     {

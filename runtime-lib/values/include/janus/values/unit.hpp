@@ -1,5 +1,6 @@
 #pragma once
-// Janus's `void` as a value.
+// Janus's `void` as a value, and the helpers that let generic code treat a `void` function like any
+// other.
 
 #include <compare>
 #include <functional>
@@ -43,7 +44,7 @@ concept OtherNothing = Nothing<T> && Nothing<U> && !std::is_same_v<T, U>;
 
 template <class T> using UnitIfVoid = std::conditional_t<std::is_void_v<T>, Unit, T>;
 
-// Calls `function` and returns its result, or a Unit if it returns void.
+/// Calls `function` and returns its result, or a Unit if it returns void.
 template <class F, class... Arguments>
 constexpr decltype(auto) value_of(F&& function, Arguments&&... arguments)
 {

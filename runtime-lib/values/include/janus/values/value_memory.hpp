@@ -1,7 +1,7 @@
 #pragma once
-// The blocks of strings and collections, whose size the program chooses. They come from `operator
-// new`, but allocating panics with P006 if a single block is too large for the process. Any thread
-// may use these functions, and may free any block.
+// Allocates the memory of strings and collections, whose size the program chooses. The blocks come
+// from `operator new`, but allocating panics with P006 if a single block is too large for the
+// process. Any thread may use these functions, and may free any block.
 
 #include <cstddef>
 #include <cstdint>
@@ -55,7 +55,8 @@ template <class T> struct ValueAllocator {
 /// The slow path of `reserve_text`.
 void reserve_long_text(std::string& text, std::size_t more);
 
-/// Prepares a temporary text for `more` bytes. Panics with P006 if a value of that size would.
+/// Reserves `more` bytes in a temporary string that is getting long. Panics with P006 if a value of
+/// that size would be refused.
 inline void reserve_text(std::string& text, std::size_t more)
 {
     constexpr std::size_t long_text = std::size_t{1} << 20; // a shorter text endangers no process

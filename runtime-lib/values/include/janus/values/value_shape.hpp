@@ -22,6 +22,7 @@ template <class T> struct SecretField;
 
 namespace janus::detail {
 
+/// Whether `T` is an instance of `Template`.
 template <template <class...> class Template, class T> inline constexpr bool is_instance = false;
 template <template <class...> class Template, class... Arguments>
 inline constexpr bool is_instance<Template, Template<Arguments...>> = true;
@@ -29,6 +30,7 @@ inline constexpr bool is_instance<Template, Template<Arguments...>> = true;
 template <class T> inline constexpr bool is_std_array = false;
 template <class T, std::size_t n> inline constexpr bool is_std_array<std::array<T, n>> = true;
 
+/// A concept named `…Shape` recognises one or several of the library's types.
 template <class T>
 concept OptionShape = is_instance<Option, T>;
 template <class T>
@@ -45,10 +47,10 @@ template <class T>
 concept DequeShape = is_instance<Deque, T>;
 template <class T>
 concept ListShape = is_instance<List, T>;
-// Collections that are printed, stored and sent as a list.
+/// Collections that are printed, stored and sent as a list.
 template <class T>
 concept ListLike = ListShape<T> || DequeShape<T> || is_instance<PriorityQueue, T>;
-// Collections that put their elements in order, whatever the order in which they are added.
+/// Collections that put their elements in order, whatever the order in which they are added.
 template <class T>
 concept OrderedShape = is_instance<SortedMap, T> || is_instance<PriorityQueue, T>;
 template <class T>
@@ -64,16 +66,17 @@ concept TimeShape = std::is_same_v<T, Duration> || std::is_same_v<T, Timestamp>;
 template <class T>
 concept SequenceShape = ListLike<T> || SetShape<T> || MapShape<T> || ArrayShape<T>;
 
-// A dummy archive for the concept below.
+/// A dummy archive for the concept below.
 struct AnyArchive {
     template <class T> AnyArchive& operator&(T const&) { return *this; }
 };
 
+/// Holds for a struct or a case whose `serialize` lists its fields.
 template <class T>
 concept Record =
     !Sum<T> && requires(T& value, AnyArchive& archive) { value.serialize(archive, 0u); };
 
-// An archive that calls `function(name, field)` for each field.
+/// An archive that calls `function(name, field)` for each field.
 template <class Function> class FieldVisitor {
 public:
     explicit FieldVisitor(Function& function) : function_(function) {}
@@ -95,11 +98,11 @@ private:
     Function& function_;
 };
 
-// Passes the fields of a record to an archive that only reads them. A type without `serialize` has
-// none. Panics with P008 if the record is recursive and the stack is nearly full.
-//
-// An archive that is not a template compiles much faster than `for_each_field`, because all records
-// share its code for each type of field.
+/// Passes the fields of a record to an archive that only reads them. A type without `serialize` has
+/// none. Panics with P008 if the record is recursive and the stack is nearly full.
+///
+/// An archive that is not a template compiles much faster than `for_each_field`, because all
+/// records share its code for each type of field.
 template <class T, class Archive> void pass_fields(T const& record, Archive& archive)
 {
     check_nesting_of<T>();
@@ -109,14 +112,14 @@ template <class T, class Archive> void pass_fields(T const& record, Archive& arc
     }
 }
 
-// Returns whether a field has a number instead of a name.
+/// Returns whether a field has a number instead of a name.
 constexpr bool is_positional_field(std::string_view name)
 {
     return !name.empty() && name[0] >= '0' && name[0] <= '9';
 }
 
-// Calls `function(name, field)` for each field that `pass_fields` would pass. If `function` accepts
-// a third argument, it gets `true` for a secret field.
+/// Calls `function(name, field)` for each field that `pass_fields` would pass. If `function`
+/// accepts a third argument, it gets `true` for a secret field.
 template <class T, class Function> void for_each_field(T const& record, Function function)
 {
     FieldVisitor<Function> visitor(function);
@@ -131,13 +134,13 @@ void visit_case(SumType& sum, Function& function, V<Cases...> const& content)
     (void)((i++ == index && (function(janus::as<Cases>(sum)), true)) || ...);
 }
 
-// Calls `function(payload)` with the case a sum type holds.
+/// Calls `function(payload)` with the case a sum type holds.
 template <class SumType, class Function> void visit_case(SumType& sum, Function function)
 {
     visit_case(sum, function, sum.value);
 }
 
-// Returns the name of an enum's value, or an empty string if it has none.
+/// Returns the name of an enum's value, or an empty string if it has none.
 template <class E> constexpr std::string_view enum_name(E value)
 {
     for (auto const& known : type_info<E>::cases) {
@@ -148,7 +151,7 @@ template <class E> constexpr std::string_view enum_name(E value)
     return {};
 }
 
-// Returns whether the value is a declared case, or a combination of declared flags.
+/// Returns whether the value is a declared case, or a combination of declared flags.
 template <class E> constexpr bool is_known_value(E value)
 {
     if constexpr (requires { requires type_info<E>::is_flags; }) {
@@ -162,7 +165,7 @@ template <class E> constexpr bool is_known_value(E value)
     }
 }
 
-// Returns the part of a type's name after its last dot.
+/// Returns the part of a type's name after its last dot.
 constexpr std::string_view short_name(std::string_view name)
 {
     return name.substr(name.rfind('.') + 1);

@@ -26,6 +26,7 @@ template <class First, class... Others> struct TypeAt<0, First, Others...> {
     using type = First;
 };
 
+/// Returns the position of `T` in `Cases`.
 template <class T, class... Cases> consteval std::uint8_t index_among()
 {
     std::uint8_t index = 0;
@@ -49,7 +50,7 @@ concept Among = (std::is_same_v<T, Cases> || ...);
 /// valueless, so the cases must move without throwing. It is as thread-safe as its content is. Each
 /// operation is a single fold over the cases, which keeps compilation fast.
 template <class... Cases> class Variant {
-    static_assert(sizeof...(Cases) <= 256);
+    static_assert(sizeof...(Cases) <= 256); // `index_` has one byte
     static constexpr bool is_trivial = (detail::CopiedAsBytes<Cases> && ...);
     static constexpr bool can_copy = (detail::Copyable<Cases> && ...);
 

@@ -21,11 +21,11 @@
 
 namespace janus::detail {
 
-// An enum without `type_info` has no names, and is encoded as an integer.
+/// An enum without `type_info` has no names, and is encoded as an integer.
 template <class T>
 concept NamedEnum = std::is_enum_v<T> && HasTypeInfo<T>;
 
-// Returns the name under which a case of a sum or an enum is encoded.
+/// Returns the name under which a case of a sum or an enum is encoded.
 template <class T> constexpr std::string_view case_key(std::size_t index)
 {
     if constexpr (requires { type_info<T>::stored_cases; }) {
@@ -37,12 +37,13 @@ template <class T> constexpr std::string_view case_key(std::size_t index)
     }
 }
 
-// Returns the bit pattern of an enum's value, without extending its sign.
+/// Returns the bit pattern of an enum's value, without extending its sign.
 template <class E> constexpr std::uint64_t enum_bits(E value)
 {
     return static_cast<std::uint64_t>(value) & (~std::uint64_t{} >> (64 - 8 * sizeof(E)));
 }
 
+/// The cases of one enum or flags type, with the encoding of its values.
 struct EnumNames {
     struct Case {
         std::uint64_t bits;
@@ -54,14 +55,14 @@ struct EnumNames {
     bool is_flags;
     bool is_signed = false; // the underlying type is signed
 
-    // Returns the tag of an enum's value, or 0 if the value has no name.
+    /// Returns the tag of an enum's value, or 0 if the value has no name.
     std::uint32_t tag_of(std::uint64_t bits) const;
-    // Appends the encoding of a value, including its length prefix. Returns false if the value is
-    // not made of these cases, which only foreign code can cause. `read` would refuse it.
+    /// Appends the encoding of a value, including its length prefix. Returns false if the value is
+    /// not made of these cases, which only foreign code can cause. `read` would refuse it.
     bool append(std::string& out, std::uint64_t bits) const;
-    // Reads a value from the bytes after the length prefix, and returns false if it is not made of
-    // these cases. Whatever follows an enum's tag stays in `from`; another version of the program
-    // may have given the case fields.
+    /// Reads a value from the bytes after the length prefix, and returns false if it is not made of
+    /// these cases. Whatever follows an enum's tag stays in `from`; another version of the program
+    /// may have given the case fields.
     bool read(ByteCursor& from, std::uint64_t& bits) const;
 };
 
@@ -75,6 +76,7 @@ inline constexpr auto enum_cases = [] {
     return cases;
 }();
 
+/// The `EnumNames` of an enum that has `type_info`.
 template <class E>
 inline constexpr EnumNames enum_names{detail::span_of(enum_cases<E>), Flags<E>,
                                       is_signed<std::underlying_type_t<E>>};

@@ -11,7 +11,8 @@ struct NewerFields {
     Bytes encoded; // complete fields with their keys
 
     friend bool operator==(NewerFields const&, NewerFields const&) = default;
-    // Call it at the end of the record's `serialize`. Only the archives for storage see the fields.
+    /// Passes the fields to an archive for storage, and hides them from all other archives. Call it
+    /// at the end of the record's `serialize`.
     template <class Archive> void serialize_with(Archive& archive)
     {
         if constexpr (requires { archive.remaining_fields(encoded); }) {

@@ -19,16 +19,18 @@ namespace janus {
 
 class OldState {
 public:
-    // A field is taken from the first of the encoded `records` that has it. `unread` holds field
-    // tags, and a tag is removed when `get` or `read` has understood all of that field. The bytes
-    // of the records and `unread` must outlive this object.
+    /// A field is taken from the first of the encoded `records` that has it. `unread` holds field
+    /// tags, and a tag is removed when `get` or `read` has understood all of that field. The bytes
+    /// of the records and `unread` must outlive this object.
     explicit OldState(std::vector<std::string_view> records,
                       std::vector<std::uint32_t>* unread = nullptr)
         : records_(std::move(records)), unread_(unread)
     {}
 
+    /// Returns whether the old state has the field, of any type.
     bool has(String const& name) const;
 
+    /// Returns a field as a `T`. Throws EscapedError if it is absent or has another type.
     template <class T> T get(std::string_view name) const
     {
         std::string_view const field = find(detail::field_tag(name));
@@ -42,7 +44,8 @@ public:
         return value;
     }
 
-    // Returns false, and leaves `value` unchanged, if the field is absent or has another type.
+    /// Reads a field into `value`. Returns false, and leaves `value` unchanged, if the field is
+    /// absent or has another type.
     template <class T> bool read(std::string_view name, T& value) const
     {
         std::string_view const field = find(detail::field_tag(name));
@@ -72,8 +75,8 @@ private:
 
 namespace detail {
 
-// An archive for `serialize` that loads the fields whose name and type are still compatible with
-// the old state, and leaves the other fields unchanged.
+/// An archive for `serialize` that loads the fields whose name and type are still compatible with
+/// the old state, and leaves the other fields unchanged.
 class CompatibleFieldReader {
 public:
     using is_saving = std::false_type;

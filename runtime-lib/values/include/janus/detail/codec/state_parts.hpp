@@ -12,9 +12,9 @@
 
 namespace janus::detail {
 
-// Reaches the journal inside a collection, which records the elements that have changed.
+/// Reaches the journal inside a collection, which records the elements that have changed.
 struct JournalAccess {
-    // Returns null if the collection has not allocated any storage.
+    /// Returns null if the collection has not allocated any storage.
     template <class C> static Journal const* journal(void const* place)
     {
         C const& all = *static_cast<C const*>(place);
@@ -27,8 +27,8 @@ struct JournalAccess {
         }
     }
 
-    // Encodes the element whose number is `offset` above the journal's first number. Returns false
-    // if there is no such element. The collection must have a journal.
+    /// Encodes the element whose number is `offset` above the journal's first number. Returns false
+    /// if there is no such element. The collection must have a journal.
     template <class C>
     static bool write(StateWriter& writer, void const* place, std::int64_t offset)
     {
@@ -59,7 +59,7 @@ struct JournalAccess {
         return true;
     }
 
-    // Returns the `offset` of each element, in the order in which the collection is encoded.
+    /// Returns the `offset` of each element, in the order in which the collection is encoded.
     template <class C> static std::vector<std::int64_t> offsets(void const* place)
     {
         C const& all = *static_cast<C const*>(place);
@@ -83,9 +83,9 @@ struct JournalAccess {
         return found;
     }
 
-    // Starts a journal and returns its baseline, or 0 if this collection cannot have a journal.
-    // With `renumber`, the elements are numbered from 0 again. Shared storage is copied, which
-    // invalidates references to the elements.
+    /// Starts a journal and returns its baseline, or 0 if this collection cannot have a journal.
+    /// With `renumber`, the elements are numbered from 0 again. Shared storage is copied, which
+    /// invalidates references to the elements.
     template <class C> static std::uint64_t begin(void* place, bool renumber)
     {
         C& all = *static_cast<C*>(place);
@@ -123,16 +123,17 @@ struct JournalAccess {
     }
 };
 
+/// The archive. A subclass implements `visit`, which receives each part with its path.
 class StateParts {
 public:
     using is_saving = std::true_type;
     using is_loading = std::false_type;
 
-    // A type-erased part of the state. It is valid only during `visit`.
+    /// A type-erased part of the state. It is valid only during `visit`.
     struct Part {
         void* value;
         void (*write)(StateWriter& writer, std::uint32_t tag, void const* value);
-        // The next four members are null unless the part is a collection. See JournalAccess.
+        /// The next four members are null unless the part is a collection. See JournalAccess.
         Journal const* (*journal)(void const* value) = nullptr;
         bool (*write_element)(StateWriter& writer, void const* value,
                               std::int64_t offset) = nullptr;
@@ -142,7 +143,7 @@ public:
         bool is_string = false;
         bool is_bytes = false;
     };
-    // The tags of the fields that lead to a part, ending with the part's own tag.
+    /// The tags of the fields that lead to a part, ending with the part's own tag.
     using Path = std::vector<std::uint32_t>;
 
     template <class T> StateParts& operator&(boost::serialization::nvp<T> const& field)
@@ -158,6 +159,8 @@ public:
         return *this;
     }
 
+    /// Visits the field `tag`. A plain struct is split into its fields, and any other value is one
+    /// part.
     template <class T> void show(std::uint32_t tag, T const& value)
     {
         if (static_cast<void const*>(std::addressof(value)) == constant_) {
@@ -179,11 +182,11 @@ public:
         path_.pop_back();
     }
 
-    // Leaves out a field that can no longer change, so that no commit has to encode it. The first
-    // time, that changes the set of parts, and so causes a snapshot which includes the field.
+    /// Leaves out a field that can no longer change, so that no commit has to encode it. The first
+    /// time, that changes the set of parts, and so causes a snapshot which includes the field.
     void skip_constant(void const* field) { constant_ = field; }
 
-    // Visits a collection of the runtime that keeps its own journal.
+    /// Visits a collection of the runtime that keeps its own journal.
     void show_part(std::uint32_t tag, Part const& part)
     {
         path_.push_back(tag);
@@ -191,15 +194,15 @@ public:
         path_.pop_back();
     }
 
-    // Visits each of a record's NewerFields as a part. A record that replaces this one lacks those
-    // parts, which causes a snapshot without them.
+    /// Visits each of a record's NewerFields as a part. A record that replaces this one lacks those
+    /// parts, which causes a snapshot without them.
     void remaining_fields(Bytes const& fields);
 
 protected:
     ~StateParts() = default;
 
     virtual void visit(Path const& path, Part const& part) = 0;
-    // Returns the name of the grain's field that contains the part being visited.
+    /// Returns the name of the grain's field that contains the part being visited.
     char const* outermost_name() const { return outermost_name_; }
 
 private:

@@ -18,15 +18,16 @@
 
 namespace janus {
 
-// How to treat a field that this program does not know.
+/// How to treat a field that this program does not know.
 enum class Unknown : std::uint8_t { keep, skip, refuse };
 
+/// Reads one encoded record. After the last field, check `failed()`.
 class StateReader final : public detail::BinaryReader {
 public:
     using is_saving = std::false_type;
     using is_loading = std::true_type;
 
-    // `bytes` must outlive the reader.
+    /// `bytes` must outlive the reader.
     explicit StateReader(std::string&& bytes, Unknown policy = Unknown::keep) = delete;
     explicit StateReader(std::string_view bytes, Unknown policy = Unknown::keep)
         : policy_(policy), kept_(&unknown_)
@@ -50,8 +51,9 @@ public:
         return *this & part;
     }
 
-    // Returns a default value for this reader to fill in. If the default of one of its fields
-    // panics, that panic is put off until the field turns out to be absent. See `without_defaults`.
+    /// Returns a default value for this reader to fill in. If the default of one of its fields
+    /// panics, that panic is put off until the field turns out to be absent. See
+    /// `without_defaults`.
     template <class T> T make()
     {
         try {
@@ -62,7 +64,7 @@ public:
         }
     }
 
-    // Reads the top-level fields into `record`. Call it only once.
+    /// Reads the top-level fields into `record`. Call it only once.
     template <class T> void read_record(T& record)
     {
         frame_.is_complete = !lacks_defaults_;
@@ -71,20 +73,20 @@ public:
         }
         close();
     }
-    // Reads the field with this tag. `name` is used only in error messages.
+    /// Reads the field with this tag. `name` is used only in error messages.
     template <class T>
     void read_field(std::uint32_t tag, T& value, std::string_view name = std::string_view())
     {
         read_keyed(tag, std::addressof(value), detail::stored_type<T>(), name);
     }
-    // Reads a field that the runtime keeps in a state. The policy and the reports of unknown and
-    // absent fields concern only the program's own fields, so they do not apply inside this one.
+    /// Reads a field that the runtime keeps in a state. The policy and the reports of unknown and
+    /// absent fields concern only the program's own fields, so they do not apply inside this one.
     template <class T> void read_hidden_field(std::uint32_t tag, T& value)
     {
         read_hidden(tag, std::addressof(value), detail::stored_type<T>());
     }
-    // Reads a single value as `encode` writes it. Returns false if the value is absent or
-    // malformed, or if the input has unknown fields.
+    /// Reads a single value as `encode` writes it. Returns false if the value is absent or
+    /// malformed, or if the input has unknown fields.
     template <class T> bool read_single(T& value)
     {
         bool const is_there = !frame_.cursor.at_end();
@@ -93,26 +95,28 @@ public:
         return is_there && !failed_ && !saw_unknown_;
     }
 
-    // Takes all fields of the current record that have not been requested; see NewerFields.
+    /// Takes all fields of the current record that have not been requested; see NewerFields.
     void remaining_fields(Bytes& fields) override;
-    // See `ErrorValue::serialize_with`. Call it before reading any field of the record.
+    /// See `ErrorValue::serialize_with`. Call it before reading any field of the record.
     bool load_error(std::string_view& bytes) override;
 
     bool failed() const { return failed_; }
-    // Returns why decoding failed, or an empty string. An example is "`lines[0].count` is stored as
-    // i64, but the program expects String".
+    /// Returns why decoding failed, or an empty string. An example is "`lines[0].count` is stored
+    /// as i64, but the program expects String".
     std::string const& reason() const { return reason_; }
-    // Returns whether the input had a field that this program does not know.
+    /// Returns whether the input had a field that this program does not know.
     bool saw_unknown() const { return saw_unknown_; }
-    // Returns the path of the first field that the program expected but the input lacked, or an
-    // empty string.
+    /// Returns the path of the first field that the program expected but the input lacked, or an
+    /// empty string.
     std::string const& absent_field() const { return absent_field_; }
-    // A struct that has both an unknown field and an absent one, which suggests a renamed field.
+    /// A struct that has both an unknown field and an absent one, which suggests a renamed field.
     struct Rename {
         std::string place;     // the path of the struct, or empty for the state itself
         std::string_view name; // the absent field
     };
+    /// Returns the first such struct that was read.
     Option<Rename> const& likely_rename() const { return rename_; }
+    /// Moves out the fields that the policy `keep` has collected.
     UnknownFields take_unknown() { return std::move(unknown_); }
 
 private:

@@ -21,7 +21,7 @@ namespace detail {
 
 template <class T> void check_storable(T const* value);
 
-// An archive that calls `check_storable` for each field.
+/// An archive that calls `check_storable` for each field.
 struct StorableFields {
     template <class T> StorableFields& operator&(boost::serialization::nvp<T> const& field)
     {
@@ -41,7 +41,7 @@ template <template <class...> class V, class... Cases> void check_cases(V<Cases.
     (detail::check_storable<std::conditional_t<Record<Cases>, Cases, bool>>(nullptr), ...);
 }
 
-// Does not compile if a part of `T` cannot be stored. It is instantiated, but never runs.
+/// Does not compile if a part of `T` cannot be stored. It is instantiated, but never runs.
 template <class T> void check_storable([[maybe_unused]] T const* value)
 {
     if constexpr (SequenceShape<T> || OptionShape<T> || BoxShape<T> || UniqueShape<T>) {
@@ -64,6 +64,7 @@ template <class T> void check_storable([[maybe_unused]] T const* value)
     }
 }
 
+/// Returns the WireType of `T`, and does not compile if `T` cannot be stored.
 template <class T> WireType const& stored_type()
 {
     if (false) {
@@ -80,7 +81,7 @@ public:
     using is_saving = std::true_type;
     using is_loading = std::false_type;
 
-    // `depth` is the nesting depth of the place where the output will be inserted.
+    /// `depth` is the nesting depth of the place where the output will be inserted.
     explicit StateWriter(int depth = 0) : depth_(depth) {}
     explicit StateWriter(detail::Enums enums) { enums_ = enums; }
 
@@ -99,33 +100,34 @@ public:
         return *this & part;
     }
 
-    // Writes the fields of `record` at the top level. Call it only once.
+    /// Writes the fields of `record` at the top level. Call it only once.
     template <class T> void write_record(T const& record)
     {
         if constexpr (detail::Record<T>) {
             const_cast<T&>(record).serialize(*this, 0u);
         }
     }
-    // A field named by a number, as in tuples.
+    /// Writes one field with this tag.
     template <class T> void write_field(std::uint32_t tag, T const& value)
     {
         write_keyed(tag, std::addressof(value), detail::stored_type<T>());
     }
-    // Writes a value as an element of a collection, which has no key.
+    /// Writes a value as an element of a collection, which has no key.
     template <class T> void write_element(T const& value)
     {
         write_element(std::addressof(value), detail::stored_type<T>());
     }
     void write_element(void const* value, detail::WireType const& type);
 
-    // See NewerFields.
+    /// Appends fields that are already encoded; see NewerFields.
     void remaining_fields(Bytes const& fields) { bytes_ += fields.view(); }
     void remaining_fields(Bytes& fields) override { bytes_ += fields.view(); }
     void save_error(detail::ErrorValue const& error, String const& known_text) override;
 
-    // Makes room for `size` bytes in all, so that the output is not copied while it grows.
+    /// Reserves `size` bytes in all, so that the output is not copied while it grows.
     void reserve(std::size_t size) { bytes_.reserve(size); }
 
+    /// Returns whether a value could not be encoded, in which case the bytes must not be used.
     bool failed() const { return failed_; }
     std::string const& bytes() const { return bytes_; }
     std::string take() { return std::move(bytes_); }

@@ -1,7 +1,7 @@
 #pragma once
-// `stored_field(name, value, key)` makes a name-value pair for `serialize` that is stored under
-// `key` instead of `name`. The key is a former name of the field, or an explicit tag such as "#7".
-// All archives except those of the codec see an ordinary name-value pair.
+// Wrappers for the fields that `serialize` passes to an archive: a field that is stored under
+// another key, a secret field, and a field without an encoding. An archive that does not know the
+// first two sees an ordinary name-value pair.
 
 #include <string_view>
 
@@ -9,6 +9,7 @@
 
 namespace janus {
 
+/// A name-value pair with the key under which the codecs encode it.
 template <class T> struct StoredField : boost::serialization::nvp<T> {
     StoredField(char const* name, T& value, std::string_view key_)
         : boost::serialization::nvp<T>(name, value), key(key_)
@@ -17,6 +18,8 @@ template <class T> struct StoredField : boost::serialization::nvp<T> {
     std::string_view key;
 };
 
+/// Makes a pair that is encoded under `key` instead of `name`. The key is a former name of the
+/// field, or an explicit tag such as "#7".
 template <class T> StoredField<T> stored_field(char const* name, T& value, std::string_view key)
 {
     return StoredField<T>(name, value, key);
@@ -35,8 +38,8 @@ SecretField<T> secret_field(char const* name, T& value, std::string_view key = {
     return SecretField<T>(name, value, key.empty() ? name : key);
 }
 
-// Wraps a field that has no encoding, such as a function. An archive skips it, unless the archive
-// overloads `operator&` for it because it must know that such a field exists.
+/// Wraps a field that has no encoding, such as a function. An archive skips it, unless the archive
+/// overloads `operator&` for it because it must know that such a field exists.
 template <class T> class LocalField {
 public:
     explicit LocalField(T& value) : value_(value) {}
@@ -46,6 +49,7 @@ private:
     T& value_;
 };
 
+/// Makes a `LocalField` for `serialize`.
 template <class T> LocalField<T> local_field(T& value)
 {
     return LocalField<T>(value);

@@ -13,21 +13,23 @@
 
 namespace janus::detail {
 
-// Holds the arguments of an actor's constructor, as a tuple of its parameters.
+/// Holds the arguments of an actor's constructor, as a tuple of its parameters.
 using ActorArguments = std::shared_ptr<void const>;
 
 struct ActorType {
-    // The name and the parameters, such as `app.Worker(size: i64)`. A node starts the actor for
-    // another node only if their signatures are equal.
+    /// The name and the parameters, such as `app.Worker(size: i64)`. A node starts the actor for
+    /// another node only if their signatures are equal.
     std::string_view signature;
     ActorKind const* kind = nullptr;
     std::span<std::string_view const> capabilities = {}; // what a node must offer
     WireType const* parameters = nullptr;                // null if there are none
-    // Returns default arguments to decode into. It is null if a parameter has no default value.
+    /// Returns default arguments to decode into. It is null if a parameter has no default value.
     std::shared_ptr<void> (*create_arguments)() = nullptr;
+    /// Constructs the actor for `cell` from a tuple of arguments.
     Body* (*make)(Cell& cell, void const* arguments) = nullptr;
 };
 
+/// The tuple of the parameter types that the interface of the actor `T` declares.
 template <class T> struct ParametersOf {
     using type = std::tuple<>;
 };
@@ -65,6 +67,7 @@ template <class T> ActorType describe_actor_type()
     return type;
 }
 
+/// A node of the program's list of actor types. Its constructor adds it to that list.
 struct ActorTypeRegistration {
     explicit ActorTypeRegistration(ActorType const& its_type) noexcept;
 
@@ -74,13 +77,14 @@ struct ActorTypeRegistration {
 template <class T>
 inline ActorTypeRegistration const actor_type_registration{describe_actor_type<T>()};
 
-// Returns the description of `T`, and makes every node of this program able to start it.
+/// Returns the description of `T`, and makes every node of this program able to start it.
 template <class T> ActorType const& actor_type()
 {
     static_assert(!is_grain<T>, "the cluster chooses the node of a grain; see `cluster::migrate`");
     return actor_type_registration<T>.type;
 }
 
+/// Converts the arguments for the constructor of `T` to its parameter types, and packs them.
 template <class T, class... Given> ActorArguments actor_arguments(Given&&... given)
 {
     using Parameters = typename ParametersOf<T>::type;

@@ -13,8 +13,10 @@ namespace janus {
 
 namespace detail {
 
+/// Implements `ErrorCodec::encode`. Logs a warning, once for each error, if the fields cannot be
+/// encoded.
 std::string encode_error_fields(HeldError& held, WireType const& type);
-// Logs a warning and returns false if the bytes do not fit the type.
+/// Decodes the fields into `value`. Logs a warning and returns false if they do not fit the type.
 bool decode_error_fields(std::string_view bytes, void* value, WireType const& type,
                          std::string_view type_name);
 
@@ -34,7 +36,7 @@ template <class E> HeldError* decode_error_of(std::string_view bytes)
 
 } // namespace detail
 
-// Returns the value of `type_info<E>::codec`.
+/// Returns the value of `type_info<E>::codec`.
 template <class E> constexpr ErrorCodec error_codec(std::string_view name = type_info<E>::name)
 {
     return {name, detail::arguments_in(detail::message_name<E>()), &detail::encode_error_of<E>,

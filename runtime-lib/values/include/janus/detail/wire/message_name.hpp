@@ -40,7 +40,7 @@ template <class... Messages> struct Spelled<OneOf<Messages...>> {
     }
 };
 
-// Whether `Spelled` can name the type, which may be a type argument of a generic message.
+/// Whether `Spelled` can name the type, which may be a type argument of a generic message.
 template <class T>
 inline constexpr bool is_spelled =
     HasTypeInfo<T> || std::is_arithmetic_v<T> || Integer<T> || TextShape<T> || TimeShape<T> ||
@@ -57,6 +57,7 @@ inline constexpr bool is_spelled<G<Parts...>> =
      is_one_of<G<Parts...>>::value) &&
     (is_spelled<Parts> && ...);
 
+/// The characters of the name of `M`. The first pass counts them, and the second writes them.
 template <class M>
 inline constexpr auto message_letters = []() {
     constexpr std::size_t size = []() {
@@ -70,6 +71,7 @@ inline constexpr auto message_letters = []() {
     return letters;
 }();
 
+/// Returns the name of a message type with its type arguments, or an empty string if it has none.
 template <class M> constexpr std::string_view message_name()
 {
     if constexpr (is_spelled<M>) {
@@ -78,7 +80,7 @@ template <class M> constexpr std::string_view message_name()
     return {};
 }
 
-// Returns the names from `@was`, the most recent first. They do not include type arguments.
+/// Returns the names from `@was`, the most recent first. They do not include type arguments.
 template <class M> constexpr std::span<std::string_view const> former_message_names()
 {
     if constexpr (requires { type_info<M>::former_names; }) {
@@ -88,14 +90,14 @@ template <class M> constexpr std::span<std::string_view const> former_message_na
     }
 }
 
-// Returns the type arguments in the name of a message type, such as "[i64]", or an empty string.
+/// Returns the type arguments in the name of a message type, such as "[i64]", or an empty string.
 constexpr std::string_view arguments_in(std::string_view name)
 {
     return name.substr(std::min(name.find('['), name.size()));
 }
 
-// Returns the tag that identifies `M` in a value that holds a message of one of several protocols.
-// As with a field, the tag is derived from the first name that the type ever had.
+/// Returns the tag that identifies `M` in a value that holds a message of one of several protocols.
+/// As with a field, the tag is derived from the first name that the type ever had.
 template <class M> constexpr std::uint32_t protocol_tag()
 {
     std::string_view const name = message_name<M>();

@@ -18,13 +18,15 @@ namespace janus {
 
 class WireMessage {
 public:
-    // A type without a name cannot be received, and is therefore never sent.
+    /// Registers the type. `former_names`, `payload`, `type` and the name must have static storage.
     WireMessage(std::string_view name, std::span<std::string_view const> former_names,
                 std::uint32_t revision, detail::PayloadOperations const& payload,
                 detail::WireType const& type, void (*create)(void* place)) noexcept;
     WireMessage(WireMessage const&) = delete;
     WireMessage& operator=(WireMessage const&) = delete;
 
+    /// Returns whether a receiver could identify and construct such a message. No other is ever
+    /// sent.
     bool can_travel() const { return !name.empty() && create != nullptr; }
 
     std::string_view const name; // includes the module, as in "chat.ChatMsg"
@@ -45,7 +47,7 @@ template <class M> void create_message(void* place)
 
 } // namespace detail
 
-// Returns the value of `type_info<M>::wire`.
+/// Returns the value of `type_info<M>::wire`.
 template <class M> WireMessage wire_message(std::uint32_t revision = 1) noexcept
 {
     void (*create)(void*) = nullptr;

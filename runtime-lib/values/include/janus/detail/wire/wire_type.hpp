@@ -34,7 +34,7 @@ namespace janus::detail {
 
 class PartVisitor;
 
-// Returns the kind that `T` is always encoded with, or `mixed` if that depends on the value.
+/// Returns the kind that `T` is always encoded with, or `mixed` if that depends on the value.
 template <class T> constexpr WireKind static_kind()
 {
     if constexpr (std::is_enum_v<T>) {
@@ -58,6 +58,7 @@ template <class T> constexpr WireKind static_kind()
     }
 }
 
+/// The category of a type, which determines how a codec reaches its content.
 enum class WireForm : std::uint8_t {
     none,
     boolean,
@@ -79,7 +80,7 @@ enum class WireForm : std::uint8_t {
     pid
 };
 
-// Tells apart types that have the same form, because the codec for messages treats them alike.
+/// Tells apart types that have the same form, because the codec for messages treats them alike.
 enum class WireVariety : std::uint8_t {
     ordinary,
     character,
@@ -95,26 +96,27 @@ enum class WireVariety : std::uint8_t {
 
 struct ReplyWireType;
 
-// std::is_default_constructible cannot be used here. For a nested class it may be evaluated before
-// the default member initializers are known, and the compiler then caches the wrong result.
+/// std::is_default_constructible cannot be used here. For a nested class it may be evaluated before
+/// the default member initializers are known, and the compiler then caches the wrong result.
 template <class T>
 concept HasDefault = requires { T{}; };
 
-// Passed to `WireType::make` instead of an index, to empty an option or a collection, or to give a
-// `Unique` its default content.
+/// Passed to `WireType::make` instead of an index, to empty an option or a collection, or to give a
+/// `Unique` its default content.
 inline constexpr std::size_t no_part = static_cast<std::size_t>(-1);
-// Passed to `WireType::make` instead of an index, to change the content that a wrapper already has.
+/// Passed to `WireType::make` instead of an index, to change the content that a wrapper already
+/// has.
 inline constexpr std::size_t present_part = no_part - 1;
 
-// Lists the fields of a record or sum that a message may leave out.
+/// Lists the fields of a record or sum that a message may leave out.
 struct FieldDefaults {
     std::span<std::string_view const> fields; // each is "field" or "Case.field"
     std::span<std::string_view const> cases;  // the names of a sum's cases
-    // Passes a `placeholder` of the type to the visitor, as an element.
+    /// Passes a `placeholder` of the type to the visitor, as an element.
     void (*show_placeholder)(PartVisitor& visitor) = nullptr;
 };
 
-// What JSON needs to know about a struct, a sum or an enum.
+/// What JSON needs to know about a struct, a sum or an enum.
 struct JsonNames {
     std::span<RenamedInJson const> renamed = {};
     std::span<std::string_view const> cases = {};   // the names in Janus of a sum's cases
@@ -124,23 +126,25 @@ struct JsonNames {
 };
 inline constexpr JsonNames no_json_names{};
 
+/// Describes one type. The functions take the address of a value of that type, and are null if the
+/// type has no such parts.
 struct WireType {
     WireForm form = WireForm::none;
     WireKind kind = WireKind::bytes; // `mixed` if it depends on the value
     std::uint32_t size = 0;          // sizeof the type
-    // Passes each part of the value to the visitor. The value changes only if the visitor changes
-    // it.
+    /// Passes each part of the value to the visitor. The value changes only if the visitor changes
+    /// it.
     void (*show)(void const* value, PartVisitor& visitor) = nullptr;
-    // Returns the number of parts. For a sum it returns the index of the current case.
+    /// Returns the number of parts. For a sum it returns the index of the current case.
     std::size_t (*count)(void const* value) = nullptr;
-    // Default-constructs a part (a new element, the content, or the fields of a case) and passes it
-    // to the visitor. It is null if the part has no default value.
+    /// Default-constructs a part (a new element, the content, or the fields of a case) and passes
+    /// it to the visitor. It is null if the part has no default value.
     void (*make)(void* value, std::size_t index, PartVisitor& visitor) = nullptr;
     std::span<std::uint32_t const> cases = {}; // the tags of a sum's cases
-    WireType const* element = nullptr;
-    Protocols (*protocols)() = nullptr;   // accepted by an actor reference
-    ReplyWireType const* reply = nullptr; // expected by a `Reply`
-    // Returns the name of the current case of a sum or an enum. It is null for other types.
+    WireType const* element = nullptr;         // of a collection, an option or a wrapper
+    Protocols (*protocols)() = nullptr;        // accepted by an actor reference
+    ReplyWireType const* reply = nullptr;      // expected by a `Reply`
+    /// Returns the name of the current case of a sum or an enum. It is null for other types.
     std::string_view (*case_name)(void const* value) = nullptr;
     EnumNames const* enumeration = nullptr;
     FieldDefaults const* defaults = nullptr; // null if every field may be missing
@@ -148,55 +152,56 @@ struct WireType {
     bool is_set = false;
     WireVariety variety = WireVariety::ordinary;
     bool is_trivial = false; // the value is copied as bytes, so it holds no memory
-    // `show` passes the same members of every value, or of every value with the same case.
+    /// `show` passes the same members of every value, or of every value with the same case.
     bool has_fixed_fields = false;
     JsonNames const* json = &no_json_names;
     std::string_view name = {}; // of a struct or sum with `type_info`, unless it is a message
     std::string_view declared_name = {}; // like `name`, but also of a message
     bool is_ordered = false;             // see OrderedShape
-    // Constructs a default value and discards it. It is null if that runs no code of the program.
+    /// Constructs a default value and discards it. It is null if that runs no code of the program.
     void (*run_defaults)() = nullptr;
 };
 
 template <class T> constexpr WireType describe_wire_type();
+/// The description of `T`. Any thread may use it.
 template <class T> inline constexpr WireType wire_type = describe_wire_type<T>();
 inline constexpr WireType no_wire_type{};
 
-// An archive that visits the parts of a value, either to encode them or to fill them in.
+/// An archive that visits the parts of a value, either to encode them or to fill them in.
 class PartVisitor {
 public:
-    // Visits a field of a record, a case or a tuple.
+    /// Visits a field of a record, a case or a tuple.
     virtual void field(std::string_view name, void* value, WireType const& type) = 0;
-    // Visits a field that is encoded under `key` instead of its name.
+    /// Visits a field that is encoded under `key` instead of its name.
     virtual void renamed_field(std::string_view /*name*/, std::string_view key, void* value,
                                WireType const& type)
     {
         field(key, value, type);
     }
-    // Visits a secret field. A visitor that shows values to people must override this function.
+    /// Visits a secret field. A visitor that shows values to people must override this function.
     virtual void secret_field(std::string_view name, std::string_view key, void* value,
                               WireType const& type)
     {
         renamed_field(name, key, value, type);
     }
-    // Visits a field that has no encoding; see `LocalField`.
+    /// Visits a field that has no encoding; see `LocalField`.
     virtual void unencoded_field(void* value, WireType const& type)
     {
         field("a function", value, type);
     }
-    // Visits an element of a collection, an option or a box. Returns false to discard the element.
+    /// Visits an element of a collection, an option or a box. Returns false to discard the element.
     virtual bool element(void* value, WireType const& type) = 0;
-    // See `ErrorValue::serialize_with`. `load_error` returns whether the visitor fills values in.
+    /// See `ErrorValue::serialize_with`. `load_error` returns whether the visitor fills values in.
     virtual void save_error(ErrorValue const& /*error*/, String const& /*known_text*/) {}
     virtual bool load_error(std::string_view& /*bytes*/) { return false; }
-    // If `checks_keys` returns true, `make` looks up each key that it has added to a map or a set,
-    // and calls `on_lost_key` if the key is not found, as happens with a NaN.
+    /// If `checks_keys` returns true, `make` looks up each key that it has added to a map or a set,
+    /// and calls `on_lost_key` if the key is not found, as happens with a NaN.
     virtual bool checks_keys() const { return false; }
     virtual void on_lost_key() {}
-    // See NewerFields.
+    /// See NewerFields.
     virtual void remaining_fields(Bytes& /*fields*/) {}
-    // Takes or provides the encoding of an ArchivedValue without a copy. If it returns false, the
-    // encoding is visited as an element.
+    /// Takes or provides the encoding of an ArchivedValue without a copy. If it returns false, the
+    /// encoding is visited as an element.
     virtual bool archived_bytes(std::string_view& /*bytes*/) { return false; }
 
     template <class T> PartVisitor& operator&(boost::serialization::nvp<T> const& part)
@@ -231,15 +236,16 @@ protected:
 
 // -- replies
 
+/// Describes a `Reply<T>`, so that a codec can create, fill and read its slot without knowing `T`.
 struct ReplyWireType {
     WireType const* content;
     ReplySlot* (*create)();
-    // Stores a default value in the slot and returns the address of that value.
+    /// Stores a default value in the slot and returns the address of that value.
     void* (*begin)(ReplySlot& slot);
-    // Returns the value of a completed slot, or returns null and sets `error`.
+    /// Returns the value of a completed slot, or returns null and sets `error`.
     void const* (*inspect)(ReplySlot const& slot, AskError const*& error);
-    // `slot_of` returns the slot of a `Reply`, or null. `put` replaces a `Reply` with one that
-    // adopts a sender reference to `slot`.
+    /// `slot_of` returns the slot of a `Reply`, or null. `put` replaces a `Reply` with one that
+    /// adopts a sender reference to `slot`.
     ReplySlot* (*slot_of)(void const* reply);
     void (*put)(void* reply, ReplySlot* slot);
 };
@@ -303,7 +309,7 @@ template <class T> void show_fields(T& record, PartVisitor& visitor)
     }
 }
 
-// The payload is either a case with fields or, in a union of protocols, a whole message.
+/// The payload is either a case with fields or, in a union of protocols, a whole message.
 template <class T> void show_case(T& payload, PartVisitor& visitor)
 {
     if constexpr (Sum<T>) {
@@ -324,6 +330,7 @@ template <class T> void show_tuple(T& tuple, PartVisitor& visitor)
     std::apply([&](auto&... parts) { (show(parts), ...); }, tuple);
 }
 
+/// Implements `WireType::show`.
 template <class T> void show_parts(void const* place, PartVisitor& visitor)
 {
     // `serialize` serves both reading and writing, so it is not const.
@@ -359,6 +366,7 @@ template <class T> void show_parts(void const* place, PartVisitor& visitor)
     }
 }
 
+/// Implements `WireType::count`.
 template <class T> std::size_t count_parts(void const* place)
 {
     T const& value = *static_cast<T const*>(place);
@@ -389,7 +397,7 @@ template <class T> std::string_view current_case_name(void const* place)
     }
 }
 
-// A map or a set with keys that may differ from themselves.
+/// A map or a set with keys that may differ from themselves.
 template <class T>
 concept MayLoseKeys = Copyable<typename T::key_type> && !TextShape<typename T::key_type> &&
                       !Integer<typename T::key_type>;
@@ -427,6 +435,7 @@ void keep_element(T& collection, [[maybe_unused]] std::size_t index,
     }
 }
 
+/// Calls `step` without inlining it, so that its temporaries do not enlarge the caller's frame.
 template <class Step> [[gnu::noinline]] auto in_own_frame(Step step)
 {
     return step();
@@ -479,6 +488,7 @@ void make_case_at(T& sum, V<Cases...> const&, std::size_t index, PartVisitor& vi
     (void)((i++ == index && (make_case<Cases>(sum, visitor), true)) || ...);
 }
 
+/// Implements `WireType::make`.
 template <class T> void make_part(void* place, std::size_t index, PartVisitor& visitor)
 {
     T& value = *static_cast<T*>(place);
@@ -515,7 +525,7 @@ template <class T> void make_part(void* place, std::size_t index, PartVisitor& v
     }
 }
 
-// -- the constants
+// -- building the descriptions
 
 template <class T>
 inline constexpr auto case_tags = [] {
@@ -559,7 +569,7 @@ template <class T> constexpr FieldDefaults describe_defaults()
 template <class T> inline constexpr FieldDefaults field_defaults = describe_defaults<T>();
 inline constexpr FieldDefaults no_field_defaults{};
 
-// A record without `type_info` is written in C++, where every member has an initial value.
+/// A record without `type_info` is written in C++, where every member has an initial value.
 template <class T> constexpr FieldDefaults const* defaults_of()
 {
     if constexpr (requires { type_info<T>::defaults; }) {
