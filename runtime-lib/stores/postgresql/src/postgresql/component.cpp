@@ -1,3 +1,4 @@
+// Registers the component `postgresql`, and its store engine for `postgresql://` and `postgres://`.
 #include "node/component.hpp"
 #include "postgresql/connection/pipeline.hpp"
 #include "postgresql/inspection.hpp"

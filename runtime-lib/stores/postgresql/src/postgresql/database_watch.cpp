@@ -1,3 +1,5 @@
+// The statements of PrimaryProof and DatabaseWatch, and the test for a recovery to a point in time.
+// `Tables::sql` explains the comments inside the statements.
 #include "postgresql/database_watch.hpp"
 
 #include <algorithm>

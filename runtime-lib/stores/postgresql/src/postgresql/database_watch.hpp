@@ -35,9 +35,9 @@ inline ClockReading read_server_clock(Pipeline& server)
     return clock_reading_of(server.run().back().number(0), asked_at);
 }
 
-// A former primary can still be read, but it can commit nothing once its synchronous standby has
-// been promoted. A process without the heartbeats of a cluster therefore commits something before
-// it trusts a query or a listing. See docs/internals/queries.md.
+/// A former primary can still be read, but it can commit nothing once its synchronous standby has
+/// been promoted. A process without the heartbeats of a cluster therefore commits something before
+/// it trusts a query or a listing. See docs/internals/queries.md.
 class PrimaryProof {
 public:
     /// Finds out whether the commits of the open session wait for a standby. Throws PostgresError.
@@ -53,10 +53,10 @@ private:
     std::atomic<bool> has_synchronous_standby_{false};
 };
 
-// DatabaseWatch notices that a server has lost what this process has committed. The process raises
-// a counter of its own in `janus_processes`, and a restore or a failover takes that counter back
-// together with the rows. See docs/internals/restores.md. All lanes to a server share one watch.
-// Any thread may use it.
+/// DatabaseWatch notices that a server has lost what this process has committed. The process raises
+/// a counter of its own in `janus_processes`, and a restore or a failover takes that counter back
+/// together with the rows. See docs/internals/restores.md. All lanes to a server share one watch.
+/// Any thread may use it.
 class DatabaseWatch {
 public:
     /// `store` names the store in the log, and `process` is a random number for this process.

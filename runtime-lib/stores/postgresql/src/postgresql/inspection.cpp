@@ -1,3 +1,5 @@
+// The first part exports and checks the rows in a read-only snapshot, and reads around damaged
+// pages. The second asks the server's own views for problems that need an operator.
 #include "postgresql/inspection.hpp"
 
 #include <algorithm>
@@ -27,6 +29,7 @@ constexpr Duration check_timeout = seconds(3'600);
 
 using TablesVisitor = std::function<void(Pipeline&, Tables)>;
 
+// Runs `select` through a cursor, and calls `visit` with each page and each row number in it.
 void for_each_result(Pipeline& server, Tables tables, std::string const& select,
                      std::function<void(Pipeline::Rows const&, int)> const& visit)
 {
@@ -133,6 +136,7 @@ private:
         }
     }
 
+    // Reports the keys in a range with a made-up row that has no state.
     void visit_as_damaged(Pipeline& server, Tables const& table, std::string const& range)
     {
         for_each_result(server, table,
@@ -230,6 +234,8 @@ void begin_snapshot(Pipeline& server)
 // Whether the workers' snapshots must show one instant, for which writes are paused.
 enum class Snapshots : std::uint8_t { simultaneous, independent };
 
+// Calls `visit` for each shard of Citus, in a snapshot on its worker. Throws if a shard has moved
+// meanwhile.
 void visit_shards(std::shared_ptr<SessionGroup> const& group, Snapshots snapshots, Duration timeout,
                   TablesVisitor const& visit)
 {
@@ -256,6 +262,7 @@ void visit_shards(std::shared_ptr<SessionGroup> const& group, Snapshots snapshot
     coordinator.require_unmoved(map);
 }
 
+// Calls `visit` for each set of tables that has rows of the store. Throws StoreError.
 void visit_tables(std::string const& address, Snapshots snapshots, Duration timeout,
                   TablesVisitor const& visit)
 try {

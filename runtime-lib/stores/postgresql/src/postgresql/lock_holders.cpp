@@ -1,3 +1,5 @@
+// Finds the holders of locks in `pg_locks`, and recognises a stalled one by seeing the same
+// transaction again after `min_stall`.
 #include "postgresql/lock_holders.hpp"
 
 #include <fmt/format.h>

@@ -59,6 +59,8 @@ struct TableColumn {
     enum : int { version, writer, document, counters, reports, is_synchronous, has_standby };
 };
 
+// Queues the replacement of the document, which succeeds only if its version is as requested and no
+// silent node has sent another heartbeat.
 void queue_replacement(Pipeline& server, TableRequest const& request)
 {
     Pipeline::Array silent_nodes;
@@ -172,8 +174,9 @@ private:
     std::map<std::uint64_t, Report> reports_; // by node
 };
 
-// The end of a session does not prove that a node is dead, because its process may only have lost
-// the connection. The constructor creates the tables if they are missing, and throws StoreError.
+// The table of members in PostgreSQL, with a session of its own. The end of a session does not
+// prove that a node is dead, because its process may only have lost the connection. The constructor
+// creates the tables if they are missing, and throws StoreError.
 class PostgresqlMembers {
 public:
     explicit PostgresqlMembers(std::shared_ptr<SessionGroup> const& group)
@@ -355,7 +358,7 @@ constexpr std::chrono::seconds max_wait_for_types{3};
 // ViewThreads limits the queries by each field, but it sees a query only after its proof.
 constexpr std::size_t max_open_proofs = 16 * ViewThreads::max_waiting;
 
-// A server that cannot be examined is a problem too.
+// Adds the findings of one server to `all`. A server that cannot be examined is a problem too.
 void examine(std::shared_ptr<SessionGroup> group, std::string const& server,
              StoreDiagnosis::Findings& all)
 try {
@@ -371,6 +374,8 @@ try {
                                        error.hint()));
 }
 
+// Passes requests for rows to its router, which is a LanePool or, on Citus, a ShardRouter. Requests
+// for views run on separate threads.
 class PostgresqlStore final : public BatchingStore,
                               public StoreViews,
                               public StoreTimelines,

@@ -1,3 +1,5 @@
+// PostgresqlDialect spells the SQL of views and their indexes. PostgresqlViews runs the requests
+// for views with that SQL, in a session that it borrows for each request.
 #include "postgresql/postgresql_views.hpp"
 
 #include <algorithm>
@@ -283,6 +285,8 @@ private:
         return group_->has_buckets ? citus_dialect() : postgresql_dialect();
     }
 
+    // Returns milliseconds for `statement_timeout`. The result is at least 1, because 0 means no
+    // limit.
     static std::string timeout_text(Duration timeout)
     {
         return std::to_string(std::max<std::int64_t>(timeout.millis(), 0) + 1);

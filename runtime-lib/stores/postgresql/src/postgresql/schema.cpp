@@ -1,3 +1,5 @@
+// Adapts statements to a set of tables, and creates and verifies those tables: first the partitions
+// of types, then the whole store, and last the mark of an unfinished restore.
 #include "postgresql/schema.hpp"
 
 #include <unistd.h>
@@ -107,6 +109,7 @@ std::string is_attached_sql(std::string_view name)
                        name);
 }
 
+// Returns whether the request may insert a row.
 bool needs_table(BatchingStore::Request const& request)
 {
     return request.call == BatchingStore::Call::load ||

@@ -19,16 +19,17 @@
 
 namespace janus::detail {
 
-// Tables says which rows a statement works on, so that each statement is written only once.
-// `janus_grains` has a partition for each type, which a statement can address directly. A store on
-// Citus has a column `bucket` in its tables of rows, and a second set of tables without that
-// column or partitions for the runtime's own records. See docs/internals/citus.md.
+/// Tables says which rows a statement works on, so that each statement is written only once.
+/// `janus_grains` has a partition for each type, which a statement can address directly. A store on
+/// Citus has a column `bucket` in its tables of rows, and a second set of tables without that
+/// column or partitions for the runtime's own records. See docs/internals/citus.md.
 class Tables {
 public:
     /// The tables of a store without buckets.
     static Tables plain() { return {Kind::plain, 0}; }
     /// The tables on the coordinator of a store with buckets.
     static Tables catalog() { return {Kind::catalog, 0}; }
+    /// The rows of one bucket, and so of one shard.
     static Tables of_bucket(std::uint64_t bucket) { return {Kind::one_bucket, bucket}; }
     /// All buckets, for a statement in which `janus_grains` has the alias `g`.
     static Tables all_buckets() { return {Kind::all_buckets, 0}; }
@@ -92,32 +93,34 @@ private:
 
 // -- the whole store
 
-// Makes the transaction wait for other programs that create tables, because IF NOT EXISTS alone
-// fails for one of two programs that start together.
+/// Makes the transaction wait for other programs that create tables, because IF NOT EXISTS alone
+/// fails for one of two programs that start together.
 void queue_creation_lock(Pipeline& server);
-// Returns whether the session's schema has the tables of a store, in any format, even if some
-// of them were dropped.
+/// Returns whether the session's schema has the tables of a store, in any format, even if some
+/// of them were dropped.
 bool has_store(Pipeline& server);
-// These two queue the creation of tables that may exist already.
+/// Queues the creation of the tables for rows, which may exist already.
 void queue_row_tables(Pipeline& server, Tables tables);
+/// Queues the creation of `janus_format` and of its row.
 void queue_format(Pipeline& server, RestoreMark mark);
+/// Queues the insertion of that row, unless the table has one.
 void queue_format_row(Pipeline& server, RestoreMark mark);
-// Returns whether all tables of an existing store were emptied, as a test suite does between runs.
+/// Returns whether all tables of an existing store were emptied, as a test suite does between runs.
 bool is_emptied_store(Pipeline& server);
-// Creates a store without buckets, unless another program has just created the store.
+/// Creates a store without buckets, unless another program has just created the store.
 void create_tables(Pipeline& server, RestoreMark mark = no_restore);
-// Throws PostgresError if there is no store or a type's table is missing, and StoreError if the
-// store has another format.
+/// Throws PostgresError if there is no store or a type's table is missing, and StoreError if the
+/// store has another format.
 void require_tables(Pipeline& server, std::string_view name);
-// Returns whether the store was created for Citus.
+/// Returns whether the store was created for Citus.
 bool has_bucket_column(Pipeline& server);
 
-// Returns a random number that identifies a process. The process counts as alive while its session
-// holds the advisory lock of that number.
+/// Returns a random number that identifies a process. The process counts as alive while its session
+/// holds the advisory lock of that number.
 std::uint64_t new_owner(Pipeline& server);
-// Returns another owner number for the same process.
+/// Returns another owner number for the same process.
 std::uint64_t next_owner(std::uint64_t owner);
-// Returns the owner's process id, which may belong to another machine.
+/// Returns the owner's process id, which may belong to another machine.
 std::int64_t process_of(std::uint64_t owner);
 
 // -- restores
@@ -136,6 +139,7 @@ class PostgresqlMarking final : public RestoreMarking {
 public:
     explicit PostgresqlMarking(std::shared_ptr<SessionGroup> group) : group_(std::move(group)) {}
 
+    /// Throws StoreError.
     RestoreMark read_restore_mark() override;
     /// Also throws if the server has failed over since the first call, because the promoted standby
     /// may lack rows that the restore has written.

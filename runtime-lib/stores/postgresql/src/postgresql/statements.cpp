@@ -1,3 +1,5 @@
+// The texts of the statements that statements.hpp lists, and the shortening of long keys.
+// `Tables::sql` explains the comments inside the statements.
 #include "postgresql/statements.hpp"
 
 #include <vector>

@@ -85,7 +85,7 @@ std::string stored_key_sql(std::string_view whole);
 // `list` and `due` return whole keys, and all other statements use stored keys (see `StoredKeys`).
 std::map<std::string, std::string> statements_for(Tables const& tables);
 
-// Queues one of those statements. A connection prepares it at its first use for these tables.
+/// Queues one of those statements. A connection prepares it at its first use for these tables.
 void queue_statement(Pipeline& server, Tables const& tables, char const* name,
                      std::initializer_list<Pipeline::Value> values);
 

@@ -1,3 +1,4 @@
+// Registers the component `sqlite`, and its store engine, which also takes plain paths.
 #include "node/component.hpp"
 #include "sqlite/inspection.hpp"
 #include "sqlite/sqlite_store.hpp"

@@ -1,3 +1,4 @@
+// The SQL for the rows of grains: their tables, the requests for single grains, and the purge.
 #include "sqlite/grain_rows.hpp"
 
 #include <set>
@@ -38,8 +39,8 @@ void create_row_indexes(SqliteConnection& connection, std::string_view table)
     connection.run(for_table(sql, table).c_str());
 }
 
-// The list reveals a table that was dropped, and the indexes reveal a table that a damaged list
-// lacks.
+// Returns the tables of single types from both `janus_types` and the indexes. The list reveals a
+// table that was dropped, and the indexes reveal a table that a damaged list lacks.
 std::set<std::string> own_table_names(SqliteConnection& connection)
 {
     std::set<std::string> names;
@@ -189,7 +190,7 @@ void RowTables::reset() noexcept
 
 namespace {
 
-constexpr std::size_t cached_row_ids = 32'768;
+constexpr std::size_t cached_row_ids = 32'768; // entries of `row_ids_`, which take 256 KiB
 
 // The last column shows whether the index has led to the row of this key.
 constexpr char const* select_sql =
@@ -341,6 +342,8 @@ ListResult GrainRows::due(std::int64_t from, std::int64_t until, std::uint64_t l
     return keys_of(due.bind(1, from).bind(2, until).bind(3, limit));
 }
 
+// Binds the parameters that `insert_sql`, `update_sql` and `fast_update_sql` share. The caller
+// binds ?12.
 bool GrainRows::write_row(SqliteStatement& statement, StoreWrite const& write, bool is_piece)
 {
     statement.bind(1, std::string_view(write.key.type)).bind_blob(2, write.key.key);

@@ -25,6 +25,7 @@ namespace janus::detail {
 std::string create_row_table_sql(std::string_view table);
 /// Creates `grains` and `janus_types`, inside the caller's transaction.
 void create_shared_table(SqliteConnection& connection);
+/// Returns whether the type's rows have moved out of `grains`.
 bool has_own_table(SqliteConnection& connection, std::string_view type);
 /// Returns whether `grains` has more than `count` rows of the type.
 bool has_more_shared_rows(SqliteConnection& connection, std::string_view type, std::int64_t count);
@@ -67,28 +68,32 @@ private:
     Statements unions_;
 };
 
-// GrainRows runs the store's operations on single grains, inside the caller's transaction.
-//
-// A grain that has been stored has a row in one of the `RowTables`, which names its owner. An
-// active grain that was never stored has an entry in the small table `claims` instead, so that
-// activating it does not modify a large table. The bytes of a state are either in its row or in the
-// table `pieces`. Large states and appended changes go there, because SQLite rewrites a whole row
-// whenever one column changes.
+/// GrainRows runs the store's operations on single grains, inside the caller's transaction.
+///
+/// A grain that has been stored has a row in one of the `RowTables`, which names its owner. An
+/// active grain that was never stored has an entry in the small table `claims` instead, so that
+/// activating it does not modify a large table. The bytes of a state are either in its row or in
+/// the table `pieces`. Large states and appended changes go there, because SQLite rewrites a whole
+/// row whenever one column changes.
 class GrainRows {
 public:
     GrainRows(StoreFile& file, RowTables& tables);
 
+    /// These five implement the requests of `Store` with the same names. `locate` reads the pieces
+    /// of a state only if this process owns it.
     StoreRow read(StoreKey const& key);
     StoreRow locate(StoreKey const& key);
     LoadResult claim(StoreClaim const& claim);
     ListResult list(StoreKey const& from, std::uint64_t limit);
     ListResult due(std::int64_t from, std::int64_t until, std::uint64_t limit);
-    // Reads the row and makes this process the owner, unless another living process owns it.
+    /// Reads the row and makes this process the owner, unless another living process owns it.
     LoadResult load(StoreKey const& key);
+    /// Writes the row if its owner, etag and epoch are as expected, and otherwise reports a
+    /// conflict.
     CommitResult write(StoreWrite const& write);
-    // Returns false if this process had no claim.
+    /// Removes this process's entry in `claims`. Returns false if there was none.
     bool release(StoreKey const& key);
-    // Resets all statements. After an error, the transaction cannot end until this is called.
+    /// Resets all statements. After an error, the transaction cannot end until this is called.
     void reset() noexcept;
 
 private:
@@ -123,12 +128,14 @@ private:
     SqliteStatement drop_pieces_;
 };
 
-// RowPurging runs the requests of StorePurging, inside the caller's transaction.
+/// RowPurging runs the requests of StorePurging, inside the caller's transaction.
 class RowPurging {
 public:
     RowPurging(StoreFile& file, RowTables& tables);
 
+    /// Returns a page of the rows and claims that are due for the purge.
     std::vector<PurgeCandidate> list(CandidateQuery const& query);
+    /// Applies an edit, or reports a conflict if the row has changed or must be left to its owner.
     CommitResult edit(RowEdit const& change);
     /// Applies the `purge_at` of a write that has succeeded.
     void schedule(StoreWrite const& write);

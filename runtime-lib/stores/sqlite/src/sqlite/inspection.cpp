@@ -1,3 +1,5 @@
+// RowExport reads every row that a damaged file still yields, and DamageSearch lists the damage.
+// Each works in one transaction of a connection that cannot write.
 #include "sqlite/inspection.hpp"
 
 #include <algorithm>
@@ -20,6 +22,7 @@ namespace {
 constexpr char const* exported_rows_sql =
     "SELECT type, key, bytes, etag, stored_at, revision, checksum, next_reminder FROM grains";
 
+// Visits all rows. After a damaged page it may visit a row twice, and throws the error at the end.
 class RowExport {
 public:
     RowExport(SqliteConnection& connection, RowVisitor const& visit)
@@ -119,6 +122,7 @@ try {
 
 namespace {
 
+// Runs four independent checks. One that cannot finish is itself reported as damage.
 class DamageSearch {
 public:
     explicit DamageSearch(SqliteConnection& connection) : connection_(connection) {}

@@ -1,3 +1,6 @@
+// The lock file of an SQLite store. Its locked bytes show which processes are alive, and its
+// content is the record of the clock: the wall time, the wall time at boot, and the identity of the
+// boot.
 #include "sqlite/process_lock.hpp"
 
 #include <algorithm>
@@ -28,7 +31,7 @@ constexpr std::size_t lock_note_size = 128;
 // The last link may lead to a file that does not exist.
 std::string lock_path_of(std::string const& store_path)
 {
-    constexpr int max_links = 100;
+    constexpr int max_links = 100; // ends a cycle of links
     std::filesystem::path file = store_path;
     std::error_code error;
     for (int links = 0; links < max_links && is_symlink(file, error); ++links) {

@@ -13,24 +13,25 @@ namespace janus::detail {
 /// not next to a symbolic link, so that all names of a store share it.
 std::string lock_path_of(std::string const& store_path);
 
-// ProcessLock lets the processes that share a store see which of them are alive. Each process locks
-// one byte of a file, at the offset of its number. The operating system releases the lock when the
-// process ends, even after a crash. Any thread may use it.
+/// ProcessLock lets the processes that share a store see which of them are alive. Each process
+/// locks one byte of a file, at the offset of its number. The operating system releases the lock
+/// when the process ends, even after a crash. Any thread may use it.
 class ProcessLock {
 public:
-    // Throws std::system_error if the file cannot be opened or created.
+    /// Throws std::system_error if the file cannot be opened or created.
     explicit ProcessLock(std::string const& path);
     ~ProcessLock();
     ProcessLock(ProcessLock const&) = delete;
     ProcessLock& operator=(ProcessLock const&) = delete;
 
-    // Locks the byte of this number. Returns false if it is already locked.
+    /// Locks the byte of this number. Returns false if it is already locked.
     bool hold(std::int64_t number);
     void release(std::int64_t number);
+    /// Returns whether a process has locked the byte of this number.
     bool is_held(std::int64_t number) const;
 
-    // The file contains a note of one short line, which is independent of the locks.
-    // Errors are ignored.
+    /// The file contains a note of one short line, which is independent of the locks.
+    /// Errors are ignored.
     std::string read_note() const;
     void write_note(std::string note);
 
@@ -38,9 +39,9 @@ private:
     int fd_ = -1;
 };
 
-// ClockRecord remembers what the machine's clock showed when a process last used an SQLite store,
-// so that the next process can report a jump. The record describes the machine and not the data, so
-// it is kept in the lock file. Losing it loses only a warning.
+/// ClockRecord remembers what the machine's clock showed when a process last used an SQLite store,
+/// so that the next process can report a jump. The record describes the machine and not the data,
+/// so it is kept in the lock file. Losing it loses only a warning.
 class ClockRecord {
 public:
     /// Reads the former record, and replaces it. `file` must outlive this object.

@@ -1,3 +1,5 @@
+// Connections and statements of SQLite, the explanations of their errors, and GatheredWrites, which
+// replaces the methods of the log's file for the duration of a commit.
 #include "sqlite/sqlite_connection.hpp"
 
 #include <cerrno>
@@ -93,7 +95,7 @@ std::int64_t SqliteConnection::last_row_id() const
 void SqliteConnection::wait_when_busy()
 {
     auto const nap = [](void*, int attempts) {
-        EventCount().sleep_for(0, attempts < 500 ? 100 : 1'000);
+        EventCount().sleep_for(0, attempts < 500 ? 100 : 1'000); // microseconds
         return attempts < 5'000 ? 1 : 0;
     };
     sqlite3_busy_handler(handle_, nap, nullptr);
@@ -291,7 +293,7 @@ std::string log_line_for(std::string const& path, SqliteError const& error)
 namespace {
 
 constexpr std::size_t max_write_bytes = 0x1FFFF; // the limit of SQLite's file layer
-constexpr sqlite3_int64 header_size = 32;
+constexpr sqlite3_int64 header_size = 32; // bytes before the first page in the write-ahead log
 
 } // namespace
 

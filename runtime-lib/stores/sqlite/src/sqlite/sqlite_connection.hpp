@@ -13,15 +13,16 @@
 
 namespace janus::detail {
 
+/// A failed call of SQLite.
 class SqliteError : public std::runtime_error {
 public:
     SqliteError(int code, std::string const& text, int system_error = 0)
         : std::runtime_error(text), code_(code), system_error_(system_error)
     {}
 
-    // Returns SQLite's primary result code.
+    /// Returns SQLite's primary result code.
     int code() const { return code_; }
-    // Returns the underlying `errno`, or 0 if there is none.
+    /// Returns the underlying `errno`, or 0 if there is none.
     int system_error() const { return system_error_; }
 
 private:
@@ -29,30 +30,34 @@ private:
     int system_error_;
 };
 
+/// Owns an open database handle.
 class SqliteConnection {
 public:
-    // Creates the file if it is absent. A null `vfs` selects the default one.
+    /// Creates the file if it is absent. A null `vfs` selects the default one.
     explicit SqliteConnection(std::string const& path, char const* vfs = nullptr);
     ~SqliteConnection();
     SqliteConnection(SqliteConnection const&) = delete;
     SqliteConnection& operator=(SqliteConnection const&) = delete;
 
+    /// Runs one or more statements, and ignores their results.
     void run(char const* sql);
-    // Returns false on failure, instead of throwing.
+    /// Returns false on failure, instead of throwing.
     bool try_run(char const* sql) noexcept;
+    /// Returns the first column of the first row of a query, or 0 if it has no rows.
     std::int64_t number(char const* sql);
+    /// Returns the number of rows that the last INSERT, UPDATE or DELETE has changed.
     int changes() const;
     bool in_transaction() const;
     std::int64_t last_row_id() const;
-    // Makes statements retry for about five seconds while another connection is writing.
+    /// Makes statements retry for about five seconds while another connection is writing.
     void wait_when_busy();
-    // Makes all writes fail, and leaves the log as it is. Call it before the first statement.
+    /// Makes all writes fail, and leaves the log as it is. Call it before the first statement.
     void forbid_changes();
     void allow_changes();
-    // Works like `forbid_changes`, and reads what it can of a file that is cut off or whose
-    // definitions are damaged.
+    /// Works like `forbid_changes`, and reads what it can of a file that is cut off or whose
+    /// definitions are damaged.
     void only_read();
-    // Appends a large value to `to`, avoiding the extra copy that a statement would make.
+    /// Appends a large value to `to`, avoiding the extra copy that a statement would make.
     void read_blob(char const* table, char const* column, std::int64_t row_id, std::string& to);
     sqlite3* handle() const { return handle_; }
 
@@ -60,6 +65,8 @@ private:
     sqlite3* handle_ = nullptr;
 };
 
+/// Owns a prepared statement, whose connection must outlive it. Parameters count from 1, and
+/// columns from 0.
 class SqliteStatement {
 public:
     SqliteStatement(SqliteConnection& connection, char const* sql);
@@ -67,7 +74,7 @@ public:
     SqliteStatement(SqliteStatement const&) = delete;
     SqliteStatement& operator=(SqliteStatement const&) = delete;
 
-    // Strings are not copied, and must stay valid until `reset`. Bind them again after that.
+    /// Strings are not copied, and must stay valid until `reset`. Bind them again after that.
     SqliteStatement& bind(int index, std::string_view text);
     SqliteStatement& bind_blob(int index, std::string_view bytes);
     SqliteStatement& bind_null(int index);
@@ -77,13 +84,15 @@ public:
     }
     SqliteStatement& bind(int index, std::int64_t number);
 
-    // Returns true if there is another result row.
+    /// Returns true if there is another result row.
     bool step();
-    // Runs a statement that returns no rows, and resets it even if it fails.
+    /// Runs a statement that returns no rows, and resets it even if it fails.
     void run();
+    /// These read a column of the row that `step` has reached. NULL yields 0 or no bytes.
     std::int64_t number(int column) const;
     std::string bytes(int column) const;
     bool is_null(int column) const;
+    /// Ends the present run, so that the statement can run again.
     void reset() noexcept;
 
 private:
@@ -103,6 +112,8 @@ private:
     std::vector<Binding> bindings_; // by the index of the parameter
 };
 
+// -- explanations
+
 inline constexpr char const* damage_hint =
     "Restore it from a backup. `janusc state verify` names the damaged grains, and `janusc state "
     "dump` rescues the others.";
@@ -112,19 +123,21 @@ struct Explanation {
     std::string hint;
 };
 
-// Explains an error to the person who runs the program, with its cause and a hint.
+/// Explains an error to the person who runs the program, with its cause and a hint.
 Explanation explain(SqliteError const& error);
 
-// Returns the path and the explanation as one line for the log.
+/// Returns the path and the explanation as one line for the log.
 std::string log_line_for(std::string const& path, SqliteError const& error);
 
-// SQLite makes two system calls for each page that a commit adds to its write-ahead log. While a
-// GatheredWrites object exists, adjacent writes are buffered until the sync and written in one
-// call. Use it only around a COMMIT that syncs. That is safe because SQLite shows the pages to
-// other connections only after the sync, and a commit that does not reach the sync has failed.
+// -- gathered writes
+
+/// SQLite makes two system calls for each page that a commit adds to its write-ahead log. While a
+/// GatheredWrites object exists, adjacent writes are buffered until the sync and written in one
+/// call. Use it only around a COMMIT that syncs. That is safe because SQLite shows the pages to
+/// other connections only after the sync, and a commit that does not reach the sync has failed.
 class GatheredWrites : sqlite3_io_methods {
 public:
-    // The caller provides `buffer`, so that its memory is reused between commits.
+    /// The caller provides `buffer`, so that its memory is reused between commits.
     GatheredWrites(sqlite3* database, std::string& buffer);
     ~GatheredWrites() { end(); }
     GatheredWrites(GatheredWrites const&) = delete;

@@ -1,5 +1,6 @@
-// The store in an SQLite file, with its table of members and its watch for restores under a running
-// process.
+// The store in an SQLite file. SqliteStore, at the end, runs each batch of requests as one
+// transaction. Before it come the parts that have their own connections: the watch for restores,
+// the table of members, and the listing of the stored types.
 
 #include "sqlite/sqlite_store.hpp"
 
@@ -115,6 +116,8 @@ public:
     bool is_restore_unfinished() const { return is_restore_unfinished_; }
 
 private:
+    // Returns how the file or its log was replaced, or an empty string. It also keeps the former
+    // log away from a new file.
     std::string find_replaced_file(SqliteConnection& connection) const
     {
         bool const has_same_log = FileId::of(log_path_).value_or(log_id_) == log_id_;
@@ -394,7 +397,8 @@ std::vector<StoredType> types_in(std::string const& path, StoreFile const& file,
 
 // -- the store
 
-// Any other error, such as a full or failing disk, a lock or a lack of memory, may pass.
+// Returns whether a retry would fail again. Any other error, such as a full or failing disk, a lock
+// or a lack of memory, may be transient.
 bool is_permanent(SqliteError const& error)
 {
     int const code = error.code();

@@ -1,3 +1,5 @@
+// SqliteDialect spells the SQL of views and their indexes. SqliteViews runs the requests for views
+// with that SQL, on a connection of its own.
 #include "sqlite/sqlite_views.hpp"
 
 #include <algorithm>

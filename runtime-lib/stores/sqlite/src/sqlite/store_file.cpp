@@ -1,3 +1,5 @@
+// Opens the file of an SQLite store: it refuses an unsafe path or a foreign database, creates the
+// tables, and gives this process its number. The last part keeps the mark of an unfinished restore.
 #include "sqlite/store_file.hpp"
 
 #include <algorithm>
@@ -37,6 +39,7 @@ constexpr std::int64_t running_lock_offset = std::int64_t{1} << 62;
     refuse(path, explained.why, explained.hint);
 }
 
+// Returns `path`, or throws StoreError if a store there could not be used safely.
 std::string const& checked_path(std::string const& path)
 {
     namespace fs = std::filesystem;

@@ -26,8 +26,8 @@ void require_sqlite_store(SqliteConnection& connection, std::string const& path)
 /// transaction. Throws SqliteError.
 std::string find_unfitting_part(SqliteConnection& connection);
 
-// StoreFile opens or creates an SQLite file, and checks that it is a usable Janus store.
-// If the constructor throws StoreError, it has changed nothing. One thread at a time may use it.
+/// StoreFile opens or creates an SQLite file, and checks that it is a usable Janus store.
+/// If the constructor throws StoreError, it has changed nothing. One thread at a time may use it.
 class StoreFile {
 public:
     /// With `read`, the file stays as it is, and the process takes no number and can own no row.
@@ -37,24 +37,25 @@ public:
     StoreFile(std::string const& path, Mode mode);
 
     bool is_read_only() const { return !lock_; }
-    // The file must not be read-only.
+    /// The file must not be read-only.
     ProcessLock& lock_file() { return lock_.value(); }
     SqliteConnection& connection() { return connection_; }
-    // Returns the number that identifies this process in the store.
+    /// Returns the number that identifies this process in the store.
     std::int64_t own_number() const { return own_number_; }
-    // Returns the key of this process's row in `processes`, which `renew_number` does not change.
+    /// Returns the key of this process's row in `processes`, which `renew_number` does not change.
     std::int64_t process_number() const { return own_number_ & 0xFFFF'FFFF; }
-    // Switches to a new number with the same low 32 bits. Any thread may call it.
+    /// Switches to a new number with the same low 32 bits. Any thread may call it.
     void renew_number();
+    /// Returns whether the process with this number still holds its lock.
     bool is_alive(std::int64_t number) const { return lock_.value().is_held(number); }
-    // Returns the operating system's id of a process that has used the store.
+    /// Returns the operating system's id of a process that has used the store.
     std::int64_t process_id(std::int64_t number);
-    // Deletes the rows of the ended processes of `program`, and those of ended tools. Any thread
-    // may call it, in a transaction of its own connection.
+    /// Deletes the rows of the ended processes of `program`, and those of ended tools. Any thread
+    /// may call it, in a transaction of its own connection.
     void forget_ended_processes(SqliteConnection& connection, std::string_view program) const;
-    // Implements `StorePurging::deleted_logical_time`. Any thread may call it.
+    /// Implements `StorePurging::deleted_logical_time`. Any thread may call it.
     Timestamp deleted_logical_time() const { return deleted_logical_time_; }
-    // Reads that time from the store. The file must not be read-only.
+    /// Reads that time from the store. The file must not be read-only.
     void refresh_deleted_logical_time();
 
 private:
@@ -72,12 +73,13 @@ private:
     std::atomic<std::int64_t> own_number_{0};
 };
 
-/// Call it inside a transaction. Throws SqliteError. A store has the table `janus_restore` only
-/// while its restore is unfinished. A change of the mark therefore changes the schema version,
-/// which running programs read in every transaction.
+/// Returns the mark of an unfinished restore. Call it inside a transaction. Throws SqliteError. A
+/// store has the table `janus_restore` only while its restore is unfinished. A change of the mark
+/// therefore changes the schema version, which running programs read in every transaction.
 RestoreMark read_sqlite_mark(SqliteConnection& connection);
 
-/// Works on a connection of its own, because only the store's thread may use that of the store.
+/// Reads and replaces that mark. It opens a connection of its own, because only the store's thread
+/// may use that of the store. Throws StoreError.
 class SqliteMarking final : public RestoreMarking {
 public:
     explicit SqliteMarking(std::string path) : path_(std::move(path)) {}

@@ -1,3 +1,5 @@
+// Distributes the tables of a new store over the workers, and checks the version, the role and the
+// standbys of each server of Citus.
 #include "postgresql/citus/citus_schema.hpp"
 
 #include <fmt/format.h>
@@ -8,6 +10,7 @@ namespace janus::detail {
 
 namespace {
 
+// The prefix of `citus_version()` for the releases that the store was tested with.
 constexpr std::string_view tested_citus = "Citus 14.0.";
 // Each bucket has its own statements in a batch, and its own part of every listing.
 constexpr std::uint64_t max_buckets = 1'024;
@@ -50,6 +53,7 @@ std::uint64_t group_of(Pipeline& server)
     return server.query("SELECT groupid::bigint FROM pg_dist_local_group").number(0);
 }
 
+// Throws unless the server shows that it has no standby. Call it if commits wait for none.
 void refuse_any_standby(Session& session)
 {
     if (session.access().sees_standbys && !session.shows_standby()) {

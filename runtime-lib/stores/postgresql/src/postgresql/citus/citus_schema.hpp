@@ -14,6 +14,7 @@ inline constexpr std::uint64_t coordinator_group = 0;
 
 /// Returns whether the database has the extension.
 bool has_citus(Pipeline& server);
+/// Throws if the server is a worker.
 void require_coordinator(Pipeline& server);
 /// Creates a store with buckets. It does nothing if Citus has no worker, or if another program has
 /// just created the store.

@@ -1,3 +1,5 @@
+// Coordinator reads and validates the map of shards, and pauses writes for a snapshot. TableCreator
+// creates the tables of new types in the background.
 #include "postgresql/citus/coordinator.hpp"
 
 #include <fmt/format.h>
@@ -37,6 +39,7 @@ constexpr char const* buckets_query = R"(
     FROM (SELECT get_shard_id_for_distribution_column('janus_grains', bucket) AS id
           FROM janus_buckets) b)";
 
+// Throws PostgresError unless the tables are distributed as the store has created them.
 ShardMap read_shard_map(Pipeline& server)
 {
     server.queue(layout_query);
@@ -126,6 +129,7 @@ Coordinator::Coordinator(std::shared_ptr<SessionGroup> group)
     : group_(std::move(group)), session_(group_, coordinator_timeout)
 {}
 
+// Calls `use` with the session, which it opens if needed, and closes after an error.
 template <class Use> auto Coordinator::with_session(Use use)
 {
     LockGuard const guard(lock_);

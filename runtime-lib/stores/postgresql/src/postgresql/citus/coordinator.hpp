@@ -30,15 +30,15 @@ struct ShardMap {
     Endpoint coordinator;                      ///< Its address in its own metadata.
 };
 
-// Coordinator asks the coordinator of Citus what the workers cannot know. It has a session of its
-// own, so that a lane to a worker need not wait in the queue of another lane. Any thread may use
-// it, and its methods block.
+/// Coordinator asks the coordinator of Citus what the workers cannot know. It has a session of its
+/// own, so that a lane to a worker need not wait in the queue of another lane. Any thread may use
+/// it, and its methods block.
 class Coordinator {
 public:
     explicit Coordinator(std::shared_ptr<SessionGroup> group);
 
-    /// All of these throw PostgresError of the kind `refused`, so that a lane does not take the
-    /// error for one of its own transaction.
+    /// Reads where the shards are. This and the next four methods throw PostgresError of the kind
+    /// `refused`, so that a lane does not take the error for one of its own transaction.
     ShardMap read_map();
     /// Returns those of the processes whose advisory locks are free.
     std::set<std::uint64_t> find_dead(std::set<std::uint64_t> const& owners);
@@ -61,16 +61,17 @@ private:
     Session session_;
 };
 
-// TableCreator creates the tables of new types on Citus. That involves every worker and can take
-// seconds, so it has a thread and a temporary session of its own, and no lane waits for it. Any
-// thread may use it.
+/// TableCreator creates the tables of new types on Citus. That involves every worker and can take
+/// seconds, so it has a thread and a temporary session of its own, and no lane waits for it. Any
+/// thread may use it.
 class TableCreator {
 public:
     /// `group` leads to the coordinator. `on_created` is called after each new table.
     TableCreator(std::shared_ptr<SessionGroup> group, std::function<void()> on_created);
 
-    /// Has the type's table created soon. If the last attempt has failed, it throws that attempt's
-    /// PostgresError instead, with the kind `refused`, and the next call starts another attempt.
+    /// Asks the thread to create the type's table. If the last attempt has failed, it throws that
+    /// attempt's PostgresError instead, with the kind `refused`, and the next call starts another
+    /// attempt.
     void request(std::string const& type);
     /// Ends the thread, without waiting for the server.
     void stop();

@@ -1,3 +1,5 @@
+// Routes requests to the workers of Citus. MergedListing combines the listings of several shards,
+// WorkerLane runs the batches for one worker, and ShardRouter assigns the shards to those lanes.
 #include "postgresql/citus/shard_router.hpp"
 
 #include <algorithm>
@@ -27,7 +29,7 @@ constexpr Duration map_refresh_interval = seconds(1);
 constexpr char const* placement_check_sql = R"(
     SELECT ln((count(*) = cardinality($1::int8[]))::int) FROM pg_dist_placement
     WHERE shardid = ANY ($1) AND groupid = $2::int8)";
-constexpr std::string_view failed_placement_check = "2201E";
+constexpr std::string_view failed_placement_check = "2201E"; // the SQLSTATE of that logarithm
 
 Tables tables_of_shard(ShardMap const& map, std::size_t shard)
 {
@@ -332,6 +334,7 @@ private:
         return router_.coordinator().find_dead(owners);
     }
 
+    // Asks the coordinator which owners of the listed candidates for the purge are alive.
     void mark_dead_candidates(Requests requests)
     try {
         std::vector<PurgeCandidate*> candidates;
@@ -585,6 +588,8 @@ void ShardRouter::refresh()
     follow(std::move(map));
 }
 
+// Adopts a new map: adds a lane for each new worker, and begins the move of each shard whose worker
+// has changed.
 void ShardRouter::follow(ShardMap map)
 {
     LockGuard const guard(lock_);

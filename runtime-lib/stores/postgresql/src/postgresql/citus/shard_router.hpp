@@ -31,6 +31,7 @@ public:
     std::vector<std::string> const& refusals() const { return refusals_; }
     /// Ends the threads that follow the map and create tables.
     void stop_threads();
+    /// Makes the sessions to the workers write their warnings to `log`.
     void set_log(Log& log);
 
     /// A listing without a `route` covers the catalog and all shards.
@@ -43,10 +44,13 @@ public:
     /// Implements `StoreDiagnosis::read_from_snapshot`. Throws PostgresError and StoreError.
     void begin_snapshot();
 
-    // -- For the lanes.
+    // -- for the lanes
+
     Coordinator& coordinator() { return coordinator_; }
     TableCreator& table_creator() { return table_creator_; }
+    /// Returns the latest map.
     std::shared_ptr<ShardMap const> map();
+    /// Returns the map as `begin_snapshot` has read it.
     ShardMap const& map_of_snapshot() const { return snapshot_map_; }
     /// Reads the map again, and begins to follow the moves in it. Throws PostgresError.
     void refresh();

@@ -1,3 +1,5 @@
+// All calls of libpq, which is loaded at run time: removing passwords from URLs, resolving their
+// hosts to endpoints, and the pipeline itself.
 #include "postgresql/connection/pipeline.hpp"
 
 #include <algorithm>
@@ -298,7 +300,7 @@ int connect_timeout_of(std::string const& url)
 
 namespace {
 
-constexpr int binary = 1;
+constexpr int binary = 1; // libpq's code for the binary format
 // Each prepared statement occupies memory in the server. Further ones are parsed for every use.
 constexpr std::size_t max_cached_statements = 1'024;
 
@@ -320,6 +322,7 @@ pg_conn* start_connecting(std::string const& url, Endpoint const& endpoint)
     return pq().connectStartParams(keys.data(), values.data(), 1);
 }
 
+// The parameters of a statement, as the parallel arrays that libpq takes.
 struct Parameters {
     explicit Parameters(std::initializer_list<Pipeline::Value> given)
         : count(static_cast<int>(given.size())), formats(given.size(), binary)

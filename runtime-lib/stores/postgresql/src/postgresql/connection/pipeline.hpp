@@ -59,7 +59,7 @@ class Pipeline {
 public:
     class Array;
 
-    // A parameter of type bigint, text or bytea, or an array of those, or NULL.
+    /// A parameter of type bigint, text or bytea, or an array of those, or NULL.
     class Value {
     public:
         Value(std::uint64_t number);
@@ -74,6 +74,7 @@ public:
         std::string_view bytes_;
     };
 
+    /// A one-dimensional array for a parameter. `add` copies its element.
     class Array {
     public:
         enum Element : std::uint32_t { bytea = 17, bigint = 20, text = 25 }; // as in pg_type
@@ -87,6 +88,7 @@ public:
         std::string elements_;
     };
 
+    /// The result of one statement. Copies share it, and it outlives its connection.
     class Rows {
     public:
         explicit Rows(pg_result* result);
@@ -99,6 +101,7 @@ public:
         std::uint32_t column_type(int column) const;
         bool is_null(int column, int row = 0) const;
         std::string_view bytes(int column, int row = 0) const;
+        /// Reads a binary integer or boolean, without extending its sign. NULL yields 0.
         std::uint64_t number(int column, int row = 0) const;
         RowTime time(int column, int row = 0) const;
 
@@ -128,8 +131,10 @@ public:
     /// Returns a parameter as the server has last announced it, or an empty string.
     std::string_view announced(char const* parameter) const;
 
-    /// `types` has the OIDs of the first parameters. The server infers the others, and each 0.
+    /// Queues the preparation of a statement. `types` has the OIDs of the first parameters; the
+    /// server infers the other types, and each that is 0.
     void prepare(char const* name, char const* sql, std::span<std::uint32_t const> types = {});
+    /// Queues a statement, given as text or by its prepared name.
     void queue(char const* sql, std::initializer_list<Value> values = {});
     void queue_prepared(char const* name, std::initializer_list<Value> values);
     /// Queues the statement that `key` identifies, and prepares it in the same round trip if this

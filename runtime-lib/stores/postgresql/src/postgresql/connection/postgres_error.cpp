@@ -1,3 +1,4 @@
+// Classifies errors by their SQLSTATE (appendix A of PostgreSQL's manual), and chooses their hints.
 #include "postgresql/connection/postgres_error.hpp"
 
 #include <algorithm>
@@ -70,12 +71,13 @@ std::string PostgresError::hint() const
     if (kind_ == Kind::locked) {
         return "End the transaction that holds the lock.";
     }
-    if (sqlstate_ == "42501") {
+    if (sqlstate_ == "42501") { // insufficient_privilege
         return "Let the user create tables in its schema, and read and write those named janus_*.";
     }
-    if (sqlstate_ == "42P01") {
+    if (sqlstate_ == "42P01") { // undefined_table
         return "If the table was dropped, restore all tables of the store from one backup.";
     }
+    // The name of a prepared statement is unknown, or is taken.
     if (sqlstate_ == "26000" || sqlstate_ == "42P05") {
         return "A pooler seems to run in transaction mode; use its session mode, or connect "
                "directly.";

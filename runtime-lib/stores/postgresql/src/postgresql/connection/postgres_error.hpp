@@ -8,6 +8,7 @@
 
 namespace janus::detail {
 
+/// An error of the server or of the connection to it.
 class PostgresError : public std::runtime_error {
 public:
     /// Tells what the store can do about an error.
@@ -37,7 +38,9 @@ public:
     std::string const& sqlstate() const { return sqlstate_; }
     /// Returns the name of the violated constraint, or an empty string.
     std::string const& constraint() const { return constraint_; }
+    /// Returns whether the code is of the class XX, with which the server reports corrupt data.
     bool is_damaged_page() const { return sqlstate_.starts_with("XX"); }
+    /// These two select the groups of `Kind`.
     bool ends_session() const { return kind_ >= Kind::read_only; }
     bool may_have_committed() const { return kind_ >= Kind::disconnected; }
 

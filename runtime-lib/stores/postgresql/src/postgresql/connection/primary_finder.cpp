@@ -1,3 +1,6 @@
+// A search runs one HostProbe for each endpoint, and polls all of them on the calling thread.
+// PrimaryFinder orders the endpoints by preference, and checks the server that the search has
+// found.
 #include "postgresql/connection/primary_finder.hpp"
 
 #include <algorithm>
@@ -124,6 +127,7 @@ private:
     std::string reason_;
 };
 
+// Waits up to `max_wait` for an event of any probe, and then lets each probe take a step.
 void advance_probes(std::vector<HostProbe>& probes, std::string const& url,
                     Pipeline::Limits const& limits, Duration max_wait)
 {
@@ -154,6 +158,8 @@ Duration search_timeout_of(std::string const& url)
     return given_seconds != 0 ? seconds(given_seconds) : default_search_timeout;
 }
 
+// Returns the first of the endpoints that has the role, but waits only `head_start` for an earlier
+// one that is silent. Throws PostgresError.
 Primary search_for_host(std::string const& url, std::vector<Endpoint> const& endpoints,
                         Pipeline::Limits const& limits, WantedRole role)
 {

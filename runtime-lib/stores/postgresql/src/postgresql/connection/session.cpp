@@ -1,3 +1,5 @@
+// The checks that a new session makes of its server come first: the internals, the search path and
+// the coordinator. `Session::open` combines them, and SharedSession lends sessions to the views.
 #include "postgresql/connection/session.hpp"
 
 #include <array>

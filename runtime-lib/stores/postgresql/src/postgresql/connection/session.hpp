@@ -20,6 +20,8 @@
 
 namespace janus::detail {
 
+// -- what a session verifies
+
 /// Runs one statement, and returns nothing if the server does not offer what the statement uses.
 /// Throws PostgresError for any other error. No statement may be queued.
 std::optional<Pipeline::Rows> run_if_offered(Pipeline& server, char const* sql);
@@ -93,6 +95,8 @@ private:
     Lock lock_;
     std::string proven_start_;
 };
+
+// -- sessions
 
 /// Says whether a store may create and alter its tables.
 enum class SchemaChanges : std::uint8_t { allowed, forbidden };
@@ -197,9 +201,9 @@ private:
 /// Queues one statement that makes the rest of the transaction fail almost at once on a lock.
 void queue_minimal_lock_timeout(Pipeline& server);
 
-// SharedSession lets queries and the backfill use one connection, because a rented server allows
-// few. A further connection exists only while slow requests, such as the build of an index, would
-// delay the others, and only if the server allows it. Any thread may use it.
+/// SharedSession lets queries and the backfill use one connection, because a rented server allows
+/// few. A further connection exists only while slow requests, such as the build of an index, would
+/// delay the others, and only if the server allows it. Any thread may use it.
 class SharedSession {
 public:
     struct Return {

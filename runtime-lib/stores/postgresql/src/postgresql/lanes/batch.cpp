@@ -1,3 +1,5 @@
+// Groups the requests of a batch, queues their statements, and fills in their results. The
+// statements for grains are in statements.cpp; those for the purge are in the second part here.
 #include "postgresql/lanes/batch.hpp"
 
 #include <algorithm>
@@ -18,7 +20,8 @@ using Array = Pipeline::Array;
 // For a larger write, the copies into and out of an array outweigh a statement of its own.
 constexpr std::size_t max_grouped_bytes = 16'384;
 
-// Advances `next` past all rows that hold a piece of this state.
+// Reads one row from the result of the statement "read", and advances `next` past all result rows
+// that hold a piece of its state.
 StoreRow take_row(Pipeline::Rows const& found, int& next)
 {
     int const row = next;

@@ -18,21 +18,23 @@ namespace janus::detail {
 
 class Batch {
 public:
+    /// `owner` is the number of this process. The references and all added requests must outlive
+    /// the batch, which is not thread-safe.
     Batch(Pipeline& server, std::uint64_t owner, StoredKeys const& keys, TypeTables const& types)
         : server_(server), owner_(owner), keys_(keys), types_(types)
     {}
 
-    // Makes the transaction fail almost at once if it meets a lock. Call it before `add`.
+    /// Makes the transaction fail almost at once if it meets a lock. Call it before `add`.
     void expect_locks();
-    // Ignores the result of one statement that the caller has just queued.
+    /// Ignores the result of one statement that the caller has just queued.
     void skip_result() { result_handlers_.emplace_back(); }
-    // Names the dead processes, which statements with buckets cannot find out themselves.
+    /// Names the dead processes, which statements with buckets cannot find out themselves.
     void set_dead_owners(std::set<std::uint64_t> owners) { dead_owners_ = std::move(owners); }
-    // Makes each read of a row raise `highest` to the logical time of the rows deleted before it.
+    /// Makes each read of a row raise `highest` to the logical time of the rows deleted before it.
     void report_deletions_to(std::atomic<Timestamp>& highest) { deleted_logical_time_ = &highest; }
-    // Queues the statements for requests whose rows are all in `tables`.
+    /// Queues the statements for requests whose rows are all in `tables`.
     void add(Tables tables, BatchingStore::Requests requests);
-    // Fills in the result of each request that was added. Call it only once. Throws PostgresError.
+    /// Fills in the result of each request that was added. Call it only once. Throws PostgresError.
     void run();
 
 private:
@@ -43,9 +45,12 @@ private:
     using Group = std::vector<Request*>;
     using Rows = Pipeline::Rows;
 
+    // Queues one of `statements_for`. `run` passes its result to `take`.
     void queue(char const* statement, std::initializer_list<Pipeline::Value> values,
                std::function<void(Rows const&)> take = {});
+    // Queues the requests in `gathered_`, with separate statements for each type.
     void queue_each_type();
+    // Does so for requests of one type, which it groups by their kind.
     void queue_gathered();
     // Returns the request of `group` whose type and key are in one row of a result.
     Request& request_for(Group const& group, Rows const& rows, int row) const;
@@ -53,15 +58,18 @@ private:
     bool must_test_lock(bool only_if_dead, std::uint64_t owner) const;
     void queue_new_rows(Group const& requests);
     void queue_claims(Group const& claims);
+    // Queues claims that have not read their rows, and accept any of the former owners.
     void queue_blind_claims(FormerOwners const& former, Group const& claims);
     void queue_loads(Group const& loads);
     void queue_reads(Group const& reads);
     void queue_commits(Group const& commits);
     void queue_alone(Request& request);
     void queue_proof(Request& request);
+    // Sets the status `elsewhere` if another living process has kept the row.
     void refuse_if_elsewhere(Request& request) const;
 
     // -- the requests of StorePurging
+
     void queue_text(Tables const& tables, std::string_view sql,
                     std::initializer_list<Pipeline::Value> values,
                     std::function<void(Rows const&)> take = {});
@@ -73,7 +81,7 @@ private:
     void queue_whole_key_removal(std::string_view stored_key);
     void queue_purge_times(Group const& commits);
 
-    // The trial of one type's table, and the requests that share its result.
+    // The test write to one type's table, and the requests that share its result.
     struct Proof {
         std::vector<Request> steps;
         Group requests;
@@ -89,7 +97,7 @@ private:
     Tables all_types_ = Tables::plain(); // the tables of the requests that are being added
     Tables tables_ = Tables::plain();    // the same, or the partition whose requests are queued
     std::vector<BatchingStore::Requests> added_;
-    std::map<StoredKey, Request*> gathered_;
+    std::map<StoredKey, Request*> gathered_; // not queued yet; at most one for each row
     std::vector<std::function<void(Rows const&)>> result_handlers_; // one for each statement
 };
 

@@ -1,3 +1,5 @@
+// LockedRows, and the work of a lane for each batch: it maintains the session, runs the
+// transaction, and after an error narrows the batch down to the requests that must wait or fail.
 #include "postgresql/lanes/lane.hpp"
 
 #include <algorithm>
@@ -163,9 +165,10 @@ BatchingStore::Requests split_off_other_types(BatchingStore::Requests requests)
     });
 }
 
-// No code of an error proves that a row is its cause. For example, a server that refuses all writes
-// to avoid the wraparound of its transaction ids uses the code for a value that is too large. The
-// probe needs no table, so no damaged page can fail it. Throws an error that ends the session.
+// Returns whether a row is the cause of `error`, by testing that the server accepts other writes.
+// No code proves that by itself: a server that refuses all writes to avoid wraparound uses the code
+// for a value that is too large. The probe needs no table, so no damaged page can fail it. Throws
+// an error that ends the session.
 bool probe_for_fault_of_row(Pipeline& server, PostgresError const& error)
 try {
     if (error.kind() != PostgresError::Kind::bad_row) {
@@ -228,6 +231,7 @@ bool Lane::drain()
     return queue_.run_queued() || fail_waiting("it was closed while the row was locked");
 }
 
+// The queue calls this for each batch.
 void Lane::run(Requests requests)
 {
     if (context_.wants_snapshot) {

@@ -21,8 +21,8 @@
 
 namespace janus::detail {
 
-// LockedRows holds back the requests for rows that another session has locked, so that only the
-// grains of those rows wait. Requests for one row keep their order. Not thread-safe.
+/// LockedRows holds back the requests for rows that another session has locked, so that only the
+/// grains of those rows wait. Requests for one row keep their order. Not thread-safe.
 class LockedRows {
 public:
     using Request = BatchingStore::Request;
@@ -56,13 +56,14 @@ private:
 
 class Lane;
 
-/// A large batch may keep a slow disk busy for several seconds.
+/// How long a lane waits for a silent server. A large batch may keep a slow disk busy for seconds.
 inline constexpr Duration rows_timeout = seconds(10);
 
 /// Chooses the lane for each request. Any thread may use it.
 class LaneRouter {
 public:
     virtual ~LaneRouter() = default;
+    /// Adds the request to a lane. Requests for one key keep their order.
     virtual void submit(BatchingStore::Request&& request) = 0;
     /// Is called when requests have their results, and before their callbacks run.
     virtual void finish(BatchingStore::Requests requests) = 0;
@@ -104,6 +105,8 @@ private:
     std::set<std::uint64_t> in_doubt_;
 };
 
+/// The base class of MainLane, of the further lanes of LanePool, and of WorkerLane. While the lane
+/// is running, only its own thread calls the protected methods.
 class Lane {
 public:
     using Request = BatchingStore::Request;
@@ -112,9 +115,9 @@ public:
     /// Call `stop` first.
     virtual ~Lane() = default;
 
-    /// Any thread may call these two.
+    /// Queues a request. Any thread may call this and `ping`.
     void add(Request&& request) { queue_.add(std::move(request)); }
-    /// Adds an empty request, which also makes the lane look after its session.
+    /// Adds an empty request, which also makes the lane check or reopen its session.
     void ping(Store::Listed done = [](ListResult const&) {});
     /// Makes the lane retry its waiting requests at once. Any thread may call it.
     void retry_now();
@@ -164,8 +167,9 @@ protected:
 
     /// Makes the open session ready for requests. Throws PostgresError.
     void begin_session();
+    /// Closes the session after `error`, and records the cause for `session_failure`.
     void close_session(PostgresError const& error);
-    /// Has the watch check the open session, if it is switched on. Throws PostgresError.
+    /// Lets the DatabaseWatch check the open session, if it is switched on. Throws PostgresError.
     void check_watch();
     /// Returns why the session was closed.
     StoreFailure session_failure() const { return {session_failure_}; }
@@ -177,6 +181,7 @@ protected:
     /// against an unfinished restore.
     Batch begin_batch(Requests requests, StoredKeys const& keys, Locks locks,
                       char const* first = nullptr);
+    /// Queues an insertion and a deletion that cancel each other; see `wait_for_standbys`.
     void queue_empty_write(Tables tables);
     /// Returns the owner number for which the session was opened.
     std::uint64_t owner() const { return owner_; }

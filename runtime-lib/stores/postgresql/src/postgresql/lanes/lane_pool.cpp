@@ -1,3 +1,5 @@
+// MainLane opens or creates the store. LanePool opens extra lanes to the same server while the
+// others are full, and closes them when they are idle.
 #include "postgresql/lanes/lane_pool.hpp"
 
 #include <algorithm>
@@ -15,7 +17,8 @@ namespace janus::detail {
 
 namespace {
 
-// Returns whether the store has buckets.
+// Creates the tables if that is needed and allowed, and verifies them. Returns whether the store
+// has buckets.
 bool open_tables(Session& session, SessionGroup const& group, std::string_view name)
 {
     SchemaChanges const changes = group.schema_changes;
@@ -176,7 +179,10 @@ namespace {
 
 // Keys that share a route also share a lane, so there are many more routes than requests.
 constexpr std::size_t route_count = 32'768;
+// An extra lane closes after this long without a request.
 constexpr Duration max_idle_time = seconds(30);
+// How long an extra lane stays closed after it could not be opened, and after it has lost its
+// session.
 constexpr Duration pause_after_refusal = seconds(30);
 constexpr Duration pause_after_loss = seconds(1);
 

@@ -11,9 +11,9 @@
 
 namespace janus::detail {
 
-// MainLane is the lane to the server that the URL names. It opens the store, and its session holds
-// the advisory lock by which other processes see that this one is alive. On Citus it runs only the
-// requests for the catalog.
+/// MainLane is the lane to the server that the URL names. It opens the store, and its session holds
+/// the advisory lock by which other processes see that this one is alive. On Citus it runs only the
+/// requests for the catalog.
 class MainLane final : public Lane {
 public:
     /// Opens a session, and creates the tables if the group allows that. Throws StoreError.
@@ -26,11 +26,13 @@ public:
     std::shared_ptr<RowServer> const& server() const { return server_; }
     /// Returns the encoding of the database, such as UTF8.
     std::string const& encoding() const { return encoding_; }
+    /// These two return what the first session has found out about the server.
     ServerAccess const& access_at_start() const { return access_at_start_; }
     std::vector<std::string> const& warnings_at_start() const { return warnings_at_start_; }
     /// Implements `Store::watch_clock`.
     void watch_clock(NodeClock& clock);
-    /// These two may be called by any thread.
+    /// Returns whether the session passes through a pooler. Any thread may call this and
+    /// `needs_proof`.
     bool is_pooled() const { return is_pooled_; }
     /// Returns whether a query must wait for a listing, which carries a PrimaryProof.
     bool needs_proof() const;
@@ -58,9 +60,9 @@ private:
     std::optional<AlarmThread> ticker_; // the lane's own thread blocks during an outage
 };
 
-// LanePool spreads the requests for one server over several lanes. A lane gets requests only while
-// all earlier lanes have a full batch, so a store with little load has one connection, and batches
-// stay large. Requests for one key follow each other into the same lane.
+/// LanePool spreads the requests for one server over several lanes. A lane gets requests only while
+/// all earlier lanes have a full batch, so a store with little load has one connection, and batches
+/// stay large. Requests for one key follow each other into the same lane.
 class LanePool final : public LaneRouter {
 public:
     /// With commits of 20 ms, this many full batches keep about two cores of a server busy.
@@ -85,7 +87,7 @@ private:
         Duration last_use = {};
         Duration next_attempt = {}; // to open it
     };
-    // The keys with one hash.
+    // The lane and the number of unfinished requests of all keys with one hash.
     struct Route {
         std::uint32_t lane : 4 = 0;
         std::uint32_t pending : 28 = 0;
