@@ -1,3 +1,6 @@
+// Each tick probes the members over their ProbeConnections. The replies update a Contact for each
+// member, from which the lease and the votes are computed.
+
 #include "membership/failure_detector.hpp"
 
 #include <algorithm>
@@ -17,6 +20,7 @@ constexpr Duration probe_interval = milliseconds(450);
 // A settled member whose probe is older than this cannot be left out of a round, because it would
 // then have no probe for more than a second, and its replies are relied on for only 1.5 s.
 constexpr Duration max_skipped_age = milliseconds(600);
+// A little less than one tick, so that every tick may dial a closed connection again.
 constexpr Duration redial_interval = milliseconds(200);
 // Five rounds of probes in a row may be lost before a lease lapses.
 constexpr Duration grant_duration = seconds(3);
@@ -134,7 +138,7 @@ private:
     bool is_dialling_ = false;
 };
 
-// -- the detector
+// -- sending probes
 
 FailureDetector::Contact* FailureDetector::find(NodeId member)
 {
@@ -280,6 +284,8 @@ void FailureDetector::send_probe(Contact& contact)
     contact.connection->send(probe);
 }
 
+// -- receiving probes and replies
+
 // The versions of two timelines are unrelated, so a view of another timeline is not newer. It is
 // passed on only if it lists this node as gone, because giving up a membership is always safe.
 void FailureDetector::pass_on_newer_view(ProbeFrame const& frame)
@@ -390,6 +396,8 @@ void FailureDetector::on_lost(NodeId member)
     owner_.table_.read_early();
 }
 
+// -- what the replies prove
+
 // Requires a majority both with and without a confirmed joining node, because that node may already
 // be active or may never become so.
 BootTime FailureDetector::lease_granted_until() const
@@ -446,6 +454,8 @@ bool FailureDetector::is_peer_on_other_timeline() const
                known.second.timeline != owner_.timeline_of_view();
     });
 }
+
+// -- votes
 
 Duration FailureDetector::silence_of(Contact const& contact) const
 {

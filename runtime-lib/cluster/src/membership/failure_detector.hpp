@@ -18,43 +18,46 @@ class ProbeConnection;
 
 class FailureDetector {
 public:
-    // Stands for the timeline of an invalid view.
+    /// This stands for the timeline of an invalid view.
     static constexpr std::uint64_t no_timeline = UINT64_MAX;
 
+    /// `owner` must outlive the detector, which runs on the network thread.
     FailureDetector(Membership& owner, NodeId self)
         : owner_(owner), context_(owner.context_), self_(self)
     {}
 
-    // Call it at least four times a second, and whenever the view has changed.
+    /// Sends the probes that are due, and redials lost connections. Call it at least four times a
+    /// second, and whenever the view has changed.
     void tick();
+    /// Returns the reply to another member's probe, which may grant that member a lease.
     ProbeFrame reply_to(NodeId prober, ProbeFrame const& probe);
 
-    // Returns the time until which a majority of the members will not vote against this node.
+    /// Returns the time until which a majority of the members will not vote against this node.
     BootTime lease_granted_until() const;
-    // Returns the members from which this node has no valid lease grant.
+    /// Returns the members from which this node has no valid lease grant.
     List<NodeId> missing_grants() const;
-    // Returns whether all other members have recently confirmed this joining node.
+    /// Returns whether all other members have recently confirmed this joining node.
     bool is_confirmed() const;
-    // Returns whether every other member has replied to a probe that was sent after `start`, and
-    // has been on this node's timeline since then.
+    /// Returns whether every other member has replied to a probe that was sent after `start`, and
+    /// has been on this node's timeline since then.
     bool have_all_replied_since(BootTime start) const;
-    // Returns whether another member has recently reported that it reaches the store.
+    /// Returns whether another member has recently reported that it reaches the store.
     bool does_peer_reach_store() const;
-    // Returns whether some member has last named another timeline than this node's.
+    /// Returns whether some member has last named another timeline than this node's.
     bool is_peer_on_other_timeline() const;
 
-    // Decides to vote against the members that are silent, which ends their lease grants.
+    /// Decides to vote against the members that are silent, which ends their lease grants.
     void begin_votes();
-    // Returns whether the view should hold this node's vote against the member.
+    /// Returns whether the view should hold this node's vote against the member.
     bool votes_against(NodeId member) const;
-    // Returns whether a member that this node has voted against replies again.
+    /// Returns whether a member that this node has voted against replies again.
     bool must_retract() const;
-    // Resumes the lease grants for the members against which `stored` has no vote of this node.
-    // Call it when the table has a later version than any for which this node has voted.
+    /// Resumes the lease grants for the members against which `stored` has no vote of this node.
+    /// Call it when the table has a later version than any for which this node has voted.
     void on_new_table_version(MembershipView const& stored);
-    // Makes the next tick probe all members if the view has changed. The view's writer calls it.
+    /// Makes the next tick probe all members if the view has changed. The view's writer calls it.
     void announce_next_view() noexcept { announces_view_ = true; }
-    // Returns the number of active members, plus removed members whose grants may still be valid.
+    /// Returns the number of active members, plus removed members whose grants may still be valid.
     std::size_t electorate() const;
 
 private:

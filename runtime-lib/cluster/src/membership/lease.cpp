@@ -1,3 +1,5 @@
+// Chooses the grace period from the way in which the store is replicated.
+
 #include "membership/lease.hpp"
 
 #include <algorithm>

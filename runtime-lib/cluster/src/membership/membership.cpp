@@ -63,7 +63,7 @@ Duration max_grace_period(MembershipView const& stored, GracePeriod const& own)
 }
 
 // Returns how much longer a node waits for those whose last attempt failed before its own. Nodes
-// that keep failing therefore take turns, and cannot keep out one whose fault has ended.
+// that keep failing therefore alternate, and cannot keep out one whose fault has ended.
 Duration head_start_of_earlier_nodes(MembershipView const& view, String const& own_address)
 {
     std::set<std::string_view> seen;
@@ -89,6 +89,8 @@ std::string names_and_addresses(List<NodeId> const& members, MembershipView cons
 }
 
 } // namespace
+
+// -- Following a failover of the store
 
 // Failover follows the store from one timeline to the next. It decides whether this node's grains
 // must end because commits may be lost, and when this node may adopt the new timeline in the
@@ -297,6 +299,8 @@ private:
     std::optional<FencedStore::Verdict> verdict_; // the result of the running request
     PolledTask<> following_ = follow_failovers();
 };
+
+// -- Proposing a change to the view
 
 // Proposal is a change to the stored membership view, which this node writes by compare-and-swap.
 // It starts as the view that the table last returned, with the ballots that members have reported
@@ -647,6 +651,8 @@ private:
     std::vector<TableRequest::Silent> silent_; // removed, if their counters are still the same
     bool must_write_ = false; // the view is written even if its version is unchanged
 };
+
+// -- Membership
 
 Membership::Membership(Settings settings, FencedStore& store, Peers& peers, Clock& clock,
                        Lease& lease)

@@ -15,25 +15,26 @@
 
 namespace janus::detail {
 
-// Identity says as which member this node takes part in the cluster. A node gets a new member id
-// each time it joins.
+/// Identity says as which member this node takes part in the cluster. A node gets a new member id
+/// each time it joins.
 class Identity {
 public:
-    // The id, status and grace period of `its_description` are ignored. With `has_numbered_name`,
-    // the first free number is appended to the name.
+    /// The id, status and grace period of `its_description` are ignored. With `has_numbered_name`,
+    /// the first free number is appended to the name.
     Identity(Member its_description, bool has_numbered_name)
         : description(std::move(its_description)), numbers_its_name(has_numbered_name)
     {}
 
     NodeId id() const noexcept { return id_; }
-    // Returns whether this node was that member before it took a new id.
+    /// Returns whether this node was that member before it took a new id.
     bool has_been(NodeId member) const { return std::ranges::count(former_ids_, member) != 0; }
-    // Returns whether the member had this node's socket, which proves that the member is gone.
+    /// Returns whether the member had this node's socket, which proves that the member is gone.
     bool has_replaced(Member const& member) const
     {
         return !member.socket.is_empty() && member.socket == description.socket;
     }
 
+    /// Takes a new member id, and remembers the former one.
     void renew(NodeId id)
     {
         if (former_ids_.size() == max_former_ids) {
@@ -53,13 +54,13 @@ private:
     std::vector<NodeId> former_ids_;
 };
 
-// Describes a new membership view, or a new member id of this node.
+/// Describes a new membership view, or a new member id of this node.
 struct ViewChange {
     MembershipView const& before;
     MembershipView const& after;
     NodeId self; // not listed in `after` until this node has applied to join
 
-    // Returns the members whose status has changed, and those that are listed for the first time.
+    /// Returns the members whose status has changed, and those that are listed for the first time.
     std::vector<Member> changed_members() const
     {
         std::vector<Member> changed;
@@ -77,15 +78,16 @@ struct ViewChange {
     }
 };
 
-// MembershipListener receives the events of this node's membership, on the network thread.
+/// MembershipListener receives the events of this node's membership, on the network thread.
 class MembershipListener {
 public:
+    /// Called when the live members or their statuses have changed, or this node has a new id.
     virtual void on_view_changed(ViewChange const& change) = 0;
-    // Called after each heartbeat, with what the members have reported.
+    /// Called after each heartbeat, with what the members have reported.
     virtual void on_heartbeats(Heartbeats const& /* heartbeats */) {}
-    // Called when the lease has lost its holder, so that all grains of this node must end.
+    /// Called when the lease has lost its holder, so that all grains of this node must end.
     virtual void on_grains_lost() {}
-    // `why` has one line with the reason and one with a hint. The node keeps trying to join.
+    /// `why` has one line with the reason and one with a hint. The node keeps trying to join.
     virtual void on_join_refused(std::string const& /* why */) {}
 
 protected:
@@ -96,16 +98,16 @@ class Failover;
 class FailureDetector;
 class Proposal;
 
-// Membership keeps this node in its cluster. The coroutine `run` takes the node through its phases:
-// it joins, serves, rejoins as a new member if it must, and leaves. In every phase the node sends a
-// heartbeat each second, together with the change to the view that the phase calls for.
-// docs/internals/membership.md describes the protocol. It runs on the network thread.
+/// Membership keeps this node in its cluster. The coroutine `run` takes the node through its
+/// phases: it joins, serves, rejoins as a new member if it must, and leaves. In every phase the
+/// node sends a heartbeat each second, together with the change to the view that the phase calls
+/// for. docs/internals/membership.md describes the protocol. It runs on the network thread.
 class Membership {
 public:
     struct Callbacks {
-        // Returns what other layers report with a heartbeat. Membership adds its own fields.
+        /// Returns what other layers report with a heartbeat. Membership adds its own fields.
         std::function<NodeReport()> report;
-        // Returns false while the node should not yet apply to join.
+        /// Returns false while the node should not yet apply to join.
         std::function<bool()> may_join = [] { return true; };
     };
     struct Settings {
@@ -114,25 +116,27 @@ public:
         Callbacks callbacks;
     };
 
-    // The references must outlive this object. It may be constructed on any thread. Throws
-    // StoreError.
+    /// The references must outlive this object. It may be constructed on any thread. Throws
+    /// StoreError.
     Membership(Settings settings, FencedStore& store, Peers& peers, Clock& clock, Lease& lease);
     ~Membership();
 
-    // Adds a listener before `start`. Listeners are notified in the order in which they were added.
+    /// Adds a listener before `start`. Listeners are notified in the order in which they were
+    /// added.
     void add_listener(MembershipListener& listener) { listeners_.push_back(&listener); }
+    /// Begins to send heartbeats and to join the cluster.
     void start();
-    // Announces without delay that the runtime is no longer starting.
+    /// Announces without delay that the runtime is no longer starting.
     void begin_serving() { poll(); }
-    // Announces that no more grains should be placed on this node.
+    /// Announces that no more grains should be placed on this node.
     void begin_draining();
-    // Gives up the lease and announces that this node has left.
+    /// Gives up the lease and announces that this node has left.
     void begin_leaving();
-    // Leaves and joins again as a new member, so that other nodes can claim this member's rows.
+    /// Leaves and joins again as a new member, so that other nodes can claim this member's rows.
     void give_up_rows();
 
-    // Returns whether this node's heartbeat is overdue although another member reaches the store.
-    // Any thread may call it.
+    /// Returns whether this node's heartbeat is overdue although another member reaches the store.
+    /// Any thread may call it.
     bool is_cut_off_from_store() const noexcept { return is_cut_off_from_store_; }
 
 private:
@@ -185,8 +189,8 @@ private:
     void invalidate_view(LogLevel level, std::string_view why);
     template <class Call> void notify_listeners(Call const& call);
 
-    // -- for the FailureDetector, which must not be destroyed in these calls
-    // Returns the store timeline that the view belongs to.
+    // -- For the FailureDetector, which must not be destroyed in these calls Returns the store
+    // timeline that the view belongs to.
     std::uint64_t timeline_of_view() const;
     // Returns whether a heartbeat has just succeeded.
     bool reaches_store() const;

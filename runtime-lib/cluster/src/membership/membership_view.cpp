@@ -1,3 +1,5 @@
+// Encodes the view as a ViewDocument, and implements its queries and changes.
+
 #include "membership/membership_view.hpp"
 
 #include <set>
@@ -11,6 +13,7 @@ namespace janus::detail {
 
 namespace {
 
+// A node refuses a document with any other number.
 constexpr std::uint32_t view_format = 5;
 // Even a small cluster remembers so many members that have left, and as many that have died.
 constexpr std::size_t min_former_members = 64;

@@ -22,6 +22,8 @@
 
 namespace janus::detail {
 
+// -- Requests of an operator
+
 /// Asks the member `target` to take a grain over.
 struct MigrationRequest {
     String type;
@@ -45,8 +47,8 @@ struct HandoverRequest {
     JANUS_NUMBERED_FIELDS_AND_NEWER(type, key, owner, deactivates)
 };
 
-// OperatorRequest is what `janusc` asks of the members through the membership view, which they read
-// every second. See `Placement::carry_out`.
+/// OperatorRequest is what `janusc` asks of the members through the membership view, which they
+/// read every second. See `Placement::carry_out`.
 struct OperatorRequest {
     std::uint64_t number = 0; ///< Tells the request from the previous one. It is 0 for no request.
     Option<MigrationRequest> migration = {};
@@ -58,7 +60,9 @@ struct OperatorRequest {
     JANUS_NUMBERED_FIELDS_AND_NEWER(number, migration, handovers, tool)
 };
 
-/// Names the grains of one shard for which a member has no proof.
+// -- Which grains a member can activate
+
+/// Names the grains of one shard that a member has not proved that it can activate.
 struct ReachGap {
     std::uint64_t shard = 0;
     List<String> types = {}; ///< Is empty if the gap covers all types.
@@ -74,8 +78,8 @@ struct ReachGap {
     JANUS_NUMBERED_FIELDS(shard, types)
 };
 
-// ReachReport is the part of a heartbeat that says which grains a member has not proved that it can
-// activate. docs/internals/reach.md describes how it is used.
+/// ReachReport is the part of a heartbeat that says which grains a member has not proved that it
+/// can activate. docs/internals/reach.md describes how it is used.
 struct ReachReport {
     List<ReachGap> gaps; ///< In ascending order of their shards.
     /// The shards in which other members have gaps, and for which `gaps` rests on recent proofs.
@@ -91,6 +95,7 @@ struct ReachReport {
             gaps.begin(), gaps.end(), [shard](ReachGap const& gap) { return gap.shard < shard; });
         return found != gaps.end() && found->shard == shard ? &*found : nullptr;
     }
+    /// Returns whether a gap covers the grains of this type in the shard.
     bool lacks(std::string_view type, std::uint64_t shard) const
     {
         ReachGap const* const gap = gap_in(shard);
@@ -116,11 +121,13 @@ struct ReachReport {
 /// Returns a phrase such as `the grains in the shards 1, 3`, for a report that has gaps.
 std::string describe_gaps(ReachReport const& report);
 
-// What the program of a member can run.
+// -- The view
+
+/// What the program of a member can run.
 struct MemberProgram {
     List<std::tuple<String, std::uint32_t>> types; // hostable grain types and their revisions
-    // The signatures of the actor types that it can start, and the names of the services that its
-    // optional libraries run.
+    /// The signatures of the actor types that it can start, and the names of the services that its
+    /// optional libraries run.
     List<String> actors;
     NewerFields newer = {};
 
@@ -128,9 +135,10 @@ struct MemberProgram {
     JANUS_NUMBERED_FIELDS_AND_NEWER(types, actors)
 };
 
+/// One membership of a node, from its application until it has left or died.
 struct Member {
     enum Status : std::uint8_t { joining, active, left, dead };
-    // Says why a membership has ended.
+    /// Says why a membership has ended.
     enum Reason : std::uint8_t {
         no_reason,
         // The member has left.
@@ -153,7 +161,7 @@ struct Member {
     MemberProgram program; // is encoded apart, because most members have the same
     std::uint8_t status = joining;
     bool is_draining = false;
-    // How long it may serve after a heartbeat.
+    /// How long it may serve after a heartbeat.
     Duration grace_period = minutes(2);
     List<NodeId> votes; // the members that vote to evict it
     std::uint8_t reason = no_reason;
@@ -165,12 +173,13 @@ struct Member {
     bool is_live() const noexcept { return status <= active; }
     bool is_serving() const noexcept { return status == active && !is_starting && !is_draining; }
     bool has_failed_to_join() const { return reason == unconfirmed; }
+    /// Returns whether the member has left to give up rows that it could not reach.
     bool has_evacuated() const { return reason == cut_off; }
-    // Returns the word for `reason` that logs, metrics and events use.
+    /// Returns the word for `reason` that logs, metrics and events use.
     std::string_view reason_text() const;
-    // Returns the name of the status, or `starting` or `draining` for such an active member.
+    /// Returns the name of the status, or `starting` or `draining` for such an active member.
     std::string_view status_text() const;
-    // Returns the member's revision of a grain type, or 0 if it cannot host that type.
+    /// Returns the member's revision of a grain type, or 0 if it cannot host that type.
     std::uint32_t revision_of(std::string_view type) const;
 
     friend bool operator==(Member const&, Member const&) = default;
@@ -178,16 +187,16 @@ struct Member {
                                     grace_period, votes, reason, joined_at, ended_at, is_starting)
 };
 
-// The settings that all members share.
+/// The settings that all members share.
 struct ClusterSettings {
     String name;
-    // The store timeline that the table has adopted. A server's first timeline is 1, and needs no
-    // adoption because no failover has preceded it.
+    /// The store timeline that the table has adopted. A server's first timeline is 1, and needs no
+    /// adoption because no failover has preceded it.
     std::uint64_t timeline = 1;
     bool is_rebalancing_paused = false;
     OperatorRequest request;
-    // The last timeline that may have begun without some commits, or 0. When it changes, all
-    // members drop their grains.
+    /// The last timeline that may have begun without some commits, or 0. When it changes, all
+    /// members drop their grains.
     std::uint64_t lossy_timeline = 0;
     NewerFields newer = {};
 
@@ -195,54 +204,58 @@ struct ClusterSettings {
     JANUS_NUMBERED_FIELDS_AND_NEWER(name, timeline, is_rebalancing_paused, request, lossy_timeline)
 };
 
-// MembershipView lists the current and recent members of a cluster. It is the document in the
-// cluster's MemberTable. Each start of a node creates a new member, whose status only moves
-// forward. Decoding untrusted bytes is safe.
+/// MembershipView lists the current and recent members of a cluster. It is the document in the
+/// cluster's MemberTable. Each start of a node creates a new member, whose status only moves
+/// forward. Decoding untrusted bytes is safe.
 struct MembershipView {
     static constexpr std::size_t max_members = 256;
 
-    // The version. Votes, grace periods and the timelines change without incrementing it.
+    /// The version. Votes, grace periods and the timelines change without incrementing it.
     std::uint64_t view = 0;
     ClusterSettings settings;
     std::vector<Member> members; // the oldest first
     NewerFields newer = {};
 
-    // Returns nothing if the document is damaged or has another format. An empty document is an
-    // empty view.
+    /// Returns nothing if the document is damaged or has another format. An empty document is an
+    /// empty view.
     static std::optional<MembershipView> read(std::string_view document);
+    /// Returns the encoding that `read` reads.
     std::string document() const;
 
+    /// Returns the member with this id, whether or not it is live, or null.
     Member const* find(NodeId id) const;
     Member* find(NodeId id);
-    // Returns the live member with this name, or null.
+    /// Returns the live member with this name, or null.
     Member const* named(std::string_view name) const;
     bool is_live(NodeId id) const;
     bool is_active(NodeId id) const;
     std::size_t count(Member::Status status) const;
     std::size_t count_live() const { return count(Member::joining) + count(Member::active); }
 
-    // Returns whether this view can succeed `earlier`: no live member is missing, and no status has
-    // moved backwards.
+    /// Returns whether this view can succeed `earlier`: no live member is missing, and no status
+    /// has moved backwards.
     bool follows(MembershipView const& earlier) const;
-    // Returns whether a member that is gone in `earlier` is live in this view.
+    /// Returns whether a member that is gone in `earlier` is live in this view.
     bool revives_member_of(MembershipView const& earlier) const;
-    // Returns a hash of the version and the live members. It distinguishes two views to which
-    // different timelines have given the same version.
+    /// Returns a hash of the version and the live members. It distinguishes two views to which
+    /// different timelines have given the same version.
     std::uint64_t digest() const;
 
-    // Appends a member, and forgets a few former members if there are many. Invalidates all
-    // pointers to members.
+    /// Appends a member, and forgets a few former members if there are many. Invalidates all
+    /// pointers to members.
     void add(Member member);
-    // Ends a membership and removes the member's votes. Invalidates all pointers to members.
+    /// Ends a membership and removes the member's votes. Invalidates all pointers to members.
     void remove(NodeId id, Member::Status status, std::uint8_t reason, std::int64_t now);
-    // Declares all live members dead on the authority of an operator who has restored the store.
+    /// Declares all live members dead on the authority of an operator who has restored the store.
     void evict_all(std::int64_t now);
 
     friend bool operator==(MembershipView const&, MembershipView const&) = default;
 };
 
-// All votes of one member. A ballot stands for a write of those votes by compare-and-swap, which
-// another node may carry out as a part of its own write.
+// -- Reports
+
+/// All votes of one member. A ballot stands for a write of those votes by compare-and-swap, which
+/// another node may carry out as a part of its own write.
 struct Ballot {
     std::uint64_t table_version = 0; // the ballot is invalid for any other version of the table
     std::uint64_t view_digest = 0;
@@ -252,18 +265,18 @@ struct Ballot {
     JANUS_NUMBERED_FIELDS(table_version, view_digest, against)
 };
 
-// The changes to the view that a member asks for, so that one write can serve many members.
+/// The changes to the view that a member asks for, so that one write can serve many members.
 struct RequestedChanges {
     Option<Ballot> ballot;
     bool is_draining = false;
-    // The member has a reason only if it has given up its lease for good.
+    /// The member has a reason only if it has given up its lease for good.
     std::uint8_t reason_to_leave = Member::no_reason;
 
     friend bool operator==(RequestedChanges const&, RequestedChanges const&) = default;
     JANUS_NUMBERED_FIELDS(ballot, is_draining, reason_to_leave)
 };
 
-// What a node reports about itself with each heartbeat.
+/// What a node reports about itself with each heartbeat.
 struct NodeReport {
     List<std::tuple<String, std::int64_t>> grains; // how many it hosts of each type
     List<String> warnings;                         // for `janusc cluster doctor`
@@ -273,9 +286,10 @@ struct NodeReport {
     RequestedChanges requested; // valid only on that timeline
     ReachReport reach;
 
-    // Returns an empty report if the bytes are invalid.
+    /// Returns an empty report if the bytes are invalid.
     static NodeReport read(std::string_view bytes);
     std::string bytes() const;
+    /// Returns the number of grains that the node hosts.
     std::int64_t load() const;
     JANUS_NUMBERED_FIELDS(grains, warnings, unreachable, disconnected, timeline, requested, reach)
 };

@@ -1,3 +1,6 @@
+// Heartbeats measures for how long each counter has stood still. TableClient paces the requests
+// that supply those observations, and backs off when its compare-and-swap loses.
+
 #include "membership/table_client.hpp"
 
 #include <algorithm>

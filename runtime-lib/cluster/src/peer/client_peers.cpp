@@ -1,3 +1,6 @@
+// ClientSlots reuses peers for one client after another. The rules after it treat every client as
+// untrusted.
+
 #include "peer/client_peers.hpp"
 
 #include <algorithm>

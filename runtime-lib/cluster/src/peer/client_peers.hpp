@@ -20,9 +20,9 @@ namespace janus::detail {
 
 struct LinkConnection;
 
-// ClientSlots assigns the clients of this node to peers. A peer can never be destroyed, but clients
-// come and go without limit, so a peer serves one client after another. The generation in the
-// address of a client's actor says which of these clients is meant. It is thread-safe.
+/// ClientSlots assigns the clients of this node to peers. A peer can never be destroyed, but
+/// clients come and go without limit, so a peer serves one client after another. The generation in
+/// the address of a client's actor says which of these clients is meant. It is thread-safe.
 class ClientSlots {
 public:
     /// This many idle clients take a few hundred megabytes, most of it for their TLS connections.
@@ -35,6 +35,7 @@ public:
     /// caller.
     std::optional<PeerHandle> accept(Hello const& hello, LinkConnection& connection);
 
+    /// Returns whether the node has `max_clients` clients.
     bool is_full() const;
 
     /// Returns the address of a client's actor, or a null address if the client has no link. With
@@ -77,15 +78,17 @@ private:
 // they do not list is refused, so a new frame or runtime message is closed to clients until it is
 // added here. Call these functions in the turn of the peer.
 
-/// Further asks of a client fail with `Overloaded`. It is the number of calls in one message.
+/// A client may have this many open requests, and further asks fail with `Overloaded`. One message
+/// can hold as many calls.
 inline constexpr std::size_t max_client_requests = 65'536;
 
 /// A client is dropped if it makes the node keep more than this in one queue. The limit has space
 /// for the largest message and for the send window, so a client that obeys backpressure is safe.
 inline constexpr std::size_t max_client_bytes = std::size_t{128} << 20;
 
-/// Returns as how many open requests a frame counts, if the node keeps this name until it replies.
-/// The limit on open requests thus also keeps these names below `max_client_bytes`.
+/// Returns the number of open requests that a frame counts as, if the node keeps this grain's name
+/// until it replies. The limit on open requests thus also keeps these names below
+/// `max_client_bytes`.
 std::size_t weight_of_request(String const& type, Bytes const& key);
 
 /// Returns whether the client of this peer may send the frame. What the node keeps for an allowed

@@ -1,5 +1,6 @@
 #pragma once
-// The planted bugs of the component `cluster`.
+// The planted bugs of the component `cluster`, by subject. Tests enable one at a time, to prove
+// that the simulator detects it. Each name says what the runtime then does wrong; see PlantedBug.
 
 #include "seams/planted_bugs.hpp"
 

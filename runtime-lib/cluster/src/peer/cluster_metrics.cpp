@@ -1,3 +1,5 @@
+// The names, help texts and labels under which the metrics of the cluster are exported.
+
 #include "peer/cluster_metrics.hpp"
 
 namespace janus::detail {

@@ -5,6 +5,7 @@
 
 namespace janus::detail {
 
+/// Each node has one in a slot. The constructor gives the name and the meaning of each metric.
 struct ClusterMetrics {
     explicit ClusterMetrics(MetricFamily::Registry& registry);
 

@@ -1,5 +1,5 @@
 #pragma once
-// The thresholds of the component `cluster`, each with its real and its lowest value.
+// The thresholds of the component `cluster`: the real value, and the lowest that tests may choose.
 
 #include "seams/threshold.hpp"
 

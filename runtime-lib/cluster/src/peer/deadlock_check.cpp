@@ -1,3 +1,6 @@
+// The first half of this file copies a request's chain of callers between nodes. The second half
+// asks the nodes of a suspected cycle whether all its calls are still waiting.
+
 #include "peer/deadlock_check.hpp"
 
 #include <algorithm>
@@ -154,6 +157,7 @@ bool is_remote_caller(Address actor, ReplySlot const& request, Peers const& peer
 
 namespace {
 
+// A question without a reply in this time refutes the deadlock, so the ask ends by its own timeout.
 constexpr Duration check_timeout = seconds(5);
 
 // The part of a check that one node does.

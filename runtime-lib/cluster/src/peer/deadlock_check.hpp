@@ -26,7 +26,8 @@ List<ChainedCaller> export_callers(ReplySlot const& request, PeerReferences& tab
 /// turn.
 void import_callers(ReplySlot& request, List<ChainedCaller> const& callers,
                     std::span<ValueReader::Call const> calls, PeerContext const& context);
-/// See `RemoteActors::waits_for`.
+/// Returns whether `actor` is among the request's waiting callers from other nodes; see
+/// `RemoteActors::waits_for`.
 bool is_remote_caller(Address actor, ReplySlot const& request, Peers const& peers);
 
 class Peer;
@@ -39,10 +40,11 @@ class Peers;
 // of a `Reply` forward to its holders. A reply is final, so requests that have none during the
 // check had none when the cycle was closed.
 
+/// Asks a node whether a call is still without a reply, or carries that node's finding.
 struct CallCheckFrame {
     std::uint64_t number = 0;
     std::uint64_t call = 0;
-    // If true, the receiver has made the call, and also checks its callers up to `waiting`.
+    /// If true, the receiver has made the call, and also checks its callers up to `waiting`.
     bool is_to_caller = false;
     ActorName waiting = {}; // only the actor's own node interprets the number and the generation
     bool is_reply = false;
@@ -52,7 +54,8 @@ struct CallCheckFrame {
     JANUS_FRAME(call_check, number, call, is_to_caller, waiting, is_reply, is_confirmed)
 };
 
-/// See `RemoteActors::try_begin_deadlock_check`.
+/// Begins to check the cycle that the request closes at `to`. Returns false if this node alone can
+/// tell that it is a deadlock; see `RemoteActors::try_begin_deadlock_check`.
 bool try_check_cycle(Peers& peers, Address to, Envelope const& request);
 /// Handles a check or its reply. Call it in the peer's turn.
 void on_call_check(Peer& peer, CallCheckFrame const& frame);

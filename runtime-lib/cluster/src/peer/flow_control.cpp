@@ -1,3 +1,5 @@
+// Backpressure acts on the MailboxFrames that MailboxReports sends from the other node.
+
 #include "peer/flow_control.hpp"
 
 #include <algorithm>
@@ -18,6 +20,8 @@ namespace {
 constexpr std::size_t max_queued_bytes = MailboxOptions{}.bytes;
 
 } // namespace
+
+// -- pausing the senders of this node
 
 bool Backpressure::has_capacity(Address receiver) const noexcept
 {

@@ -19,8 +19,8 @@
 
 namespace janus::detail {
 
-// FullGrains lists the grains whose hosts have reported a full mailbox. A reference to a grain
-// does not name the host, so `try_send` looks here instead of asking one peer. It is thread-safe.
+/// FullGrains lists the grains whose hosts have reported a full mailbox. A reference to a grain
+/// does not name the host, so `try_send` looks here instead of asking one peer. It is thread-safe.
 class FullGrains {
 public:
     /// Adds one report. It does nothing if `receiver` is a plain actor.
@@ -41,6 +41,7 @@ public:
             size_.store(generations_.size());
         }
     }
+    /// Returns whether any host reports the grain's mailbox as full.
     bool contains(Address grain) const
     {
         if (size_.load() == 0) {
@@ -56,10 +57,10 @@ private:
     std::multiset<std::uint32_t> generations_; // two hosts may report a grain that has migrated
 };
 
-// Backpressure is the sending side of flow control for one other node. Senders wait when a remote
-// mailbox is overfilled, as they do for a local one, and also when too many bytes are
-// unacknowledged. MailboxReports is the other side. Senders read this state on any thread, and
-// only the peer's turn changes it.
+/// Backpressure is the sending side of flow control for one other node. Senders wait when a remote
+/// mailbox is overfilled, as they do for a local one, and also when too many bytes are
+/// unacknowledged. MailboxReports is the other side. Senders read this state on any thread, and
+/// only the peer's turn changes it.
 class Backpressure {
 public:
     explicit Backpressure(PeerContext const& context) : context_(context) {}
@@ -92,6 +93,7 @@ public:
     }
     /// Reverts `count_posted` at the next `publish`, from when the frame counts as unacknowledged.
     void count_arrived(std::size_t bytes) noexcept { arrived_bytes_ += bytes; }
+    /// Records the state that the other node reports for one of its mailboxes.
     void on_report(MailboxFrame const& frame);
     void on_node_lost();
     /// Returns whether `publish` would change anything.
@@ -124,9 +126,9 @@ private:
     bool may_release_ = false; // a reason for senders to wait may have ended
 };
 
-// MailboxReports is the receiving side of flow control for one other node. It tells that node when
-// a local mailbox to which it sends is full, and when the mailbox has capacity again. Backpressure
-// is the other side. Use it only in the peer's turn.
+/// MailboxReports is the receiving side of flow control for one other node. It tells that node when
+/// a local mailbox to which it sends is full, and when the mailbox has capacity again. Backpressure
+/// is the other side. Use it only in the peer's turn.
 class MailboxReports {
 public:
     MailboxReports(PeerContext const& context, SendQueue& queue)

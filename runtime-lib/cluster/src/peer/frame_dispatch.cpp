@@ -1,3 +1,5 @@
+// FrameCalls uses one timer for all open calls, which never fires later than the earliest deadline.
+
 #include "peer/frame_dispatch.hpp"
 
 #include "message/runtime.hpp"

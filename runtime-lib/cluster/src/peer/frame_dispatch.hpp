@@ -1,5 +1,6 @@
 #pragma once
-// How a feature receives its own frames, and the replies to those that it has sent.
+// How a feature, such as sessions or groups, receives its own frames (FrameTable), and the replies
+// to those that it has sent (FrameCalls).
 
 #include <cstddef>
 #include <cstdint>
@@ -21,9 +22,9 @@ namespace janus::detail {
 
 class Peer;
 
-// FrameTable maps each kind of frame to the function that handles it. A feature that needs its own
-// frames adds a FrameKind, registers a handler here, and sends with `Peers::send`. All peers of a
-// node share one table, so register the handlers before the node starts to listen.
+/// FrameTable maps each kind of frame to the function that handles it. A feature that needs its own
+/// frames adds a FrameKind, registers a handler here, and sends with `Peers::send`. All peers of a
+/// node share one table, so register the handlers before the node starts to listen.
 class FrameTable {
 public:
     /// Registers `handler(Peer&, F)` for the frames of type `F`. It runs in the turn of the peer
@@ -56,8 +57,8 @@ private:
     std::vector<std::function<bool(Peer&, Frame const&)>> handlers_; // by kind
 };
 
-// FrameCalls matches the reply frames of a feature to its requests, and ends the requests that get
-// no reply. Each peer has one, behind `Peers::call`. Use it only in the turn of its cell.
+/// FrameCalls matches the reply frames of a feature to its requests, and ends the requests that get
+/// no reply. Each peer has one, behind `Peers::call`. Use it only in the turn of its cell.
 class FrameCalls {
 public:
     explicit FrameCalls(Cell& cell) : cell_(cell) {}

@@ -1,3 +1,5 @@
+// Adds the length and the kind to a frame's content, and splits a stream into frames again.
+
 #include "peer/frames.hpp"
 
 #include <algorithm>
@@ -10,6 +12,7 @@ namespace janus::detail {
 
 namespace {
 
+// The number of bytes in a frame's length, which counts the kind and the content.
 constexpr std::size_t length_size = 4;
 
 std::size_t length_at(std::string_view bytes) noexcept

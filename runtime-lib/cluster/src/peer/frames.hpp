@@ -27,6 +27,7 @@
 
 namespace janus::detail {
 
+/// Identifies the record in a frame. The values are sent, so a new kind must come last.
 enum class FrameKind : std::uint8_t {
     hello = 1, // the handshake, which each side sends first
     received,  // acknowledges the bytes of `message` and all later kinds; also the heartbeat
@@ -69,15 +70,19 @@ enum class FrameKind : std::uint8_t {
     arrival,    // see actor_frames.hpp
 };
 
+/// Returns whether frames of this kind are acknowledged, and sent again after a reconnect.
 constexpr bool is_counted(FrameKind kind) noexcept
 {
     return kind >= FrameKind::message;
 }
 
+// -- The records
+
+/// The handshake, which is the first frame in each direction.
 struct Hello {
-    // The range of wire versions that the node supports. Two nodes use the newest version that they
-    // share. A release that raises `version` must keep supporting the previous version, so that
-    // nodes can be upgraded one by one.
+    /// The range of wire versions that the node supports. Two nodes use the newest version that
+    /// they share. A release that raises `version` must keep supporting the previous version, so
+    /// that nodes can be upgraded one by one.
     std::uint32_t version = 3;
     std::uint32_t oldest_version = 3;
     String cluster;
@@ -88,39 +93,40 @@ struct Hello {
     std::uint64_t received = 0; // bytes received from the other node, over all streams
     std::uint64_t types = 0;    // a digest of the messages that this node knows
 
-    // Only a client sets these two. It numbers its links to a node in rising order, and sends the
-    // number 0 if it merely wants to know which node has an address.
+    /// Only a client sets these two. It numbers its links to a node in rising order, and sends the
+    /// number 0 if it merely wants to know which node has an address.
     std::uint64_t link = 0;
     bool resumes = false; // the link has had a connection before
-    // Only the reply to a client sets these two.
+    /// Only the reply to a client sets these two.
     bool has_expired = false; // this node does not have the link
     String refusal = {};      // why the node does not accept the client
     JANUS_FRAME(hello, version, oldest_version, cluster, node, to, attempt, probes, received, types,
                 link, resumes, has_expired, refusal)
 };
 
-// Returns a reason and a hint if the nodes have no version in common, and else an empty string.
+/// Returns a reason and a hint if the nodes have no version in common, and else an empty string.
 std::string version_conflict(Hello const& other);
 
+/// Acknowledges the total number of bytes in the counted frames that have arrived.
 struct Received {
     std::uint64_t count = 0;
     JANUS_FRAME(received, count)
 };
 
-// Each side sends this once if the digests in the handshakes differ.
+/// Each side sends this once if the digests in the handshakes differ.
 struct TypesFrame {
-    // Name, revision, and a hash of the fields.
+    /// Name, revision, and a hash of the fields.
     List<std::tuple<String, std::uint32_t, std::uint64_t>> types;
     JANUS_FRAME(types, types)
 };
 
-// One link in the chain of a request's callers; see deadlock_check.hpp.
+/// One link in the chain of a request's callers; see deadlock_check.hpp.
 struct ChainedCaller {
     ActorName actor = {};           // empty for a post
     bool is_post = false;           // the chain begins with the delivery of a post
     bool is_sender_stalled = false; // see PostDelivery
-    // The call through which the chain has left the caller's node: the node that received it, and
-    // its number. Both are 0 if that call is the message's own request.
+    /// The call through which the chain has left the caller's node: the node that received it, and
+    /// its number. Both are 0 if that call is the message's own request.
     std::uint64_t callee = 0;
     std::uint64_t call = 0;
 
@@ -128,6 +134,7 @@ struct ChainedCaller {
     JANUS_NUMBERED_FIELDS(actor, is_post, is_sender_stalled, callee, call)
 };
 
+/// Precedes the content of a message, and names its receiver and its type.
 struct MessageHead {
     ActorName to;
     String type; // see `wire_names_of`
@@ -149,26 +156,27 @@ struct MessageHead {
     }
 };
 
+/// Carries the encoded reply to a call.
 struct ReplyFrame {
     std::uint64_t call = 0;
     Bytes content;
     JANUS_FRAME(reply, call, content)
 };
 
-// Reports that the caller has stopped waiting. The reply is still sent.
+/// Reports that the caller has stopped waiting. The reply is still sent.
 struct CancelFrame {
     std::uint64_t call = 0;
     JANUS_FRAME(cancel, call)
 };
 
-// Reports that a timer's message has been withdrawn, or that it no longer can be.
+/// Reports that a timer's message has been withdrawn, or that it no longer can be.
 struct WithdrawalFrame {
     std::uint64_t message = 0; // see `MessageHead::withdrawal`
     bool is_withdrawn = false;
     JANUS_FRAME(withdrawal, message, is_withdrawn)
 };
 
-// A signal between actors, see Signal.
+/// A signal between actors, see Signal.
 struct SignalFrame {
     enum class What : std::uint8_t { monitor = 1, demonitor, link, unlink, down, exit, stop, kill };
 
@@ -180,6 +188,7 @@ struct SignalFrame {
     JANUS_FRAME(signal, what, to, from, monitor, reason)
 };
 
+/// Carries a control message to a grain's route on the other node.
 struct ControlFrame {
     static constexpr FrameKind kind = FrameKind::control;
     ActorName grain;
@@ -208,7 +217,7 @@ struct ControlFrame {
     }
 };
 
-// Reports the state of a mailbox to a node that sends to it.
+/// Reports the state of a mailbox to a node that sends to it.
 struct MailboxFrame {
     enum State : std::uint8_t {
         not_full,
@@ -222,19 +231,19 @@ struct MailboxFrame {
     JANUS_FRAME(mailbox, actor, state, stages)
 };
 
-// Asks the actor's node to send an EndedFrame as soon as the actor has ended.
+/// Asks the actor's node to send an EndedFrame as soon as the actor has ended.
 struct WatchFrame {
     ActorName actor;
     JANUS_FRAME(watch, actor)
 };
 
-// Reports that an actor of the sending node has ended for good.
+/// Reports that an actor of the sending node has ended for good.
 struct EndedFrame {
     ActorName actor;
     JANUS_FRAME(ended, actor)
 };
 
-// A probe or its reply; see FailureDetector.
+/// A probe or its reply; see FailureDetector.
 struct ProbeFrame {
     std::uint64_t view = 0;
     Bytes membership;      // included if the other node may have an older view
@@ -248,16 +257,21 @@ struct ProbeFrame {
                 reaches_store)
 };
 
-// Cuts off the text of an exit reason that would make its frame too large.
+// -- Writing and reading frames
+
+/// Cuts off the text of an exit reason that would make its frame too large.
 ExitReason shortened_for_frame(ExitReason reason);
 
-// `head` is an encoded MessageHead, or is empty to repeat the head of the previous message.
+/// Appends the frame of a message. `head` is an encoded MessageHead, or is empty to repeat the head
+/// of the previous message.
 void append_message(std::string& frames, std::string_view head, std::string_view content);
+/// Returns `content` with the length and the kind before it.
 std::string framed(FrameKind kind, std::string_view content);
 
-// Lets a test in a simulation change each record that is sent, as a newer Janus would.
+/// Lets a test in a simulation change each record that is sent, as a newer Janus would.
 inline std::string (*rewrite_sent_record)(FrameKind kind, std::string_view encoded) = nullptr;
 
+/// Encodes a record as the content of a frame.
 template <class T> std::string encode_for_frame(FrameKind kind, T const& record)
 {
     std::string bytes = encode(record).unwrap();
@@ -267,40 +281,48 @@ template <class T> std::string encode_for_frame(FrameKind kind, T const& record)
     return bytes;
 }
 
+/// Returns the complete frame for a record that has a `kind`.
 template <class F> std::string to_frame(F const& frame)
 {
     return framed(F::kind, encode_for_frame(F::kind, frame));
 }
 
+/// A frame that has been received.
 struct Frame {
     FrameKind kind;
     std::string_view content; // valid until the next call to the reader
 
+    /// Returns the size on the stream, which includes the length and the kind.
     std::size_t size() const noexcept { return 5 + content.size(); }
+    /// Decodes the content. Returns `none` if the frame is of another kind, or is damaged.
     template <class F> Option<F> as() const
     {
         return kind == F::kind ? decode_record<F>(content) : Option<F>();
     }
 };
 
-// Splits a stream into frames. It allocates only for the bytes that have arrived, whatever length a
-// frame claims.
+/// Splits a stream into frames. It allocates only for the bytes that have arrived, whatever length
+/// a frame claims.
 class FrameReader {
 public:
-    // Limits on the size of a frame. An unauthenticated peer may send much less than a member.
+    /// Limits on the size of a frame. An unauthenticated peer may send much less than a member.
     static constexpr std::size_t max_handshake_frame = 4'096;
     static constexpr std::size_t max_probe_frame = std::size_t{4} << 20;
     static constexpr std::size_t max_member_frame = std::size_t{65} << 20;
 
+    /// Sets the size limit, which is `max_handshake_frame` at first.
     void allow(std::size_t largest) noexcept { largest_ = largest; }
     void add(std::string_view piece);
+    /// Returns the next frame, or nothing if it is incomplete or the stream has failed.
     std::optional<Frame> next();
-    // Returns whether `next` needs no more bytes to return a frame or to fail.
+    /// Returns whether `next` needs no more bytes to return a frame or to fail.
     bool is_ready() const noexcept;
     std::size_t unread_bytes() const noexcept { return bytes_.size() - read_; }
-    // Returns how many bytes of the next frame have yet to arrive, or 0 if its length is not known.
+    /// Returns how many bytes of the next frame have yet to arrive, or 0 if its length is not
+    /// known.
     std::size_t missing_bytes() const noexcept;
-    // Returns whether a frame had an invalid length, which makes the rest of the stream unreadable.
+    /// Returns whether a frame had an invalid length, which makes the rest of the stream
+    /// unreadable.
     bool failed() const noexcept { return failed_; }
 
 private:

@@ -1,3 +1,6 @@
+// A message frame consists of a MessageHead and the encoded message. Both sides remember the last
+// head, so that a run of similar messages sends it only once.
+
 #include "peer/messages.hpp"
 
 #include <algorithm>

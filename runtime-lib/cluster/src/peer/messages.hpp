@@ -26,8 +26,8 @@ struct DeliveryOptions {
     bool is_admitted = false;
 };
 
-// MessageSender encodes the messages for one other node and queues them. It refuses the asks that
-// would be late, and holds asks back while the link cannot send. Use it only in the peer's turn.
+/// MessageSender encodes the messages for one other node and queues them. It refuses the asks that
+/// would be late, and holds asks back while the link cannot send. Use it only in the peer's turn.
 class MessageSender {
 public:
     MessageSender(PeerContext const& context, SendQueue& queue, RemoteCalls& calls,
@@ -38,6 +38,7 @@ public:
     /// Queues the message and frees its envelope. A message that cannot leave this node is logged,
     /// and fails with `Unhandled`.
     void send(Address to, Envelope* envelope, DeliveryOptions options);
+    /// Queues all held asks whose callers still wait.
     void send_all_held_asks() { send_unless_expired(take_held_asks()); }
     /// Queues the asks that are held for the receiver. Call it before any other frame for that
     /// receiver is queued, so that the frame does not overtake them.
@@ -114,8 +115,8 @@ private:
 /// Returns whether the message can be encoded, and leaves it unchanged.
 bool can_leave_node(Envelope& message);
 
-// MessageReceiver decodes the messages from one other node and delivers them to local actors and
-// grains. Use it only in the peer's turn.
+/// MessageReceiver decodes the messages from one other node and delivers them to local actors and
+/// grains. Use it only in the peer's turn.
 class MessageReceiver {
 public:
     MessageReceiver(PeerContext const& context, SendQueue& queue, MailboxReports& reports,

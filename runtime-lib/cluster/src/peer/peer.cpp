@@ -1,3 +1,6 @@
+// A peer's turn handles the signals of local actors in `handle`. Then `work` reads frames, runs the
+// timers of the parts, and writes what they have queued.
+
 #include "peer/peer.hpp"
 
 #include <algorithm>

@@ -45,18 +45,20 @@ public:
 
     // -- only in the peer's turn. What is sent to a node that is not a member is dropped.
 
-    /// See `Peers::joined`.
+    /// Opens the link; see `Peers::joined`.
     void joined(std::string address);
-    /// See `Peers::lost`.
+    /// Closes the link, and ends all that depends on the other node; see `Peers::lost`.
     void lost();
     /// Opens the link for a client, after the link of the last one has ended; see ClientSlots.
     void begin_next_client();
     bool is_member() const noexcept { return link_.is_open(); }
+    /// Takes the envelope over. It fails with `NodeLost` if the other node is not a member.
     void send_message(Address to, Envelope* envelope, DeliveryOptions options = {});
     /// Sends a frame after all earlier frames for the same receiver.
     void send_frame(Address receiver, std::string frame);
     /// Sends a frame after all earlier messages and frames, whatever their receivers.
     void send_frame_after_all(Address receiver, std::string frame);
+    /// Sends the reply to a call from the other node.
     void send_reply(std::uint64_t call, EncodedReply reply);
     Link& link() noexcept { return link_; }
     SendQueue& queue() noexcept { return queue_; }

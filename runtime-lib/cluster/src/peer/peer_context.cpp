@@ -1,3 +1,5 @@
+// Implements the log of refused input, and how a peer names and resolves the other side.
+
 #include "peer/peer_context.hpp"
 
 #include <algorithm>

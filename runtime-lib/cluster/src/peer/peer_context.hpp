@@ -20,7 +20,7 @@
 
 namespace janus::detail {
 
-// PeerTimer wakes a peer or a service once after a delay. Use it only in that cell's turn.
+/// PeerTimer wakes a peer or a service once after a delay. Use it only in that cell's turn.
 class PeerTimer {
 public:
     explicit PeerTimer(Cell& cell) : cell_(cell) {}
@@ -65,6 +65,7 @@ constexpr Duration scan_delay(std::size_t entries)
     return milliseconds(5) + microseconds(static_cast<std::int64_t>(entries));
 }
 
+/// Says what kind of input this node has refused.
 enum class Rejected : std::uint8_t {
     unauthenticated, // a connection that does not come from a member
     itself,          // a connection from this node itself
@@ -76,15 +77,16 @@ enum class Rejected : std::uint8_t {
     receiver         // a receiver that has ended or never existed
 };
 
-// Rejections counts the input from other nodes and unauthenticated peers that this node has
-// refused. Each distinct line is logged only once, so that an attacker cannot flood the log. It is
-// thread-safe.
+/// Rejections counts the input from other nodes and unauthenticated peers that this node has
+/// refused. Each distinct line is logged only once, so that an attacker cannot flood the log. It is
+/// thread-safe.
 class Rejections {
 public:
     explicit Rejections(Log& log) : log_(log) {}
 
-    // Counts a rejection and logs `line`, which may contain untrusted text.
+    /// Counts a rejection and logs `line`, which may contain untrusted text.
     void add(Rejected what, std::string line);
+    /// Returns the number of rejections of this kind, including those that were not logged.
     std::uint64_t count(Rejected what);
 
 private:
@@ -98,7 +100,7 @@ private:
     std::array<Kind, static_cast<std::size_t>(Rejected::receiver) + 1> kinds_;
 };
 
-// PeerContext holds what all parts of one Peer share. It does not change after its construction.
+/// PeerContext holds what all parts of one Peer share. It does not change after its construction.
 struct PeerContext {
     Peers& peers;
     Runtime& runtime;

@@ -1,3 +1,6 @@
+// PeerReferences translates between addresses and the ActorNames in frames. The address of a remote
+// actor points to the cell of its peer, which PeerDirectory supplies.
+
 #include "peer/peer_directory.hpp"
 
 #include <fmt/format.h>
@@ -179,6 +182,7 @@ PeerDirectory::Entry const& PeerDirectory::of(NodeId node)
 
 PeerDirectory::Entry const* PeerDirectory::of_named(NodeId node)
 {
+    // Peers are never destroyed, so this bounds the memory that invented names can take.
     constexpr std::size_t max_unknown_nodes = 1'024;
     {
         LockGuard const guard(lock_);

@@ -22,8 +22,8 @@ class Peer;
 /// actor never matches the peer itself.
 inline constexpr std::uint32_t peer_generation = 0;
 
-// PeerHandle lets any thread run code in a peer's turn. It is small and copyable, and is safe to
-// use after the peer has been destroyed, in which case the code does not run.
+/// PeerHandle lets any thread run code in a peer's turn. It is small and copyable, and is safe to
+/// use after the peer has been destroyed, in which case the code does not run.
 struct PeerHandle {
     Cell* cell = nullptr;
     Peer* peer = nullptr;
@@ -38,8 +38,8 @@ struct PeerHandle {
 
 class Peers;
 
-// PeerReferences names actors and calls in the messages to and from one other node. It outlives the
-// local actors, because any of them may hold a `Reply` to a remote caller until it ends.
+/// PeerReferences names actors and calls in the messages to and from one other node. It outlives
+/// the local actors, because any of them may hold a `Reply` to a remote caller until it ends.
 class PeerReferences final : public ReferenceTable {
 public:
     /// `handle` leads to the peer for `node`, and must outlive this object.
@@ -60,6 +60,8 @@ public:
     void request_opened(std::size_t weight = 1) noexcept { open_requests_ += weight; }
     void request_closed(std::size_t weight = 1) noexcept { open_requests_ -= weight; }
     std::size_t open_requests() const noexcept { return open_requests_.load(); }
+
+    // -- ReferenceTable
 
     std::uint64_t this_node() const noexcept override;
     ActorName export_actor(Address actor) override;
@@ -82,9 +84,9 @@ private:
     std::atomic<std::size_t> open_requests_{0};
 };
 
-// PeerDirectory creates the peers of this node, and finds them by their node or by their cell. A
-// peer is never removed, because references to remote actors may point to its cell forever. It is
-// thread-safe.
+/// PeerDirectory creates the peers of this node, and finds them by their node or by their cell. A
+/// peer is never removed, because references to remote actors may point to its cell forever. It is
+/// thread-safe.
 class PeerDirectory {
 public:
     struct Entry {
@@ -116,7 +118,7 @@ public:
     Entry const* find(NodeId node) const;
     /// Returns the peer that lives in the cell. It takes no lock, because every message needs it.
     Entry const& of(Cell const& cell) const noexcept;
-    /// Calls `visit` for the peers of the present member id. It must not use this directory.
+    /// Calls `visit` for the peers of the present member id. `visit` must not use this directory.
     template <class F> void for_each(F visit) const
     {
         LockGuard const guard(lock_);

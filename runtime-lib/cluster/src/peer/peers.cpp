@@ -1,3 +1,6 @@
+// PeerAcceptor authenticates incoming connections. Peers passes each of its calls to the Peer of
+// the node concerned.
+
 #include "peer/peers.hpp"
 
 #include <utility>
@@ -25,6 +28,8 @@ void on_control_frame(Peer& peer, ControlFrame frame)
 }
 
 } // namespace
+
+// -- incoming connections
 
 // PeerAcceptor accepts the connections that other nodes dial, and checks their handshakes. It
 // passes a data connection to the peer of its node, and serves probe connections itself. Use it
@@ -246,6 +251,8 @@ private:
     std::map<std::uint64_t, ProbeStream> probers_;
     bool is_silence_check_planned_ = false;
 };
+
+// -- Peers
 
 Peers::Peers(Runtime& runtime, Net& net, std::string cluster)
     : runtime_(runtime), net_(net), cluster_(std::move(cluster)), rejections_(runtime.log()),

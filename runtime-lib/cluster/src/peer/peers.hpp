@@ -1,5 +1,5 @@
 #pragma once
-// The interface of this layer, which holds a Peer for each other node and accepts connections.
+// The data links of one node to all other nodes and clients.
 
 #include <atomic>
 #include <cstdint>
@@ -26,8 +26,8 @@ namespace janus::detail {
 
 class PeerAcceptor;
 
-// Peers is the interface of this layer. It holds a Peer for each other node, and accepts incoming
-// connections. Its owner reports which nodes are members. It is thread-safe, except where noted.
+/// Peers holds a Peer for each other node, and accepts incoming connections. Its owner reports
+/// which nodes are members. It is thread-safe, except where noted.
 class Peers final : RemoteActors {
 public:
     /// `net` must outlive this object, which must outlive the runtime's actors.
@@ -38,7 +38,8 @@ public:
 
     /// Returns the table in which features register their frames before `listen` is called.
     FrameTable& frames() noexcept { return frames_; }
-    /// See Net.
+    /// Accepts other nodes and clients at the address, and returns the bound address; see
+    /// `Net::listen`.
     std::string listen(std::string const& address);
 
     // -- membership, on the network thread
@@ -55,6 +56,7 @@ public:
     /// Makes this node refuse new actors, and asks other nodes to take their children away. Any
     /// thread may call it.
     void begin_draining();
+    /// Returns the reply to a probe. Membership sets it.
     std::function<ProbeFrame(NodeId requester, ProbeFrame const&)> reply_to_probe;
 
     /// Called in a peer's turn when the link between a client and a node gains or loses its
@@ -100,11 +102,13 @@ public:
     bool has_hosted_children() const noexcept { return totals_.peers_with_children.load() != 0; }
     /// Returns the members to which this node has had no working data connection for some seconds.
     List<NodeId> disconnected() const;
-    /// Is called on any thread when the connection to a member ends. Set it before any link opens.
+    /// Called on any thread when the connection to a member ends. Set it before any link opens.
     std::function<void(NodeId)> on_disconnected;
     NodeId self() const noexcept { return directory_.self(); }
     /// Returns the cell of the node's peer. A node that was never a member counts as lost.
     Cell& cell_for(NodeId node) { return *directory_.of(node).handle.cell; }
+    /// Returns the node or the client that the address leads to, which is this node for a local
+    /// cell.
     NodeId home_of(Address actor) const noexcept;
     /// Returns all peers. Simulations call it between turns.
     std::map<NodeId, Peer const*> all() const;

@@ -1,3 +1,6 @@
+// Both classes keep the slots of what has crossed the link by number, and scan them for those that
+// their owners have abandoned.
+
 #include "peer/remote_calls.hpp"
 
 #include <algorithm>

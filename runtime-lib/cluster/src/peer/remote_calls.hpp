@@ -17,11 +17,11 @@
 
 namespace janus::detail {
 
-// Withdrawals lets `timer.cancel()` reach a message that has left for another node. The sender
-// numbers such a message and keeps its slot, until the program has cancelled it or has dropped its
-// handles. The receiver gives the message a slot of its own, which a mailbox treats like that of a
-// local timer, and which is followed in the same way if the message is forwarded. Use it only in
-// the peer's turn.
+/// Withdrawals lets `timer.cancel()` reach a message that has left for another node. The sender
+/// numbers such a message and keeps its slot, until the program has cancelled it or has dropped its
+/// handles. The receiver gives the message a slot of its own, which a mailbox treats like that of a
+/// local timer, and which is followed in the same way if the message is forwarded. Use it only in
+/// the peer's turn.
 class Withdrawals {
 public:
     Withdrawals(PeerContext const& context, SendQueue& queue) : context_(context), queue_(queue) {}
@@ -68,10 +68,10 @@ private:
     PeerTimer scan_{context_.cell};
 };
 
-// RemoteCalls handles the calls between this node and one other node. A call is a `Reply` that has
-// crossed the link, as a request or inside any message or reply. The node that sent the `Reply`
-// numbers the call, and the other node sends exactly one reply for that number. Use it only in the
-// peer's turn.
+/// RemoteCalls handles the calls between this node and one other node. A call is a `Reply` that has
+/// crossed the link, as a request or inside any message or reply. The node that sent the `Reply`
+/// numbers the call, and the other node sends exactly one reply for that number. Use it only in the
+/// peer's turn.
 class RemoteCalls {
 public:
     RemoteCalls(PeerContext const& context, SendQueue& queue);
@@ -87,6 +87,7 @@ public:
     SharedRequest find_open(std::uint64_t call) const;
     /// Returns the numbers of the open calls that have one of the slots. Any thread may call it.
     std::vector<std::uint64_t> find_calls(std::vector<SharedRequest> const& slots) const;
+    /// Completes the call that the frame names. An unknown call or an unreadable reply is logged.
     void on_reply(ReplyFrame const& frame);
     /// Schedules a scan for calls whose callers have stopped waiting.
     void schedule_scan();
@@ -108,6 +109,7 @@ public:
     void cancel_incoming(std::uint64_t number);
     /// Returns the number of calls whose reply has not been queued.
     std::size_t incoming_count() const noexcept { return incoming_.size(); }
+    /// Queues the reply to a call, and keeps the calls that the reply contains.
     void send_reply(std::uint64_t call, EncodedReply reply);
     /// Stops counting the replies that the other node has acknowledged.
     void release_acked_replies();
@@ -120,6 +122,7 @@ public:
     bool is_awaited() const noexcept { return is_awaited_; }
     void set_awaited() noexcept { is_awaited_ = true; }
     void clear_awaited() noexcept { is_awaited_ = false; }
+    /// Gives up the calls from the other node whose deadlines have passed, and schedules the scans.
     /// Call it about once a second.
     void check_deadlines();
     /// Releases the calls from this node with `NodeLost`, and forgets those from the other node.

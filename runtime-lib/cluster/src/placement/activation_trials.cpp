@@ -1,3 +1,6 @@
+// Keeps a record for each grain type. This node counts as failing for a type once several grains
+// that it could not activate have recovered on other members.
+
 #include "placement/activation_trials.hpp"
 
 #include <algorithm>
@@ -11,8 +14,11 @@ namespace janus::detail {
 
 namespace {
 
+// A type counts as failing only with this many recovered grains, because one or two can be chance.
+// The latest `max_recovered` of them serve as probes.
 constexpr std::size_t min_recovered = 3;
 constexpr std::size_t max_recovered = 8;
+// This bounds the migrations of a grain that no member can activate.
 constexpr std::int64_t max_members_per_trial = 4;
 // A grain has one failed trial in this time. Recovered grains also count for this long after the
 // last proof, because there may be no active one with which to probe.
@@ -22,6 +28,7 @@ constexpr std::size_t max_kept_trials = 256;
 // A type may have 64 failed trials at once, and then one each second.
 constexpr Duration trial_cost = seconds(1);
 constexpr Duration trial_allowance = seconds(64);
+// A node asks this often for one of the recovered grains, to see whether the cause has passed.
 constexpr Duration recovered_probe_interval = seconds(5);
 // By this time, the callers of a grain have usually timed out twice.
 constexpr Duration activation_timeout = seconds(10);

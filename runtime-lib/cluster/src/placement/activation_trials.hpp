@@ -17,6 +17,7 @@ public:
     /// default timeout of an ask, so that a probe which hangs fails no call.
     static constexpr Duration min_timeout = seconds(2);
 
+    /// An activation that has failed on this node, or has been waiting for long.
     struct Failure {
         GrainContext const& grain;
         bool is_stored;

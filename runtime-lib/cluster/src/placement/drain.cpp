@@ -1,3 +1,6 @@
+// A drain first ends the unused subscriptions and unloads idle grains, if there are many. It then
+// migrates the other grains in batches, until no grain and no pending reply is left.
+
 #include "placement/drain.hpp"
 
 #include <algorithm>
@@ -37,7 +40,7 @@ bool ends_silently(NameRecord const& name, MembershipView const& membership)
     });
 }
 
-// This is about the time that such a batch of migrations takes.
+// The drain is polled at this interval, which is about the time that a batch of migrations takes.
 constexpr Duration batch_interval = milliseconds(5);
 
 } // namespace

@@ -9,20 +9,21 @@
 
 namespace janus::detail {
 
+/// Asks a member to release its CachedLocations of the sender's grains.
 struct RevokeCachedFrame {
     static constexpr FrameKind kind = FrameKind::revoke_cached;
 
     template <class Archive> void serialize(Archive&, unsigned) {}
 };
 
-// Stands for one `release` for each subscription.
+/// The reply, which stands for one `release` for each subscription.
 struct ReleaseCachedFrame {
     List<std::uint64_t> subscriptions;
     JANUS_FRAME(release_cached, subscriptions)
 };
 
-// Drain unloads or migrates all grains of a node that is about to leave the cluster, and waits for
-// the replies that must still pass through it. It runs on the network thread.
+/// Drain unloads or migrates all grains of a node that is about to leave the cluster, and waits for
+/// the replies that must still pass through it. It runs on the network thread.
 class Drain {
 public:
     /// Registers the handlers of both frames, which run in the turns of the peers.

@@ -1,3 +1,6 @@
+// A choice has two steps. `rank` finds the most suitable members, and `pick_less_loaded` picks one
+// of them by load.
+
 #include "placement/host_chooser.hpp"
 
 #include <algorithm>
@@ -84,6 +87,7 @@ std::optional<int> HostChooser::rank(Member const& member, HostQuery const& quer
          ((is_older || is_unfit) && !may_compromise))) {
         return std::nullopt;
     }
+    // The weights are powers of two, so that each criterion outranks all later ones together.
     return (is_proven ? 16 : 0) + (member.is_draining ? 0 : 8) + (is_overdue ? 0 : 4) +
            (is_unfit ? 0 : 2) + (is_older ? 0 : 1);
 }

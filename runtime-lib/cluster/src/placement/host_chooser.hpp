@@ -15,8 +15,8 @@
 
 namespace janus::detail {
 
-// OverdueMembers lists the members whose heartbeat is more than 3 s overdue. Such a member probably
-// cannot reach the store, so it should get no new grains. It is thread-safe.
+/// OverdueMembers lists the members whose heartbeat is more than 3 s overdue. Such a member
+/// probably cannot reach the store, so it should get no new grains. It is thread-safe.
 class OverdueMembers {
 public:
     bool contains(NodeId member) const
@@ -36,15 +36,17 @@ private:
     std::set<NodeId> members_;
 };
 
-// ReachTable says which grains each member has proved that it can activate, as one node knows it at
-// one moment. ReachMonitor makes it, and it does not change afterwards.
+/// ReachTable says which grains each member has proved that it can activate, as one node knows it
+/// at one moment. ReachMonitor makes it, and it does not change afterwards.
 struct ReachTable {
-    /// Returns false for a member whose report this node has not read yet.
+    /// Returns whether the member can activate the type in the shard, and false for a member whose
+    /// report this node has not read yet.
     bool serves(NodeId member, std::string_view type, std::size_t shard) const
     {
         auto const found = reports.find(member);
         return found != reports.end() && !found->second.lacks(type, shard);
     }
+    /// Returns the member's `ReachReport::is_unfit`, or false if it has no report.
     bool is_unfit(NodeId member) const
     {
         auto const found = reports.find(member);
@@ -68,6 +70,7 @@ enum class PlacementReason : std::uint8_t {
     probe      // the target tests whether it can activate grains again
 };
 
+/// Describes the grain for which a host is needed.
 struct HostQuery {
     GrainType const& type;
     std::size_t shard;      // of the store
@@ -79,8 +82,8 @@ struct HostQuery {
 /// Returns whether the member is active, knows the type and meets its `@requires`.
 bool can_host_type(Member const& member, GrainType const& type);
 
-// HostChooser decides which member hosts a grain. Every assignment of a row goes through it, so
-// that all of them obey the same rules. It is thread-safe.
+/// HostChooser decides which member hosts a grain. Every assignment of a row goes through it, so
+/// that all of them obey the same rules. It is thread-safe.
 class HostChooser {
 public:
     HostChooser(Runtime& runtime, Lease const& lease, OverdueMembers const& overdue)
@@ -107,11 +110,13 @@ public:
     /// Records that the `main` of a starting member calls grains of the type.
     void note_starting_caller(NodeId member, GrainType const& type);
 
+    /// Returns the latest table that `set_reach` has received.
     std::shared_ptr<ReachTable const> reach() const;
     void set_reach(std::shared_ptr<ReachTable const> reach);
 
     /// Returns how many grains each member hosts.
     std::map<NodeId, std::int64_t> loads();
+    /// Replaces the estimates with the numbers from the members' heartbeats.
     void set_loads(std::map<NodeId, std::int64_t> loads);
     /// Returns how many grains this node hosts, for `note_load` on another node.
     std::uint32_t own_load();

@@ -1,3 +1,5 @@
+// Implements the host's side of a route. The sections follow those of the class Hosting.
+
 #include "placement/hosting.hpp"
 
 #include <algorithm>
@@ -78,6 +80,8 @@ void Hosting::load(StoreKey key, Store::Loaded done)
     });
 }
 
+// -- Subscribers
+
 void Hosting::grant(PendingSubscriber requester)
 {
     unloading_.reset();
@@ -151,6 +155,8 @@ void Hosting::report_end(ExitReason const& reason, NodeId except)
         }
     }
 }
+
+// -- Migration
 
 void Hosting::request_migration(PlacementReason reason, NodeId target, ExchangeId requester)
 {
@@ -249,6 +255,8 @@ void Hosting::postpone_rebalancing()
     ownership_->rebalanced_from = context_.now() + RouteContext::retention_time;
 }
 
+// -- Trials
+
 void Hosting::before_activation()
 {
     is_activating_ = true;
@@ -331,6 +339,8 @@ void Hosting::request_probe(NodeId target)
     }
 }
 
+// -- Unloading in a drain
+
 bool Hosting::may_unload() const
 {
     return !migration_ && !context_.state && !context_.is_watched() && !has_watchers() &&
@@ -360,6 +370,8 @@ bool Hosting::continue_unloading()
     }
     return unloading_.has_value();
 }
+
+// -- Handover to a tool
 
 void Hosting::request_handover(std::uint64_t tool)
 {

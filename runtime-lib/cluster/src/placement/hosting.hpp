@@ -1,5 +1,6 @@
 #pragma once
-// The state of a grain whose row this node owns.
+// The state of a grain whose row this node owns. Hosting is the route's state, Ownership is the
+// part of it that outlasts a hibernation, and Migration is a request to give the grain away.
 
 #include <algorithm>
 #include <optional>
@@ -15,8 +16,8 @@ struct ReleasedSubscriptions {
     std::vector<std::uint64_t> numbers; ///< In ascending order.
 };
 
-// Ownership is what a node must remember for as long as it owns a grain's row. It is the only part
-// of a route that a hibernating grain keeps. While it exists, the grain is listed in HostedGrains.
+/// Ownership is what a node must remember for as long as it owns a grain's row. It is the only part
+/// of a route that a hibernating grain keeps. While it exists, the grain is listed in HostedGrains.
 class Ownership final : public HibernatingRoute, public Pooled {
 public:
     struct Subscriber {
@@ -38,6 +39,7 @@ public:
     Ownership(Ownership const&) = delete;
     Ownership& operator=(Ownership const&) = delete;
 
+    /// Removes the subscribers that have these subscriptions.
     void remove(ReleasedSubscriptions const& released)
     {
         std::erase_if(subscribers, [&](Subscriber const& subscriber) {
@@ -74,8 +76,8 @@ struct Migration {
     List<NodeId> failed_on{}; // in a trial, the members that could not activate the grain
 };
 
-// Hosting is the state of a grain whose row this node owns. It knows the subscribed nodes, and the
-// migration that has been requested. Use it only in the grain's turns.
+/// Hosting is the state of a grain whose row this node owns. It knows the subscribed nodes, and the
+/// migration that has been requested. Use it only in the grain's turns.
 class Hosting {
 public:
     /// `row` must name this node as its owner. See `recent_end` for the last parameter.
@@ -103,7 +105,9 @@ public:
 
     // -- Subscribers
 
+    /// Adds a subscriber, and replies that this node is the host.
     void grant(PendingSubscriber requester);
+    /// These three handle the control messages `release` and `watch`.
     void on_release(ExchangeId subscription);
     void on_release(ReleasedSubscriptions const& released) { ownership_->remove(released); }
     void on_watch(ExchangeId subscription);

@@ -1,3 +1,6 @@
+// `Lookup::run` repeats attempts until the grain has a host. An attempt reads the row, claims it if
+// it has no living owner, and subscribes to the owner. The resulting Subscription comes first here.
+
 #include "placement/lookup.hpp"
 
 #include <fmt/format.h>
@@ -459,8 +462,9 @@ PolledTask<std::optional<LoadResult>> Lookup::claim_unless_owned(LoadResult resu
     co_return result;
 }
 
-// A node may lack its lease for any length of time. The lookups therefore take turns to pause, and
-// the others wait in a line, whose length is limited. Ends with a permit for the store, if needed.
+// A node may lack its lease for any length of time. Only a limited number of lookups therefore
+// pause at once, and the others wait in a line, whose length is limited. Ends with a permit for the
+// store, if needed.
 PolledTask<> Lookup::pause_for_host(bool lacks_lease)
 {
     release_permits();

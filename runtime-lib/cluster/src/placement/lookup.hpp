@@ -9,8 +9,8 @@
 
 namespace janus::detail {
 
-// A Subscription is this node's right to send to a grain on another node, until that host revokes
-// it. It forwards the local mailbox and all other work. Use it only in the grain's turns.
+/// A Subscription is this node's right to send to a grain on another node, until that host revokes
+/// it. It forwards the local mailbox and all other work. Use it only in the grain's turns.
 class Subscription {
 public:
     /// `epoch` is the epoch of the grain's row under this host.
@@ -55,17 +55,18 @@ bool forward_mailbox(Cell& cell, Address host, bool ignores_backpressure = false
 void resume_watching(RouteContext& context, NodeId host, std::uint64_t epoch,
                      Option<ExitReason> const& recent_end);
 
+/// The state of a route that does not know its grain's host.
 struct Unlocated {
     NodeId hint = 0; // a node that probably knows the host; it is asked before the store
 };
 
-// A Location is what a route knows about its grain when no protocol is running. Every protocol of a
-// route ends with one.
+/// A Location is what a route knows about its grain when no protocol is running. Every protocol of
+/// a route ends with one.
 using Location = std::variant<Unlocated, Subscription, std::unique_ptr<Hosting>>;
 
-// Lookup finds a grain's host and subscribes to it, and assigns a host if there is none. The row is
-// the only directory. Its owner changes only through that owner's own write or after its death, so
-// a node that reads its own id there may activate the grain. Use it only in the grain's turns.
+/// Lookup finds a grain's host and subscribes to it, and assigns a host if there is none. The row
+/// is the only directory. Its owner changes only through that owner's own write or after its death,
+/// so a node that reads its own id there may activate the grain. Use it only in the grain's turns.
 class Lookup {
 public:
     /// `hint` is a node that probably knows the host, or 0.

@@ -1,3 +1,6 @@
+// `MigrationSource::run` and `MigrationTarget::run` are the two halves of the protocol. The barrier
+// and the other means of keeping messages in order precede them.
+
 #include "placement/migration.hpp"
 
 #include <janus/mailbox.hpp>
@@ -59,6 +62,8 @@ bool would_drop_message(Migration const& migration, Cell const& cell)
 constexpr Duration row_check_interval = seconds(1);
 // The barrier has a time limit, because a receiver with a full mailbox may be asking this grain.
 constexpr Duration barrier_timeout = milliseconds(RecentReceivers::max_transit_ms);
+
+// -- the order of messages
 
 // Barrier keeps the messages that a grain sends from its next host from overtaking those that it
 // has sent from this node (decision 89). The target does not activate the grain before `proceed`,

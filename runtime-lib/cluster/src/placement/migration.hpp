@@ -17,12 +17,13 @@ namespace janus::detail {
 /// still wait in the watcher's route there. Call it in the cell's turn.
 void notify_watching_grains(Peers& peers, NodeId host, Cell& cell, ExitReason const& reason);
 
-/// Handles the question or its reply. Call it in the peer's turn.
+/// Handles an ArrivalFrame, with which `notify_watching_grains` waits for those messages. Call it
+/// in the peer's turn.
 void on_arrival_frame(Peer& peer, ArrivalFrame const& frame);
 
-// MigrationSource is the part of a migration that runs on the node which the grain leaves. It
-// starts after the grain has been deactivated, so no handler can wait for a message that the
-// migration holds back. Use it only in the grain's turns.
+/// MigrationSource is the part of a migration that runs on the node which the grain leaves. It
+/// starts after the grain has been deactivated, so no handler can wait for a message that the
+/// migration holds back. Use it only in the grain's turns.
 class MigrationSource {
 public:
     /// The migration of `hosting` must have begun, and the grain must be inactive.
@@ -57,8 +58,8 @@ private:
     PolledTask<Location> task_;
 };
 
-// MigrationTarget is the part of a migration that runs on the grain's next host. A drain of this
-// node waits while it exists. Use it only in the grain's turns.
+/// MigrationTarget is the part of a migration that runs on the grain's next host. A drain of this
+/// node waits while it exists. Use it only in the grain's turns.
 class MigrationTarget {
 public:
     /// Accepts the `offer`. `in_flight` must count in `Placement::migrations`.
@@ -75,6 +76,7 @@ public:
     /// Returns the row's epoch under the source.
     std::uint64_t source_epoch() const { return source_epoch_; }
 
+    /// Keeps a message from the source's mailbox until this node owns the row.
     void add_transferred(OwnedEnvelope message) { transferred_.push_back(std::move(message)); }
     /// Handles `state` and `proceed`.
     void on_control(GrainControl const& control);

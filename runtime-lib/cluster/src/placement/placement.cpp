@@ -1,3 +1,6 @@
+// Implements the list of hosted grains, and what Placement derives from the membership view: which
+// members scan the store, and which former owners may lose their rows.
+
 #include "placement/placement.hpp"
 
 #include "placement/migration.hpp"

@@ -1,5 +1,6 @@
 #pragma once
-// What the routes of one node's grains share.
+// What the routes of one node's grains share. Placement holds the membership view, the HostChooser,
+// the list of hosted grains and the counters of work that a drain waits for.
 
 #include <atomic>
 #include <bitset>
@@ -19,8 +20,9 @@
 
 namespace janus::detail {
 
-// WorkCounter counts pieces of work that are in flight, such as the migrations that a drain must
-// wait for. Each piece holds a token until it ends. It is thread-safe, and must outlive its tokens.
+/// WorkCounter counts pieces of work that are in flight, such as the migrations that a drain must
+/// wait for. Each piece holds a token until it ends. It is thread-safe, and must outlive its
+/// tokens.
 class WorkCounter {
 public:
     /// Counts as one piece of work for as long as it exists. A copy counts as another piece.
@@ -46,11 +48,13 @@ private:
     std::atomic<std::size_t> count_{0};
 };
 
-// HostedGrains lists the grains whose row this node owns and that have a cell or hibernate here,
-// whether they are active or not. It identifies them by their generations. It is thread-safe.
+/// HostedGrains lists the grains whose row this node owns and that have a cell or hibernate here,
+/// whether they are active or not. It identifies them by their generations. It is thread-safe.
 class HostedGrains {
 public:
+    /// Lists a grain, which must not be listed yet.
     void add(std::uint32_t generation, GrainType const& type);
+    /// Removes a grain, which must be listed.
     void remove(std::uint32_t generation, GrainType const& type);
     /// Returns up to `limit` generations after `cursor`, and advances the cursor. A cursor starts
     /// at 0, and returns to 0 after the last grain.
@@ -74,8 +78,8 @@ std::vector<NodeId> choose_scanners(MembershipView const& view, std::string_view
                                     std::set<NodeId> const& lagging = {},
                                     bool includes_starting = false);
 
-// Placement opens the routes of one node's grains, and holds what these routes share. It is
-// thread-safe. docs/internals/migration.md describes the protocols of this folder.
+/// Placement opens the routes of one node's grains, and holds what these routes share. It is
+/// thread-safe. docs/internals/migration.md describes the protocols of this folder.
 class Placement final : public GrainRoutes {
 public:
     Placement(GrainHost& its_host, Peers& its_peers, Lease const& its_lease);
@@ -86,6 +90,7 @@ public:
     bool holds_lease() const override { return lease.is_held(); }
     OwnerKind kind_of_owner(std::uint64_t owner) override;
 
+    /// Returns the latest view. The result never changes, because `set_membership` replaces it.
     std::shared_ptr<MembershipView const> membership();
     void set_membership(MembershipView membership);
     void set_reach(std::shared_ptr<ReachTable const> reach);

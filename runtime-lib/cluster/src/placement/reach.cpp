@@ -1,3 +1,6 @@
+// With each heartbeat, ReachMonitor repeats the proofs that are due, and publishes the result as a
+// report and a ReachTable. If its gaps block grains for long, it evacuates the node.
+
 #include "placement/reach.hpp"
 
 #include <span>
@@ -116,6 +119,8 @@ std::string ReachMonitor::readiness_problem()
     return readiness_problem_;
 }
 
+// -- proofs
+
 // The store is called without the lock, because it may report a result inside the call.
 void ReachMonitor::send_due_proofs()
 {
@@ -162,6 +167,10 @@ void ReachMonitor::on_result(Part& part, CommitResult const& result)
     }
 }
 
+// -- the comparison with other members
+
+// Returns whether another member has a gap for the part, and so needs a recent proof to compare
+// with.
 bool ReachMonitor::is_contested(Part const& part) const
 {
     return std::ranges::any_of(others_with_gaps_, [&](NodeId member) {
@@ -294,6 +303,10 @@ void ReachMonitor::publish()
     placement_.set_reach(table);
 }
 
+// -- evacuation
+
+// Migrates one batch of grains and repeats itself. It ends the membership once the migrations stall
+// or have taken too long.
 void ReachMonitor::evacuate()
 {
     if (!blocks_grains() || placement_.host.is_stopping()) {

@@ -1,6 +1,7 @@
 #pragma once
-// Proves which grains this node can activate, and frees the rows of the others.
-// docs/internals/reach.md gives the rules.
+// A node's *reach* is the set of grains that it can activate. A *proof* is a trial write for one
+// grain type in one shard (`Store::prove`), and a *gap* is a type and shard without a proof. A node
+// with gaps that other members lack gives up its rows. docs/internals/reach.md gives the rules.
 
 #include <functional>
 #include <optional>
@@ -10,9 +11,9 @@
 
 namespace janus::detail {
 
-// ReachMonitor proves for each grain type and each shard of the store that this node can activate
-// those grains, and compares the results with those of the other members. docs/internals/reach.md
-// gives the rules. It runs on the network thread, unless a method says otherwise.
+/// ReachMonitor proves for each grain type and each shard of the store that this node can activate
+/// those grains, and compares the results with those of the other members. It runs on the network
+/// thread, unless a method says otherwise.
 class ReachMonitor {
 public:
     /// `end_membership` is called at the end of each evacuation that is still needed by then.

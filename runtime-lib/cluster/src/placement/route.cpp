@@ -1,3 +1,6 @@
+// A route is a state machine. `locate` advances it until the grain is here, elsewhere, or waiting,
+// and control messages from other nodes change its state in between.
+
 #include "placement/route.hpp"
 
 #include <algorithm>
@@ -16,6 +19,7 @@ namespace janus::detail {
 
 namespace {
 
+// Completes the work that has only waited for this node to become the host.
 void admit_waiters(RouteContext& context, Hosting& hosting)
 {
     // The messages before the tokens are in the host's mailbox, which no later message overtakes.

@@ -14,6 +14,8 @@ class Route final : public GrainRoute {
 public:
     Route(Placement& placement, GrainActivation& grain) : context_(placement, grain) {}
 
+    // -- GrainRoute
+
     void resume(std::unique_ptr<HibernatingRoute> kept) override;
     void resume(std::unique_ptr<CachedLocation> location) override;
     Place locate(bool is_wanted) override;
@@ -37,6 +39,8 @@ public:
     void on_control(GrainControl const& control) override;
     void accept_transferred(OwnedEnvelope message) override;
     void ended(ExitReason const& reason) override;
+
+    // -- Requests from this node
 
     /// Replies with the grain's host, or with 0 if it cannot have one.
     void find_host(Reply<NodeId> reply);

@@ -1,3 +1,5 @@
+// Implements what the states of a Route share, in the order of the class RouteContext.
+
 #include "placement/route_context.hpp"
 
 #include <janus/mailbox.hpp>
@@ -9,6 +11,8 @@
 #include "task/until.hpp"
 
 namespace janus::detail {
+
+// -- Waiting work
 
 PendingWork& RouteContext::pending()
 {
@@ -74,6 +78,8 @@ void RouteContext::refuse_all(AskError const& error)
     pending_.reset(); // fails the calls of `cluster.migrate`
 }
 
+// -- Other nodes and time
+
 Address RouteContext::address_on(NodeId node) const
 {
     Address there = address_of(cell());
@@ -109,6 +115,8 @@ void RouteContext::wake_within(Duration time)
         arm(timer_, cell(), due.millis());
     }
 }
+
+// -- The store
 
 PolledTask<LoadResult> RouteContext::read_row()
 {

@@ -27,6 +27,7 @@ struct ExchangeId {
     friend bool operator==(ExchangeId, ExchangeId) = default;
 };
 
+/// The result of `cluster.migrate`.
 enum class MigrationOutcome : std::uint8_t { migrated, busy, not_capable };
 
 /// A call of `cluster.migrate` on this node.
@@ -46,8 +47,8 @@ struct PendingSubscriber {
 /// Keeps a Barrier closed for as long as it exists.
 using BarrierToken = std::shared_ptr<void const>;
 
-// PendingWork holds everything except messages that waits until a route knows the grain's host. A
-// route has it only while something waits.
+/// PendingWork holds everything except messages that waits until a route knows the grain's host. A
+/// route has it only while something waits.
 struct PendingWork {
     std::vector<PendingSubscriber> subscribers; // nodes that wait for a grant or a redirection
     std::vector<GrainControl> commands;
@@ -71,8 +72,8 @@ struct PendingWork {
     bool is_empty() const { return !needs_host() && confirmations.empty(); }
 };
 
-// RouteContext is what all states of a Route share: the grain, the work that waits for its host,
-// and access to other nodes, to the store and to a timer. Use it only in the grain's turns.
+/// RouteContext is what all states of a Route share: the grain, the work that waits for its host,
+/// and access to other nodes, to the store and to a timer. Use it only in the grain's turns.
 class RouteContext {
 public:
     /// How often a waiting route checks what does not wake it, such as the loss of a node.
@@ -102,9 +103,11 @@ public:
     bool is_watched() const;
     /// Returns whether a message or any other work needs the grain's host.
     bool is_needed() const;
+    /// Makes the grain activate on its host, even if it has no message.
     void request_activation();
     /// Tells the pending subscribers to try `host`, or the store if `host` is 0.
     void redirect_subscribers(NodeId host);
+    /// Replies to the callers of `Route::find_host` with `host`, which is 0 if there can be none.
     void reply_to_host_queries(NodeId host);
     /// Fails all waiting messages and all other work, because the grain cannot have a host.
     void refuse_all(AskError const& error);
@@ -113,15 +116,18 @@ public:
 
     /// Returns the address of the grain on another node.
     Address address_on(NodeId node) const;
+    /// Returns whether another node is known to be gone.
     bool is_lost(NodeId node) const { return node != self && is_node_lost(address_on(node)); }
     ExchangeId new_exchange(NodeId node) const { return {node, placement.peers.new_number()}; }
     /// Sends a control message to the grain's route on `exchange.node`, which may be this node.
     void send(ExchangeId exchange, GrainControl control) const;
+    /// Sends the control message `reply`, which names `host`. Does nothing if `request` is empty.
     void reply(ExchangeId request, NodeId host) const;
 
     // -- Time, measured from the start of the runtime
 
     Duration now() const { return milliseconds(now_milliseconds(cell())); }
+    /// Wakes the cell after `time` at the latest.
     void wake_within(Duration time);
     /// Returns the condition in a form that has the cell woken after `poll_interval` whenever it is
     /// false. Use it to wait for another node, because the loss of a node wakes no route.

@@ -1,3 +1,6 @@
+// LoadBalancer runs two independent mechanisms. Exchanges move grains by their measured load, and
+// levelling moves them by their number. Rebalancer only hides that class from the header.
+
 #include "rebalancing/load_balancer.hpp"
 
 #include <algorithm>
@@ -46,6 +49,7 @@ bool is_being_upgraded(MembershipView const& membership)
     return false;
 }
 
+// The history takes new samples at this interval.
 constexpr Duration update_interval = seconds(1);
 // Together with a random delay of up to one update, this gives an invitation about every 2 s.
 constexpr Duration min_invitation_interval = seconds(1);

@@ -13,7 +13,8 @@
 
 namespace janus::detail {
 
-// The frame with which two nodes hold an exchange.
+/// The frame of an *exchange*, in which a busy node (the source) learns the load of another node
+/// (the target), and may then give it grains.
 struct ExchangeFrame {
     static constexpr FrameKind kind = FrameKind::exchange;
     enum Step : std::uint8_t {
@@ -40,9 +41,9 @@ struct ExchangeFrame {
     }
 };
 
-// MigrationBackoff keeps a node from giving the same grain away again and again. That happens when
-// a grain causes load that is not measured as its own, because its host then always looks busier
-// than the others. It is not thread-safe.
+/// MigrationBackoff keeps a node from giving the same grain away again and again. That happens when
+/// a grain causes load that is not measured as its own, because its host then always looks busier
+/// than the others. It is not thread-safe.
 class MigrationBackoff {
 public:
     /// Returns whether this node may give away the grain with this generation at the time `now`.

@@ -1,3 +1,6 @@
+// LoadHistory adds weighted samples to exponentially decaying totals. Estimator turns those totals
+// into a LoadGraph, and discounts what may be sampling error.
+
 #include "rebalancing/load_history.hpp"
 
 #include <algorithm>
@@ -168,6 +171,7 @@ constexpr double deviations_for_target = 3;
 // The messages from local actors count if they exceed this many standard deviations.
 constexpr double deviations_for_actors = 2;
 
+// Implements `estimate_load`.
 class Estimator {
 public:
     Estimator(LoadHistory const& history, NodeId target) : history_(history), target_(target) {}

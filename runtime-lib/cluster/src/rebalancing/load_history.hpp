@@ -20,6 +20,7 @@ struct MessageCount {
         sum += messages * weight;
         variance += messages * messages * weight * (weight - 1);
     }
+    /// Multiplies the count by `factor`, and adjusts its variance.
     void decay(double factor)
     {
         sum *= factor;
@@ -30,10 +31,11 @@ struct MessageCount {
     double variance = 0; // of the sampling error
 };
 
-// LoadHistory turns the samples of one node's turns into decaying totals: for the node, for its
-// heaviest grains, and for the messages between them and others. It is not thread-safe.
+/// LoadHistory turns the samples of one node's turns into decaying totals: for the node, for its
+/// heaviest grains, and for the messages between them and others. It is not thread-safe.
 class LoadHistory {
 public:
+    /// What the samples say about one grain. All numbers decay.
     struct GrainTotals {
         Address address;
         NodeId host = 0;                 // 0 for this node
@@ -87,6 +89,7 @@ private:
     Edges edges_;
 };
 
+/// The input of `plan_migrations`, with the grains that its indices stand for.
 struct LoadEstimate {
     LoadGraph graph;
     std::vector<Address> addresses; // of the grains in the graph, in the same order

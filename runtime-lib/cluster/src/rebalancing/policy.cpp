@@ -1,3 +1,6 @@
+// Plans greedily. Each pass ranks single grains and clusters of grains by their gain, and adds
+// those that still gain after the better ones have been added.
+
 #include "rebalancing/policy.hpp"
 
 #include <algorithm>
@@ -20,6 +23,7 @@ constexpr int max_passes = 3;
 // The grains that migrate together.
 using Candidate = std::vector<std::size_t>;
 
+// Implements `plan_migrations`.
 class Planner {
 public:
     Planner(LoadGraph const& graph, NodeLoad source, NodeLoad target)

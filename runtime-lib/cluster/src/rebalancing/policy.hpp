@@ -20,6 +20,7 @@ inline constexpr double negligible_load = 0.1;
 /// The migrations of one plan share a few transactions of the store.
 inline constexpr std::size_t max_planned_migrations = 128;
 
+/// The present load of a node, and its capacity.
 struct NodeLoad {
     double load = 0;
     double cores = 1; // must be positive
@@ -44,6 +45,7 @@ struct LoadGraph {
     std::vector<Edge> edges; // at most one for each pair of different grains
 };
 
+/// The result of `plan_migrations`.
 struct MigrationPlan {
     std::vector<std::size_t> grains; // indices into `LoadGraph::grains`, the best first
     double load = 0;                 // the most that may leave the source with these grains

@@ -1,4 +1,5 @@
-// Starts actors on other nodes, for `spawn` and for supervisors; see
+// Starts actors on other nodes. `spawn` and supervised children both choose a node, and then ask it
+// through a RemoteStart. A supervised child also gets a ChildProxy on its supervisor's node. See
 // docs/internals/remote-actors.md.
 
 #include <atomic>
@@ -254,6 +255,7 @@ public:
     std::uint32_t const child;
 };
 
+// Records that the child has no node, so that its next start chooses freely.
 void forget_home(Cell& cell)
 {
     cold_state_of(cell).home = std::make_unique<ChildHome>(0);
@@ -543,6 +545,8 @@ private:
 };
 
 } // namespace
+
+// -- The functions of <janus/remote.hpp>
 
 // Implements `spawn Worker(…), node: …`, which yields a direct reference to the new actor. Only a
 // refused request is repeated, because after any other failure the actor may have run.

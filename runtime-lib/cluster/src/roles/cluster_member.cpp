@@ -1,3 +1,6 @@
+// ClusterMember starts and stops the parts of a member in order, and passes each event of the
+// membership on to the parts that depend on it.
+
 #include "roles/cluster_member.hpp"
 
 #include <algorithm>
@@ -110,6 +113,8 @@ private:
     NodeId cut_self_ = 0;    // the former id for which they have received `Cut`
 };
 
+// -- Joining and serving
+
 ClusterMember::ClusterMember(Options const& options, Net* net, Clock& clock, GrainHost& host)
     : options_(options), runtime_(host.runtime()), clock_(clock),
       network_(
@@ -221,6 +226,8 @@ void ClusterMember::hand_over_if_starting()
     }
 }
 
+// -- Draining and leaving
+
 void ClusterMember::request_end()
 {
     if (!is_ending_.exchange(true)) {
@@ -271,6 +278,8 @@ void ClusterMember::disconnect()
     network_.net().stop();
     lease_.revoke();
 }
+
+// -- Queries and watchers
 
 String ClusterMember::name()
 {
@@ -326,6 +335,8 @@ void ClusterMember::remove_watcher(ActorRef<ClusterEvent> const& actor)
 {
     network_.net().after(0, [this, actor] { watchers_->remove(actor); });
 }
+
+// -- The events of the membership
 
 // The peers are updated before the placement, because routes send to a member as soon as they see
 // it.

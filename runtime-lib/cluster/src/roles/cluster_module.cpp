@@ -1,3 +1,6 @@
+// MemberRole takes a ClusterMember through the stages in which a node starts and stops.
+// ClusterModule chooses between that role and those of the library for clients.
+
 #include "roles/cluster_module.hpp"
 
 #include <algorithm>
@@ -26,6 +29,8 @@ namespace {
 // A member gets this time even when --drain is used up, to record that it has left.
 constexpr Duration min_leaving_time = seconds(2);
 
+// The role under --cluster. When the node stops, it drains, stops its grains, delivers its last
+// messages and leaves, all within --drain.
 class MemberRole final : public NodeModule {
 public:
     MemberRole(Node& node, Clock& clock, std::vector<MemberExtension*> const& extensions)

@@ -15,6 +15,8 @@ class Node;
 /// A node gets this time to deliver its last messages, even when --drain is used up.
 inline constexpr Duration last_messages_time = seconds(1);
 
+/// Passes each stage of the node's life on to its role. Only the thread that starts and stops the
+/// node uses it.
 class ClusterModule final : public NodeModule {
 public:
     explicit ClusterModule(Node& node);

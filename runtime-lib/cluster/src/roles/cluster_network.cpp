@@ -1,3 +1,6 @@
+// Opens the network that the options ask for, and refuses to reach other machines without TLS
+// unless --insecure is given.
+
 #include "roles/cluster_network.hpp"
 
 #include <algorithm>

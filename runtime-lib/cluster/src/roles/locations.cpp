@@ -1,4 +1,5 @@
-// Implements the queries about nodes in the `cluster` module, and `cluster.migrate`.
+// Implements the functions of <janus/cluster.hpp> that concern nodes: `node_of`, `migrate`, `here`,
+// `watch` and `nodes`. Each tells a member from a client and from a node without a cluster.
 
 #include <janus/cluster.hpp>
 #include <janus/spawn.hpp>

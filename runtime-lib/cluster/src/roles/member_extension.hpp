@@ -16,14 +16,16 @@ class Peers;
 /// placement, so it may send to new members.
 class MemberExtension : public MembershipListener {
 public:
-    /// Is called once before the member listens, so that the extension can register its frames.
+    /// Called once before the member listens, so that the extension can register its frames.
     virtual void attach(ClusterMember& member) = 0;
     /// Lists the services that other members may use on this node.
     virtual void add_services(MemberProgram&) const {}
 
-    // These work like the functions of NodeModule, but are steps of the member's own.
+    /// Called on the network thread when the member begins to serve.
     virtual void on_serving() {}
+    /// Called when the member begins to drain.
     virtual void on_draining() {}
+    /// Returns false while the drain must wait for this extension.
     virtual bool may_leave() const { return true; }
 
 protected:

@@ -1,3 +1,6 @@
+// SessionPrimary runs the protocol for one session. SessionService holds all primaries and copies
+// of a node, and schedules their maintenance. Sessions, at the end, is their thread-safe interface.
+
 #include "session/sessions.hpp"
 
 #include <algorithm>
@@ -76,6 +79,8 @@ private:
 };
 
 } // namespace
+
+// -- The primary of one session
 
 // SessionPrimary is one node's responsibility for one session. It takes the session over, copies
 // each change to the backup, replaces the backup when necessary, and ends the session when it

@@ -1,6 +1,7 @@
 #pragma once
-// Keeps each session of a cluster in the memory of two nodes, as docs/internals/sessions.md
-// describes.
+// Keeps each session of a cluster in the memory of two nodes, a primary and a backup. A SessionRow
+// in the store names them. Grains reach their sessions through Sessions, which posts all work to
+// the SessionService. docs/internals/sessions.md describes the protocol.
 
 #include <atomic>
 #include <deque>
@@ -23,7 +24,7 @@ using SessionKey = std::string;
 /// A random number that the primary's copy and the backup's copy share. It is never 0.
 using CopyId = std::uint64_t;
 
-// The one kind of frame with which nodes replicate sessions.
+/// The one kind of frame with which nodes replicate sessions.
 struct SessionFrame {
     enum Operation : std::uint8_t {
         install = 1, ///< Creates a copy.
@@ -40,7 +41,7 @@ struct SessionFrame {
     CopyId copy = 0;
     Bytes bytes{};
     std::uint64_t request = 0; ///< A number that the reply repeats.
-    // For `install`, the version of the row that the write which names the copy will expect.
+    /// For `install`, the version of the row that the write which names the copy will expect.
     std::uint64_t epoch = 0;
     std::uint64_t etag = 0;
     JANUS_FRAME(session, operation, key, copy, bytes, request, epoch, etag)
@@ -49,8 +50,8 @@ struct SessionFrame {
 /// Returns the key of the grain's session, which is its type's name, a space and its encoded key.
 SessionKey session_key_of(GrainContext const& grain);
 
-// The row in the store that says where the copies of one session are. It never holds the session's
-// bytes. Its owner is the session's primary, and its epoch fences former primaries (decision 146).
+/// The row in the store that says where the copies of one session are. It never holds the session's
+/// bytes. Its owner is the session's primary, and its epoch fences former primaries (decision 146).
 struct SessionRow {
     static StoreKey store_key(SessionKey key)
     {
@@ -67,12 +68,13 @@ struct SessionRow {
     CopyLocation location;
 };
 
+/// One copy of a session's bytes. A takeover seals it, after which it accepts no update.
 struct SessionCopy {
     CopyId id;
     Bytes bytes;
     NodeId primary;
     NodeId holder; ///< This node's member id when the copy was installed.
-    // Once the row has a later version than this without naming the copy, it never will.
+    /// Once the row has a later version than this without naming the copy, it never will.
     std::uint64_t epoch;
     std::uint64_t etag;
     Duration used_at;              ///< The time of the last update, or of the last look at the row.
@@ -80,9 +82,10 @@ struct SessionCopy {
     bool is_sealed = false;
 };
 
-// CopyTable holds the copies of sessions on one node, both those of primaries and those of backups.
-// It outlasts the node's member id, so that a node which rejoins still has its copies. A session
-// usually has one copy here, and two while its copies are being replaced. It is not thread-safe.
+/// CopyTable holds the copies of sessions on one node, both those of primaries and those of
+/// backups. It outlasts the node's member id, so that a node which rejoins still has its copies. A
+/// session usually has one copy here, and two while its copies are being replaced. It is not
+/// thread-safe.
 class CopyTable {
 public:
     using Copies = std::map<SessionKey, std::vector<SessionCopy>, std::less<>>;
@@ -133,8 +136,8 @@ struct SessionUser {
 class SessionPrimary;
 class SessionService;
 
-// Sessions takes the calls of grains, the frames and the membership events to the SessionService.
-// It must outlive the runtime, and is thread-safe.
+/// Sessions takes the calls of grains, the frames and the membership events to the SessionService.
+/// It must outlive the runtime, and is thread-safe.
 class Sessions final : public SessionKeeper, public MembershipListener {
 public:
     using Work = std::function<void(SessionService&)>;
@@ -174,18 +177,22 @@ private:
     std::atomic<bool> may_leave_{true};
 };
 
-// SessionService is the cell in which all session protocols of one node run, so they need no locks.
-// It serves the other nodes' requests for its copies, polls its primaries, and looks for sessions
-// that need maintenance. Other threads reach it through `Sessions::post`.
+/// SessionService is the cell in which all session protocols of one node run, so they need no
+/// locks. It serves the other nodes' requests for its copies, polls its primaries, and looks for
+/// sessions that need maintenance. Other threads reach it through `Sessions::post`.
 class SessionService final : public Service {
 public:
     SessionService(Cell& cell, Placement& its_placement, Sessions& its_sessions);
     ~SessionService() override;
 
     // -- events
+    /// Makes this node the session's primary, and then passes the session's bytes to `user.opened`.
     void open(SessionKey const& key, SessionUser user);
+    /// Replicates a change. `done` gets `NodeLost` if the user or this primary has been replaced.
     void write(SessionKey const& key, std::uint64_t user, Bytes bytes, Replica::Done done);
+    /// Reports that the user has ended, which starts the time until the session expires.
     void close(SessionKey const& key, std::uint64_t user);
+    /// Handles a request or a reply from another member.
     void on_frame(NodeId from, SessionFrame const& frame);
     /// Continues the protocol of the session's primary, if this node has one.
     void poll(std::string_view key);

@@ -1,3 +1,6 @@
+// Polls each watched folder. After a reload that may have withdrawn trust, it verifies all open
+// connections again.
+
 #include "transport/certificate_monitor.hpp"
 
 #include <algorithm>
@@ -9,6 +12,7 @@ namespace janus::detail {
 
 namespace {
 
+// A change takes two polls to be loaded, because the files must have stayed the same in between.
 constexpr Duration certificate_poll_interval = seconds(1);
 // This lets an operator replace the files of all nodes before the links between them are closed.
 constexpr Duration revocation_delay = seconds(5);
@@ -37,6 +41,7 @@ std::string expiry_warning(CertificateValidity const& certificate, std::string c
 
 } // namespace
 
+// The progress of one pass over the connections of a folder.
 struct CertificateMonitor::Verification {
     std::shared_ptr<Certificates> certificates;
     std::vector<std::weak_ptr<TlsPeer>> remaining = certificates->peers();

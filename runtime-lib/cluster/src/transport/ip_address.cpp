@@ -1,3 +1,5 @@
+// Every address is held as an IPv6 address, with IPv4 mapped to ::ffff:0:0/96 (RFC 4291).
+
 #include "transport/ip_address.hpp"
 
 #include <algorithm>

@@ -1,3 +1,6 @@
+// Implements Net and Stream with Boost.Asio. TcpConnection owns a socket, TcpStream is the caller's
+// handle on it, and TcpNet runs the network thread. The functions for addresses come last.
+
 #include "transport/tcp_net.hpp"
 
 #include <map>
@@ -54,6 +57,8 @@ std::string text_of(tcp::endpoint const& at)
     return joined_address(is_mapped ? host.substr(host.rfind(':') + 1) : host,
                           std::to_string(at.port()));
 }
+
+// -- connections
 
 // A stream and its pending operations share this object, and the last owner closes the socket.
 class TcpConnection final : public Poller::Reader,
@@ -295,6 +300,7 @@ private:
     bool finishes_ = false;
 };
 
+// Destroying the stream closes the connection, which still sends what it has buffered.
 class TcpStream final : public Stream {
 public:
     TcpStream(tcp::socket socket, PeerKind peer_kind)
@@ -322,6 +328,8 @@ public:
 private:
     std::shared_ptr<TcpConnection> const connection_;
 };
+
+// -- the network
 
 class TcpNet final : public Net {
 public:
@@ -413,6 +421,7 @@ private:
     {
         WakeBatch const together;
         bool const should_continue = context_.run_one() != 0;
+        // The limit bounds how long the first event waits for its worker to be woken.
         for (int more = 64; more > 0 && context_.poll_one() != 0; --more) {
         }
         return should_continue;
@@ -438,6 +447,7 @@ private:
     void dial(tcp::resolver::results_type const& found, Connected const& connected)
     {
         auto const socket = std::make_shared<tcp::socket>(context_);
+        // This is the timeout of the attempt, in milliseconds; see PeerKind.
         after(peer_kind_ == PeerKind::nodes ? 2'000 : 30'000, [waiting = std::weak_ptr(socket)] {
             if (error_code ignored; auto const late = waiting.lock()) {
                 late->close(ignored);
@@ -464,6 +474,8 @@ std::unique_ptr<Net> open_tcp_net(PeerKind peer_kind)
 {
     return std::make_unique<TcpNet>(peer_kind);
 }
+
+// -- addresses
 
 std::string joined_address(std::string const& host, std::string const& port)
 {
@@ -498,7 +510,8 @@ std::string reachable_address(std::string const& address)
     if (char const* const pod = std::getenv("POD_IP")) {
         return joined_address(pod, port);
     }
-    // Connecting a UDP socket sends nothing, but chooses the route.
+    // Connecting a UDP socket sends nothing, but chooses the route. The two addresses are reserved
+    // for documentation (RFC 5737 and RFC 3849), and 9 is the discard port.
     asio::io_context context;
     for (char const* const far : {"192.0.2.1", "2001:db8::1"}) {
         asio::ip::udp::socket socket(context);

@@ -1,3 +1,6 @@
+// TlsStream runs OpenSSL on memory buffers, so that it works over any Stream. TlsNet wraps the
+// connections of a cluster in such streams, and checks the SPIFFE ids in their certificates.
+
 #include "transport/tls.hpp"
 
 #include <algorithm>
@@ -19,9 +22,11 @@ namespace janus::detail {
 
 namespace {
 
+// The most plaintext that one TLS record can hold (RFC 8446, section 5.1).
 constexpr std::size_t record_size = 16'384;
 
-// Serializes access to a session with a lock, because OpenSSL allows no concurrent calls on one.
+// The OpenSSL session of one connection. It has a lock, because OpenSSL allows no concurrent calls
+// on a session.
 class TlsSession final : public TlsPeer {
 public:
     TlsSession(std::unique_ptr<Stream> stream, SSL* ssl)
@@ -241,6 +246,8 @@ bool has_role(X509 const* certificate, std::string_view role_path, std::string c
     return std::ranges::count(clusters_in(certificate, role_path), cluster) != 0;
 }
 
+// Returns 1 if the certificate has an allowed role in the cluster and a valid chain, and otherwise
+// 0.
 int verify_chain(X509_STORE_CTX* chain, std::string const& cluster, bool may_be_client)
 {
     X509 const* const certificate = X509_STORE_CTX_get0_cert(chain);

@@ -11,16 +11,17 @@ class Certificates;
 
 // -- streams, which any thread may use
 
-// The links of a cluster use these callbacks. Either may be empty.
+/// The links of a cluster use these callbacks. Either may be empty.
 struct TlsCallbacks {
-    // Called when the handshake or a record fails, with the reason and with OpenSSL's verification
-    // result for the peer's certificate. It returns the text for `Stream::failure`.
+    /// Called when the handshake or a record fails, with the reason and with OpenSSL's verification
+    /// result for the peer's certificate. It returns the text for `Stream::failure`.
     std::function<std::string(std::string why, long verdict)> refused;
-    // Implements `Stream::has_client_certificate` for a certificate that has been verified.
+    /// Implements `Stream::has_client_certificate` for a certificate that has been verified.
     std::function<bool(X509 const* certificate)> is_client;
 };
 
-// Takes ownership of `session`, which `certificates` must have made.
+/// Returns a stream that encrypts `plain`. Takes ownership of `session`, which `certificates` must
+/// have made.
 std::unique_ptr<Stream> secure(std::unique_ptr<Stream> plain, SSL* session,
                                std::shared_ptr<Certificates> const& certificates,
                                TlsCallbacks callbacks = {});
@@ -36,12 +37,12 @@ struct TlsSettings {
     std::string cluster; // if it is empty, this side's own certificate decides
     std::function<void(std::string line)> warn; // called on the network thread
     bool is_client = false;
-    // Receives the loaded certificates. Only callbacks of the plain Net may reload them.
+    /// Receives the loaded certificates. Only callbacks of the plain Net may reload them.
     std::function<void(std::shared_ptr<Certificates> const&)> watch = nullptr;
 };
 
-// `plain` must outlive the result, whose destructor stops it. Throws ClusterError if other nodes
-// would reject this node's certificate.
+/// Returns a network whose connections use mutual TLS. `plain` must outlive the result, whose
+/// destructor stops it. Throws ClusterError if other nodes would reject this node's certificate.
 std::unique_ptr<Net> open_tls_net(Net& plain, TlsSettings settings);
 
 } // namespace janus::detail

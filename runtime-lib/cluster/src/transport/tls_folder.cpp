@@ -1,3 +1,6 @@
+// Inspects the certificates of an OpenSSL context, loads such a context from a folder, and reloads
+// it when the folder changes.
+
 #include "transport/tls_folder.hpp"
 
 #include <algorithm>
@@ -230,6 +233,8 @@ TlsFolder::Version TlsFolder::version() const
     add(client_authority_file);
     return version;
 }
+
+// -- reloading
 
 Certificates::Certificates(std::string folder, Load load, Warn warn)
     : folder_(std::move(folder)), load_(std::move(load)), warn_(std::move(warn))

@@ -96,11 +96,13 @@ public:
     SSL* new_session(bool has_dialled);
     /// Remembers a connection that uses a session of this object.
     void add_peer(std::weak_ptr<TlsPeer> peer);
+    /// Returns the connections that were added, some of which may have been closed.
     std::vector<std::weak_ptr<TlsPeer>> peers();
 
     /// Reloads files that have changed and have then stayed the same since the previous call.
     /// Returns whether any reload since that call may have withdrawn the trust in a peer.
     bool poll();
+    /// Returns the context that was loaded last.
     TlsContext context();
     /// Describes the certificates that are in use.
     std::vector<CertificateValidity> validities();

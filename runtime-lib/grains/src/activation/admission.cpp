@@ -1,3 +1,6 @@
+// The functions in this file unlink messages from a grain's mailbox and fail them, mostly through
+// `drop_messages_if`. They differ in which messages they select.
+
 #include "activation/admission.hpp"
 
 #include <algorithm>
@@ -49,6 +52,7 @@ template <class Predicate> void refuse_new_asks_if(Cell& cell, Predicate needs_s
                      [&](Envelope& message) { return is_ask(message) && needs_store(message); });
 }
 
+// Returns true if the message's handler may cause a commit.
 bool may_write(GrainType const& type, Envelope& message)
 {
     return type.persist == Persist::turn &&
@@ -56,6 +60,7 @@ bool may_write(GrainType const& type, Envelope& message)
             std::ranges::count(type.writing_messages, name_of_message(message)) != 0);
 }
 
+// Fails with `Overloaded` the asks for which the store could not activate the grain in time.
 void refuse_late_activations(StoreGate& gate, GrainContext const& grain, StoreGate::Need need)
 {
     if (!gate.is_busy()) {
@@ -166,7 +171,8 @@ void admit_while_stalled(Cell& cell, bool is_store_away)
     refuse_new_asks_if(cell, [=](Envelope&) { return is_store_away; });
 }
 
-// It waits until the private queue is empty, so that a long queue is not walked for each message.
+// Nothing is refused until the private queue is empty, so that a long queue is not walked for each
+// message.
 void refuse_new_writes(GrainContext const& grain)
 {
     if (grain.type().persist != Persist::turn || grain.cell().queue != nullptr ||

@@ -1,6 +1,6 @@
 #pragma once
-// How a grain turns away messages that it has not begun to handle. Call these functions only in the
-// turns of the grain's cell.
+// Admission control: how a grain refuses messages that it has not begun to handle, because the
+// store is unavailable or overloaded. Call these functions only in the turns of the grain's cell.
 
 #include <functional>
 
@@ -38,8 +38,8 @@ bool has_activating_message(Cell& cell);
 /// Turns the sends in the mailbox into dead letters, except those of timers.
 void drop_all_sends(GrainContext const& grain, AskError const& error);
 
-/// Looks at the new messages of a grain that is stalled by a repeated request to the store. New
-/// asks are refused if the store is away, and are otherwise admitted for good.
+/// Examines the new messages of a grain that is retrying a request to the store. New asks fail with
+/// `StorageFailed` if `is_store_away`. Otherwise they stay, and later calls leave them alone.
 void admit_while_stalled(Cell& cell, bool is_store_away);
 
 /// Refuses the new asks whose handlers may write, if the store is away for writing.

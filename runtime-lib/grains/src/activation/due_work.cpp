@@ -1,3 +1,6 @@
+// The timers, the batches and the scan follow each other in this file. DueQueue::Runner and DueScan
+// both activate a batch of grains, and then call `wait_for_due_batch`.
+
 #include "activation/due_work.hpp"
 
 #include <algorithm>
@@ -81,6 +84,7 @@ std::uint64_t requests_in_line(StoreGate& gate)
     return gate.load().backlog() + gate.waiting_count();
 }
 
+// Waits for up to a second while a kind of part has more than two batches of work queued.
 Task<> wait_for_parts(GrainHost& host)
 {
     auto const is_full = [&host](PartKind const* kind) {
@@ -135,6 +139,7 @@ Task<> wait_for_due_batch(GrainHost& host, Address last)
 
 } // namespace
 
+// The service that wakes the queued grains, one batch at a time.
 class DueQueue::Runner final : public Body {
 public:
     explicit Runner(DueQueue& queue) : queue_(queue), host_(queue.host_) {}
@@ -265,9 +270,11 @@ std::vector<StoreKey> ScanCursor::advance_within_tie(ListResult const& page, std
 
 namespace {
 
+// The pause between two scans, which is also the shortest period of a reminder.
 constexpr Duration scan_interval = seconds(1);
 // A process that has a reminder in memory has usually fired and stored it within this time.
 constexpr Duration scan_margin = milliseconds(200);
+// The longest pause between two visits of the due times that have many dormant rows.
 constexpr Duration max_backlog_interval = minutes(1);
 // A row can stay overdue for this time only because the death of its owner is not yet known.
 constexpr Duration min_backlog_age = seconds(30);
@@ -338,6 +345,7 @@ Task<std::vector<StoreKey>> without_dormant_rows(GrainHost& host, GrainType cons
     co_return live;
 }
 
+// Reads the rows, and yields those that are unreadable or still due at `time`.
 Task<std::vector<StoreKey>> rows_still_due(Store& store, std::vector<StoreKey> rows,
                                            std::int64_t time)
 {

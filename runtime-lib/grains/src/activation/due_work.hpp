@@ -37,7 +37,7 @@ class GrainHost;
 /// until the grain's first turn.
 struct ResumeTimer : Pooled, Timer {
     enum class Purpose : std::uint8_t {
-        timeout,
+        timeout,         ///< The grain is woken at once.
         due_work,        ///< The grain may have to wait in the DueQueue.
         due_work_in_cell ///< Like `due_work`, for a grain that keeps its cell.
     };

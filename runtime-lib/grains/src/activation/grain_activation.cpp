@@ -1,3 +1,6 @@
+// The life of a grain's cell: `try_activate` finds the grain's place and begins an incarnation, the
+// turns pass through to that incarnation, and `ended` sets the alarm for the next one.
+
 #include "activation/grain_activation.hpp"
 
 #include <utility>
@@ -38,7 +41,7 @@ constexpr Duration min_time_without_cell = seconds(1);
 // The waiter of a grain that has hibernated, until its `run` begins.
 constinit Waiter first_wait{nullptr, true};
 
-// The state must have pending work.
+// Returns the time until the state's pending work is due. The state must have such work.
 Duration time_until_work(GrainContext const& grain, GrainState const& state)
 {
     return milliseconds(std::min(milliseconds_until(grain.cell(), state.due_time().millis()),
@@ -67,7 +70,8 @@ Incarnation::Purpose purpose_of_first_message(GrainContext const& grain)
     return kind != nullptr && kind->screens(grain.type()) ? screening : use;
 }
 
-// Fails the asks if waiting would not help. A grain that migrates here is already in memory.
+// Returns true if memory is too short to activate the grain, and fails the asks if waiting would
+// not help. A grain that migrates here is already in memory.
 bool must_wait_for_memory(GrainContext const& grain)
 {
     GrainRoute* const route = grain.route();

@@ -71,10 +71,10 @@ class RowHandover;
 struct Hibernation;
 struct PendingAlarm;
 
-// GrainActivation activates and deactivates one grain in this process. It exists as long as the
-// grain has a cell, and so spans several incarnations. It keeps what outlives an incarnation, and
-// leaves the rest to the Incarnation. Except for the constructor and `resume`, everything runs in
-// the turns of the grain's own cell.
+/// GrainActivation activates and deactivates one grain in this process. It exists as long as the
+/// grain has a cell, and so spans several incarnations. It keeps what outlives an incarnation, and
+/// leaves the rest to the Incarnation. Except for the constructor and `resume`, everything runs in
+/// the turns of the grain's own cell.
 class GrainActivation final : public Pooled, public Activation, public GrainContext {
 public:
     /// `key` must outlive the activation.
@@ -139,7 +139,7 @@ public:
     bool is_in_use() const;
     /// Returns true while the row may stay overdue, because work is delayed or still in progress.
     bool may_stay_overdue() const;
-    /// The grain must be active.
+    /// Returns the present incarnation. The grain must be active.
     Incarnation& incarnation() const { return *incarnation_; }
     /// Returns the commits that are in flight or have failed, or null. A crash does not end them.
     CommitQueue* commits() const;
@@ -194,7 +194,7 @@ bool fits_hibernation(GrainContext const& grain, GrainState const& state);
 /// Returns true if the grain has been resumed, but its `run` has not yet reached its first receive.
 bool has_yet_to_run(Cell const& cell);
 
-/// The cell must belong to a grain.
+/// Returns the activation of a cell, which must belong to a grain.
 GrainActivation& activation_of(Cell& cell) noexcept;
 /// Returns the grain whose turn is running. Panics in any other actor, and in a task.
 GrainActivation& own_activation();

@@ -1,4 +1,5 @@
-// Connects the public headers, which know a GrainActivation only by name, to its parts.
+// Implements `Grain`, the base of every grain's body, and the functions of <janus/grain.hpp> that
+// act on the running grain. The public headers know a GrainActivation only by name.
 
 #include <janus/detail/grain/grain_base.hpp>
 #include <janus/detail/scheduler/current.hpp>
@@ -79,6 +80,8 @@ bool Saving::is_ready(Waiter const& waiter) noexcept
     return static_cast<Saving const&>(waiter).activation_.incarnation().committer().is_saved();
 }
 
+// -- Construction and activation
+
 Grain::Grain(GrainActivation& activation) : activation_(&activation)
 {
     activation.incarnation().state().object = this;
@@ -133,6 +136,8 @@ void Grain::finish_activation()
     activation_->incarnation().finish_activation();
     activation_->listeners.notify(ActivationListeners::Event::activated);
 }
+
+// -- Deactivation
 
 DeactivationReason Grain::deactivation_reason() const
 {
@@ -201,6 +206,8 @@ void Grain::finish_deactivation()
     current().effects = nullptr;
 }
 
+// -- Incarnations that run none of the grain's code
+
 bool Grain::skips_code() const
 {
     return activation_->incarnation().is_for_maintenance();
@@ -224,6 +231,8 @@ Behaviour Grain::deactivate_without_hooks()
     co_await saving;
     finish_deactivation();
 }
+
+// -- What the grain's own code calls
 
 void note_varying_field_used() noexcept
 {

@@ -1,3 +1,6 @@
+// Implements the index of names, the GrainHost that owns its shards, and the functions through
+// which generated code finds grains and formats their keys.
+
 #include "activation/grain_host.hpp"
 
 #include <algorithm>
@@ -587,9 +590,9 @@ void deactivate_grain(Address grain)
               }));
 }
 
-// -- Keys
+// -- Keys as text, and `cluster.sweep`
 
-// A key may have any length.
+// A key can be far too long for a line of the log.
 std::string shorten_key_text(std::string text)
 {
     // Strings are already escaped, but the program's own `to_text` could forge a line of the log.

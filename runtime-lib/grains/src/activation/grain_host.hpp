@@ -35,6 +35,7 @@
 
 namespace janus::detail {
 
+/// A NameRecord is the entry of one grain in the NameTable. The table's lock guards it.
 struct NameRecord : Pooled {
     /// What this node keeps of the grain beside its name. Only a GrainActivation has a cell.
     using State =
@@ -66,8 +67,10 @@ struct NameRecord : Pooled {
 /// inactive grains in memory, and moves the others to the NameArchive. The caller must hold `lock`.
 class NameTable {
 public:
+    /// Each shard has its own lock, so that lookups on different threads seldom contend.
     static constexpr std::uint32_t shards = 64;
 
+    /// Returns the shard in which the search for a grain begins.
     static std::uint32_t shard_of(GrainType const& type, std::string_view key) noexcept;
     static std::uint32_t shard_of(std::uint32_t generation) noexcept
     {
@@ -87,6 +90,8 @@ public:
     NameRecord* find_known(GrainType const& type, std::string_view key);
     /// Adds a record if there is none. Panics if the shard has run out of generations.
     NameRecord& find(GrainType const& type, std::string key);
+    /// Finds the record of a generation that this shard has issued, and reloads it if it is
+    /// archived.
     NameRecord& find(std::uint32_t generation);
     /// Returns null if the grain is unknown or archived.
     NameRecord const* find_in_memory(GrainType const& type, std::string_view key) const
@@ -94,10 +99,12 @@ public:
         auto const known = by_identity_.find(Identity{type.name, key});
         return known != by_identity_.end() ? *known : nullptr;
     }
+    /// Keeps the record from being archived.
     void mark_active(NameRecord& name) { inactive_.erase(&name); }
-    /// This may archive and delete the records of other inactive grains.
+    /// Allows the record to be archived. This may archive and delete the records of other inactive
+    /// grains.
     void mark_inactive(NameRecord& name);
-    /// Leaves the archiving to the next `mark_inactive`.
+    /// Works like `mark_inactive`, but leaves the archiving to its next call.
     void mark_inactive_quickly(NameRecord& name) { inactive_.insert(&name); }
     /// Returns the records in memory. The order is the same in every run, as simulations require.
     auto const& records() const { return by_generation_; }
@@ -159,6 +166,7 @@ public:
     GrainHost(GrainHost const&) = delete;
     GrainHost& operator=(GrainHost const&) = delete;
 
+    /// Returns the grain's address, and gives the grain a cell if it has none.
     Address find(GrainType const& type, std::string key);
     /// Finds a grain by the generation that its references carry; see `present_address`.
     Address find(std::uint32_t generation, bool for_message) override;
@@ -174,6 +182,7 @@ public:
     {
         return store_gates_.is_congested_cell(cell);
     }
+    /// Returns the type of a grain, without giving the grain a cell.
     GrainType const& type_of(Address grain);
     void tell(Address grain, GrainControl note) override;
     void accept_transferred(Address grain, OwnedEnvelope message) override;
@@ -256,7 +265,7 @@ public:
 
     MemoryGuard memory_guard{*this};
 
-    /// This is set before the first lookup. It is null outside a cluster.
+    /// The routes of a cluster, or null outside one. They are set before the first lookup.
     GrainRoutes* routes = nullptr;
 
     /// Is called when the store has been opened. It must not call `store`.
@@ -288,6 +297,7 @@ private:
     FencedStore* fenced_ = nullptr; // points into store_
 };
 
+/// Returns the node's host, which must exist.
 GrainHost& host_of(Runtime& runtime) noexcept;
 
 /// Returns the type with this stored name, or null if the program has none.

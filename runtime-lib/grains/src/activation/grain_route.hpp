@@ -29,9 +29,9 @@ public:
     virtual ~HibernatingRoute() = default;
 };
 
-// GrainRoute decides which node of a cluster hosts a grain. Every node that uses the grain has a
-// cell for it, so references are always local. The grain runs in one of these cells, and the others
-// forward their messages (decision 79). Only the turns of the local cell may use the route.
+/// GrainRoute decides which node of a cluster hosts a grain. Every node that uses the grain has a
+/// cell for it, so references are always local. The grain runs in one of these cells, and the
+/// others forward their messages (decision 79). Only the turns of the local cell may use the route.
 class GrainRoute {
 public:
     enum class Place : std::uint8_t {
@@ -56,7 +56,8 @@ public:
 
     // -- While the grain is inactive
 
-    /// With `is_wanted`, the grain should be activated even though it has no message.
+    /// Finds out which node hosts the grain. With `is_wanted`, the grain should be activated even
+    /// though it has no message.
     virtual Place locate(bool is_wanted) = 0;
     /// Releases the cell if the route has nothing to keep, or only a CachedLocation. If it returns
     /// true, the activation and the route have been destroyed.
@@ -99,15 +100,20 @@ public:
     virtual bool is_settled() const = 0;
     /// Returns whether the route's state is invalid. The grain's next turn then resets it.
     virtual bool is_lost() const = 0;
+    /// Returns the record of the receivers to which the grain has recently sent messages.
     virtual RecentReceivers& receivers() = 0;
     /// Holds the grain's state from a deactivation for a migration until the next activation.
     virtual std::unique_ptr<TransferredState>& transferred_state() = 0;
+    /// Handles a control message from `GrainDirectory::tell`.
     virtual void on_control(GrainControl const& control) = 0;
+    /// Accepts a message from the mailbox that a migration has transferred to this node.
     virtual void accept_transferred(OwnedEnvelope message) = 0;
     /// Called when an incarnation ends, or when an inactive grain is killed.
     virtual void ended(ExitReason const& reason) = 0;
 };
 
+/// GrainRoutes is what a GrainHost needs from its cluster: a route for each grain, and facts about
+/// the membership.
 class GrainRoutes {
 public:
     enum class OwnerKind : std::uint8_t { live_member, former_member, outsider };
@@ -117,7 +123,8 @@ public:
         std::size_t count = 0;
     };
 
-    /// Any thread may call this. It must not call back into the GrainHost.
+    /// Creates the route of a grain that has just got a cell. Any thread may call it. It must not
+    /// call back into the GrainHost.
     virtual std::unique_ptr<GrainRoute> open(GrainActivation& grain) = 0;
     /// Returns a number that changes when a member joins or leaves. Any thread may call it.
     virtual std::uint64_t membership_version() = 0;

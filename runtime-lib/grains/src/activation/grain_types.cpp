@@ -1,3 +1,6 @@
+// Each section of this file answers one question about the program's grain types: which are linked,
+// which only other versions have, what their schemas are, and which stored rows match none of them.
+
 #include "activation/grain_types.hpp"
 
 #include <algorithm>
@@ -245,6 +248,7 @@ namespace {
 
 using Types = std::vector<GrainType const*>;
 
+// Returns whether all keys are valid keys of the type.
 bool fits(GrainType const& type, std::vector<std::string> const& keys)
 {
     return std::all_of(keys.begin(), keys.end(),

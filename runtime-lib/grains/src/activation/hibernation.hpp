@@ -31,6 +31,7 @@ struct PendingAlarm : IdleGrain {};
 /// Holds a KnownRow in less memory.
 class PackedRow {
 public:
+    /// Takes the row over. `KnownRow::snapshot_at` and `needs_cleanup` are not kept.
     void pack(KnownRow row)
     {
         if (!row.contents.is_small()) {
@@ -46,6 +47,7 @@ public:
         stored_at_ = row.stored_at;
     }
 
+    /// Moves the row out again. Call it once after `pack`.
     KnownRow unpack()
     {
         KnownRow row{{}, etag_, epoch_, stored_at_};
@@ -68,7 +70,8 @@ private:
     Option<Timestamp> stored_at_;
 };
 
-/// The timer fires at the idle timeout, or when pending work is due.
+/// All that a node keeps of a hibernating grain. The timer fires at the idle timeout, or when
+/// pending work is due.
 struct Hibernation : IdleGrain {
     bool has_pending_work() const { return purpose == Purpose::due_work; }
 

@@ -1,3 +1,6 @@
+// An incarnation loads and restores its grain, decides in `settle` what happens at each wait, and
+// finally ends. The file follows that order.
+
 #include "activation/incarnation.hpp"
 
 #include <utility>
@@ -26,6 +29,7 @@ namespace janus::detail {
 
 namespace {
 
+// Creates the parts that every grain of the type has, because the Committer looks for them.
 GrainParts const& with_parts_of_type(GrainActivation& grain)
 {
     for (PartKind const* const kind : part_kinds()) {
@@ -81,6 +85,8 @@ Incarnation::Incarnation(GrainActivation& grain, std::unique_ptr<Hibernation> re
 }
 
 Incarnation::~Incarnation() = default;
+
+// -- Activation
 
 void Incarnation::begin_load()
 {
@@ -207,6 +213,8 @@ void Incarnation::bind_own_messages()
     });
 }
 
+// -- Requests and waits
+
 // A request may wait in the mailbox only if the grain's own code cannot take it from there.
 bool Incarnation::try_intercept(Envelope& request)
 {
@@ -289,6 +297,8 @@ try {
     record_failure();
     return Step::failed;
 }
+
+// -- Failures, the lease and the store
 
 // Remembers the exception being handled, which ends the incarnation, and what it means for callers.
 void Incarnation::record_failure()
@@ -376,6 +386,8 @@ void Incarnation::admit_messages()
         refuse_new_writes(grain_);
     }
 }
+
+// -- The end of the incarnation
 
 // A grain handles no message until it has expired, so a failing hook is tried only once.
 Incarnation::Step Incarnation::begin_expiry()

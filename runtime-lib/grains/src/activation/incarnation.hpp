@@ -38,10 +38,14 @@ public:
     ~Incarnation();
 
     // -- The steps of an activation, in order. Those that can fail throw.
+    /// Starts to load the row, and what the parts keep outside it.
     void begin_load();
     bool is_loaded() const;
+    /// Accepts the loaded row. Throws if it is damaged, could not be read, or has another owner.
     void check_row();
+    /// Decodes the row into the newly constructed object, and restores the parts.
     void restore();
+    /// Starts the idle timeout. Call it after `on_activate` has returned.
     void finish_activation();
 
     /// Implements `Activation::before_wait`.
@@ -60,6 +64,7 @@ public:
     /// which the incarnation has ended. Returns after how long a part needs the grain again.
     std::optional<Duration> end(Phase phase, ExitReason const& reason);
 
+    /// Returns true if none of the grain's code runs, which includes screening.
     bool is_for_maintenance() const { return purpose_ != Purpose::use; }
     bool is_screening() const { return purpose_ == Purpose::screening; }
     /// Returns the step that begins the deactivation of an expired grain.

@@ -1,3 +1,6 @@
+// Each poll updates the admission of activations, and advances the present round. A round surveys
+// the idle grains, and asks them to deactivate in batches.
+
 #include "activation/memory_guard.hpp"
 
 #include <algorithm>
@@ -22,6 +25,7 @@ constexpr std::int64_t short_percent = 70;
 constexpr std::int64_t full_percent = 80;
 // No process fills new pages much faster, so the next poll comes before the memory is full.
 constexpr std::int64_t max_growth_per_millisecond = 2 << 20;
+// The polls are most frequent during a round, and otherwise when the memory is nearly full.
 constexpr Duration min_poll_interval = milliseconds(1);
 constexpr Duration max_poll_interval = seconds(1);
 // Until the memory is full, grains in regular use stay, because they would be loaded again at once.
@@ -48,7 +52,8 @@ bool has_unstored_variables(GrainType const& type)
 
 Duration MemoryGuard::poll(std::int64_t used_bytes)
 {
-    // Cluster members shed their caches for so long, because that takes exchanges between them.
+    // A shortage lasts this long, so that members can shed their caches, because that takes
+    // exchanges between them.
     constexpr Duration min_shortage_time = seconds(5);
     Duration const now = milliseconds(host_.runtime().elapsed_milliseconds());
     bool const is_near_limit = used_bytes >= percent_of_limit(short_percent);

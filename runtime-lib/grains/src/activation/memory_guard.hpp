@@ -15,7 +15,7 @@ namespace janus::detail {
 
 class GrainHost;
 
-/// Is the `GrainActivation::idle_since` of a grain that is not active.
+/// The value of `GrainActivation::idle_since` of a grain that is not active.
 inline constexpr Duration not_active = milliseconds(-1);
 
 class MemoryGuard {
@@ -25,9 +25,11 @@ public:
 
     explicit MemoryGuard(GrainHost& host) : host_(host) {}
 
-    /// Takes the next step, given the memory that the process uses. Returns when to call it again.
+    /// Takes the next step, given the memory that the process uses. Returns the time until the next
+    /// call.
     Duration poll(std::int64_t used_bytes);
 
+    /// Returns whether grains may be activated, as of the last poll.
     Admission admission() const noexcept { return admission_.load(); }
     /// Returns whether the memory has been near its limit in the last seconds.
     bool is_short() const noexcept { return is_short_.load(std::memory_order_relaxed); }

@@ -1,3 +1,5 @@
+// The table of the registered kinds of parts.
+
 #include "activation/part_kind.hpp"
 
 #include <array>

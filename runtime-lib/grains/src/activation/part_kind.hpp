@@ -34,8 +34,8 @@ struct RowReceiver {
     std::function<bool(std::string_view)> decode; ///< Returns whether the fields could be read.
 };
 
-/// Says which grains need a GrainPart of one class. Any thread may call the functions that do not
-/// take a grain or its state.
+/// A PartKind creates the GrainParts of one class, says which grains need one, and recognises their
+/// requests. Any thread may call the functions that do not take a grain or its state.
 class PartKind {
 public:
     /// Returns the grain's part of this kind, which is made on first use.
@@ -57,10 +57,12 @@ public:
     /// Restores the part of a grain that has hibernated with pending work. A hidden field that only
     /// waits may be left only in `row.contents`. It runs on any thread, and must not use a timer.
     virtual void resume_pending_work(GrainActivation&) const {}
+    /// Returns whether this kind's work in grains of the type needs the scan for due rows.
     virtual ScanNeed scan_need(GrainType const&) const { return ScanNeed::none; }
     /// Returns true if the part has, or will have, work in a state that holds only hidden fields.
     virtual bool has_work_in(GrainType const&, GrainState const&) const { return false; }
 
+    /// Returns `RequestRole::none` unless the request belongs to this kind.
     virtual RequestRole role_of(Envelope const&) const { return RequestRole::none; }
     /// Returns the name of the message in a request with the role `call`, such as `Bank.Deposit`.
     virtual std::string name_of_call(Envelope&) const { return {}; }
@@ -96,12 +98,14 @@ protected:
     ~PartKind() = default;
 };
 
-/// Call it before any node starts. The kind must live until the program ends.
+/// Registers a kind. Call it before any node starts. The kind must live until the program ends.
 void add_part_kind(PartKind const& kind);
+/// Returns the kinds in the order of their registration.
 std::span<PartKind const* const> part_kinds();
 
 /// Returns the kind of part that handles the message, or null if the grain's own code does.
 PartKind const* kind_for_request(Envelope const& message);
+/// Returns `RequestRole::none` for a message that the grain's own code handles.
 RequestRole role_of_request(Envelope const& message);
 
 /// Decodes the hidden fields of all kinds.

@@ -1,3 +1,6 @@
+// Both the load and the handover are tasks that the grain's turns poll, and that retry after
+// transient failures of the store.
+
 #include "activation/row_loading.hpp"
 
 #include <fmt/format.h>
@@ -19,6 +22,7 @@ namespace {
 constexpr Duration handover_request_lifetime = seconds(3);
 // A tool needs a fraction of this time for one row, and an ask waits for longer.
 constexpr Duration max_loan_time = seconds(3);
+// The store does not report that the tool has given the row back, so the grain polls for it.
 constexpr Duration loan_poll_interval = milliseconds(20);
 
 // A store that cannot be opened is misconfigured, so waiting for it would not help.

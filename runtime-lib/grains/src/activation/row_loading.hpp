@@ -11,6 +11,7 @@
 
 namespace janus::detail {
 
+/// The result of a load, and how far the activation has come with it.
 struct LoadedRow {
     LoadResult result;
     bool has_own_layout = false; ///< The row has exactly the fields that this program would write.
@@ -34,6 +35,7 @@ public:
     RowHandover(RowHandover const&) = delete;
     RowHandover& operator=(RowHandover const&) = delete;
 
+    /// Returns true from the first `poll` on.
     bool has_begun() const { return task_.has_value(); }
     /// Returns whether the grain has stayed active for so long that the tool no longer waits.
     bool is_late() const { return grain_.now() > deadline_; }

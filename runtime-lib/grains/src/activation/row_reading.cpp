@@ -1,3 +1,6 @@
+// LimitedReads comes first in this file, because the search for one grain, the check of visibility
+// and the listing of keys all read through it.
+
 #include "activation/row_reading.hpp"
 
 #include <atomic>
@@ -28,7 +31,7 @@ namespace janus::detail {
 
 namespace {
 
-// Reports the failure to `done` if it returns false.
+// Counts the request as open. At the limit, it reports a failure to `done` and returns false.
 template <class Result>
 bool admit_request(RequestLimit& open, std::size_t limit, std::function<void(Result)>& done)
 {
@@ -230,6 +233,7 @@ std::string next_candidate(std::string const& key, std::string_view prefix)
     return head;
 }
 
+// The arguments of `stored_keys`, followed by its result so far.
 struct KeyQuery {
     LimitedReads store;
     GrainType const* type; // null if the program lacks it
@@ -332,6 +336,7 @@ Task<Result<List<Bytes>>> stored_keys(String type, String prefix, std::string af
 
 // -- The errors of queries
 
+// The private type of the errors that `query_error` returns.
 struct QueryError {
     struct Refused {
         template <class Archive> void serialize(Archive&, unsigned) {}

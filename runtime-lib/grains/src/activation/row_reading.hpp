@@ -37,19 +37,20 @@ private:
 
 // -- Whether a grain exists
 
-/// The values travel between a node and its clients.
+/// Says whether a grain exists. The values are sent between a node and its clients.
 enum class GrainPresence : std::uint8_t {
     unknown, ///< The store or the nodes cannot be reached.
     absent,  ///< The grain would be activated in its initial state.
-    possible
+    possible ///< The grain is in memory or has a row, which may be empty or damaged.
 };
 
-/// Is called once on any thread, unless the node stops first.
+/// Receives the result. It is called once on any thread, unless the node stops first.
 using PresenceFound = std::function<void(GrainPresence)>;
 
 /// Asks a node on behalf of a client, which has no store. Only a client has it in a slot.
 class RemotePresence {
 public:
+    /// Works like the free function `find_presence`, through a node.
     virtual void find_presence(GrainType const& type, std::string key, PresenceFound done) = 0;
 
 protected:
@@ -67,11 +68,13 @@ void find_presence(GrainHost& host, GrainType const& type, std::string key, Pres
 /// can name, which tells it from an error of the program with the same name.
 Error query_error(std::string_view name, String text = {});
 
+/// A row that a listing or a query has found.
 struct TimedRow {
     StoreKey key;
     RowTimes times;
 };
 
+/// The result of `check_visibility`.
 struct RowVisibility {
     std::vector<bool> is_visible = {};        ///< One for each row.
     std::optional<StoreFailure> failure = {}; ///< Is set if the result is unusable.

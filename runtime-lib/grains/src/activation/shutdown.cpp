@@ -1,3 +1,6 @@
+// A round posts one call to the cell of every grain, and the stopping thread waits until all those
+// calls have been released. Each public function runs one or more rounds.
+
 #include "activation/shutdown.hpp"
 
 #include <algorithm>
@@ -31,6 +34,7 @@ constexpr Duration last_round_time = seconds(1);
 constexpr int max_pauses = 1'000; // of one millisecond each
 // Nothing notifies the stopping thread when an outage of the store begins or ends.
 constexpr Duration outage_check_interval = milliseconds(50);
+// The pause between two searches for grains with unsaved changes.
 constexpr std::int64_t search_interval_ms = 5;
 
 struct RoundResult {
@@ -106,8 +110,9 @@ struct ShutdownTimes {
     Duration give_up_at; // ends the wait for the store
 };
 
-// A commit that is merely in flight counts too, because a frozen server fails no request for ten
-// seconds, and a locked row fails none at all.
+// Waits until the round is over and no grain waits for the store, or until the deadline. A commit
+// that is merely in flight counts too, because a frozen server fails no request for ten seconds,
+// and a locked row fails none at all.
 void await_round(GrainHost& host, RoundResult const& result, ShutdownTimes& times)
 {
     Runtime& runtime = host.runtime();
@@ -170,7 +175,7 @@ std::shared_ptr<RoundResult const> run_round(GrainHost& host, ShutdownTimes& tim
     return result;
 }
 
-// Call it after the threads have stopped.
+// Counts the sends and the unabandoned asks in a mailbox. Call it after the threads have stopped.
 std::size_t count_messages(Cell& cell)
 {
     cell.in_place = nullptr; // the cell may still be linked in a run queue

@@ -1,3 +1,6 @@
+// RowDecoder reads the program's own fields. The functions after it add the hidden and the unknown
+// fields, and apply the same steps to the state that a migration transfers.
+
 #include "activation/state_restoring.hpp"
 
 #include <algorithm>
@@ -30,6 +33,7 @@ std::string without_brackets(std::string place)
     return place;
 }
 
+// Returns the tags of the row's fields, without those of the hidden fields.
 std::vector<std::uint32_t> tags_of_own_fields(GrainType const& type, StoreRow const& row)
 {
     StateReader reader(std::string_view(row.bytes));
@@ -303,6 +307,7 @@ void report_unknown_fields(GrainContext const& grain, StateReader const& reader)
     grain.host().report_once(LogLevel::warning, std::move(line));
 }
 
+// Returns false if `RowDecoder::migrate` does, so that the row must be decoded as it is.
 bool migrate_schema(GrainContext const& grain, RowDecoder& decoder, StoreRow const& row,
                     GrainState& state)
 {

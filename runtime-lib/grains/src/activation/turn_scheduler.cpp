@@ -1,3 +1,6 @@
+// `TurnScheduler::between_messages` makes its decision in six numbered stages, and the sections
+// after it implement them in order. IdleTracker comes last.
+
 #include "activation/turn_scheduler.hpp"
 
 #include <algorithm>
@@ -29,7 +32,7 @@ void run_to_end(Behaviour coroutine)
     }
 }
 
-// -- Where the grain is
+// -- What the grain is in the middle of
 
 // The tasks of a nursery may use the state. Those that outlive their handler do not.
 bool TurnScheduler::is_in_nursery() const
@@ -44,8 +47,7 @@ bool TurnScheduler::is_between_handlers() const
     return cell.next == cell.root && cell.cold_state->interrupted.empty();
 }
 
-// Returns whether the grain has no handler or notification to finish before it migrates. Tasks that
-// outlive their handler do not count, because they end with the activation.
+// Tasks that outlive their handler do not count, because they end with the activation.
 bool TurnScheduler::may_leave() const
 {
     ColdState const& cold_state = *grain_.cell().cold_state;

@@ -100,16 +100,20 @@ public:
 
     /// Commits the last turn, and returns what the grain does next.
     Step between_messages();
-    /// Does the same for an incarnation that runs none of the grain's code. It ends when the parts
-    /// have nothing left to do, or as soon as that code is needed, which `is_wanted` may demand.
+    /// Works like `between_messages` for an incarnation that runs none of the grain's code. It ends
+    /// when the parts have nothing left to do, or as soon as that code is needed, which `is_wanted`
+    /// may demand.
     Step step_for_maintenance(bool is_wanted);
     /// Implements `Activation::begin_turn`.
     Behaviour begin_turn() { return turn_owner_->begin_turn(); }
     /// Runs the rest of a turn once the handler of the next message has returned.
     void finish_after_handler(Behaviour turn);
 
+    /// Returns true while the grain has an open nursery, whose tasks may use its state.
     bool is_in_nursery() const;
+    /// Returns true if the grain waits in its main `receive`, and not inside a handler.
     bool is_between_handlers() const;
+    /// Returns true if no handler or notification must finish before a migration or deactivation.
     bool may_leave() const;
     /// Returns true if there is work that runs the grain's code, and so needs its hooks first.
     bool needs_hooks() const;

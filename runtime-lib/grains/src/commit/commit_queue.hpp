@@ -43,6 +43,7 @@ public:
     }
 };
 
+/// The part of a commit that goes to one replica.
 struct ReplicaWrite {
     std::shared_ptr<Replica> replica;
     std::string bytes;
@@ -118,7 +119,7 @@ public:
 
     /// Returns the row's etag. Call it in the state `stored`.
     std::uint64_t etag() const;
-    /// Call it in the state `failed`.
+    /// Returns why the queue has failed. Call it in the state `failed`.
     Failure const& failure() const;
 
 private:

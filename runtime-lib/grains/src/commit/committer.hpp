@@ -70,6 +70,7 @@ enum class CommitState : std::uint8_t {
 
 class Committer {
 public:
+    /// All arguments must outlive the committer.
     Committer(GrainContext const& grain, GrainState& state, GrainParts const& parts);
     ~Committer();
 
@@ -95,14 +96,17 @@ public:
     /// Starts to store the state in the middle of a turn. Panics in `on_crash`.
     void save_now();
     /// Handles a wait in the middle of a message. The state is stored only if a save was requested,
-    /// or if a held message must leave before the handler can continue, or for a task's effects.
-    /// No message must leave for a wait that `is_independent`, so one that follows a change stays.
+    /// or if a held message must leave before the handler can continue, or for a task's effects. A
+    /// wait that `is_independent` does not depend on the held messages, so they stay held if the
+    /// state has changed.
     void settle_wait(bool is_independent);
 
     // -- The turn ends
 
     /// Undoes the atomic turn, whose handler has returned. Held replies fail with `reason`.
     void undo_turn(AskError const& reason);
+    /// Ends the atomic turn, whether it was kept or undone. The next `end_message` commits the
+    /// result.
     void end_atomic_turn();
     /// Reports that a turn has ended which has only read the state.
     void note_read(TurnCause cause);
@@ -133,7 +137,8 @@ public:
     }
     /// Returns true if a commit was in flight at the last `collect`, or has been started since.
     bool is_committing() const { return commit_state_ != CommitState::settled; }
-    /// Asks the queue instead, which another thread may have completed meanwhile.
+    /// Works like `is_committing`, but asks the queue, which another thread may have completed
+    /// meanwhile.
     bool has_unstored_turns() const noexcept;
     /// Returns true if every requested save is complete.
     bool is_saved() const { return !is_save_requested_ && !state_.is_erased() && !is_committing(); }

@@ -1,3 +1,6 @@
+// `expiry_time` defines when a row expires. `fate_of_row` applies it to a row in the store, and
+// Expiry to the row of an active grain.
+
 #include "commit/expiry.hpp"
 
 #include <algorithm>

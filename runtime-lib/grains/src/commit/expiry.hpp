@@ -11,6 +11,7 @@ namespace janus::detail {
 
 class GrainSession;
 
+/// Returns whether the stored state of this type is erased after an idle time.
 inline bool expires(GrainType const& type)
 {
     return type.expiry > Duration();
@@ -22,7 +23,7 @@ enum class RowFate : std::uint8_t { kept, erased_without_pending_work, erased };
 /// Judges a row that has fields, at the time `now`.
 RowFate fate_of_row(GrainType const& type, std::string_view key, RowTimes times, RowTime now);
 
-/// Belongs to one incarnation. Only the grain's turns use it.
+/// Tracks the expiry time of one incarnation's row. Only the grain's turns use it.
 class Expiry {
 public:
     Expiry(GrainContext const& grain, GrainState& state)
@@ -42,10 +43,11 @@ public:
     void on_restore(StoreRow const& row);
     /// Called after a turn that counts as use, before its commit. `session` may be null.
     void note_use(GrainSession* session);
-    /// Between these two, a write keeps the expiry time, unless a hook has changed the state
-    /// before.
+    /// Between `begin_upkeep` and `end_upkeep`, a write keeps the expiry time, unless a hook has
+    /// changed the state before.
     void begin_upkeep(Moment moment);
     void end_upkeep() { is_upkeep_ = false; }
+    /// Sets `stored_at` and the due time in the commit's write, if that stores the grain's fields.
     void add_to_commit(Commit& commit);
 
 private:

@@ -1,3 +1,5 @@
+// Forwards a grain's questions about its shard and the time to the objects of its node.
+
 #include "commit/grain_context.hpp"
 
 #include <fmt/format.h>
@@ -52,7 +54,8 @@ std::int64_t wall_milliseconds(Cell const& cell)
     return cell.runtime->clock().confirmed_time().millis();
 }
 
-// The confirmation of a gap wakes no timer, so a time within the gap is polled.
+// The confirmed time can lag behind the wall clock, and no timer fires when it catches up. A due
+// time between the two is therefore polled each second.
 std::int64_t milliseconds_until(Cell const& cell, std::int64_t due_time)
 {
     std::int64_t const if_confirmed = due_time - cell.runtime->clock().wall_time().millis();

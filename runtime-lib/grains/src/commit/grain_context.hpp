@@ -61,9 +61,11 @@ public:
     Duration now() const;
     /// Returns the shard of the store that has the grain's row, or 0 until the store is open.
     std::size_t store_shard() const;
-    /// These three concern that shard; see StoreGate and StoreOutage.
+    /// Returns the gate of the grain's shard.
     StoreGate& store_gate() const;
+    /// Returns `StoreOutage::is_away` for the grain's shard.
     bool is_store_away(StoreAccess access) const;
+    /// Calls `StoreOutage::note_success` for the grain's shard.
     void note_store_success(StoreAccess access) const;
 
 protected:
@@ -85,6 +87,7 @@ private:
     GrainRoute* route_ = nullptr;
 };
 
+/// Returns the key of the grain's row in the store.
 inline StoreKey row_of(GrainContext const& grain)
 {
     return {std::string(grain.type().name), grain.key()};

@@ -1,3 +1,5 @@
+// The names, help texts and labels under which the metrics of grains are exported.
+
 #include "commit/grain_metrics.hpp"
 
 namespace janus::detail {

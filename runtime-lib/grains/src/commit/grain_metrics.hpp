@@ -6,6 +6,7 @@
 
 namespace janus::detail {
 
+/// Each node has one in a slot. The constructor gives the name and the meaning of each metric.
 struct GrainMetrics {
     explicit GrainMetrics(MetricFamily::Registry& registry);
 

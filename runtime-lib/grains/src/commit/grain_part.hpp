@@ -91,10 +91,12 @@ public:
     /// Called whenever the grain looks for changes. The commit has no row if that is unchanged.
     virtual void add_to_commit(Commit&) {}
 
-    /// The activation asks for one need at a time, because some answers read the clock or a list.
+    /// Returns whether the part has this need now. The activation asks for one need at a time,
+    /// because some answers read the clock or a list.
     virtual bool needs(PartNeed) const { return false; }
 };
 
+/// The parts of one grain, in the order of their ranks.
 struct GrainParts : RankedList<GrainPart> {
     /// Returns the first part with the need, or null.
     GrainPart* first_with(PartNeed what) const

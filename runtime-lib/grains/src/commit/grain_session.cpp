@@ -1,3 +1,6 @@
+// TwoPhaseReplica ties a change of a session to a write of its grain's row. GrainSession loads,
+// decodes and commits the session fields through such a replica, or through a local one.
+
 #include "commit/grain_session.hpp"
 
 #include <fmt/format.h>
@@ -74,7 +77,8 @@ void TwoPhaseReplica::write(ReplicaWrite write, Done done)
 
 // -- The session of one grain
 
-// The commit queue orders all accesses, because the next incarnation waits for earlier commits.
+// Holds the session outside a cluster. The commit queue orders all accesses, because the next
+// incarnation waits for earlier commits.
 class GrainSession::LocalReplica final : public Replica {
 public:
     void write(ReplicaWrite write, Done done) override

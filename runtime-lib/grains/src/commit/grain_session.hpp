@@ -97,11 +97,14 @@ public:
     /// Decodes the loaded session. If this version of the program cannot read it, the session
     /// starts from its defaults, and the result is an error for the log.
     std::optional<std::string> restore();
-    /// Called instead for a grain that has hibernated, on any thread.
+    /// Replaces `restore` for a grain that has hibernated, on any thread.
     void resume();
-    /// Throws `StorageFailed` if the session is too large.
+    /// Adds a write to the replica if the session has changed. Throws `StorageFailed` if the
+    /// session is too large.
     void add_changes(Commit& commit);
+    /// Drops the unknown fields, because the grain has erased its state.
     void on_erase() { unknown_ = {}; }
+    /// Discards the changes of the session fields since the last write.
     void roll_back();
     bool has_unwritten_changes() { return encoded() != written_; }
 

@@ -1,3 +1,6 @@
+// StoredState works on encoded bytes, and chooses between a snapshot and an appended change.
+// GrainState encodes the object and the hidden fields for it, and handles `erase` and undo.
+
 #include "commit/grain_state.hpp"
 
 #include <climits>
@@ -72,7 +75,8 @@ void StoredState::drop_copy()
     log_->numbers.clear();
 }
 
-// The state must equal what is stored.
+// Makes the present state the baseline of a large state's next change. The state must equal what is
+// stored.
 void StoredState::advance_baseline(LiveState& state, Moment moment)
 {
     if (moment != Moment::at_rest || size_ < GrainThresholds::large_state_bytes()) {

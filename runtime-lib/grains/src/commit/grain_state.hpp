@@ -1,6 +1,7 @@
 #pragma once
-// The durable state of an active grain. It tracks how that state differs from the grain's row, and
-// prepares the next write. Only the grain's turns use it.
+// The durable state of an active grain. GrainState combines the grain's object with the
+// HiddenFields of its parts. Its StoredState tracks how they differ from the grain's row, and
+// prepares the next write. Only the grain's turns use these classes.
 
 #include <algorithm>
 #include <cstdint>
@@ -163,6 +164,7 @@ public:
     /// must have the program's own layout and lack no field, because `roll_back` relies on it. The
     /// first write is then a snapshot, as it is for every state that was stored with changes.
     void adopt(LiveState& state, std::string loaded);
+    /// Returns whether the state differs from the last write, and keeps the difference for `write`.
     bool has_changed(LiveState& state, Moment moment);
     /// Fills in the bytes to store. Call it right after `has_changed` has returned true, or
     /// after `restart`. `min_state_bytes` is a lower bound for the size of a new snapshot.
@@ -179,12 +181,14 @@ public:
     }
     /// Returns true if a change has been written since the last snapshot.
     bool has_written_change() const { return log_ != nullptr && log_->count != 0; }
-    /// Returns room for the next encoding of a large state, or 0 if the state is small.
+    /// Returns the capacity to reserve for the next encoding of a large state, or 0 if the state is
+    /// small.
     std::size_t expected_bytes() const { return size_ < large_value ? 0 : size_ + size_ / 32; }
     /// Returns the last stored state as one snapshot, and discards the change log. The state must
     /// be small, not yet stored, or prepared for `roll_back`.
     std::string const& rewind();
-    /// Call it before each turn that may be undone.
+    /// Makes sure that a copy of the stored bytes exists. Call it before each turn that may be
+    /// undone.
     void prepare_roll_back(LiveState& state);
     /// Calls `decode`, which must replace the state, with the last stored state as one snapshot.
     /// The next write may still be a change. No references into the state may exist.
@@ -265,6 +269,7 @@ public:
     /// Takes the unknown fields from the reader that has just decoded `object`.
     void keep_unknown_fields(StateReader& reader);
 
+    /// Returns whether the state differs from the last write, or a write is required anyway.
     bool has_changed(Moment moment);
     /// Returns true from `erase` until the next write.
     bool is_erased() const { return erased_ != nullptr; }
@@ -332,8 +337,8 @@ public:
     UnknownFieldKeeper unknown;
     KnownRow row;
     std::string kept_layout; ///< See `RowDecoder::layout_to_keep`.
-    /// Is set while the row exists only for bookkeeping. It then holds the encoding of the user's
-    /// state, so that its first change can be noticed.
+    /// This is set while the row exists only for bookkeeping. It then holds the encoding of the
+    /// user's state, so that its first change can be noticed.
     std::unique_ptr<std::string> unstored_fields;
     /// The revision of a state that a newer program has written, or 0. Writes keep it, because that
     /// program would otherwise migrate the state a second time.
@@ -359,7 +364,7 @@ private:
     std::unique_ptr<Erasure> erased_;
 };
 
-/// Is part of the message of each error that `follow_or_refuse` throws.
+/// This text is part of the message of each error that `follow_or_refuse` throws.
 inline constexpr std::string_view refused_change_reason =
     "holds a value with fields that only another version of the program knows";
 

@@ -1,3 +1,5 @@
+// Implements the gate of one shard, the set of all gates, and the backoff of a failed request.
+
 #include "commit/store_gate.hpp"
 
 #include <algorithm>

@@ -46,6 +46,7 @@ public:
         : runtime_(runtime), gates_(gates), shard_(shard), load_(runtime)
     {}
 
+    /// Returns the measured load of the gate's shard.
     StoreLoad& load() noexcept { return load_; }
     /// Counts the shard's `LimitedReads`.
     RequestLimit& reads() noexcept { return reads_; }
@@ -116,6 +117,7 @@ public:
     /// Adds the gates of a store that has just been opened. Only the first call has an effect.
     void set_shard_count(std::size_t count);
     std::size_t shard_count() const noexcept { return count_.load(std::memory_order_acquire); }
+    /// Returns the gate of a shard, which must be below `shard_count()`.
     StoreGate& operator[](std::size_t shard) noexcept
     {
         return shard == 0 ? first_ : others_[shard - 1];
@@ -173,6 +175,7 @@ public:
 
     /// Reports a transient failure, and wakes the cell when the next attempt is due.
     void back_off(StoreFailure const& failure);
+    /// Returns true once the delay of the last `back_off` has passed.
     bool is_due() const { return pause_ && pause_->has_ended(); }
 
 private:

@@ -7,6 +7,7 @@
 
 namespace janus::detail {
 
+/// Says why a turn runs. Each value is an index into `turn_rules`.
 enum class TurnCause : std::uint8_t {
     message,
     call, ///< An `ask` with a key, or an exposed call.
@@ -29,13 +30,15 @@ enum class TurnCommit : std::uint8_t {
 /// Says what an error in the handler's reply does to the turn; see `AskError::is_refusal`.
 enum class OnTurnError : std::uint8_t { keep, undo_refusal, undo };
 
-/// The uncommitted changes of a turn that panics are lost in every case.
+/// Says what a panic does to the grain. The uncommitted changes of a turn that panics are lost in
+/// every case.
 enum class OnTurnPanic : std::uint8_t {
     crash,
     crash_uncounted, ///< The runtime repeats the turn, so a supervisor does not count the crash.
     contain          ///< The grain stays active.
 };
 
+/// One row of the table `turn_rules`.
 struct TurnRules {
     TurnCommit commit;
     OnTurnError on_error;
@@ -50,7 +53,7 @@ inline constexpr auto turn_rules = [] {
     using enum OnTurnPanic;
     // clang-format off
     return std::to_array<TurnRules>({
-    //   commit     on_error              on_panic         hooks  use
+    ///   commit     on_error              on_panic         hooks  use
         {staged,    keep,                 crash,           true,  true},  // message
         {atomic,    undo_refusal,         crash,           true,  true},  // call
         {atomic,    undo,                 crash_uncounted, true,  true},  // post

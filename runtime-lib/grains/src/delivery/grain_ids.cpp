@@ -1,3 +1,6 @@
+// Converts between grains and GrainIds, and implements the functions that <janus/grain_ref.hpp>
+// declares for `GrainRef`.
+
 #include "delivery/grain_ids.hpp"
 
 #include <janus/detail/scheduler/current.hpp>

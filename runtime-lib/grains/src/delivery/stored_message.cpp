@@ -1,3 +1,6 @@
+// Encodes messages and replies with the codec of the cluster, but refuses the references that are
+// valid only in a running process.
+
 #include "delivery/stored_message.hpp"
 
 #include <fmt/format.h>
@@ -153,6 +156,8 @@ Option<AskError> load_reply(std::string_view bytes, void* value, WireType const&
     return is_read ? none : Option<AskError>(reader.error_of_reply());
 }
 
+// -- Names and errors
+
 std::string text_of_message(StoredMessage const& message)
 {
     std::string_view const names = message.type_names.view();
@@ -172,6 +177,8 @@ AskError message_too_large()
 {
     return {AskError::Failed{String("MessageTooLarge")}};
 }
+
+// -- The stored replies to calls with a key
 
 bool StoredTombstones::try_expire(Timestamp now)
 {

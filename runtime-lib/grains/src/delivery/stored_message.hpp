@@ -25,12 +25,13 @@ struct WireType;
 /// A message must fit into the outbox in its sender's row.
 constexpr std::size_t max_stored_message_bytes = std::size_t{4} << 20;
 
-/// Panics if the message cannot be stored, or has more than `max_bytes`.
+/// Encodes a message. Panics if it cannot be stored, or has more than `max_bytes`.
 StoredMessage store_message(Envelope& message, std::size_t max_bytes);
 /// Encodes a message for an outbox, with its layout and its span. Panics as `store_message` does.
 StoredMessage store_post(Envelope& message, SpanContext const* span = nullptr,
                          std::size_t max_bytes = max_stored_message_bytes);
 
+/// The result of `load_message`.
 struct LoadedMessage {
     OwnedEnvelope envelope; ///< Null if this program cannot read the message.
     std::string reason;     ///< Why the envelope is null.
@@ -42,7 +43,7 @@ LoadedMessage load_message(Runtime const& runtime, StoredMessage const& message,
 
 /// Encodes the reply to a call with a key, for `load_reply`. Panics if it cannot be stored.
 Bytes store_reply(void const* value, WireType const& type);
-/// Does the same, but returns nothing if the value is too large or nests too deeply.
+/// Works like `store_reply`, but returns nothing if the value is too large or nests too deeply.
 Option<Bytes> try_store_reply(void const* value, WireType const& type);
 
 /// Returns a name for the log, such as `AccountMsg.Deposit`.
@@ -53,6 +54,7 @@ std::string text_of_message(StoredMessage const& message);
 /// Returns the name of the error of a returned post, or an empty string. It never reveals a reply.
 std::string shown_error_of(StoredPost const& post);
 
+/// Returns `AskError::Failed` with the name `MessageTooLarge`.
 AskError message_too_large();
 
 // -- The stored replies to calls with a key
@@ -75,6 +77,7 @@ struct CallKey {
     }
 };
 
+/// What a grain remembers of one call with a key.
 struct StoredReply {
     Bytes request;              ///< Tells a repetition from another request; see `record_request`.
     std::uint64_t sequence = 0; ///< The number of a client's call, or 0.

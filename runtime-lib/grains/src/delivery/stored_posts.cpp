@@ -1,3 +1,6 @@
+// Three ways to handle StoredPosts: a fast encoder for few posts, the changes that an active grain
+// makes, and the access to the row of an inactive grain.
+
 #include "delivery/stored_posts.hpp"
 
 #include <cstring>
@@ -151,7 +154,7 @@ Option<Bytes> try_encode_small(StoredPosts const& posts)
 
 namespace {
 
-// The limit keeps rows small, because each snapshot writes the whole row.
+// These limits keep rows small, because each snapshot writes the whole row.
 constexpr std::size_t max_outbox_bytes = std::size_t{4} << 20;
 constexpr std::size_t max_dead_letter_bytes = std::size_t{4} << 20;
 constexpr std::int64_t max_dead_letters = 10'000;
@@ -320,8 +323,8 @@ void PostState::prune_mark(GrainId const& sender, PostNumber clock)
 
 namespace {
 
-// A clock below the mark has started again after a deletion, and only the sender of an old mark can
-// have been deleted.
+// Returns true if the sender can no longer deliver a post up to the mark. A clock below the mark
+// has started again after a deletion, and only the sender of an old mark can have been deleted.
 bool has_settled(StoredPosts const& sender, MarkToCheck const& mark, PurgePeriod const& period)
 {
     if (sender.clock < mark.number) {

@@ -1,6 +1,7 @@
 #pragma once
-// What a grain stores for its posts, and the two ways to it: through the state of an active grain,
-// and through the row of an inactive one.
+// What a grain stores for its posts. The stored types come first, and StoredPosts combines them. An
+// active grain changes that field through PostState. The functions at the end read it from the row
+// of an inactive grain.
 
 #include <algorithm>
 #include <array>
@@ -34,7 +35,7 @@ class GrainHost;
 /// two conversions below relate it to the wall clock.
 enum class PostNumber : std::int64_t { none = 0, max = INT64_MAX };
 
-/// Returns the number as people see it.
+/// Returns the number as an integer, for the log and for tools.
 constexpr std::int64_t digits_of(PostNumber number)
 {
     return static_cast<std::int64_t>(number);
@@ -170,6 +171,8 @@ template <> struct janus::type_info<janus::detail::TurnOutcome> {
 
 namespace janus::detail {
 
+// -- The stored field
+
 /// A message in a form that another version of the program can read.
 struct StoredMessage {
     String type_names; ///< The present and former names of the protocol; see `wire_names_of`.
@@ -188,13 +191,14 @@ struct StoredMessage {
     }
 };
 
-/// The values are stored.
+/// Says who gets a post, and what its sender learns. The values are stored.
 enum class PostKind : std::uint8_t {
     message, ///< Made by `post`. The sender learns only of a refusal.
     call,    ///< Made by `step.ask`. The sender's workflow gets the reply.
     notice   ///< Goes to the receiver's workflow, instead of to the grain's code.
 };
 
+/// One post in an outbox, or one dead letter.
 struct StoredPost {
     GrainId receiver;
     StoredMessage message;
@@ -289,6 +293,8 @@ struct StoredPosts {
 /// thread may call it.
 Option<Bytes> try_encode_small(StoredPosts const& posts);
 
+// -- The posts of an active grain
+
 /// PostState holds the StoredPosts of an active grain. Every change goes through it, so that it
 /// knows when a commit is needed and how large the outbox is. Only the grain's turns use it.
 class PostState final : public HiddenField {
@@ -327,13 +333,17 @@ public:
     void add_again(StoredPost post, Timestamp wall_time);
     /// Replaces a post in the outbox by one with the same message.
     void update(PostNumber number, StoredPost post);
+    /// Removes a post, which must be in the outbox.
     void remove(PostNumber number);
+    /// Moves a post, which must be in the outbox, to the dead letters.
     void move_to_dead_letters(PostNumber number);
     /// Removes a dead letter and returns it, or null if there is none with this number.
     Option<StoredPost> take_dead_letter(PostNumber number);
+    /// Returns true if the dead letters exceed the limit of their number or their size.
     bool has_too_many_dead_letters() const;
     /// Returns the clock of the last write. No delivery that has left has a higher one.
     PostNumber written_clock() const { return written_clock_; }
+    /// Advances the logical clock to at least `minimum`.
     void raise_clock(PostNumber minimum);
     /// Takes the row off the list of the reminder scan. The outbox must be empty.
     void cancel_recovery();
@@ -344,6 +354,7 @@ public:
 
     // -- As a receiver
 
+    /// Records the last committed post of a sender, and raises the clock to its number.
     void set_mark(GrainId const& sender, PostMark mark);
     /// Forgets a sender that had no pending post for this grain at the time `clock`.
     void prune_mark(GrainId const& sender, PostNumber clock);

@@ -1,3 +1,5 @@
+// Encodes the ledger's row, and words the advice for each kind of quarantined work.
+
 #include "quarantine/attempt_ledger.hpp"
 
 #include <fmt/format.h>
@@ -11,7 +13,8 @@ namespace janus::detail {
 
 namespace {
 
-// A true culprit ends one more process after each pause.
+// Quarantined work is tried again after this pause, so a true culprit ends one more process an
+// hour.
 constexpr Duration quarantine_pause = minutes(60);
 
 struct StoredLedger {

@@ -41,6 +41,7 @@ constexpr bool is_returned_work(WorkKind kind)
     return kind == WorkKind::post || kind == WorkKind::returned_post;
 }
 
+/// One attempt at recovered work, or one piece of quarantined work.
 struct LedgerEntry {
     /// If several entries cover the same work, the highest state counts.
     enum State : std::uint8_t {
@@ -91,8 +92,9 @@ using AttemptLedger = std::vector<LedgerEntry>;
 /// Returns a hash that identifies a piece of work, or a sequence of posts, in all processes.
 std::uint64_t subject_of(StoreKey const& grain, WorkKind kind, std::string_view name);
 
+/// Returns the key of the ledger's row.
 StoreKey ledger_key();
-/// Returns an empty ledger if the row is absent or damaged.
+/// Decodes the ledger, which is empty if the row is absent or damaged.
 AttemptLedger ledger_in(StoreRow const& row);
 /// Takes the row from its last writer and stores the ledger in it. That fails with `conflict` if
 /// the row has changed since it was `read`. `now` is in milliseconds since 1970.

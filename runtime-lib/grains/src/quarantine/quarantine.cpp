@@ -1,3 +1,7 @@
+// An Attempt waits in the AttemptQueue, which decides what may run. The Quarantine records those
+// decisions in the ledger before it announces them. The last section is the part that makes an
+// Attempt for a grain's activation.
+
 #include "quarantine/quarantine.hpp"
 
 #include <algorithm>
@@ -225,8 +229,8 @@ bool is_within_backoff(LedgerEntry const& work, LedgerEntry const& found,
     return now.wall < std::min(lost_at, Timestamp::from_milliseconds(work.at)) + suspect_backoff;
 }
 
-// Returns `run` if the work may run as soon as its group has room, and sets the size of that group.
-// The ledger is sorted by subject, and stays so.
+// Returns `run` if the work may run as soon as its group has capacity, and sets the size of that
+// group. The ledger is sorted by subject, and stays so.
 AttemptVerdict judge(AttemptRequest& request, AttemptLedger& ledger, AttemptQueue::Times const& now)
 {
     LedgerEntry& work = request.entry;
@@ -433,10 +437,12 @@ constexpr Duration ledger_poll_interval = seconds(2);
 // Most failures are conflicts with another node, whose write takes a few milliseconds.
 constexpr Duration min_ledger_backoff = milliseconds(2);
 constexpr Duration max_ledger_backoff = milliseconds(250);
+// The longest time for which a shutdown waits for the last write of the ledger.
 constexpr Duration ledger_flush_time = seconds(1);
 
 } // namespace
 
+// The service that runs the rounds, and repeats a failed one after a backoff.
 class Quarantine::Recorder final : public Body {
 public:
     explicit Recorder(Quarantine& owner) : owner_(owner) {}
@@ -554,7 +560,8 @@ std::vector<LedgerEntry> Quarantine::quarantined()
     return quarantined_;
 }
 
-// If the row is unusable for good, the work runs without a record, because it would never run else.
+// If the row is unusable for good, the work runs without a record, because it would otherwise never
+// run.
 Task<StoreStatus> Quarantine::run_round()
 {
     Store& store = host_.store();

@@ -21,6 +21,7 @@ namespace janus::detail {
 
 struct AttemptRequest;
 
+/// Describes work that may have been running when a process ended.
 struct RecoveredWork {
     WorkKind kind;
     std::string name;       ///< Tells the work from the grain's other work of this kind.
@@ -29,6 +30,7 @@ struct RecoveredWork {
     std::int64_t last = 0;
 };
 
+/// Says whether the work of an Attempt may run. The verdicts from `run` on are final.
 enum class AttemptVerdict : std::uint8_t {
     recording, ///< The grain is woken after a write, for which it may hold its messages back.
     queued,    ///< The grain is woken later. It must take messages, because a suspect may ask it.
@@ -110,6 +112,7 @@ public:
     /// `process` identifies this process in the ledger, and must not be 0.
     explicit AttemptQueue(std::uint64_t process) : process_(process) {}
 
+    /// Queues an attempt. The result stays valid until a round after its `cell` has become null.
     AttemptRequest& add(Cell& grain, LedgerEntry work)
     {
         ++waiting_count_;
@@ -188,9 +191,9 @@ private:
     std::vector<LedgerEntry> quarantined_;
 };
 
-/// Calls `note_loss` if the node has a quarantine.
+/// Calls `Quarantine::note_loss` if the node has a quarantine.
 void note_process_loss(Runtime& runtime);
-/// Calls `note_stop_request` if the node has a quarantine.
+/// Calls `Quarantine::note_stop_request` if the node has a quarantine.
 void note_stop_request(Runtime& runtime);
 
 /// Returns the kind of the part that makes an Attempt for a grain's activation, if recovered work

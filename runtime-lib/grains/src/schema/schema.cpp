@@ -1,3 +1,6 @@
+// Parses the JSON of a schema, turns its types into layouts, and merges the secret marks of several
+// versions. A type is a name or an array such as `["struct", MEMBER...]`.
+
 #include "schema/schema.hpp"
 
 #include <algorithm>

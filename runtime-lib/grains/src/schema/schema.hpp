@@ -22,14 +22,16 @@ using Form = detail::LayoutForm;
 using Member = Layout::Member;
 using Type = detail::LayoutType;
 
-// An error in an input of an operator. Its message says what is wrong and what to do.
+/// An error in an input of an operator. Its message says what is wrong and what to do.
 struct Problem : std::runtime_error {
     using std::runtime_error::runtime_error;
 };
 
-// Throws Problem if the text is not valid JSON.
+/// Throws Problem if the text is not valid JSON.
 json::value parse(std::string_view text);
+/// Returns the value as JSON text.
 std::string text_of(json::value const& value);
+/// Returns the content of a JSON string. Throws for any other value.
 inline std::string string_of(json::value const& value)
 {
     return json::value_to<std::string>(value);
@@ -37,7 +39,7 @@ inline std::string string_of(json::value const& value)
 
 struct Schema;
 
-// Returns the schema of the grain type with this stored name. Only its key need be described.
+/// Returns the schema of the grain type with this stored name. Only its key need be described.
 using SchemaLookup = std::function<Schema(std::string const& type)>;
 
 /// Says what a layout that is read from a schema is for.
@@ -49,11 +51,12 @@ enum class LayoutFor {
 /// Returns the layout of a type that refers to no named types.
 Layout layout_of(json::value const& written);
 
+/// The schema of one grain type. Its parts, such as `key` and `state`, are returned as layouts.
 struct Schema {
     json::value facts;        // null if the store has no schema for the type
     SchemaLookup lookup = {}; // without it, the key in a `GrainRef` is only bytes
 
-    // Returns a substitute for the missing schema of a type whose key may be secret.
+    /// Returns a substitute for the missing schema of a type whose key may be secret.
     static Schema with_secret_key();
 
     std::string name() const { return string_of(facts.at("name")); }
@@ -61,25 +64,27 @@ struct Schema {
     /// Returns the layout of a type that is written somewhere in `facts`.
     Layout layout_of(json::value const& written, LayoutFor use = LayoutFor::tools) const;
     Layout key() const { return part("key"); }
-    // Returns whether the part of the key at this position is marked `@secret`.
+    /// Returns whether the part of the key at this position is marked `@secret`.
     bool is_secret_in_key(std::size_t position) const;
     bool has_secret_key_part() const;
-    // Also treats as secret what `other`, another version of this schema, marks as secret.
+    /// Also treats as secret what `other`, another version of this schema, marks as secret.
     void add_secrets_of(Schema const& other);
-    // Treats the variables that `later` lacks as secret, because they may have become secret ones.
+    /// Treats the variables that `later` lacks as secret, because they may have become secret ones.
     void mask_fields_missing_in(Schema const& later);
     Layout state() const { return part("state"); }
-    // Schemas in a store describe no messages.
+    /// Schemas in a store describe no messages.
     bool has_messages() const { return facts.as_object().contains("messages"); }
     Layout messages() const { return part("messages"); }
-    // The error types of the program, and the arguments of generic ones, are the cases of a union.
+    /// The error types of the program, and the arguments of generic ones, are the cases of a union.
     bool has_errors() const { return facts.as_object().contains("errors"); }
     Layout errors() const { return part("errors"); }
     bool has_session() const { return facts.as_object().contains("session"); }
     Layout session() const { return part("session"); }
+    /// Returns whether the grain stores its state, as every grain with a schema in a store does.
     bool stores() const { return !has_messages() || facts.at("stores").as_bool(); }
     bool refuses_unknown() const { return facts.as_object().contains("refuses_unknown"); }
     bool is_workflow() const { return facts.as_object().contains("is_workflow"); }
+    /// Returns the `migrate` steps, in the order of the schema.
     std::vector<detail::StateTypes::Step> steps(LayoutFor use) const;
     /// Returns the tags that lead to each place in the member `in_place` or `edited`.
     std::vector<std::vector<std::uint32_t>> places(std::string_view member) const;

@@ -1,3 +1,6 @@
+// The first half of this file decodes bytes to JSON, and the second half encodes JSON. The keys of
+// grains use both, because a `GrainRef` contains one.
+
 #include "schema/state_json.hpp"
 
 #include <algorithm>
@@ -49,6 +52,7 @@ json::value json_of_float(double number)
     return std::isfinite(number) ? json::value(number) : json::value(to_text(number).to_std());
 }
 
+// Walks through encoded bytes and their type together. Throws Problem if they do not fit.
 class Decoder {
 public:
     Decoder(SchemaLookup const& lookup, Secrets secrets)
@@ -298,6 +302,7 @@ std::string hexadecimal(std::string_view bytes)
 
 namespace {
 
+// Throws Problem unless `holds`. `more` is appended to the message.
 void expect(bool holds, Type type, json::value const& value, std::string const& more = {})
 {
     if (!holds) {
@@ -342,6 +347,7 @@ int bits_of_integer(Form form)
                  static_cast<int>(form < Form::uint8 ? Form::int8 : Form::uint8));
 }
 
+// Returns the number that encodes the value, and checks that it is in the range of its type.
 i128 number_of(Type type, json::value const& value)
 {
     Form const form = type.form();

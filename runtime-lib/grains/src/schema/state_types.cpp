@@ -1,3 +1,6 @@
+// Builds StateTypes from a schema, and checks the `migrate` steps against the layout of a stored
+// row.
+
 #include "schema/state_types.hpp"
 
 #include <algorithm>

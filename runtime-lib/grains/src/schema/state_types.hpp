@@ -1,6 +1,7 @@
 #pragma once
-// StateTypes is the part of a grain's schema that decides whether stored bytes may be read. It
-// never changes after its construction, so any thread may use it.
+// StateTypes is the part of a grain's schema that decides whether stored bytes may be read, and
+// whether a schema migration would lose any of them. It never changes after its construction, so
+// any thread may use it.
 
 #include <cstdint>
 #include <string>

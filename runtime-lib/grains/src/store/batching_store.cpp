@@ -1,3 +1,6 @@
+// BatchingStore packs each call into a Request and reports its result. BatchQueue passes the
+// requests of one connection to its thread.
+
 #include "store/batching_store.hpp"
 
 #include <algorithm>

@@ -18,8 +18,8 @@
 
 namespace janus::detail {
 
-// Turns each call into a Request, which the subclass passes to the BatchQueue of one of its
-// connections.
+/// Turns each call into a Request, which the subclass passes to the BatchQueue of one of its
+/// connections.
 class BatchingStore : public Store, public StorePurging {
 public:
     void read(StoreKey key, Loaded done) final;
@@ -33,8 +33,10 @@ public:
     void list_candidates(CandidateQuery query, CandidatesListed done) final;
     void edit(RowEdit change, Committed done) final;
     bool is_shared() const final { return true; }
+    /// Returns the size limit of one write, in bytes.
     std::size_t max_value() const { return max_value_; }
 
+    /// Names the method that a Request stands for.
     enum class Call : std::uint8_t {
         read,
         locate,
@@ -49,18 +51,19 @@ public:
         prove,
         ping // asks for nothing, and calls `listed`
     };
-    // Holds the large arguments and results of `candidates` and `edit`, so that requests stay
-    // small.
+    /// Holds the large arguments and results of `candidates` and `edit`, so that requests stay
+    /// small.
     struct PurgeCall {
         RowEdit edit = {};
         CandidateQuery query = {};
         std::vector<PurgeCandidate> found = {};
     };
     static constexpr std::uint32_t no_route = UINT32_MAX;
-    // Holds the arguments of a call, and later its result.
+    /// Holds the arguments of a call, and later its result.
     struct Request {
         Call call;
-        // Every call keeps its key here. `claim` also uses `epoch`, and `due` uses `next_reminder`.
+        /// Every call keeps its key here. `claim` also uses `epoch`, and `due` uses
+        /// `next_reminder`.
         StoreWrite write;
         std::uint64_t from = 0; // used by `due` and `claim`; the next three only by `claim`
         std::uint64_t to = 0;
@@ -74,7 +77,7 @@ public:
         CommitResult commit_result = {};
         ListResult list_result = {};
         std::shared_ptr<PurgeCall> purge = {};
-        // The group of keys by which a store with several connections has chosen one.
+        /// The group of keys by which a store with several connections has chosen one.
         std::uint32_t route = no_route;
         bool has_been_refused = false; // An engine may try once more before it blames the row.
 
@@ -82,25 +85,26 @@ public:
     };
     using Requests = std::span<Request>;
 
+    /// The largest number of requests that share one transaction.
     static constexpr std::size_t max_batch = 256;
 
     std::string const& name() const { return name_; }
-    // Fails all requests. With `is_outcome_unknown`, their writes may have happened anyway.
+    /// Fails all requests. With `is_outcome_unknown`, their writes may have happened anyway.
     static void fail(Requests requests, StoreFailure const& failure, bool is_outcome_unknown);
-    // Returns whether the request could activate a grain. Handing an own row over does not count.
+    /// Returns whether the request could activate a grain. Handing an own row over does not count.
     bool takes_grain(Request const& request) const;
-    // Fails such a request because a restore is unfinished, and returns false for any other.
+    /// Fails such a request because a restore is unfinished, and returns false for any other.
     bool try_refuse_activation(Request& request) const;
-    // Passes the results to the callers. It waits while another thread does the same.
+    /// Passes the results to the callers. It waits while another thread does the same.
     void report(Requests requests) const;
 
 protected:
-    // `name` appears in messages. `max_value` is the size limit of one write, in bytes.
+    /// `name` appears in messages. `max_value` is the size limit of one write, in bytes.
     BatchingStore(std::string name, std::size_t max_value)
         : name_(std::move(name)), max_value_(max_value)
     {}
 
-    // Passes the request to a BatchQueue. Any thread may call both methods.
+    /// Passes the request to a BatchQueue. Any thread may call both methods.
     virtual void enqueue(Request&& request) = 0;
     virtual void enqueue_commit(StoreWrite&& write, Committed&& done);
 
@@ -110,9 +114,9 @@ private:
     mutable Lock report_lock_;
 };
 
-// BatchQueue is the queue and the thread of one connection to a database. The thread passes all
-// requests that have queued up to one transaction, so that many grains share one disk sync (group
-// commit). Any thread may add requests.
+/// BatchQueue is the queue and the thread of one connection to a database. The thread passes all
+/// requests that have queued up to one transaction, so that many grains share one disk sync (group
+/// commit). Any thread may add requests.
 class BatchQueue {
 public:
     using Request = BatchingStore::Request;
@@ -128,6 +132,7 @@ public:
         : run_(std::move(run)), order_(order)
     {}
 
+    /// Queues a request, and wakes the thread if necessary.
     void add(Request&& request);
     /// Works like `add`, but builds the request in place.
     void add_commit(StoreWrite&& write, Store::Committed&& done);
@@ -151,8 +156,8 @@ private:
     WorkThread thread_{[this] { return run_queued(); }};
 };
 
-// Implements MemberTable by calling an engine's blocking `TableResult run(TableRequest const&)` on
-// a dedicated thread.
+/// Implements MemberTable by calling an engine's blocking `TableResult run(TableRequest const&)` on
+/// a dedicated thread.
 template <class Engine> class ThreadedMemberTable final : public MemberTable {
 public:
     template <class... Arguments>

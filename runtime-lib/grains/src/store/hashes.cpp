@@ -1,3 +1,5 @@
+// A stored checksum is the checksum of a row's bytes, XORed with that of its metadata.
+
 #include "store/hashes.hpp"
 
 #include <array>

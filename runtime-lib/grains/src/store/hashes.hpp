@@ -20,7 +20,7 @@ std::uint64_t checksum_of(std::string_view bytes, std::uint64_t before = 0);
 /// Returns what an engine keeps in the column `checksum`. It covers the row's key, etag, revision
 /// and times too, and whether the row is erased.
 std::uint64_t stored_checksum(StoreWrite const& write);
-/// Returns the same for a `RowEdit` that rewrites this row.
+/// Returns the `stored_checksum` for a `RowEdit` that rewrites this row.
 std::uint64_t stored_checksum_of_rewrite(StoreKey const& key, StoreRow const& row);
 /// Reverses `stored_checksum`, given a row as the engine has read it. If any covered value is
 /// damaged, the result is neither 0 nor the checksum of the row's bytes.

@@ -1,3 +1,6 @@
+// MemoryRows::Table holds the rows, and each owner uses them through a MemoryRows::View, which is a
+// Store. Every request runs under one lock, and completes inside the call.
+
 #include "store/memory_store.hpp"
 
 #include <set>
@@ -151,6 +154,7 @@ struct MemoryRows::Table {
     std::atomic<Timestamp> deleted_logical_time{Timestamp()};
 };
 
+// The store of one owner. Despite its name, it is unrelated to the views of `@view`.
 class MemoryRows::View final : public Store, public StoreViews, public StorePurging {
 public:
     View(std::shared_ptr<Table> table, std::uint64_t owner)

@@ -1,5 +1,5 @@
 #pragma once
-// The store that holds its rows in memory.
+// The store that holds its rows in memory, and its rules for claims and commits.
 
 #include <algorithm>
 #include <cstdint>
@@ -19,6 +19,7 @@ inline bool is_vacant(StoreRow const& row, FormerOwners const& former)
            std::ranges::count(former.if_dead, row.owner) != 0;
 }
 
+/// Applies the write to the row, or returns `conflict` if the etag or the epoch differs.
 inline CommitResult commit_to(StoreRow& row, StoreWrite const& write)
 {
     if (row.etag != write.expect_etag || row.epoch != write.epoch) {
@@ -40,15 +41,15 @@ inline CommitResult commit_to(StoreRow& row, StoreWrite const& write)
     return {StoreStatus::done, row.etag = write.expect_etag + 1};
 }
 
-// MemoryRows holds rows in memory, for `--store memory` and for the store that simulated nodes
-// share. It assumes that every former owner of a row is dead. Any thread may use it.
+/// MemoryRows holds rows in memory, for `--store memory` and for the store that simulated nodes
+/// share. It assumes that every former owner of a row is dead. Any thread may use it.
 class MemoryRows {
 public:
     MemoryRows();
 
-    // Returns a store through which `owner`, which must not be 0, uses the rows.
+    /// Returns a store through which `owner`, which must not be 0, uses the rows.
     std::unique_ptr<Store> open(std::uint64_t owner) const;
-    // Returns the rows without locking. Only a simulation, which has one thread, may call this.
+    /// Returns the rows without locking. Only a simulation, which has one thread, may call this.
     std::map<StoreKey, StoreRow>& all();
 
 private:

@@ -16,6 +16,7 @@ namespace janus::detail {
 
 class NameArchive {
 public:
+    /// The fields of a `NameRecord` that identify a grain.
     struct Entry {
         std::uint32_t generation;
         std::uint32_t number;
@@ -29,9 +30,11 @@ public:
     explicit NameArchive(Report report_failure = [](std::string const&) {});
     ~NameArchive();
 
-    // Adds the entries that are not archived yet. Returns false if the file cannot be written. Some
-    // of the entries may then be missing, but all that were added earlier can still be found.
+    /// Adds the entries that are not archived yet. Returns false if the file cannot be written.
+    /// Some of the entries may then be missing, but all that were added earlier can still be found.
     bool add(std::span<Entry const> entries);
+    /// Both overloads return nothing for a name that is not archived. They throw std::system_error
+    /// if the file cannot be read.
     std::optional<Entry> find(std::uint32_t generation);
     std::optional<Entry> find(std::string_view type, std::string_view key);
 

@@ -39,12 +39,14 @@ struct PurgeCandidate {
     bool is_owner_alive = false; ///< Unspecified for the rows of this process.
 };
 
+/// Asks for up to `limit` candidates that follow the position `after`.
 struct CandidateQuery {
     PurgePosition after;
     RowTime until = {}; ///< The highest `purge_at`.
     std::size_t limit = 0;
 };
 
+/// The result of a CandidateQuery.
 struct CandidatePage {
     StoreStatus status = StoreStatus::unavailable;
     std::vector<PurgeCandidate> rows = {};
@@ -68,7 +70,7 @@ struct RowEdit {
     Timestamp logical_time = {};
 };
 
-/// Returns whether the write leaves a candidate.
+/// Returns whether the row is a PurgeCandidate after the write.
 inline bool leaves_candidate(StoreWrite const& write)
 {
     return write.erase || write.revision == no_fields_revision || write.purge_at.is_set();
@@ -98,8 +100,8 @@ protected:
 /// can tell whether its write was stored.
 inline constexpr Duration min_row_lifetime = milliseconds(500);
 
-// PurgePeriod says how long the remains of a grain stay in the store, and so what a row that has
-// been deleted can have held. Each node has one in a slot. Any thread may use it.
+/// PurgePeriod says how long the remains of a grain stay in the store, and so what a row that has
+/// been deleted can have held. Each node has one in a slot. Any thread may use it.
 class PurgePeriod {
 public:
     /// The shortest period that can be configured.
@@ -109,6 +111,7 @@ public:
         : clock_(clock), length_(std::clamp(configured, minimum, max_timer_delay))
     {}
 
+    /// Returns the confirmed wall time, by which the purge judges the age of rows.
     Timestamp now() const { return clock_.confirmed_time(); }
     Duration length() const { return length_; }
     /// Returns a time that no logical clock in a deleted row had passed.

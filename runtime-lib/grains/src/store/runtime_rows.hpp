@@ -11,31 +11,31 @@
 
 namespace janus::detail {
 
-// The type name under which schema rows are stored.
+/// The type name under which schema rows are stored.
 inline constexpr std::string_view schema_type = "@schema";
-// The type name of the rows that say where the copies of a session are.
+/// The type name of the rows that say where the copies of a session are.
 inline constexpr std::string_view session_row_type = "@session";
-// The type name of the rows with which `janusc state` asks a program without a cluster for the row
-// of a grain. Such a row belongs to the tool and is overdue, so the scan for reminders finds it.
+/// The type name of the rows with which `janusc state` asks a program without a cluster for the row
+/// of a grain. Such a row belongs to the tool and is overdue, so the scan for reminders finds it.
 inline constexpr std::string_view handover_row_type = "@handover";
 
-// The key of these two kinds of rows is the grain's type, a space, and the grain's key. Returns
-// where the latter begins, or 0 if the key has another form. The name of a generic type may contain
-// spaces, but an encoded key begins with the byte 10.
+/// The key of a session's row and of a handover row is the grain's type, a space, and the grain's
+/// key. Returns where the latter begins, or 0 if the key has another form. The name of a generic
+/// type may contain spaces, but an encoded key begins with the byte 10.
 inline std::size_t grain_key_position(std::string_view session_key)
 {
     return session_key.find(" \n") + 1;
 }
 
-// Returns whether rows of this type belong to the runtime, and not to a grain.
+/// Returns whether rows of this type belong to the runtime, and not to a grain.
 inline bool is_runtime_row_type(std::string_view type)
 {
     return type.starts_with('@');
 }
 
-// Returns whether a store with shards keeps the rows of this type on its coordinator. Every
-// activation may need them, so they must not depend on any worker. The scan for reminders visits
-// only the shards.
+/// Returns whether a store with shards keeps the rows of this type on its coordinator. Every
+/// activation may need them, so they must not depend on any worker. The scan for reminders visits
+/// only the shards.
 inline bool is_catalog_type(std::string_view type)
 {
     return is_runtime_row_type(type) && type != session_row_type && type != handover_row_type;

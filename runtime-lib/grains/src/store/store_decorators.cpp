@@ -1,3 +1,5 @@
+// Implements FencedStore, and then the store that `make_faulty` returns.
+
 #include "store/store_decorators.hpp"
 
 #include <algorithm>
@@ -196,6 +198,7 @@ void FencedStore::follow_failover(std::uint64_t timeline, std::function<void(Ver
     });
 }
 
+// Checks that the new primary has the recent claims for this node.
 void FencedStore::verify_own_rows(std::function<void(Verdict)> done)
 {
     // The last read destroys this object. It needs no lock, because the store runs one callback at
@@ -229,6 +232,8 @@ void FencedStore::verify_own_rows(std::function<void(Verdict)> done)
 
 namespace {
 
+// Delays and fails requests when `Faults` says so. A simulation has one thread, so it needs no
+// lock.
 class FaultyStore final : public ForwardingStore, public StoreViews {
 public:
     FaultyStore(std::unique_ptr<Store> store, Faults& faults)

@@ -15,8 +15,8 @@
 
 namespace janus::detail {
 
-// ForwardingStore passes every call to another store. A decorator overrides the calls that it
-// changes.
+/// ForwardingStore passes every call to another store. A decorator overrides the calls that it
+/// changes.
 class ForwardingStore : public Store {
 public:
     explicit ForwardingStore(std::unique_ptr<Store> store) : store_(std::move(store)) {}
@@ -60,14 +60,14 @@ protected:
     std::unique_ptr<Store> store_;
 };
 
-// FencedStore is the store of a cluster's member. After a failover it refuses requests until the
-// membership knows whether the node may keep its grains, so that nothing which rests on a lost
-// commit reaches the new primary (decision 81). Any thread may use it.
+/// FencedStore is the store of a cluster's member. After a failover it refuses requests until the
+/// membership knows whether the node may keep its grains, so that nothing which rests on a lost
+/// commit reaches the new primary (decision 81). Any thread may use it.
 class FencedStore final : public ForwardingStore, public StoreViews, public StorePurging {
 public:
-    // What this node alone can tell about a failover.
+    /// What this node alone can tell about a failover.
     enum class Verdict : std::uint8_t { nothing_lost, unknown, may_have_lost };
-    // Each level includes the levels before it.
+    /// Each level includes the levels before it.
     enum class Access : std::uint8_t { none, own_rows, all };
 
     using ForwardingStore::ForwardingStore;
@@ -88,19 +88,21 @@ public:
         return store_->features().purging->deleted_logical_time();
     }
 
-    // See `StoreTimelines::stay_on`. Call it for the first timeline that the node sees.
+    /// See `StoreTimelines::stay_on`. Call it for the first timeline that the node sees.
     void stay_on(std::uint64_t timeline);
-    // Blocks all access, lets the earlier requests fail, and then moves on to `timeline`. Call it
-    // again if the verdict is unknown, but not before `done` has run.
+    /// Blocks all access, lets the earlier requests fail, and then moves on to `timeline`. Call it
+    /// again if the verdict is unknown, but not before `done` has run.
     void follow_failover(std::uint64_t timeline, std::function<void(Verdict)> done);
-    // Call it after each successful heartbeat on the timeline that this store is on.
+    /// Forgets the claims that a standby must have by now. Call it after each successful heartbeat
+    /// on the timeline that this store is on.
     void on_heartbeat();
+    /// Sets which requests pass. The others fail with a transient failure.
     void allow(Access access) noexcept { access_ = access; }
-    // Makes queries and listings fail from the given time on `clock`, because other nodes may then
-    // be writing to a new primary. `clock` must outlive this object.
+    /// Makes queries and listings fail from the given time on `clock`, because other nodes may then
+    /// be writing to a new primary. `clock` must outlive this object.
     void trust_server_until(Clock& clock, Duration time_since_boot) noexcept;
 
-    // `ClusterSettings::lossy_timeline` as it was when this node last began to serve.
+    /// `ClusterSettings::lossy_timeline` as it was when this node last began to serve.
     std::atomic<std::uint64_t> lossy_timeline{0};
 
 private:
@@ -123,8 +125,8 @@ private:
     Epochs earlier_own_rows_;
 };
 
-// Wraps a store for simulations, and injects the faults that real stores have. A request may be
-// delayed or refused, or its outcome may be reported as unknown.
+/// Wraps a store for simulations, and injects the faults that real stores have. A request may be
+/// delayed or refused, or its outcome may be reported as unknown.
 std::unique_ptr<Store> make_faulty(std::unique_ptr<Store> store, Faults& faults);
 
 } // namespace janus::detail

@@ -1,3 +1,6 @@
+// Keeps the list of engines and matches an address against it. The helpers and the messages that
+// all engines share follow.
+
 #include "store/store_engine.hpp"
 
 #include <algorithm>
@@ -32,6 +35,7 @@ std::vector<StoreEngine>& store_engine_list()
     return engines;
 }
 
+// Returns false for anything that looks like a URL, a connection string or an option.
 bool is_file_name(std::string_view address)
 {
     if (address.find("://") != address.npos || address.find('\0') != address.npos) {

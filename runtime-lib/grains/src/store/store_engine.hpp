@@ -30,6 +30,7 @@ enum class StoreKind : std::uint8_t {
     remote  ///< In a server, which nodes on other machines can reach too.
 };
 
+/// Receives the rows of `StoreEngine::export_rows`.
 using RowVisitor = std::function<void(StoreKey const&, StoreRow)>;
 
 /// Describes a damaged row, or another damaged part of a store.
@@ -38,6 +39,7 @@ struct StoreDamage {
     std::optional<StoreKey> key = {}; ///< The row, if the damage concerns one.
 };
 
+/// The `StoreDamage::text` for a row that has lost its state without having been erased.
 inline constexpr char const* false_erasure_text = "its row looks erased, but is damaged";
 
 /// Describes an engine. Its strings must be literals, and any thread may call its functions.
@@ -83,6 +85,7 @@ std::span<StoreEngine const> store_engines();
 
 // -- the value of `--store`; any thread may call these functions
 
+/// An engine, and where it finds the store.
 struct StoreAddress {
     StoreEngine const& engine;
     std::string location; ///< The argument for `engine.open`, or empty for the default file.
@@ -141,6 +144,7 @@ inline Duration time_since_boot()
 /// identifies the dump that is being restored.
 using RestoreMark = std::uint64_t;
 
+/// Marks a store in which no restore is unfinished.
 inline constexpr RestoreMark no_restore = 0;
 /// Marks a store that a restore has created, and to which it has not written any row yet.
 inline constexpr RestoreMark restore_of_any_dump = 1;

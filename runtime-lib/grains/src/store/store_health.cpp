@@ -1,3 +1,6 @@
+// StoreLoad times the store in rounds, each of which covers the requests that were waiting when it
+// began. StoreOutage keeps a record for each shard and kind of access that is being retried.
+
 #include "store/store_health.hpp"
 
 #include <algorithm>

@@ -1,5 +1,7 @@
 #pragma once
-// What a node knows of the health of its store: how loaded each shard is, and which are away.
+// What a node knows of the health of its store. StoreLoad measures how loaded a shard is, and
+// StoreOutage which shards are away, that is, keep failing. StorePermit and RequestLimit limit the
+// requests that add to the load.
 
 #include <atomic>
 #include <cstddef>
@@ -21,8 +23,8 @@
 
 namespace janus::detail {
 
-// StorePermit is the standing of one lookup or activation at a StoreGate. The gate knows a waiting
-// permit by its address, so the permit must not move until it is released.
+/// StorePermit is the state of one lookup or activation at a StoreGate. The gate knows a waiting
+/// permit by its address, so the permit must not move until it is released.
 struct StorePermit {
     enum State : std::uint8_t { none, wanted, held };
 
@@ -32,9 +34,9 @@ struct StorePermit {
     std::uint16_t shard = 0;
 };
 
-// A store cannot take a request back, and may keep it for as long as a table is locked or a disk
-// hangs. RequestLimit bounds the memory of the requests whose callers can give up and send more.
-// Any thread may use it, and the requests may outlive it.
+/// A store cannot take a request back, and may keep it for as long as a table is locked or a disk
+/// hangs. RequestLimit bounds the memory of the requests whose callers can give up and send more.
+/// Any thread may use it, and the requests may outlive it.
 class RequestLimit {
 public:
     /// Returns false if the weights of the open requests have reached `limit`. Otherwise it adds
@@ -57,12 +59,12 @@ private:
     std::shared_ptr<std::atomic<std::size_t>> open_ = std::make_shared<std::atomic<std::size_t>>(0);
 };
 
-// StoreLoad counts the lookups, claims, loads and commits that are in one shard of the store, and
-// predicts how long another one will take. Any thread may use it.
-//
-// Requests are numbered, and the backlog is the distance from the highest completed number to the
-// highest sent one. A request that others have overtaken, such as one for a locked row, therefore
-// does not count.
+/// StoreLoad counts the lookups, claims, loads and commits that are in one shard of the store, and
+/// predicts how long another one will take. Any thread may use it.
+///
+/// Requests are numbered, and the backlog is the distance from the highest completed number to the
+/// highest sent one. A request that others have overtaken, such as one for a locked row, therefore
+/// does not count.
 class StoreLoad {
 public:
     /// Describes what an ask needs from the store.
@@ -96,6 +98,8 @@ public:
     {
         return nanoseconds(nanoseconds_per_request_.load(std::memory_order_relaxed));
     }
+    /// Returns the expected delay of an ask with this need. `now` is the time since the runtime
+    /// started.
     Duration predict(Need need, Duration now);
     /// See `DelayPredictor::admit`.
     bool admit(Duration delay, Duration time_left, Duration now);
@@ -105,6 +109,7 @@ public:
     /// Returns for how long a backlog has made no measurable progress, or zero without a backlog.
     Duration stalled_time(Duration now);
 
+    /// Returns the highest number of a completed request.
     std::uint64_t last_completed() const noexcept { return last_completed_.load(); }
     std::uint64_t backlog() const noexcept;
 
@@ -129,13 +134,13 @@ private:
     Duration round_began_;
 };
 
-/// The two are judged separately, because a store with a full disk can still be read. Loads,
-/// lookups and claims count as `read`, and commits as `write`.
+/// Reading and writing are judged separately, because a store with a full disk can still be read.
+/// Loads, lookups and claims count as `read`, and commits as `write`.
 enum class StoreAccess : std::uint8_t { read, write };
 
-// StoreOutage knows which shards of the store are away, judging by the requests that are being
-// repeated (see StoreRetry). It logs an outage once when it begins and once when it ends, instead
-// of once for every failed request. Any thread may use it.
+/// StoreOutage knows which shards of the store are away, judging by the requests that are being
+/// repeated (see StoreRetry). It logs an outage once when it begins and once when it ends, instead
+/// of once for every failed request. Any thread may use it.
 class StoreOutage {
 public:
     explicit StoreOutage(Runtime& runtime) : runtime_(runtime) {}
@@ -145,6 +150,7 @@ public:
     /// Returns true if such requests have failed for half a second without a success, and are still
     /// being repeated. A shard that cannot be read also counts as away for writing.
     bool is_away(StoreAccess access, std::size_t shard);
+    /// Returns true if `is_away` holds for some shard.
     bool is_any_shard_away(StoreAccess access);
     /// Reports a successful request. Outside an outage this costs one atomic load.
     void note_success(StoreAccess access, std::size_t shard) noexcept

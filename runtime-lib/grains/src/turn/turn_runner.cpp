@@ -1,3 +1,6 @@
+// `follow_turn` is the centre of this file. It begins a turn, waits for its handler or hook, undoes
+// it if the rules say so, and lets the part record the outcome.
+
 #include "turn/turn_runner.hpp"
 
 #include <fmt/format.h>
@@ -21,6 +24,7 @@ namespace janus::detail {
 
 namespace {
 
+// Finds the `Reply` field of a message whose type is known only at run time.
 struct ReplyFieldFinder final : PartVisitor {
     void field(std::string_view, void* value, WireType const& type) override
     {
@@ -128,6 +132,7 @@ private:
     bool const wants_reply_;
 };
 
+// Notifies the attempt and the committer that the turn begins.
 void enter_turn(GrainActivation& grain, GrainTurn const& turn)
 {
     TurnRules const& rules = rules_of(turn.cause);

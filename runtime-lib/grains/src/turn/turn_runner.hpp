@@ -16,6 +16,7 @@
 
 namespace janus::detail {
 
+/// A message that a part hands to the grain's `receive`.
 struct TurnMessage {
     OwnedEnvelope envelope;
     /// The request of a call, whose deadline and call chain the handler gets, or null for a post.
@@ -24,11 +25,13 @@ struct TurnMessage {
     bool is_sender_stalled = false; ///< See `PostDelivery`.
 };
 
+/// How the code of a turn has ended.
 struct TurnResult {
     TurnOutcome outcome;
-    std::exception_ptr panic; ///< Is set only if the rules contain a panic.
+    std::exception_ptr panic; ///< Is set only with `OnTurnPanic::contain`.
 };
 
+/// A turn that a part wants to run.
 struct GrainTurn {
     TurnCause cause;
     /// A message for the grain's `receive`, or a hook that has yet to start.

@@ -8,7 +8,7 @@
 
 namespace janus::detail {
 
-// Asks the receiving node, which becomes the host, to start an actor.
+/// Asks the receiving node, which becomes the host, to start an actor.
 struct StartActorFrame {
     std::uint64_t start = 0; // identifies this incarnation in commands and reports
     std::uint32_t child = 0; // identifies a supervised child over all its restarts; 0 for `spawn`
@@ -17,7 +17,7 @@ struct StartActorFrame {
     JANUS_FRAME(start_actor, start, child, signature, arguments)
 };
 
-// Carries a command for a supervised child to its host.
+/// Carries a command for a supervised child to its host.
 struct ChildCommandFrame {
     enum What : std::uint8_t {
         stop = 1, // end after the queued messages
@@ -25,7 +25,7 @@ struct ChildCommandFrame {
         kill,     // end now, and keep the mailbox
         discard   // the child will not be restarted on this host
     };
-    // An unlimited time is capped, so that the host can add it to its clock.
+    /// An unlimited time is capped, so that the host can add it to its clock.
     static constexpr Duration max_time_left = days(365);
 
     std::uint8_t what = 0;
@@ -36,7 +36,7 @@ struct ChildCommandFrame {
     JANUS_FRAME(child_command, what, start, child, reason, time_left)
 };
 
-// Reports what has become of a start.
+/// Reports what has become of a start.
 struct ActorReportFrame {
     enum What : std::uint8_t {
         spawned = 1, // the actor of a `spawn` exists; no further report follows
@@ -54,7 +54,7 @@ struct ActorReportFrame {
     JANUS_FRAME(actor_report, what, start, actor, reason)
 };
 
-// Asks a node to reply once the messages that it has sent to `receiver` are in that mailbox.
+/// Asks a node to reply once the messages that it has sent to `receiver` are in that mailbox.
 struct ArrivalFrame {
     std::uint64_t number = 0;
     ActorName receiver = {};
@@ -64,7 +64,7 @@ struct ArrivalFrame {
     JANUS_FRAME(arrival, number, receiver, is_reply)
 };
 
-// The exit reason of an actor whose arguments could not be encoded or decoded.
+/// The exit reason of an actor whose arguments could not be encoded or decoded.
 inline ExitReason bad_arguments()
 {
     return ExitReason{ExitReason::error{String("bad_arguments")}};

@@ -1,3 +1,6 @@
+// ExportedActors and RemoteLiveness are the two sides of the reports that an actor has ended.
+// RemoteMonitors translates between local signals and SignalFrames.
+
 #include "peer/actors/remote_monitors.hpp"
 
 #include <algorithm>
@@ -205,6 +208,7 @@ void RemoteMonitors::send_down(Signal const& signal)
     }
 }
 
+// Fires the monitors that were set on the receiver before a message to it was lost.
 void RemoteMonitors::on_lost_message(Signal const& lost)
 {
     std::erase_if(watching_, [&](auto const& entry) {

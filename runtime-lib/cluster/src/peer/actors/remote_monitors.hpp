@@ -39,14 +39,15 @@ private:
 /// is also false for a moment while a supervised actor stops. A null address counts as ended.
 bool has_ended_for_good(Address actor) noexcept;
 
-// ExportedActors lists the local actors that other nodes may send to, because a reference to them
-// has been sent, and the nodes that are notified when such an actor ends. Entries are removed some
-// time after their actors have ended. It is thread-safe.
+/// ExportedActors lists the local actors that other nodes may send to, because a reference to them
+/// has been sent, and the nodes that are notified when such an actor ends. Entries are removed some
+/// time after their actors have ended. It is thread-safe.
 class ExportedActors {
 public:
     /// Makes `find` compare only the number, which is unique in a process. No actor has it.
     static constexpr std::uint32_t any_generation = 0;
 
+    /// Allows other nodes to send to the local actor.
     void add(Address actor);
     /// Works like `add`, and records that `holder` is to be notified when the actor ends. Returns
     /// false if the actor has already ended, in which case the caller must notify the holder.
@@ -79,10 +80,10 @@ private:
     std::size_t next_sweep_ = 64;
 };
 
-// RemoteLiveness remembers which actors of one other node have ended, for `is_alive` and
-// `try_send`. References are not counted, so it cannot know which entries are still needed. It
-// keeps the most recent entries, and asks the other node again about any other actor. It is
-// thread-safe.
+/// RemoteLiveness remembers which actors of one other node have ended, for `is_alive` and
+/// `try_send`. References are not counted, so it cannot know which entries are still needed. It
+/// keeps the most recent entries, and asks the other node again about any other actor. It is
+/// thread-safe.
 class RemoteLiveness {
 public:
     enum class Status : std::uint8_t {
@@ -94,6 +95,7 @@ public:
     /// Returns the actor's status. An `unknown` actor becomes `watched`, so the caller must ask the
     /// other node to report its end.
     Status watch(Address actor);
+    /// Returns true only if the actor's end has been reported and is still remembered.
     bool has_ended(Address actor) const;
     void set_ended(Address actor);
     void clear();
@@ -108,9 +110,9 @@ private:
     std::deque<std::uint64_t> keys_;                     // the oldest first
 };
 
-// RemoteMonitors carries the signals between the actors of this node and those of one other node.
-// It records the monitors and links between them, so that it can fire or remove them all if the
-// other node is lost. Use it only in the peer's turn.
+/// RemoteMonitors carries the signals between the actors of this node and those of one other node.
+/// It records the monitors and links between them, so that it can fire or remove them all if the
+/// other node is lost. Use it only in the peer's turn.
 class RemoteMonitors {
 public:
     RemoteMonitors(PeerContext const& context, SendQueue& queue) : context_(context), queue_(queue)
@@ -120,6 +122,7 @@ public:
     void send(Signal& signal);
     /// Responds to such a signal in place of the other node, which is not a member.
     static void refuse(Signal& signal);
+    /// Passes a signal from the other node to its local receiver.
     void on_signal(SignalFrame const& frame);
     /// Fires the monitors and links of local actors, and removes those of the other node.
     void on_node_lost();

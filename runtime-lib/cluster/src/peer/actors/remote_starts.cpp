@@ -1,3 +1,6 @@
+// RemoteStarts sends the frames of actor_frames.hpp and waits for reports. HostedActors, on the
+// other node, carries the frames out and sends those reports.
+
 #include "peer/actors/remote_starts.hpp"
 
 #include <algorithm>

@@ -36,19 +36,22 @@ struct StartProgress {
     ExitReason reason; // may be read once `end` is `exited`
 };
 
-// RemoteStarts asks the other node to start actors, and passes that node's reports to the cells
-// that wait for them. Use it only in the peer's turn.
+/// RemoteStarts asks the other node to start actors, and passes that node's reports to the cells
+/// that wait for them. Use it only in the peer's turn.
 class RemoteStarts {
 public:
     RemoteStarts(PeerContext const& context, SendQueue& queue, RemoteCalls& calls)
         : context_(context), queue_(queue), calls_(calls)
     {}
 
+    /// Sends the request. The start ends at once if the other node is not a member, or if the
+    /// arguments cannot be encoded.
     void start(std::shared_ptr<StartProgress> progress, ActorType const& type,
                ActorArguments const& arguments);
     /// Kills the actor unless it has ended, because nothing waits for its reports any more.
     void abandon(StartProgress const& progress);
     void on_report(ActorReportFrame const& frame);
+    /// Ends all open starts with `End::node_lost`.
     void on_node_lost();
     /// Returns the number of starts for which a report is still expected.
     std::size_t count() const noexcept { return open_.size(); }
@@ -67,9 +70,9 @@ Address spawn_by_type(Runtime& runtime, ActorType const& type, ActorArguments ar
 /// Gives the cell a new body, or records why the constructor failed. Call it in the cell's turn.
 void construct_by_type(Cell& cell, ActorType const& type, ActorArguments const& arguments);
 
-// HostedActors starts the actors that the other node asks for. For a supervised child, the peer
-// takes the place of the supervisor: it turns commands into signals, and reports each start and
-// exit. It makes no decisions about restarts. Use it only in the peer's turn.
+/// HostedActors starts the actors that the other node asks for. For a supervised child, the peer
+/// takes the place of the supervisor: it turns commands into signals, and reports each start and
+/// exit. It makes no decisions about restarts. Use it only in the peer's turn.
 class HostedActors {
 public:
     HostedActors(PeerContext const& context, SendQueue& queue) : context_(context), queue_(queue) {}

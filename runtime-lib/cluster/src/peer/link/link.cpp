@@ -1,3 +1,6 @@
+// The coroutine `keep_connected` is the life of a link. The event handlers change the link's state
+// and then poll that coroutine. Pacing comes last.
+
 #include "peer/link/link.hpp"
 
 #include <algorithm>
@@ -432,6 +435,8 @@ void Link::flush()
         ack_timer_.start(ack_delay);
     }
 }
+
+// -- when to write
 
 bool Pacing::try_yield(Cell& cell)
 {

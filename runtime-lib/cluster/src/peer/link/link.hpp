@@ -27,10 +27,10 @@ struct LinkConnection {
     bool skips_heartbeat = false; // in the present interval
 };
 
-// Link keeps one connection to another node open for as long as both are members. It dials or
-// accepts, exchanges the handshake, sends heartbeats, replaces a connection that has failed or
-// fallen silent, and resumes the ReliableLink on the next connection. The protocol is described in
-// docs/internals/links.md. Use it only in the peer's turn, except where noted.
+/// Link keeps one connection to another node open for as long as both are members. It dials or
+/// accepts, exchanges the handshake, sends heartbeats, replaces a connection that has failed or
+/// fallen silent, and resumes the ReliableLink on the next connection. The protocol is described in
+/// docs/internals/links.md. Use it only in the peer's turn, except where noted.
 class Link {
 public:
     /// A link between members sends a heartbeat only in every other interval. That allows a delay
@@ -164,18 +164,19 @@ private:
     std::optional<PolledTask<>> task_; // runs `keep_connected` while the link is open
 };
 
-// Pacing decides when a peer trades a few microseconds of latency for fewer system calls and thread
-// wake-ups. It does nothing in simulations, which have no workers. Use it only in the peer's turn.
+/// Pacing decides when a peer trades a few microseconds of latency for fewer system calls and
+/// thread wake-ups. It does nothing in simulations, which have no workers. Use it only in the
+/// peer's turn.
 class Pacing {
 public:
-    // Queues the cell after the other work of its worker. If it returns true, the turn must end.
+    /// Queues the cell after the other work of its worker. If it returns true, the turn must end.
     static bool try_yield(Cell& cell);
-    // Yields like `try_yield` while the worker's other actors may add messages, so that more of
-    // them share one write. It yields only for as long as the number of `unwritten` bytes grows,
-    // and gives up sooner if a caller waits for one of them.
+    /// Yields like `try_yield` while the worker's other actors may add messages, so that more of
+    /// them share one write. It yields only for as long as the number of `unwritten` bytes grows,
+    /// and gives up sooner if a caller waits for one of them.
     bool waits_for_more(Cell& cell, std::size_t unwritten, bool is_awaited);
-    // Makes the worker spin briefly before it sleeps. Call it after sending a request or a reply,
-    // because the next frame often arrives sooner than a thread could wake up.
+    /// Makes the worker spin briefly before it sleeps. Call it after sending a request or a reply,
+    /// because the next frame often arrives sooner than a thread could wake up.
     static void expect_input();
 
 private:

@@ -1,6 +1,11 @@
+// ReliableLink keeps one buffer of unacknowledged bytes, and SendQueue decides which frames enter
+// it directly.
+
 #include "peer/link/send_queue.hpp"
 
 namespace janus::detail {
+
+// -- ReliableLink
 
 bool ReliableLink::resume(std::uint64_t count)
 {
@@ -42,6 +47,8 @@ bool ReliableLink::on_ack(std::uint64_t count)
     }
     return true;
 }
+
+// -- SendQueue
 
 void SendQueue::add_to_bulk(Address to, std::string frame)
 {

@@ -17,13 +17,14 @@
 
 namespace janus::detail {
 
-// ReliableLink delivers frames to another node in order and exactly once, over any number of
-// successive streams. Unacknowledged bytes are kept and sent again after a reconnect. Both sides
-// count in bytes. It is not thread-safe.
+/// ReliableLink delivers frames to another node in order and exactly once, over any number of
+/// successive streams. Unacknowledged bytes are kept and sent again after a reconnect. Both sides
+/// count in bytes. It is not thread-safe.
 class ReliableLink {
 public:
-    // -- sending. Frames are buffered until `flush`, because sharing one write is what makes
-    // messages cheap.
+    // -- sending
+
+    /// Frames are buffered until `flush`, because sharing one write is what makes messages cheap.
     template <class F> void send(F const& frame) { bytes_ += to_frame(frame); }
     void send_framed(std::string_view frame) { bytes_ += frame; }
     void send_message(std::string_view head, std::string_view content)
@@ -66,13 +67,13 @@ struct SendPosition {
     std::uint64_t bulk = 0;
 };
 
-// BulkLane holds large frames, and the frames that must not overtake them. SendQueue feeds them to
-// the ReliableLink in pieces, as fast as the other node acknowledges them, so that frames for other
-// receivers can pass in between.
+/// BulkLane holds large frames, and the frames that must not overtake them. SendQueue feeds them to
+/// the ReliableLink in pieces, as fast as the other node acknowledges them, so that frames for
+/// other receivers can pass in between.
 struct BulkLane {
-    // The receiver under which replies are queued, and other frames that any frame may overtake.
+    /// The receiver under which replies are queued, and other frames that any frame may overtake.
     static constexpr Address unordered{};
-    // The receiver under which the frames of `Peers::send` are queued. No actor has generation 0.
+    /// The receiver under which the frames of `Peers::send` are queued. No actor has generation 0.
     static constexpr Address features{nullptr, 0, 1};
 
     static constexpr std::size_t max_unacked_bytes = std::size_t{1} << 20; // 16 pieces
@@ -85,8 +86,8 @@ struct BulkLane {
     std::uint64_t last_piece_end = 0; // the link's position after the last piece
 };
 
-// SendQueue holds the frames for another node until that node has acknowledged them. Use it only in
-// the peer's turn.
+/// SendQueue holds the frames for another node until that node has acknowledged them. Use it only
+/// in the peer's turn.
 class SendQueue {
 public:
     /// Queues a small frame, which may overtake the frames in the bulk lane.
@@ -106,6 +107,7 @@ public:
     }
     ReliableLink& reliable() noexcept { return reliable_; }
 
+    /// Returns whether the bulk lane has bytes, and the reliable link has capacity for a piece.
     bool can_feed() const noexcept
     {
         return bulk_.size != 0 && reliable_.unacked_bytes() < BulkLane::max_unacked_bytes;
@@ -121,6 +123,7 @@ public:
     bool is_acked(SendPosition position) const noexcept;
     /// Keeps `token` until everything that has been queued so far is acknowledged.
     void keep_until_acked(std::shared_ptr<void const> token);
+    /// Destroys the tokens whose frames have been acknowledged.
     void release_acked_tokens();
 
 private:

@@ -1,3 +1,6 @@
+// CallQueue is independent of a call's protocol, which a PendingCall supplies. The file ends with
+// the PendingCall and the PartKind for an `ask` with a key.
+
 #include "parts/keys/call_queue.hpp"
 
 #include <list>
@@ -28,6 +31,7 @@ namespace {
 // Calls wait in the mailbox, where admission control sees them. They must leave it early only while
 // a handler has a `receive` of its own, and this limit then takes the place of the mailbox's.
 constexpr std::size_t max_waiting_calls = 10'000;
+// Looking for expired replies before every commit would be wasted work.
 constexpr Duration key_expiry_interval = seconds(1);
 
 struct QueuedCall : CallTerms {
@@ -36,6 +40,7 @@ struct QueuedCall : CallTerms {
     Attempt attempt = {};
 };
 
+// Examines the first call before each commit, and offers a turn once that call is ready to run.
 class CallQueue final : public GrainPart {
 public:
     // A call leaves the mailbox only when no other request is waiting, so its turn comes first.
@@ -391,7 +396,7 @@ GrainPart& CallKind::ensure(GrainActivation& grain) const
     return grain.parts.ensure<CallQueue>(grain);
 }
 
-// -- the calls of `ask` with a key
+// -- The calls of `ask` with a key
 
 namespace {
 

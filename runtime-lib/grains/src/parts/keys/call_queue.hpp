@@ -60,7 +60,7 @@ public:
     /// Stores the entry, unless its outcome invites the caller to try again.
     virtual void store(ReplyState& replies, CallKey const& key, StoredReply entry) = 0;
 
-    /// Each of these ends the call.
+    /// Each of these four functions ends the call, and notifies its caller.
     virtual void reply(TurnOutcome outcome) = 0;
     virtual void refuse(CallRefusal reason) = 0;
     virtual void fail(AskError const& error) = 0;

@@ -1,3 +1,5 @@
+// Implements `ask_with_key` for actors and for other threads. Both use `repeat_call`.
+
 #include <janus/detail/actor/cancellation.hpp>
 #include <janus/detail/node/run_on.hpp>
 #include <janus/keyed_ask.hpp>
@@ -25,6 +27,7 @@ bool is_worth_repeating(AskError const& error)
            which(error) == AskError::Case::Restarting;
 }
 
+// Asks until the grain has an outcome, an error is final, or the timeout has passed.
 Task<Result<Bytes>> repeat_call(ActorRef<KeyedCall> grain, KeyedCall call, Duration timeout)
 {
     // This is an error and not a panic, because a client may have chosen the size.

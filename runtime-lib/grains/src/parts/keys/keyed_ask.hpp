@@ -27,8 +27,8 @@ struct KeyedCall {
     }
 };
 
-// A KeyObserver in a slot of the runtime is notified of each `ask` with a key, so that a rehearsal
-// can repeat the call in another version of the program. A real run has none.
+/// A KeyObserver in a slot of the runtime is notified of each `ask` with a key, so that a rehearsal
+/// can repeat the call in another version of the program. A real run has none.
 class KeyObserver {
 public:
     /// Called in the turn of the caller, before the first attempt.

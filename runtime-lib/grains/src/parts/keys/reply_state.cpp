@@ -1,3 +1,6 @@
+// ReplyState keeps whole replies, and accounts for their size by caller. When the replies of
+// exposed calls exceed their budget, it evicts those of the largest caller into TombstoneBuckets.
+
 #include "parts/keys/reply_state.hpp"
 
 #include <algorithm>
@@ -168,7 +171,9 @@ bool TombstoneBucket::try_merge_largest_caller()
 
 namespace {
 
+// A longer id is stored as a digest, because the caller may have chosen its length.
 constexpr std::size_t max_stored_caller_bytes = 256;
+// 128 random bits cannot be guessed.
 constexpr std::int64_t tombstone_salt_bytes = 16;
 
 // The fields of a handler's error can be as large as any value. An error that cannot be encoded

@@ -34,7 +34,8 @@ public:
     /// `table` must have its salt and its number of buckets, and `key` must have a caller.
     TombstoneBucket(StoredTombstones const& table, CallKey const& key, Timestamp now);
 
-    /// `age` is the time from the client's first attempt at the call to the present one.
+    /// Returns whether the key's call with this number has run. `age` is the time from the client's
+    /// first attempt at the call to the present one.
     CallHistory history_of(std::uint64_t sequence, Duration age) const;
     /// Returns whether the key has a tombstone, or the bucket could take one.
     bool has_space() &&;
@@ -74,8 +75,9 @@ inline constexpr std::size_t max_program_reply_bytes = std::size_t{32} << 20;
 /// Returns the key as a grain stores it, which is with a digest in place of a long caller's id.
 CallKey with_bounded_caller(CallKey key);
 
-// ReplyState holds the StoredReplies of an active grain. Every change goes through it, so that it
-// knows when a commit is needed and how much space each caller uses. Only the grain's turns use it.
+/// ReplyState holds the StoredReplies of an active grain. Every change goes through it, so that it
+/// knows when a commit is needed and how much space each caller uses. Only the grain's turns use
+/// it.
 class ReplyState final : public HiddenField {
 public:
     static constexpr int rank = 25;
@@ -84,8 +86,8 @@ public:
     explicit ReplyState(StoredReplies stored);
 
     bool is_bookkeeping() const override { return true; }
-    // A call alone must not change the encoding, because its atomic turn would take that for a
-    // change of its handler.
+    /// A call alone must not change the encoding, because its atomic turn would take that for a
+    /// change of its handler.
     bool is_empty() const override { return !is_changed_ && !is_in_row_; }
     bool is_changed() const override { return is_changed_; }
     bool has_pending_work() const override { return false; }
@@ -101,17 +103,23 @@ public:
     void erase() override { is_changed_ = !is_empty(); }
 
     HashMap<CallKey, StoredReply> const& replies() const { return stored_.by_key; }
+    /// Returns true if the program's own calls use half of `max_program_reply_bytes`.
     bool is_half_full() const { return program_bytes_ >= max_program_reply_bytes / 2; }
     bool has_calls() const { return !stored_.is_empty(); }
+    /// Stores the reply, in place of any earlier one for the key.
     void set(CallKey const& key, StoredReply reply);
     /// Replaces replies of exposed calls with tombstones until the others fit into their budget.
     void evict_overflow(Timestamp now);
+    /// Removes the replies and the tombstones that have expired.
     void expire(Timestamp now);
     /// Returns when `expire` is next needed, in milliseconds since 1970, or 0 for never.
     std::int64_t next_expiry() const;
-    /// The key must have no reply. See `TombstoneBucket::history_of`.
+    /// Returns what the tombstones say about a key that has no reply. See
+    /// `TombstoneBucket::history_of`.
     CallHistory history_of(CallKey const& key, std::uint64_t sequence, Duration age,
                            Timestamp now) const;
+    /// Returns false if a new call with this key must be refused, because its outcome could not be
+    /// kept.
     bool has_space_for(CallKey const& key, Timestamp now) const;
 
 private:

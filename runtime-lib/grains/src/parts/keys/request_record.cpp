@@ -1,3 +1,6 @@
+// A record holds a small request itself, and otherwise a digest. Requests are compared in a normal
+// form, which the first half of this file computes.
+
 #include "parts/keys/request_record.hpp"
 
 #include <algorithm>

@@ -1,3 +1,6 @@
+// The purge has two levels. RowPurge decides what becomes of one row. PurgeScan lists the
+// candidates in rounds, and runs a RowPurge for each row that this process is in charge of.
+
 #include "parts/purge/purge_scan.hpp"
 
 #include <algorithm>
@@ -43,6 +46,7 @@ constexpr Duration min_orphaned_session_time = minutes(30);
 // A row with many replies is rewritten about this often while they expire.
 constexpr std::int64_t trims_per_retention = 8;
 
+// What the scan shares with the purges of its rows.
 struct PurgeContext {
     GrainHost& host;
     Store& store;
@@ -418,6 +422,7 @@ private:
 
 // -- the scan
 
+// The shortest pause between two rounds, which equals `PurgePeriod::minimum`.
 constexpr Duration min_purge_interval = seconds(1);
 // A member keeps the remains of a grain for a whole period, so this much more does not matter.
 constexpr Duration max_idle_purge_interval = seconds(16);
@@ -434,6 +439,7 @@ constexpr Duration purge_page_timeout = seconds(30);
 // A process counts as dead while it reconnects to a server. The purge allows it this time.
 constexpr Duration owner_reconnect_time = minutes(1);
 
+// The service that runs the rounds, until the node stops its grains.
 class PurgeScan final : public Body {
 public:
     PurgeScan(GrainHost& host, Store& store)

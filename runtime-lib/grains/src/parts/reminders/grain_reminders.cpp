@@ -1,3 +1,6 @@
+// RemindersField stores a grain's reminders in its row, RemindersPart fires them, and RemindersKind
+// connects both to the activation. The file ends with the functions that the grain's code calls.
+
 #include "parts/reminders/grain_reminders.hpp"
 
 #include <algorithm>
@@ -59,6 +62,8 @@ Task<> fail_to_fire(String name, DecodeError error)
     co_return;
 }
 
+// The hidden field that holds the reminders. They are a part of the user's state, so `erase`
+// removes them.
 class RemindersField final : public HiddenField {
 public:
     static constexpr int rank = 10;
@@ -99,6 +104,7 @@ public:
         return std::ranges::any_of(reminders().find(name),
                                    [&](Reminder const& each) { return each.due > time; });
     }
+    // Leaves a recurring reminder alone if it already has this delay and period.
     void set_after(String const& name, std::int64_t delay, std::int64_t period)
     {
         std::int64_t const time = millis_rounded_up(wall_time(grain_));
@@ -129,6 +135,8 @@ public:
         }
         is_firing_forgotten_ |= firing_ && firing_->reminder.name == name;
     }
+
+    // -- Called by the activation; see GrainPart
 
     Reminders const& kept_while_inactive() const { return stored_; }
 

@@ -6,6 +6,7 @@
 
 namespace janus::detail {
 
+/// Returns the kind of that part, which the component registers with `add_part_kind`.
 PartKind const& reminders_kind();
 
 } // namespace janus::detail

@@ -1,3 +1,6 @@
+// ReminderList indexes one stored list and records its changes. Reminders keeps two such lists, one
+// for fixed times and periods and one for cron rules.
+
 #include "parts/reminders/reminders.hpp"
 
 #include <algorithm>

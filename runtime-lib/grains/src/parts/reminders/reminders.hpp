@@ -23,6 +23,7 @@ class StateReader;
 
 namespace janus::detail {
 
+/// A cron expression, and the time zone in which it is evaluated.
 struct CronRule {
     String cron;
     String zone;
@@ -30,6 +31,7 @@ struct CronRule {
     friend bool operator==(CronRule const&, CronRule const&) = default;
 };
 
+/// The next occurrence of one reminder. It recurs if it has a period or a rule.
 struct Reminder {
     String name;
     std::int64_t due = 0;
@@ -59,8 +61,8 @@ struct Reminder {
     }
 };
 
-// ReminderList is one stored list of reminders, with indexes by name and by due time. A change and
-// its commit take logarithmic time. It is not thread-safe.
+/// ReminderList is one stored list of reminders, with indexes by name and by due time. A change and
+/// its commit take logarithmic time. It is not thread-safe.
 class ReminderList {
 public:
     /// Identifies a reminder until the next `add` or commit. Later reminders have higher positions.
@@ -81,10 +83,12 @@ public:
         }
     }
 
+    /// Appends a reminder, which may change the positions of the others.
     void add(Reminder reminder);
     /// Replaces the reminder at `position`, or removes it if `reminder` is empty.
     void replace(Position position, std::optional<Reminder> reminder);
 
+    /// Writes the list as the field `tag`.
     void write(StateWriter& writer, std::uint32_t tag) const;
     /// Returns the list as a part of a state, of which a commit writes only the changed elements.
     StateParts::Part as_part() const;
@@ -111,12 +115,15 @@ public:
     std::int64_t earliest() const;
     /// Returns whether a reminder has the same name and due time.
     bool contains(Reminder const& reminder) const;
-    // Returns the present reminder last, because `set` may leave an overdue one before it.
+    /// Returns the reminders with this name. The present one is last, because `set` may leave an
+    /// overdue one before it.
     std::vector<Reminder> find(String const& name) const;
+    /// Returns whether a reminder of this name has this rule.
     bool has_rule(String const& name, CronRule const& rule) const;
     /// Returns whether `set_after` has made a recurring reminder with these values.
     bool has_interval(String const& name, std::int64_t delay, std::int64_t period) const;
-    /// Returns whether the reminder is set, or has become one that is set by firing until `now`.
+    /// Returns whether `first` is set, either as it is or as a later occurrence that it has reached
+    /// by `now`.
     bool has_series(Reminder const& first, std::int64_t now) const;
     template <class Visit> void for_each(Visit visit) const
     {
@@ -128,9 +135,9 @@ public:
     /// Replaces the reminder of the same name. If that one is already due at `now`, it stays for
     /// one last firing, because it may be the very reason why the grain is running.
     void set(Reminder const& reminder, std::int64_t now);
-    /// Does the same for a reminder whose due time is a delay from `now`.
+    /// Works like `set` for a reminder whose due time is a delay from `now`.
     void set_after(Reminder const& reminder, std::int64_t now);
-    /// Returns whether there was a reminder of that name.
+    /// Removes the reminders with this name, and returns whether there were any.
     bool forget(String const& name);
     /// Removes a reminder whose hook has completed, or moves a recurring one to its first time
     /// after `now`. Returns false if the hook has already removed it. Panics, and changes nothing,

@@ -1,3 +1,6 @@
+// The columns are flat JSON objects, so this file has a small reader of its own, which keeps
+// numbers as text. The naming, encoding and decoding of columns build on it.
+
 #include "store/view/columns.hpp"
 
 #include <algorithm>

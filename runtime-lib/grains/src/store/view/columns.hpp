@@ -1,6 +1,7 @@
 #pragma once
 // Writes and reads the two JSON objects in which a row exposes its fields; see
-// docs/internals/queries.md. No value can make a database refuse them. Any thread may use this.
+// docs/internals/queries.md. No value can make a database refuse them. Any thread may call these
+// functions.
 
 #include <optional>
 #include <string>
@@ -21,6 +22,7 @@ inline constexpr std::size_t max_indexed_text = 256;
 /// The total length in bytes up to which the strings of a key are indexed whole. In a longer key,
 /// each long string is shortened, so that `max_indexed_key_parts` parts fit into such an entry.
 inline constexpr std::size_t max_indexed_key_text = 2'400;
+/// The index of a view's key covers at most this many parts.
 inline constexpr std::size_t max_indexed_key_parts = 8;
 
 /// Returns the columns that a row has after `write`. With revision 0, the row has only hidden
@@ -30,6 +32,8 @@ inline StoreColumns const& columns_after(StoreWrite const& write)
     static StoreColumns const erased{std::string(hidden_row)};
     return write.erase || write.revision == no_fields_revision ? erased : write.columns;
 }
+
+// -- The names of members
 
 /// Returns the name of a column in the JSON objects, such as `city:text:1`. It includes the
 /// column's type, revision and stored name, so that a value is never read with another meaning
@@ -50,6 +54,8 @@ inline constexpr std::string_view failed_mark_value = "1";
 /// Returns whether the backfill could not compute the row's columns.
 bool has_failed_backfill(GrainView const& view, StoreColumns const& columns);
 
+// -- Single values
+
 /// Returns `value` as a row holds it: text is valid UTF-8 without NUL, and a float that is not
 /// finite is null.
 ColumnValue as_storable(ColumnValue value);
@@ -63,11 +69,14 @@ std::string column_json(ColumnValue const& value);
 /// that is an integer with the same order.
 std::string indexed_json(ColumnValue const& value);
 
+// -- The columns of a row
+
 /// Does what `encode_columns` does, and computes the names only once for many rows.
 class ColumnEncoder {
 public:
     /// A backfill passes the columns of its row. Those that the row lacks get their computed names.
     explicit ColumnEncoder(GrainView const& view, StoreColumns const* backfilled = nullptr);
+    /// Returns the columns of a row. `values` must have one value for each column of the view.
     StoreColumns encode(ColumnValues values) const;
 
 private:

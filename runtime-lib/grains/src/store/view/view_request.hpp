@@ -77,12 +77,14 @@ struct CopyColumns {
     std::vector<GrainView> views;
 };
 
+/// One operation on the view of a grain type.
 struct ViewRequest {
     GrainView view; ///< Its names and columns must outlive the store.
     std::variant<SelectPage, FindIncomplete, FindBacklogs, FillColumns, UpdateSchema, CopyColumns>
         operation;
 };
 
+/// The outcome of a ViewRequest.
 struct ViewResult {
     /// Says why a store that works has not carried out a request.
     enum class Refusal : std::uint8_t {

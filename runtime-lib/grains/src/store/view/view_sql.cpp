@@ -1,3 +1,6 @@
+// The expressions for columns come first. The statements of queries and the definitions of indexes
+// are built from them, and the last section compares those definitions with an existing schema.
+
 #include "store/view/view_sql.hpp"
 
 #include <algorithm>

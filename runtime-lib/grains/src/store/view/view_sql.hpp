@@ -91,13 +91,14 @@ struct ViewStatement {
     std::string key = {};
 };
 
+/// An index that a view needs.
 struct ViewIndex {
     std::string name;
     std::string definition; ///< What follows the name in CREATE INDEX.
 };
 
-// ViewSql spells the SQL expressions of one view for one engine. Indexes, queries and the SQL view
-// all take them from here, because an index serves only an expression with the same spelling.
+/// ViewSql spells the SQL expressions of one view for one engine. Indexes, queries and the SQL view
+/// all take them from here, because an index serves only an expression with the same spelling.
 class ViewSql {
 public:
     ViewSql(GrainView const& view, SqlDialect const& dialect) : view_(view), dialect_(dialect) {}
@@ -114,6 +115,7 @@ public:
     std::string table() const;
     /// Returns how the names of the grain type's indexes begin, in every version of the program.
     std::string name_prefix() const;
+    /// Returns all indexes that the queries, the backfill and the SQL view need.
     std::vector<ViewIndex> indexes() const;
     /// Returns the SELECT statement that defines the SQL view.
     std::string view_definition() const;

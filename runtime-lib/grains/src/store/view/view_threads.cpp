@@ -1,3 +1,6 @@
+// Each kind of request has a queue, which belongs to one lane. A worker takes jobs from the queues
+// of its lane, and moves a queue to another lane if its queries prove slow or quick.
+
 #include "store/view/view_threads.hpp"
 
 #include <algorithm>
@@ -90,6 +93,7 @@ void ViewThreads::wake(Lane lane)
     }
 }
 
+// Returns the time that is left for a job, which is shorter while the store closes.
 Duration ViewThreads::time_until(Duration deadline) const
 {
     return std::min(deadline, nanoseconds(closing_deadline_ns_.load())) - time_since_boot();

@@ -6,12 +6,14 @@
 
 namespace janus::detail {
 
-// Is the argument of a grain's `janus_columns`, which calls it with the exposed fields.
+// A ColumnWriter is the argument of a grain's `janus_columns`, which calls it with the exposed
+// fields.
 class ColumnWriter {
 public:
-    // Begins with the parts of the key, which is a tuple.
+    // Appends the parts of `key`, which is a tuple, to `values`. `values` must outlive the writer.
     ColumnWriter(ColumnValues& values, void const* key, WireType const& key_type);
 
+    // Appends one value for each field, in the order of the arguments.
     template <class... Fields> void operator()(Fields const&... fields)
     {
         (append(&fields, wire_type<Fields>), ...);

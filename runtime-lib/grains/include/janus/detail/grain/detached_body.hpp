@@ -21,6 +21,7 @@ namespace janus::detail {
 template <class T>
 concept HasView = requires { actor_traits<T>::view; };
 
+// The indexes of the parts of the key, which are the arguments of the grain's constructor.
 template <class T>
 using KeyPositions = std::make_index_sequence<std::tuple_size_v<typename actor_traits<T>::key>>;
 
@@ -29,6 +30,7 @@ inline std::unique_ptr<DetachedGrain> own_detached(DetachedGrain* grain)
     return std::unique_ptr<DetachedGrain>(grain);
 }
 
+// Implements DetachedGrain for the grain class `T`, whose constructor gets the decoded key.
 template <class T> class DetachedBody final : public DetachedGrain {
     using Key = typename actor_traits<T>::key;
 
@@ -37,6 +39,7 @@ public:
     DetachedBody(Key key, std::index_sequence<at...>)
         : key_(std::move(key)), actor_(std::get<at>(key_)...)
     {}
+    // Returns an object in its initial state, or null if `key` is not an encoded key of `T`.
     static std::unique_ptr<DetachedGrain> make(std::string const& key)
     {
         Option<Key> decoded = janus::decode<Key>(key);
@@ -74,6 +77,7 @@ private:
 template <class T>
 inline constexpr ExposedType exposed_type{actor_traits<T>::view, &DetachedBody<T>::make};
 
+// Returns the value of `GrainType::exposed`, which is null if `T` exposes no fields.
 template <class T> constexpr ExposedType const* exposed_type_of()
 {
     if constexpr (HasView<T>) {

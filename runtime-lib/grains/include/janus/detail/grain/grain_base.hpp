@@ -45,8 +45,8 @@ struct GrainId;
 class PartVisitor;
 class StateParts;
 
-// A grain's object outside any activation, into which a row is decoded to compute its columns. The
-// methods do what those of `Grain` do.
+/// A grain's object outside any activation, into which a row is decoded to compute its columns. The
+/// methods do what those of `Grain` do.
 class DetachedGrain {
 public:
     virtual ~DetachedGrain() = default;
@@ -57,19 +57,19 @@ public:
     virtual void expose(ColumnValues& values) const = 0;
 };
 
-// What the runtime needs of a grain class that exposes fields.
+/// What the runtime needs of a grain class that exposes fields.
 struct ExposedType {
     GrainView const& view;
-    // Constructs an object in its initial state. Returns null if `key` is not a key of this type.
+    /// Constructs an object in its initial state. Returns null if `key` is not a key of this type.
     std::unique_ptr<DetachedGrain> (*make_detached)(std::string const& key);
 };
 
-// The base of a table through which a part of the runtime reaches generated code; see PartCodeOf.
+/// The base of a table through which a part of the runtime reaches generated code; see PartCodeOf.
 struct PartCode {
     std::string_view part; // identifies the derived class
 };
 
-// The runtime's description of a grain class.
+/// The runtime's description of a grain class.
 struct GrainType {
     std::string_view name;
     std::uint32_t revision;
@@ -78,12 +78,12 @@ struct GrainType {
     Duration persist_interval;
     Unknown unknown; // what to do with stored fields that the program does not know
     Body* (*make_body)(Cell&, GrainActivation&, std::string const& key);
-    // Formats an encoded key, as in `("ann")`. Returns an empty string if the bytes are not a key
-    // of this type.
+    /// Formats an encoded key, as in `("ann")`. Returns an empty string if the bytes are not a key
+    /// of this type.
     std::string (*key_text)(std::string const& key);
     ActorKind const* kind;
     std::span<std::string_view const> capabilities; // what a node must offer to host the grain
-    // The messages, such as `AccountMsg.Deposit`, whose handlers may change stored fields.
+    /// The messages, such as `AccountMsg.Deposit`, whose handlers may change stored fields.
     std::span<std::string_view const> writing_messages;
     bool has_transient_state; // a field that may matter is reset by a migration
     bool is_movable;          // `@placement(.movable)`
@@ -95,13 +95,13 @@ struct GrainType {
     std::uint32_t max_post_attempts; // `@retry(times: n)`
     std::uint32_t max_outbox_posts;  // the outbox is full at this length
     Duration key_retention;          // `@idempotency(keep: …)`
-    // Lists the message types that `on_returned` takes. It is null if there is no such hook.
+    /// Lists the message types that `on_returned` takes. It is null if there is no such hook.
     Protocols (*returned_protocols)();
     Duration expiry = {}; // the idle time after which the stored state is erased, or zero for never
     ExposedType const* exposed = nullptr; // null unless the type has `@index`, `@column` or `@view`
     bool has_secret_key = false;          // the key may be shown only through `key_text`
     void (*show_key)(PartVisitor& visitor) = nullptr; // passes a default key to `element`
-    // Two activations may compute different values for a stored field, for example from the clock,
+    /// Two activations may compute different values for a stored field, for example from the clock,
     bool initial_state_varies = false;  // if the grain has no stored state
     bool upgraded_state_varies = false; // if that state lacks a field or has an older revision
     bool has_migration_hook = false;
@@ -110,10 +110,10 @@ struct GrainType {
     bool is_durable = false; // it has fields that are stored, or would be without `Persist::never`
 };
 
-// A part that needs code of the grain class `T` specialises this template in its own header.
+/// A part that needs code of the grain class `T` specialises this template in its own header.
 template <class T> struct PartCodeOf {
     static constexpr PartCode const* table = nullptr;
-    // Returns a stored field that can no longer change, or null.
+    /// Returns a stored field that can no longer change, or null.
     static void const* constant_field(T&) { return nullptr; }
 };
 
@@ -136,7 +136,7 @@ private:
     GrainActivation& activation_;
 };
 
-// The type-erased interface through which the runtime reaches the user's grain object.
+/// The type-erased interface through which the runtime reaches the user's grain object.
 class Grain : public Body {
 public:
     explicit Grain(GrainActivation& activation);
@@ -144,14 +144,15 @@ public:
     Grain(Grain const&) = delete;
     Grain& operator=(Grain const&) = delete;
 
-    // Creates or replaces the object, with its initial state.
+    /// Creates or replaces the object, with its initial state.
     virtual void construct() = 0;
     virtual void encode(StateWriter& writer) const = 0;
+    /// Passes each stored field to `parts`, so that a commit can write only the changed ones.
     virtual void show(StateParts& parts) = 0;
     virtual void decode(StateReader& reader) = 0;
-    // Appends the value of each column of the type's view, if the type has one.
+    /// Appends the value of each column of the type's view, if the type has one.
     virtual void expose(ColumnValues& values) const = 0;
-    // These write, read and show the fields that are tagged `Session.Replicated`.
+    /// These write, read and show the fields that are tagged `Session.Replicated`.
     virtual void encode_session(StateWriter& writer) = 0;
     virtual void decode_session(StateReader& reader) = 0;
     virtual void show_session(StateParts& parts) = 0;
@@ -159,18 +160,18 @@ public:
     virtual Task<> on_reminder(String name, Timestamp at) = 0;
     /// Runs the hook, which the type must have, and frees the envelope.
     virtual Task<> on_returned(GrainId receiver, Envelope* message, AskError error) = 0;
-    // Copies the fields of an older revision whose name and type are still compatible.
+    /// Copies the fields of an older revision whose name and type are still compatible.
     virtual void adopt(OldState const& old) = 0;
-    // Runs the schema migration step that starts at `revision`. Returns the resulting revision, or
-    // 0 if there is no such step.
+    /// Runs the schema migration step that starts at `revision`. Returns the resulting revision, or
+    /// 0 if there is no such step.
     virtual std::uint32_t migrate(std::uint32_t revision, OldState const& old) = 0;
 
-    // The activation is null while the grain hibernates.
+    /// The activation is null while the grain hibernates.
     void set_activation(GrainActivation* activation);
 
-    // Loads the row, constructs the object, decodes the state into it and runs the first hooks.
+    /// Loads the row, constructs the object, decodes the state into it and runs the first hooks.
     Behaviour on_start() final;
-    // Runs the last hooks, and waits for the last commit.
+    /// Runs the last hooks, and waits for the last commit.
     Behaviour on_stop(ExitReason const& reason) final;
 
 protected:
@@ -181,7 +182,7 @@ protected:
         String destination = {}; // the node that the grain is migrating to
     };
 
-    // Returns true if the runtime needs only the state, so that the grain's code must not run.
+    /// Returns true if the runtime needs only the state, so that the grain's code must not run.
     bool skips_code() const;
     Behaviour run_without_code();
 
@@ -202,8 +203,8 @@ private:
     GrainActivation* activation_;
 };
 
-// Creates the body of a supervised child that represents a grain. The child activates the grain,
-// forwards messages to it, and ends with the same reason when the grain crashes.
+/// Creates the body of a supervised child that represents a grain. The child activates the grain,
+/// forwards messages to it, and ends with the same reason when the grain crashes.
 Body* make_grain_guard(Cell& cell, GrainType const& type, std::string key);
 
 } // namespace detail

@@ -34,6 +34,8 @@ template <class T> struct grain_table {
 
 namespace janus::detail {
 
+// Each override forwards to the object if `T` has the field or hook, and otherwise does nothing.
+// `JANUS_CHECK_HOOK` rejects a hook that has the right name but the wrong parameters.
 template <class T> class GrainBody final : public Grain {
     using Message = typename actor_traits<T>::message;
     using Key = typename actor_traits<T>::key;
@@ -232,6 +234,9 @@ private:
     Option<T> actor_;
 };
 
+// -- The GrainType of a grain class
+
+// Implements `GrainType::make_body`. `key` must be a valid key of `T`.
 template <class T>
 Body* make_grain_body(Cell& cell, GrainActivation& activation, std::string const& key)
 {
@@ -247,6 +252,7 @@ std::string shorten_key_text(std::string text);
 template <class T>
 concept HasSecretKey = requires { actor_traits<T>::secret_key; };
 
+// Formats a key with `secret_mask` in place of each secret part.
 template <class T> std::string masked_key_text(typename actor_traits<T>::key const& key)
 {
     std::string text = "(";
@@ -278,6 +284,7 @@ std::string key_text_as(std::string const& bytes)
     return fits ? shorten_key_text(show(*key)) : std::string();
 }
 
+// Implements `GrainType::key_text`.
 template <class T> std::string key_text_of(std::string const& bytes)
 {
     using Key = typename actor_traits<T>::key;
@@ -343,9 +350,12 @@ template <class T> GrainType const& grain_type()
     return grain_table<T>::type();
 }
 
+// -- Finding a grain by its key
+
 // Unwraps an encoded key. Panics if encoding has failed because the key nests too deeply.
 std::string encoded_key(Option<std::string> encoded);
 
+// Returns the address of a grain without activating it. Panics if the key is larger than 16 MiB.
 JANUS_NEEDS_GRAINS Address find_grain(Runtime& runtime, GrainType const& type, std::string key);
 
 template <class T, class... Parts> Address grain_address(Runtime& runtime, Parts const&... parts)
@@ -354,6 +364,7 @@ template <class T, class... Parts> Address grain_address(Runtime& runtime, Parts
     return find_grain(runtime, grain_type<T>(), encoded_key(encode_key(key)));
 }
 
+// Creates the supervised child that represents a grain; see `make_grain_guard`.
 template <class T, class... Parts> Body* make_guard_of(Cell& cell, Parts const&... parts)
 {
     typename InterfaceOf<T>::key const key(parts...);

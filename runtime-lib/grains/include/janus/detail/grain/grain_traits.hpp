@@ -12,9 +12,12 @@
 
 namespace janus::detail {
 
+// -- What is stored
+
 template <class T>
 concept StatesDurability = requires { bool{actor_traits<T>::durable}; };
 
+// Unless its traits say otherwise, a grain is durable if it has `serialize`.
 template <class T> constexpr bool is_durable()
 {
     if constexpr (StatesDurability<T>) {
@@ -38,6 +41,8 @@ template <class T> constexpr Persist persist_of()
 template <class T>
 concept HasSession = requires(T& grain, StateWriter& writer) { grain.janus_session(writer); };
 
+// -- Hooks
+
 template <class T, class... Arguments>
 concept RemindableWith =
     requires(T& grain, Arguments const&... arguments) { grain.on_reminder(arguments...); };
@@ -58,6 +63,9 @@ concept HasDeactivationHook =
 template <class T>
 concept HasReturnHook = requires { typename actor_traits<T>::returned; };
 
+// -- Settings, each with the default for a class that does not state it
+
+// Converts milliseconds, and limits them to the longest delay of a timer.
 constexpr Duration bounded_time(std::int64_t count_ms)
 {
     return count_ms < max_timer_delay.millis() ? milliseconds(count_ms) : max_timer_delay;
@@ -72,6 +80,7 @@ template <class T> constexpr Duration idle_timeout_of()
     }
 }
 
+// Returns zero if the stored state never expires.
 template <class T> constexpr Duration expiry_of()
 {
     if constexpr (requires { actor_traits<T>::expiry_ms; }) {
@@ -164,6 +173,7 @@ template <class T> constexpr Duration key_retention_of()
     }
 }
 
+// Returns null if the grain has no `on_returned`.
 template <class T> constexpr auto returned_protocols_of() -> Protocols (*)()
 {
     if constexpr (HasReturnHook<T>) {
@@ -172,6 +182,8 @@ template <class T> constexpr auto returned_protocols_of() -> Protocols (*)()
         return nullptr;
     }
 }
+
+// -- Flags, which are false if the traits lack them; GrainType says what they mean
 
 template <class T>
 concept Posts = actor_traits<T>::posts;
