@@ -1,3 +1,5 @@
+// Limits the requests and resources of each caller, and sends the frames of a WebSocket under flow
+// control.
 #include "api/client_link.hpp"
 
 #include <algorithm>

@@ -29,15 +29,16 @@ public:
     /// Counts a request that is never refused. Returns for how long it must wait.
     Duration reserve_request(String const& caller, HttpApiOptions const& options, Duration now);
 
-    /// These two throw ApiFailure if the caller has reached the limit.
+    /// Counts a request of `bytes`. Throws ApiFailure if the caller has exceeded its rate.
     void admit_request(String const& caller, std::size_t bytes, HttpApiOptions const& options,
                        Duration now);
+    /// Takes one unit of a resource. Throws ApiFailure if the caller has reached the limit.
     Permit acquire(String const& caller, Resource resource, HttpApiOptions const& options);
 
     std::size_t caller_count();
 
 private:
-    // The time is when the token bucket will be full again (the generic cell rate algorithm).
+    // `requests_until` is when the token bucket will be full again (generic cell rate algorithm).
     struct Usage {
         Duration requests_until;
         std::array<std::int64_t, 2> held{}; // by Resource
@@ -54,7 +55,7 @@ class Feed;
 
 /// The codes with which the server closes a WebSocket.
 enum ApiCloseCode : std::int64_t {
-    close_to_reconnect = 1'012,
+    close_to_reconnect = 1'012, // "Service Restart" in the IANA registry
     close_malformed = 4'400,
     close_unauthenticated = 4'401
 };
@@ -78,11 +79,11 @@ public:
           refusals_(refusals), actor_(&actor)
     {}
 
-    /// The id must not be in use.
+    /// Adds a subscription under the client's id for it, which must not be in use.
     void add(std::int64_t id, Subscription subscription);
     std::optional<Subscription> find(std::int64_t id);
     std::optional<Subscription> remove(std::int64_t id);
-    /// The socket's actor must call this before it ends.
+    /// Removes and returns all subscriptions. The socket's actor must call it before it ends.
     std::map<std::int64_t, Subscription> remove_all();
     /// Ends a subscription with an error, unless the client has ended it.
     void fail(std::int64_t id, std::uint64_t viewer, ApiFailure const& failure);

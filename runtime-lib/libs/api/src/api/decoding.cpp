@@ -1,3 +1,6 @@
+// Turns the JSON that a client sends into a grain's key and message, within limits on size and
+// nesting. The first part reads values of the program's types, and the second reads the HTTP
+// requests and WebSocket frames around them.
 #include "api/decoding.hpp"
 
 #include <charconv>
@@ -152,10 +155,10 @@ void read_api_key(void* key, WireType const& type, JsonPlace const& parts, bool 
 
 namespace {
 
-constexpr std::size_t max_key_bytes = 256;
+constexpr std::size_t max_key_bytes = 256; // of a grain's key, and of the key of a call
 // A collision could only give a caller the reply to its own earlier call.
 constexpr std::size_t client_digest_bytes = 16;
-constexpr int max_levels = 64;
+constexpr int max_levels = 64; // of nested arrays and objects
 
 Duration age_in_retry_header(std::string_view text)
 {
@@ -197,7 +200,7 @@ int count_levels(std::string_view text)
 // Returns true for a number that parsing would turn into another integer. JavaScript writes none.
 bool is_rounded_to_integer(std::string_view number)
 {
-    constexpr std::size_t exact_digits = 15;
+    constexpr std::size_t exact_digits = 15; // a double holds every number of this length
     if (number.size() <= exact_digits || number.find_first_of("eE") != number.npos) {
         return false;
     }
@@ -227,7 +230,7 @@ bool has_rounded_integer(std::string_view text)
     return false;
 }
 
-// Applies the rules that need the text.
+// Checks the nesting and the digits of numbers, which must be done on the unparsed text.
 Option<ApiFailure> find_refusal_of_text(std::string_view subject, std::string_view text,
                                         int allowed_levels)
 {
@@ -390,7 +393,7 @@ void check_content_type(HttpRequest const& request)
 
 std::int64_t number_at(JsonValue const& frame, std::int64_t position)
 {
-    constexpr std::int64_t limit = std::int64_t{1} << 53;
+    constexpr std::int64_t limit = std::int64_t{1} << 53; // JavaScript rounds from here on
     std::int64_t const number = frame.at(position).unwrap_or(JsonValue()).as_int().unwrap_or(-1);
     if (number < 0 || number >= limit) {
         refuse_frame();

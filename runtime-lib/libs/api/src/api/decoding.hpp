@@ -30,6 +30,7 @@ struct ApiTarget {
     bool is_view() const { return api_case->read != nullptr; }
 };
 
+/// What the URL of an HTTP request names. The grain's key is in the path or in the parameter `key`.
 struct ApiRoute {
     ApiType const* type;
     ApiCase const* api_case;
@@ -37,8 +38,9 @@ struct ApiRoute {
     Option<String> key_parameter;
 };
 
-/// `path` is what follows the prefix and its slash.
+/// Finds the case that a request names. `path` is what follows the prefix and its slash.
 ApiRoute find_route(ApiTypes types, std::string_view path, HttpRequest const& request);
+/// Decodes the grain's key, and the arguments in the body or in the parameter `args`.
 ApiTarget decode_target(ApiRoute const& route, HttpRequest const& request);
 /// Throws if a request with these arguments would be refused.
 void check_arguments(ApiCase const& api_case, String const& text);
@@ -51,6 +53,7 @@ struct ViewPosition {
     std::int64_t frames = 0;
 };
 
+// The frames that a client sends; see docs/internals/api.md.
 namespace frames {
 
 struct Hello {
@@ -82,7 +85,9 @@ struct Ack {
 using ClientFrame =
     std::variant<frames::Hello, frames::Request, frames::Unsubscribe, frames::Refresh, frames::Ack>;
 
+/// Decodes a text frame, except for the key and the arguments of a request.
 ClientFrame decode_client_frame(String const& text);
+/// Finds the case that a frame names, and decodes the grain's key and the arguments.
 ApiTarget decode_target(ApiTypes types, frames::Request const& request);
 
 } // namespace janus::detail

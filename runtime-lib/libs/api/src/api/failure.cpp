@@ -1,3 +1,5 @@
+// Maps the errors of asks and the outcomes of calls to the failures that clients get, and logs
+// them.
 #include "api/failure.hpp"
 
 #include <fmt/format.h>

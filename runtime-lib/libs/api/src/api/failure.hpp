@@ -11,11 +11,12 @@
 
 namespace janus::detail {
 
+/// An error as the client sees it. `status` is an HTTP status, also on a WebSocket.
 struct ApiFailure {
     std::int64_t status;
     String name;
     String message;
-    bool maybe_executed = false;
+    bool maybe_executed = false; ///< The call may have had an effect despite the failure.
     String fields = {}; ///< The fields of a handler's error as a JSON object, or empty for none.
     String cause = {};  ///< Appears only in the log.
 
@@ -34,7 +35,10 @@ struct ApiFailure {
 
     /// Returns true if the client should try again.
     bool is_transient() const { return status == 503; }
+    /// Returns the JSON object with `error`, `message`, `maybeExecuted` and any `fields`.
     std::string json() const;
+    /// Returns that JSON as a response, with Retry-After or WWW-Authenticate where the status needs
+    /// it.
     HttpResponse response() const;
 };
 
@@ -51,7 +55,8 @@ class RefusalLog {
 public:
     explicit RefusalLog(Runtime& runtime) : runtime_(runtime) {}
 
-    /// Ignores the errors of the program's own arms. `client` is the address of the client.
+    /// Counts and logs a failure, unless it is an error of the program's own arms. `client` is the
+    /// address of the client.
     void report(ApiFailure const& failure, String const& client);
 
 private:

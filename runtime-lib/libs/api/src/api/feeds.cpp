@@ -1,3 +1,6 @@
+// Delivers live views. Each feed has a FeedActor, which polls the grain, and an Audience, which
+// sends every viewer the change since its last value. Feeds starts them, and keeps their memory
+// within the node's budget. See docs/internals/api.md.
 #include "api/feeds.hpp"
 
 #include <functional>
@@ -796,7 +799,8 @@ bool Feeds::try_close(Feed& feed, bool is_forced)
     return true;
 }
 
-// A round looks at every subscription, so it frees enough memory to be rare.
+// A round looks at every subscription, so it frees a sixteenth of the budget beyond the excess, to
+// make rounds rare.
 void Feeds::enforce_budget(std::int64_t budget)
 {
     std::int64_t const excess = retained_bytes.load(std::memory_order_relaxed) - budget;

@@ -14,6 +14,7 @@
 
 namespace janus::detail {
 
+/// A command to a feed's actor, about one of its viewers.
 struct FeedCommand {
     struct Join {
         std::shared_ptr<ClientLink> link;
@@ -23,9 +24,11 @@ struct FeedCommand {
     struct Leave {
         bool may_return; ///< The connection has broken, so the viewer's value is kept for a while.
     };
+    /// Asks for a value that is read after this command.
     struct Refresh {
         std::int64_t number;
     };
+    /// Reports that the viewer's link may have capacity again.
     struct Unblock {};
     /// Makes the feed drop its earlier values, and end the subscriptions of these callers.
     struct Evict {
@@ -37,6 +40,7 @@ struct FeedCommand {
     std::variant<Join, Leave, Refresh, Unblock, Evict> action;
 };
 
+/// The state that a feed's actor shares with other threads: its commands and its use of memory.
 class Feed {
 public:
     /// Viewers with the same name share a feed. It has the arguments beside the message, because
@@ -47,10 +51,11 @@ public:
         : name(std::move(feed_name)), target(std::move(feed_target)), memory_budget(budget)
     {}
 
-    /// Returns false if the feed has ended.
+    /// Queues a command and wakes the actor. Returns false if the feed has ended.
     bool post(FeedCommand command);
 
     // -- For the feed's actor
+    /// Sets the cell that `post` wakes.
     void attach(Cell& cell);
     bool has_commands() const noexcept { return has_commands_.load(std::memory_order_acquire); }
     std::vector<FeedCommand> take_commands();
@@ -79,6 +84,7 @@ private:
     bool is_closed_ = false;
 };
 
+/// The feeds of one node, by name.
 class Feeds : public std::enable_shared_from_this<Feeds> {
 public:
     /// Adds a viewer to the feed of the target, and starts that feed if necessary. Call it from an

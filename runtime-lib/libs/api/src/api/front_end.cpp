@@ -1,3 +1,5 @@
+// Registers the component `api`, and serves its HTTP requests: it checks the origin, identifies the
+// caller, decodes the message and asks the grain. socket_actor.cpp serves the WebSocket.
 #include "api/front_end.hpp"
 
 #include <fmt/format.h>
@@ -146,7 +148,7 @@ Task<Caller> identify_caller(HttpIdentify identify, HttpRequest request)
 // The id itself stays on the server, because it may be a secret.
 String digest_of(Caller const& caller)
 {
-    constexpr std::size_t digest_bytes = 18;
+    constexpr std::size_t digest_bytes = 18; // a multiple of 3, so that base64 needs no padding
     Bytes const digest = crypto_sha256(Bytes(caller.id.view()));
     return base64_encode(Bytes(digest.view().substr(0, digest_bytes)), true);
 }

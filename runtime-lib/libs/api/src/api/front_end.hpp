@@ -31,6 +31,8 @@ struct ApiSettings {
     HttpApiOptions options;
 };
 
+/// Runs the program's `identify`. Throws status 401 if it refuses the credentials, 503 if it fails
+/// for another reason, and 500 if it panics.
 Task<Caller> identify_caller(HttpIdentify identify, HttpRequest request);
 /// Returns the string by which a client recognises its caller. It is the same on all nodes.
 String digest_of(Caller const& caller);
@@ -39,7 +41,7 @@ String digest_of(Caller const& caller);
 /// node would otherwise keep the invented name forever, and a cluster would claim a row for it.
 Task<> check_unknown_grain(ApiTarget const& target, Caller const& caller);
 
-/// Call it only after `check_unknown_grain`.
+/// Returns the address of the target's grain. Call it only after `check_unknown_grain`.
 Address address_of_target(ApiTarget const& target);
 
 /// The expiries that the JSON Web Tokens in a request claim. They are not verified, so they may

@@ -36,6 +36,7 @@ struct ApiThresholds {
 
 } // namespace janus::detail
 
+// The simulator can switch these on, to prove that its checks find them.
 namespace janus::detail::bugs {
 
 inline constexpr PlantedBug runs_denied_call{"runs_denied_call", PlantedBug::always};

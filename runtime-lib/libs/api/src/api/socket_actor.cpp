@@ -1,4 +1,5 @@
 // The WebSocket of `http_api`, which carries a client's subscriptions and its calls without keys.
+// One actor serves each socket, and identifies the caller again as its credentials age or expire.
 
 #include <algorithm>
 #include <list>
@@ -76,6 +77,7 @@ constexpr Duration max_identity_age = identify_interval * 2;
 // Credentials may end at a moment that only the program knows, so a data frame needs a result of
 // `identify` that is at most this old.
 constexpr Duration confirmation_interval = seconds(1);
+// These two bound the memory that one socket can hold.
 constexpr std::size_t max_calls_in_flight = 256;
 constexpr std::size_t max_batch_frames = 256;
 // Each refusal costs a frame, which a client that does not read would make the server keep.
@@ -88,7 +90,7 @@ struct Batch {
     Option<ApiFailure> outage = {}; // Why that run had no result.
 };
 
-// The methods throw ApiFailure to close the socket.
+// Handles the frames of one client. The methods throw ApiFailure to close the socket.
 class SocketActor {
 public:
     SocketActor(NetSocket socket, HttpRequest request, ApiSettings settings)

@@ -1,4 +1,5 @@
-// Issuers, their claims and their errors, and each node's cache of the keys of remote issuers.
+// Implements JwtIssuer, which signs and verifies tokens. The keys of a remote issuer are downloaded
+// (first part) and cached on each node (second part). token.cpp has the cryptography.
 
 #include <map>
 #include <variant>
@@ -192,7 +193,7 @@ namespace {
 
 // Anyone can send a token with an unknown key, so such tokens cause only one download in this time.
 constexpr std::int64_t unknown_key_pause_ms = 10'000;
-// After a failed download, the next one waits this long. A node without keys is in more of a hurry.
+// After a failed download, the next one waits this long. A node without keys retries sooner.
 constexpr std::int64_t retry_with_keys_ms = 10'000;
 constexpr std::int64_t retry_without_keys_ms = 1'000;
 // While the issuer cannot be reached, its keys stay in use for this long after their time.
@@ -310,6 +311,7 @@ private:
     std::optional<Completion<Unit>> running_;
 };
 
+// The CachedKeys of one node, by issuer and options. Any actor may use it.
 class KeyCaches {
 public:
     std::shared_ptr<CachedKeys> find_or_add(Runtime& runtime, KeySource const& source)

@@ -1,3 +1,5 @@
+// The part of JSON Web Tokens that uses OpenSSL: it reads keys from PEM and JWK, makes and verifies
+// signatures, and checks the header and the claims of a received token.
 #include "jwt/token.hpp"
 
 #include <algorithm>
@@ -675,6 +677,8 @@ JwtClaims ReceivedToken::accept(TokenRules const& rules) const
 } // namespace janus::detail
 
 namespace janus {
+
+// -- the public functions for keys
 
 detail::TokenKey const& JwtKey::material() const
 {

@@ -19,6 +19,7 @@ inline String string_member(JsonValue const& object, String const& name)
     return object.get(name).unwrap_or(JsonValue()).as_string().unwrap_or("");
 }
 
+/// A signature algorithm. `name` is the `alg` of a token.
 struct TokenAlgorithm {
     std::string_view name;
     std::string_view key_type; // the `kty` of a JWK
@@ -30,6 +31,7 @@ struct TokenAlgorithm {
 /// Returns the algorithm with exactly this name, or null.
 TokenAlgorithm const* find_token_algorithm(std::string_view name);
 
+/// The immutable content of a JwtKey.
 struct TokenKey {
     /// Returns whether this is the key's algorithm. EdDSA and Ed25519 are two names for one.
     bool is_for(TokenAlgorithm const& other) const
@@ -65,6 +67,7 @@ OSSL_LIB_CTX* library_for_signing();
 /// numbers from `library`, which is null for OpenSSL's default.
 std::string make_signature(TokenKey const& key, std::string_view text, OSSL_LIB_CTX* library);
 
+/// Returns whether `signature` is the key's signature of the text.
 bool is_signed_by(TokenKey const& key, std::string_view text, std::string_view signature);
 
 // -- the checks of a token, whose errors quote nothing from it, because they reach logs
@@ -82,6 +85,7 @@ struct TokenRules {
     throw JwtError{JwtError::Invalid{problem}};
 }
 
+/// A token that is not trusted yet. Call `signature_problem` first, and then `accept`.
 class ReceivedToken {
 public:
     /// Limits the work for one token. Servers accept far less in a header.

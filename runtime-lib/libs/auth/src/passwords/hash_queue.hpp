@@ -17,9 +17,11 @@ namespace janus::detail {
 class HashQueue {
 public:
     using Job = std::function<void()>;
+    /// Bounds the memory of the queue when hashes are fast.
     static constexpr std::size_t max_waiting_per_thread = 64;
-    /// If jobs waited for longer than an `ask` does, callers that retry would keep the queue full,
-    /// and none of them would ever get its result.
+    /// The queue holds only about as many jobs as can start within this time. If jobs waited for
+    /// longer than an `ask` does, callers that retry would keep the queue full, and none of them
+    /// would ever get its result.
     static constexpr std::int64_t max_wait_ns = 2'000'000'000;
 
     /// `start_thread` runs a function on another thread. The queue must outlive those functions.

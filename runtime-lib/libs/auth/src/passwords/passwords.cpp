@@ -151,7 +151,7 @@ constexpr std::size_t tag_bytes = 32;
 // a test with many seeds. Outside a simulation the mark means nothing, and such a hash never
 // matches.
 constexpr std::string_view simulated_salt = "simulated";
-constexpr std::int64_t simulated_hash_ms = 30;
+constexpr std::int64_t simulated_hash_ms = 30; // the simulated time that a hash takes
 
 bool is_simulated()
 {

@@ -49,6 +49,7 @@ struct FindFrame {
     JANUS_FRAME(client_find, type, key, number)
 };
 
+/// Replies to the FindFrame with the same number.
 struct FoundFrame {
     std::uint64_t number = 0;
     std::uint8_t presence = 0; // a GrainPresence
@@ -69,6 +70,7 @@ struct DescribeFrame {
     JANUS_FRAME(client_describe, type)
 };
 
+/// Replies to a DescribeFrame.
 struct DescriptionFrame {
     List<String> types; // the names of all grain types of the node's program
     String schema;      // see `describe_grain`; empty unless the request names one of them

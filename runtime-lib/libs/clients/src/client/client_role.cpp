@@ -1,5 +1,5 @@
-// A client keeps links to as many nodes as it can reach, and sends the messages for each grain
-// through one of them. docs/internals/clients.md describes the protocol.
+// A process under `--connect`. It keeps links to as many nodes as it can reach, and sends the
+// messages for each grain through one of them. docs/internals/clients.md describes the protocol.
 
 #include "client/client_role.hpp"
 
@@ -46,6 +46,8 @@
 namespace janus::detail {
 
 namespace {
+
+// -- the links to the nodes
 
 /// A client's link to one node. Once it is lost, a new link to that node takes its place.
 struct GatewayLink {
@@ -226,6 +228,8 @@ private:
     Gateways& gateways_;
 };
 
+// -- the route of each grain
+
 // A grain that is in use is located this often. After a migration, its messages take an extra hop
 // for at most this long.
 constexpr Duration locate_interval = seconds(2);
@@ -248,8 +252,8 @@ public:
     Place locate(bool is_wanted) override
     {
         refuse_commands(is_wanted);
-        // This is read once. A message that arrives later must not wait for a link that nobody
-        // sought.
+        // This is read once, so that a message that arrives later does not wait for a link that was
+        // never chosen.
         bool const needs_link = is_needed();
         if (!try_choose_link(needs_link)) {
             return needs_link ? Place::unknown : Place::elsewhere;
@@ -441,6 +445,8 @@ std::unique_ptr<GrainRoute> Gateways::open(GrainActivation& grain)
     return std::make_unique<ClientRoute>(*this, grain);
 }
 
+// -- finding nodes, and replacing lost links
+
 // This is how late a drain learns that the last route has left its node.
 constexpr Duration connector_tick = milliseconds(50);
 
@@ -625,8 +631,8 @@ private:
         }
         bool const is_known = seed_of(link.node) != nullptr ||
                               std::ranges::count(status.nodes, link.node, &ListedNode::id) != 0;
-        // A node that has been declared dead may still run, but what waits there will never be sent
-        // on.
+        // A node that has been declared dead may still run, but it will never forward what waits
+        // there.
         bool const is_dead = link.routes.count() != 0 && status.dead.contains(link.node);
         if (is_dead || (!is_known && !link.is_connected())) {
             link.peer.post([](Peer& peer) { peer.lost(); });
@@ -671,6 +677,8 @@ private:
     std::optional<Duration> last_usable_; // empty until the first link has been usable
     bool has_reported_outage_ = false;
 };
+
+// -- starting and stopping the client
 
 // ClusterClient combines the parts that a process has only under `--connect`. It outlives the
 // runtime. Its members may be called on any thread except the network thread.
@@ -825,6 +833,8 @@ std::unique_ptr<NodeModule> make_client_role(Node& node)
 namespace janus {
 
 namespace {
+
+// -- the constructors of Client
 
 Options client_options(List<String> addresses, std::string tls)
 {

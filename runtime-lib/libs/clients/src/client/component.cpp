@@ -50,6 +50,7 @@ struct SingleGateway final : NodeDirectory {
     std::string describe(NodeId) override { return "a node"; }
 };
 
+// Serves clients on a node that belongs to no cluster.
 class GatewayRole final : public NodeModule {
 public:
     explicit GatewayRole(Node& node) : node_(node) {}
@@ -102,6 +103,7 @@ std::unique_ptr<NodeModule> make_role_without_membership(Node& node)
     return make_client_role(node);
 }
 
+// Gives a member its Gateway, and supplies the role of a process that is not a member.
 class ClientsModule final : public NodeModule, MemberExtension {
 public:
     explicit ClientsModule(Node& node) : node_(node) {}

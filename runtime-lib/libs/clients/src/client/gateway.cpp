@@ -1,3 +1,4 @@
+// Handles the frames that clients send to a node, and keeps the clients informed of its status.
 #include "client/gateway.hpp"
 
 #include <algorithm>

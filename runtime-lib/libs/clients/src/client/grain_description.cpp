@@ -1,3 +1,4 @@
+// Converts the layouts of a grain's key and messages into the JSON that `janusc call` reads.
 #include "client/grain_description.hpp"
 
 #include <boost/json/serialize.hpp>

@@ -1,3 +1,5 @@
+// Dials a node and exchanges the handshake, as tasks that the stream's callbacks cause to be
+// polled.
 #include "client/node_connection.hpp"
 
 #include <utility>

@@ -16,6 +16,7 @@
 
 namespace janus::detail {
 
+/// Explains to the user why an address has led to no node.
 struct ConnectFailure {
     std::string reason;
     bool is_refusal = false; // a node is there, but it and this client do not accept each other
@@ -39,7 +40,7 @@ public:
     /// Makes all waits end after this time, instead of the time that was set before.
     void set_timeout(Duration timeout);
     bool has_timed_out() const noexcept { return state_->has_timed_out; }
-    /// The connection must be open.
+    /// Returns the stream. The connection must be open.
     Stream& stream() const noexcept { return **state_->stream; }
     /// Hands over the open stream, whose further bytes go to `received`. Returns null if the stream
     /// has ended. Do not call it from `on_event`.

@@ -1,3 +1,4 @@
+// Registers the component `groups`, which gives each node its Groups module.
 #include "node/component.hpp"
 
 #include "group/groups.hpp"

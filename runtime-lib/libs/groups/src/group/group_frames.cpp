@@ -1,3 +1,4 @@
+// Encodes a published message once for all nodes, and decodes it for the members on a node.
 #include "group/group_frames.hpp"
 
 #include <fmt/format.h>

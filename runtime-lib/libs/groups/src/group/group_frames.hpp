@@ -31,11 +31,12 @@ struct Publication {
     }
 };
 
-/// Takes over the envelope. A message is encoded once, and its home forwards the bytes. `peers` is
-/// null outside of a cluster.
+/// Makes a publication, and takes over the envelope. A message is encoded once, and its home
+/// forwards the bytes. Returns a marker if it cannot be encoded. `peers` is null outside of a
+/// cluster.
 Publication to_publication(Envelope* message, Runtime& runtime, Peers* peers);
 
-/// Returns null for a marker, and for a message that cannot be read as this type.
+/// Returns the message, or null for a marker and for a message that cannot be read as this type.
 std::shared_ptr<Envelope> from_publication(Publication const& publication,
                                            PayloadOperations const& type, Runtime& runtime,
                                            Peers* peers);
@@ -62,6 +63,7 @@ struct GroupMembers {
     JANUS_FRAME(group_members, group, version, complete, count, added, removed, wants_keys)
 };
 
+/// Carries a message from its publisher's node to the home.
 struct GroupPublish {
     String group{};
     Publication publication;

@@ -35,6 +35,8 @@ janus::WireMessage const janus::type_info<janus::GroupEvent>::wire = wire_messag
 namespace janus::detail {
 namespace groups {
 
+// -- limits, and the sending of frames
+
 // Messages are dropped once this much waits for one node or one home. It is four times the amount
 // at which `send` pauses, so that other traffic alone causes no `Gap`.
 constexpr std::size_t max_queued_bytes = std::size_t{16} << 20;
@@ -54,6 +56,7 @@ constexpr ActorKind service_kind{"groups", MailboxLimits()};
 // not linked with groups, so it cannot be a home, and no home waits for its announcement.
 constexpr std::string_view service_name = "janus.groups";
 
+// Takes the place of dropped publications, and reaches the members as `Gap`.
 Publication const marker{.dropped = true};
 
 template <class Range> List<String> list_of(Range&& keys)
@@ -163,6 +166,8 @@ struct Sender {
         }
     }
 };
+
+// -- the home of a group
 
 // Gives a group's messages their order, forwards them to the relays, and merges the relays' keys.
 // It is paused until all nodes agree that this node is the home.
@@ -323,6 +328,8 @@ struct Home {
         return made;
     }
 };
+
+// -- the relay on a node with members
 
 // Registers this node's members with the home, and fills their mailboxes. It never waits for a
 // member. One whose mailbox is full misses messages, and gets `Gap` when it has caught up.
@@ -559,6 +566,8 @@ struct Relay {
 
 } // namespace groups
 
+// -- the cell that runs a node's homes and relays
+
 // Handles frames, requests and views in the order in which they were posted.
 class GroupService final : public SignalBody {
     using Home = groups::Home;
@@ -763,7 +772,7 @@ private:
             home.resume();
         }
     }
-    // Notes the work for the timer, and returns whether the home holds nothing that must be kept.
+    // Records the work for the timer. Returns true if the home is empty and may be erased.
     bool settle(Home const& home)
     {
         auto const relays = std::views::values(home.relays);
@@ -819,7 +828,8 @@ private:
         }
     }
 
-    // Looks at 2,000 homes, which delays the groups by less than a millisecond.
+    // Keeps the 20 largest groups. Each call looks at the next 2,000 homes, which delays the groups
+    // by less than a millisecond.
     void update_overview()
     {
         std::map<String, GroupOverview::Summary> seen;
@@ -928,6 +938,8 @@ private:
     std::map<NodeId, std::set<Marker>> last_markers_; // no other frame of the node follows these
     GroupOverview overview_;
 };
+
+// -- the choice of homes, and the node's module
 
 GroupView GroupView::of(MembershipView const& membership, NodeId self)
 {

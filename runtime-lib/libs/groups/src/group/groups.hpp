@@ -38,6 +38,7 @@ public:
     explicit Groups(Node& node) : node_(node) {}
     void start(NodeStage stage) override;
 
+    /// Returns the node's service, and starts it if necessary.
     GroupService& service();
     /// Sends the frame to the home of its group. If it must be dropped, a marker follows later.
     void publish(GroupPublish frame);

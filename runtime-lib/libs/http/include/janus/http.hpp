@@ -68,7 +68,7 @@ struct HttpRequest {
     /// Returns every value of a query parameter, in the order in which they were sent.
     List<String> param_values(String const& name) const;
     /// Returns the decoded fields of a URL-encoded or multipart body. A repeated name has its last
-    /// value. Only the first 10,000 fields are read, also by the next two functions.
+    /// value. A form with more than 10,000 fields makes the server respond with status 413.
     HashMap<String, String> form() const;
     /// Returns every value of a form field, in the order in which they were sent.
     List<String> form_values(String const& name) const;

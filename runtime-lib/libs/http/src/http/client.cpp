@@ -259,7 +259,7 @@ Task<std::string> ClientExchange::read_part()
 
 Task<HttpResponse> ClientExchange::read_whole(std::int64_t max_body)
 {
-    constexpr std::size_t max_total_bytes = std::size_t{256} << 20;
+    constexpr std::size_t max_total_bytes = std::size_t{256} << 20; // for all responses of a node
     auto beginning = read_head();
     HttpResponse response = co_await beginning;
     ClientId const server = connection_->client();
@@ -335,7 +335,7 @@ struct WholeRequest {
         return true;
     }
 
-    /// Keeps only the headers that are known to be no credentials.
+    /// Drops the body, and every header that might be a credential.
     void drop_private_parts()
     {
         String const harmless = "accept,accept-encoding,accept-language,cache-control,"
@@ -361,6 +361,8 @@ Task<HttpResponse> exchange_whole(ClientExchange& exchange, String body, bool ma
     co_return co_await reading;
 }
 
+// Follows redirects, and repeats a request that has met a closed pooled connection. `timeout` is in
+// milliseconds, and covers all attempts.
 Task<HttpResponse> fetch(WholeRequest request, std::int64_t timeout, std::int64_t redirects,
                          std::int64_t max_body)
 {
@@ -398,6 +400,7 @@ Task<HttpCall> open_call(WholeRequest request, std::int64_t timeout)
     co_return HttpCall(exchange);
 }
 
+// Runs one step of an HttpCall, with exclusive use of the exchange and a new deadline.
 template <class T>
 Task<T> step_of(std::shared_ptr<ClientExchange> exchange,
                 std::function<Task<T>(ClientExchange&)> step)
@@ -513,8 +516,9 @@ private:
     String next_id_;
 };
 
-// One task may use a subscription at a time. That task may be cancelled at any wait, and the next
-// call continues without losing an event.
+// The state behind an HttpEventSource, which reconnects if the options say so. One task may use it
+// at a time. That task may be cancelled at any wait, and the next call continues without losing an
+// event.
 class EventSubscription {
 public:
     EventSubscription(String url, HttpSubscribeOptions const& options)
@@ -702,6 +706,8 @@ Task<HttpEventSource> open_subscription(std::shared_ptr<EventSubscription> subsc
 } // namespace janus::detail
 
 namespace janus {
+
+// -- the public functions
 
 Task<> http_stand_in(String origin, HttpHandler handler, std::source_location where)
 {

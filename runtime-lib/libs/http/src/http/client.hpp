@@ -1,6 +1,6 @@
 #pragma once
-// The HTTP client: one exchange on a pooled connection, and the requests and server-sent events
-// that are built on it. Buffered requests follow redirects, and streamed requests do not.
+// ClientExchange, on which all requests of the HTTP client are built, and the table of the
+// stand-ins that replace other services in tests.
 
 #include <janus/encoding.hpp>
 
@@ -14,25 +14,29 @@ namespace janus::detail {
 
 class Runtime;
 
-// ClientExchange sends one request and reads its response, and then returns the connection to the
-// pool. One task may use it at a time. Every step throws NetFailure when it fails.
+/// ClientExchange sends one request and reads its response, and then returns the connection to the
+/// pool. One task may use it at a time. Every step throws NetFailure when it fails.
 class ClientExchange {
 public:
+    /// Prepares the head. Throws `BadUrl` if the URL, the method or a header is invalid.
     ClientExchange(String method, String const& url, HashMap<String, String> headers,
                    String const& tls);
 
+    /// Takes a pooled connection if `may_reuse` and there is one, and otherwise dials.
     Task<> connect(bool may_reuse);
-    // Sends a part of the body. The head is sent together with the first part.
+    /// Sends a part of the body. The head is sent together with the first part.
     Task<> write(String part, bool is_last);
+    /// Ends the request if necessary, and yields the response without its body.
     Task<HttpResponse> read_head();
-    // Yields the next part of the response body, or an empty string at its end.
+    /// Yields the next part of the response body, or an empty string at its end.
     Task<std::string> read_part();
     /// Yields the response with its body, which is charged to the node's limit while it arrives.
     Task<HttpResponse> read_whole(std::int64_t max_body);
 
-    // Returns whether a failed request may be retried: its method is idempotent, and the server
-    // closed a pooled connection without sending anything.
+    /// Returns whether a failed request may be retried: its method is idempotent, and the server
+    /// closed a pooled connection without sending anything.
     bool may_repeat() const;
+    /// Hands the connection over, for example to a WebSocket.
     std::shared_ptr<Connection> take_connection() { return std::move(connection_); }
 
     HttpSpan span;

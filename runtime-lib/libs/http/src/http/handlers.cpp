@@ -1,3 +1,5 @@
+// What the library adds around the program's HTTP handlers: the responses to their failures, the
+// wrappers `http_wrap` and `http_cors`, and the file server `http_files`.
 #include "http/handlers.hpp"
 
 #include <map>
@@ -19,6 +21,8 @@
 namespace janus::detail {
 
 namespace {
+
+// -- the failures of handlers
 
 // The errors of other components are known only by name. Returns an empty string for an error of
 // the program, whose name says nothing about the service.
@@ -224,6 +228,7 @@ Task<Handled> handle_with_cors(std::shared_ptr<CorsPolicy const> policy, HttpReq
 
 namespace {
 
+// The bytes that are read at a time. A larger file is streamed, so that it is never all in memory.
 constexpr std::int64_t file_part = 256 * 1024;
 
 String type_of_file(std::string const& path)
@@ -243,6 +248,7 @@ String type_of_file(std::string const& path)
                : found->second + (found->second.starts_with("text/") ? "; charset=utf-8" : "");
 }
 
+// The bytes from `first` to before `end` of one version of a file.
 struct FileRange {
     std::string path;
     std::uint64_t version;
@@ -376,6 +382,8 @@ HttpResponse respond_from_folder(FileSystem& files, std::string path, HttpReques
 } // namespace janus::detail
 
 namespace janus {
+
+// -- the public functions
 
 HttpHandler http_wrap(HttpHandler handler, HttpWrapper wrapper)
 {

@@ -1,3 +1,4 @@
+// Parses the lists, parameters, authorities and origins in HTTP headers, and compares origins.
 #include "http/header_values.hpp"
 
 #include <algorithm>
@@ -74,7 +75,7 @@ bool is_host_name(std::string_view name)
     return !name.empty();
 }
 
-// The word of an unknown proxy is enough to refuse a page, but not to admit one.
+// The headers of an untrusted proxy are enough to refuse a page, but not to admit one.
 bool claims_tls(HttpRequest const& request)
 {
     String const claims = request.header("x-forwarded-proto").unwrap_or("") +

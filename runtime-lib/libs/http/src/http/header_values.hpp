@@ -59,6 +59,7 @@ Option<String> parse_origin(String const& text);
 /// Returns whether the origin names the site that the request was sent to (RFC 6454). If the scheme
 /// of the request is unknown, both schemes pass, unless a proxy claims to have ended TLS.
 bool is_same_origin(HttpRequest const& request, String const& origin);
+/// Returns whether the host is `localhost`, `127.0.0.1` or `::1`.
 bool is_loopback_name(String const& host);
 
 } // namespace janus::detail

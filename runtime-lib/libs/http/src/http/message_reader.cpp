@@ -1,3 +1,5 @@
+// Adds to Beast's parser the size limits, the check of the Host header, and the normal form of a
+// request's path.
 #include "http/message_reader.hpp"
 
 #include <algorithm>

@@ -9,7 +9,7 @@
 
 namespace janus::detail {
 
-// A malformed message, with the status and the text that a server responds with.
+/// Is thrown for a malformed message, with the status and the text that a server responds with.
 struct BadMessage {
     unsigned status;
     std::string why;
@@ -20,15 +20,15 @@ class MessageReader final : public boost::beast::http::basic_parser<is_request> 
 public:
     explicit MessageReader(HttpLimits const& limits);
 
-    // Returns the number of bytes consumed. Stops at the end of the head, so that the caller can
-    // inspect the head before the body is read. Throws BadMessage.
+    /// Returns the number of bytes consumed. Stops at the end of the head, so that the caller can
+    /// inspect the head before the body is read. Throws BadMessage.
     std::size_t read(std::string_view bytes);
-    // Reports the end of the stream. Throws BadMessage if the message is incomplete.
+    /// Reports the end of the stream. Throws BadMessage if the message is incomplete.
     void read_end();
 
     std::conditional_t<is_request, HttpRequest, HttpResponse> message; // without its body
     std::string body; // the part of the body that has been read and not yet taken
-    int version = 11;
+    int version = 11; // of a request: 10 for HTTP/1.0, and 11 for HTTP/1.1
 
 private:
     using Text = boost::beast::string_view;

@@ -1,3 +1,4 @@
+// Validates and serializes headers, and writes a response body in pieces with backpressure.
 #include "http/message_writer.hpp"
 
 #include <fmt/format.h>
@@ -8,8 +9,9 @@ namespace janus::detail {
 
 namespace {
 
-// Records that a connection is sending `body`. Both must outlive this object.
-// The charges change under the lock, so that no connection is charged after its hold has ended.
+// Records that a connection is sending `body`; both must outlive this object. A body that several
+// connections share is charged only to the first of them. The charges change under the lock, so
+// that no connection is charged after its hold has ended.
 class BodyHold {
 public:
     BodyHold(HeldBodies& bodies, Connection& connection, std::string_view body)
@@ -115,7 +117,7 @@ Task<> BodyWriter::write(std::shared_ptr<BodyWriter> self, String part)
         fail_because("the response has already ended");
     }
     AtExit const claim = claim_exclusive_use(self->is_used_);
-    self->has_failed = true;
+    self->has_failed = true; // stays set if this task throws or is cancelled
     constexpr std::size_t max_write_bytes = 4 * Connection::chunk_size;
     AtExit const release(nullptr, [&connection](void*) { connection->set_queued_bytes(0); });
     // A small part is not worth the lock that all connections of the node share.

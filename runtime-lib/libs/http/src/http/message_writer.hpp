@@ -1,5 +1,6 @@
 #pragma once
-// Helpers that serialize requests and responses.
+// What the client and the server share for sending: the checks and the serialization of headers,
+// chunks, and response bodies that are written in parts.
 
 #include <janus/http.hpp>
 
@@ -31,6 +32,7 @@ void attach_stream(HttpResponse& response, StreamedBody body);
 // Returns whether all names are valid and no value has a line break, which could inject a header.
 // Only `set-cookie` may have line feeds, which separate its cookies.
 bool are_valid_headers(HashMap<String, String> const& headers);
+/// Returns whether the text has no carriage return, line feed or NUL.
 bool is_one_line(std::string_view text);
 // Returns whether a comma-separated header contains the token, ignoring case.
 bool has_token(Option<String> const& header, std::string_view token);
@@ -48,6 +50,7 @@ void append_chunk(std::string& out, std::string_view part);
 // Writes the body of one response to its connection.
 class BodyWriter {
 public:
+    /// `timeout` limits the wait for each piece of a write, in milliseconds.
     BodyWriter(std::shared_ptr<Connection> const& connection, bool is_chunked, std::int64_t timeout)
         : connection_(connection), is_chunked_(is_chunked), timeout_(timeout)
     {}

@@ -1,4 +1,5 @@
-// Accessors of requests, functions that build responses, and the cookies of both.
+// What a handler reads from a request (path, query, forms, uploads and cookies), and the functions
+// with which it builds a response, including streams and server-sent events.
 
 #include "http/messages.hpp"
 
@@ -254,6 +255,7 @@ List<HttpUpload> HttpRequest::uploads() const
 
 namespace {
 
+// Writes the messages of a socket as server-sent events, and ignores what the client sends.
 class EventStream final : public detail::Framing {
 public:
     explicit EventStream(bool is_chunked) : is_chunked_(is_chunked) {}

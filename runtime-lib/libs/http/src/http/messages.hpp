@@ -1,5 +1,6 @@
 #pragma once
-// The parts of requests and responses that a handler uses: paths, cookies, forms and uploads.
+// The parser of multipart forms, and the limit on the fields of a form. messages.cpp also
+// implements the members of HttpRequest and HttpResponse, which <janus/http.hpp> declares.
 
 #include <string_view>
 #include <vector>
@@ -10,8 +11,6 @@
 
 namespace janus::detail {
 
-// -- forms, which may have the content type multipart/form-data (RFC 7578)
-
 /// One field of a form.
 struct FormPart {
     String name;
@@ -20,8 +19,8 @@ struct FormPart {
     std::string_view content; ///< A view into the body.
 };
 
-/// Returns the form fields of the body, in order. Leaves out a part without a name, and a last part
-/// that no boundary ends. It is pure and accepts any bytes.
+/// Returns the fields of a multipart/form-data body (RFC 7578), in order. Leaves out a part without
+/// a name, and a last part that no boundary ends. It is pure and accepts any bytes.
 std::vector<FormPart> parse_multipart(std::string_view body, std::string_view boundary);
 
 /// The server refuses a request with more fields, which would take many times its size in memory.

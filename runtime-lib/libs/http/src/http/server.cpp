@@ -36,6 +36,8 @@ namespace janus::detail {
 
 namespace {
 
+// -- one connection
+
 // The state of one call of `serve`.
 struct Serving {
     std::shared_ptr<HttpServer::State> const server;
@@ -48,6 +50,7 @@ constexpr std::int64_t max_idle_ms = 300'000;
 // All request bodies together may use this many times `max_body` bytes.
 constexpr std::size_t max_concurrent_bodies = 8;
 
+// Appends the Date header, which each thread formats at most once a second.
 [[gnu::noinline]] void append_date(std::string& out, Runtime& runtime)
 {
     thread_local std::pair<std::int64_t, String> last{-1, {}};
@@ -131,6 +134,7 @@ private:
     Series latest_;
 };
 
+// Serves the requests of one connection, one after the other, in the task of that connection.
 class ServerConnection {
 public:
     ServerConnection(std::shared_ptr<Serving> serving, std::shared_ptr<Connection> connection)
@@ -195,6 +199,7 @@ private:
         std::optional<ServedClients::Entry> entry;
     };
 
+    // Reads one request, calls the handler and sends the response. Every failure gets a response.
     Task<> exchange()
     {
         HttpSpan span;
@@ -584,6 +589,7 @@ Task<> finish_soon(Nursery connection_tasks)
     alarm.cancel();
 }
 
+// Implements `HttpServer::serve`.
 Task<> serve_all(std::shared_ptr<HttpServer::State> server, HttpHandler handler, Handling handling)
 {
     if (server == nullptr) {

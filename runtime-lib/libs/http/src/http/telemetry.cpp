@@ -1,3 +1,4 @@
+// Fills the spans of HTTP requests, and passes the trace on in the headers of W3C Trace Context.
 #include "http/telemetry.hpp"
 
 #include <utility>

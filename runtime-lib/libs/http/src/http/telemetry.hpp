@@ -1,5 +1,5 @@
 #pragma once
-// The spans of HTTP requests.
+// HttpSpan traces the requests that the HTTP server receives and that the HTTP client sends.
 
 #include <algorithm>
 #include <array>

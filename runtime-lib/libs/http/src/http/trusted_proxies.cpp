@@ -1,3 +1,5 @@
+// Finds the client of a request in the headers Forwarded or X-Forwarded-*, by following the chain
+// of proxies for as long as they are trusted.
 #include "http/trusted_proxies.hpp"
 
 #include <algorithm>

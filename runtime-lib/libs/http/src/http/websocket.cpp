@@ -1,3 +1,5 @@
+// WebSocket (RFC 6455) for servers and clients: the compression of messages with zlib, the frames
+// that carry them, and the handshake that turns an HTTP connection into a socket.
 #include "http/websocket.hpp"
 
 #include <algorithm>
@@ -188,12 +190,16 @@ void append_masked(std::string& out, std::string_view bytes, std::string_view ma
     }
 }
 
+// Returns whether a close frame may carry this code (RFC 6455, section 7.4).
 bool may_be_sent(std::int64_t code)
 {
     return (code >= 1'000 && code <= 1'014 && (code < 1'004 || code > 1'006)) ||
            (code >= 3'000 && code < 5'000);
 }
 
+// The layout is that of RFC 6455, section 5.2. The second byte has the mask bit (128) and the
+// length, where 126 and 127 announce a length of 2 and of 8 bytes. A control frame has at most 125
+// bytes, which leaves 123 for the reason of a close.
 class WebSocketFrames final : public Framing {
 public:
     explicit WebSocketFrames(WebSocketParameters parameters)
@@ -364,6 +370,7 @@ std::unique_ptr<Framing> websocket_framing(WebSocketParameters parameters)
 
 namespace {
 
+// RFC 6455 prescribes this GUID and SHA-1.
 String websocket_accept_key(String const& key)
 {
     std::string const text = key.to_std() + "258EAFA5-E914-47DA-95CA-C5AB0DC85B11";
@@ -405,6 +412,7 @@ Option<HttpResponse> handshake_rejection(HttpRequest const& request, List<String
     return none;
 }
 
+// A client's handshake. `offer` fills in the request, and `agree` checks the response.
 struct WebSocketCall {
     String url;
     HashMap<String, String> headers;
@@ -479,6 +487,8 @@ Task<NetSocket> dial_websocket(WebSocketCall call, NetAccept accept, std::int64_
 } // namespace janus::detail
 
 namespace janus {
+
+// -- the public functions
 
 HttpResponse http_websocket(HttpRequest const& request, NetAccept accept,
                             HttpWebSocketOptions const& options)

@@ -35,13 +35,14 @@ std::optional<std::string> inflate_message(std::string_view payload, std::size_t
 
 // -- frames
 
-// What the handshake has negotiated, and the size limit of a received message in bytes.
+/// What the handshake has negotiated, and the size limit of a received message in bytes.
 struct WebSocketParameters {
     bool is_client = false;
     bool compresses = false;
     std::int64_t max_message = default_max_message;
 };
 
+/// Returns the framing of one connection whose handshake has succeeded.
 std::unique_ptr<Framing> websocket_framing(WebSocketParameters parameters);
 
 } // namespace janus::detail

@@ -60,9 +60,9 @@ struct UntrackedPart
     T& value;
 };
 
-/// Stands between a Janus value and one of Boost's archives, in either direction. It converts what
-/// those archives would reject or damage: 128-bit integers, characters, 64-bit enums, infinities,
-/// NaN, and field names that are not valid in XML.
+/// Passes a Janus value to or from one of Boost's archives. It converts what those archives would
+/// reject or damage: 128-bit integers, characters, 64-bit enums, infinities, NaN, and field names
+/// that are not valid in XML.
 template <class Archive> class BoostAdapter {
 public:
     explicit BoostAdapter(Archive& archive) : archive_(archive) {}

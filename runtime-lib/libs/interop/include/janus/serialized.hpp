@@ -65,6 +65,7 @@ template <class T> struct Archived final : ArchivedValue {
     T value;
 };
 
+// These two present the value to the codec as its encoded bytes.
 void show_archived_value(void const* value, PartVisitor& visitor);
 void make_archived_value(void* value, std::size_t index, PartVisitor& visitor);
 

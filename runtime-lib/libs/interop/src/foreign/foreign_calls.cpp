@@ -19,7 +19,8 @@ bool is_c_function(void const* symbol) noexcept
     return platform::may_be_code(symbol);
 }
 
-// A variable is checked at every call, and the platform may read a file to answer.
+// Remembers the addresses that are code, because a variable is checked at every call, and the
+// platform may have to read a file to find out.
 static bool is_callable_target(void const* target) noexcept
 {
     static constinit std::array<std::atomic<void const*>, 1024> known{};

@@ -16,9 +16,11 @@ public:
     /// The part follows the posts, so that it sees a reply before the commit that stores the reply.
     static constexpr int rank = 55;
 
-    /// These two return true if the part has taken what the next commit removes from the outbox or
-    /// acknowledges. Call them between two handlers.
+    /// Passes on the outcome of a durable call. Returns true if the part has taken it, so that the
+    /// next commit removes the call from the outbox. Call it between two handlers.
     virtual bool accept_reply(PostNumber call, TurnOutcome const& outcome) = 0;
+    /// Returns true if the part has taken the notice, which the next commit then acknowledges. Call
+    /// it between two handlers.
     virtual bool accept_notice(StoredMessage const& notice) = 0;
     /// Reports what has become of a post that is still in the outbox.
     virtual void on_receipt(PostNumber post, TurnOutcome const& outcome) = 0;

@@ -21,6 +21,7 @@
 
 namespace janus::detail {
 
+/// The receiver's reply to a PostDelivery.
 struct PostReceipt {
     enum Kind : std::uint8_t {
         committed, ///< The posts up to `number` are committed, and the last one has `outcome`.
@@ -52,6 +53,7 @@ struct PostReceipt {
     }
 };
 
+/// The part of a StoredPost that travels to the receiver.
 struct DeliveredPost {
     PostNumber number = {};
     std::uint32_t crashes = 0;
@@ -95,6 +97,7 @@ struct PostDelivery {
     }
 };
 
+/// The sender's reply to an OutboxQuery.
 struct OutboxReport {
     PostNumber oldest = {}; ///< The sender will never again deliver a post below this number.
     PostNumber clock = {};  ///< The sender's clock.

@@ -1,3 +1,6 @@
+// Handles the posts that are delivered to a grain, and prunes the marks that record them. A mark is
+// the number of a sender's last handled post. The floor replaces the pruned marks: a delivery
+// without a mark is stale unless its clock is above the floor.
 #include "posts/post_receiver.hpp"
 
 #include <algorithm>

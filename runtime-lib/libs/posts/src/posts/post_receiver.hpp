@@ -37,6 +37,7 @@ public:
         : grain_(grain), state_(state), crashed_(crashed)
     {}
 
+    /// Queues a delivery. It replaces a parked delivery of the same sender.
     void accept(PostDelivery delivery);
     /// Replies to deliveries until it finds a post that the grain must handle. Call it just before
     /// a commit, which releases the receipts.
@@ -50,11 +51,11 @@ public:
         return !is_idle() || has_parked() || expects_stale_sender();
     }
     bool has_turn() const { return message_ != nullptr; }
-    /// Returns the turn of the post that was found.
+    /// Returns the turn of the post that `prepare_turn` has found. Requires `has_turn`.
     GrainTurn take_turn();
-    /// Returns true from then until the post has its outcome.
+    /// Returns true from `take_turn` until the post has its outcome.
     bool is_in_turn() const { return is_in_turn_; }
-    /// Returns a string that identifies that post among all posts.
+    /// Returns a string that identifies the post of the present turn among all posts.
     String id_of_turn() const;
     /// Notifies the sender that the handler of the post has crashed.
     void report_crash();

@@ -1,3 +1,6 @@
+// Empties a grain's outbox. PostSender runs one PostSequence for each receiver, and SequenceWaker
+// tells it which of them can continue. ReturnedPosts passes the posts that a receiver has refused
+// to `on_returned`, or makes them dead letters.
 #include "posts/post_sender.hpp"
 
 #include <algorithm>
@@ -199,7 +202,7 @@ PolledTask<> PostSequence::deliver_all()
     }
 }
 
-// No receiver can answer for these posts, so its row tells whether it has handled them earlier.
+// The receiver cannot take these posts, so its row shows whether it has handled them earlier.
 PolledTask<> PostSequence::return_recalled_posts()
 {
     std::vector<PostNumber> const numbers(pending().begin(), pending().end());
@@ -355,8 +358,9 @@ constexpr Duration outbox_cleaning_interval = seconds(1);
 // The grains of a node make those writes at multiples of this time, so that they share a
 // transaction. The scan for due rows leaves a row alone for as long.
 constexpr Duration outbox_cleaning_tick = milliseconds(200);
+// New sequences start in batches at this interval, so that a large fan-out cannot flood the store.
 constexpr Duration sequence_pacing_interval = milliseconds(100);
-// So many sequences start in each interval even if the store is overloaded.
+// This many sequences start in each interval even if the store is overloaded.
 constexpr std::size_t min_sequences_per_interval = 8;
 
 Duration cleaning_tick_after(Duration time)

@@ -160,7 +160,8 @@ public:
     bool only_awaits_cleaning() const;
     /// Does what `remove_handled` does, and cancels the recovery if the outbox is then empty.
     void clean_up();
-    /// The report is valid only after the next commit.
+    /// Removes the handled posts, and returns the reply to a query, which is valid only after the
+    /// next commit.
     OutboxReport report_for(OutboxQuery const& query);
 
 private:
@@ -206,6 +207,7 @@ public:
     /// Both arguments must outlive this object.
     ReturnedPosts(GrainContext const& grain, PostState& state) : grain_(grain), state_(state) {}
 
+    /// Queues a returned post of the outbox for the hook.
     void add(PostNumber number) { waiting_.insert(number); }
     /// Chooses the next post for the hook, and counts that attempt in the state. Call it just
     /// before a commit, so that the count survives a crash of the hook.

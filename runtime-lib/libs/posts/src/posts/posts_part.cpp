@@ -35,13 +35,15 @@ namespace janus::detail {
 
 namespace {
 
+// -- backpressure from a full outbox
+
 // A cell that leaves messages in its mailbox is not woken by new ones, so it must look for them.
 constexpr Duration full_mailbox_poll_interval = milliseconds(50);
 // A slow receiver looks like a cycle. The time doubles with each stall that was not worth
 // resolving, so that such an outbox grows only with the logarithm of the time.
 constexpr Duration min_stall_time = milliseconds(100);
 constexpr Duration max_stall_time = days(1);
-// So many messages pass after a stall if the last attempt has not helped.
+// This many messages pass after a stall if the last attempt has not helped.
 constexpr std::uint32_t small_allowance = 16;
 // The asks of posts' handlers may take the outbox to this multiple of its limits. It is generous
 // because each of them takes the sends before it along.
@@ -217,6 +219,8 @@ private:
     std::bitset<max_message_number + 1> posting_messages_; // by `message_number`
     std::unique_ptr<Congestion> congestion_;
 };
+
+// -- the part, which drives the sender and the receiver from the grain's commits
 
 // This keeps a grain that crashes right after its activation from using a whole core.
 constexpr Duration recovery_delay_after_crash = milliseconds(50);
@@ -585,6 +589,8 @@ public:
 };
 
 } // namespace
+
+// -- the component and its entry points
 
 // Any grain may receive a post, or have an outbox that an earlier release has left. Every program
 // with grains is therefore linked with `-u janus_component_posts`, even if it never posts.

@@ -1,3 +1,5 @@
+// Computes the columns of stored rows, for the backfill and for queries that meet incomplete rows.
+// BackfillWatch finds the grain types that need a pass, and one Backfill for each type runs it.
 #include "queries/backfill.hpp"
 
 #include <algorithm>

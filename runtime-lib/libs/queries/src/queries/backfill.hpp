@@ -23,6 +23,7 @@ Task<ViewResult> call_view(Store& store, ViewRequest request);
 Task<std::vector<LoadResult>> read_rows(GrainHost& host, GrainType const& type,
                                         std::vector<std::string> keys);
 
+/// A stored row with the encoded key of its grain.
 struct RowToCompute {
     std::string key;
     StoreRow row;

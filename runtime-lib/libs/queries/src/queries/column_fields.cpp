@@ -1,3 +1,5 @@
+// Converts between fields and column values through their WireTypes, and implements the grain part
+// that writes the columns of the exposed fields with each commit.
 #include "queries/column_fields.hpp"
 
 #include <algorithm>
@@ -17,6 +19,8 @@
 namespace janus::detail {
 
 namespace {
+
+// -- the conversions
 
 bool is_u64(WireType const& type)
 {
@@ -128,6 +132,7 @@ bool from_column(ColumnValue const& value, void* field, WireType const& type)
 
 namespace {
 
+// One encoder for each grain type, which all its grains on the node share. It is thread-safe.
 class ColumnEncoders {
 public:
     ColumnEncoder const& ensure(GrainView const& view)

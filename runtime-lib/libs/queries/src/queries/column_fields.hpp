@@ -7,10 +7,12 @@
 
 namespace janus::detail {
 
-/// Returns null for a type that no column can hold, and for an enum's value that has no name.
+/// Returns the value of a field as a column. It is null for a type that no column can hold, and for
+/// an enum's value that has no name.
 ColumnValue to_column(void const* field, WireType const& type);
-/// Returns false if `field` cannot hold the value, which another version of the program has then
-/// written. Null makes a float NaN and empties an option, and no other field can hold it.
+/// Sets a field from a column. Returns false if `field` cannot hold the value, which another
+/// version of the program has then written. Null makes a float NaN and empties an option, and no
+/// other field can hold it.
 bool from_column(ColumnValue const& value, void* field, WireType const& type);
 
 template <class T> ColumnValue to_column(T const& field)

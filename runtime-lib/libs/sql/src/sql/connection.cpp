@@ -1,3 +1,5 @@
+// What both engines share: the members of SqlError, and the check that refuses statements which
+// would disturb a pooled connection. The check looks only at keywords, and parses no SQL.
 #include "sql/connection.hpp"
 
 #include <algorithm>

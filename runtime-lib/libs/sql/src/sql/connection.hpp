@@ -33,6 +33,7 @@ SqlError in_sql_context(std::string_view context, SqlError error);
 /// unknown outcome.
 SqlError lost_sql_reply(bool may_commit, std::string_view cause);
 
+/// Returns whether running the statement can make changes permanent.
 inline bool may_commit(SqlStatement const& statement, SqlOptions const& options)
 {
     return !options.read_only && (statement.transaction_number == 0 || statement.code == "COMMIT");
@@ -89,11 +90,14 @@ public:
 /// Makes a connection that is not open yet.
 using SqlConnector = std::function<std::shared_ptr<SqlConnection>()>;
 
-/// `poller` may be null. With `is_store`, the sessions see only the schema of the store.
+/// Connects to PostgreSQL. `poller` may be null. With `is_store`, the sessions see only the schema
+/// of the store.
 SqlConnector postgresql_connector(std::string url, SqlOptions options, bool is_store,
                                   std::shared_ptr<Poller> poller);
+/// Opens an SQLite file.
 SqlConnector sqlite_connector(std::string path, SqlOptions options);
-/// In a simulation, the database takes its time and its random numbers from the calling node.
+/// Gives each connection an empty SQLite database in memory. In a simulation, the database takes
+/// its time and its random numbers from the calling node.
 SqlConnector memory_connector(bool is_simulated);
 /// Makes a database in memory that only `update` can change, which runs before each statement. If
 /// `update` throws SqliteError, its next call gets an empty database.

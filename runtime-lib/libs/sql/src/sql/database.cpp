@@ -1,4 +1,5 @@
-// Implements the public functions of janus/sql.hpp.
+// Implements SqlDatabase and the functions that create one. It checks and traces each statement,
+// and runs it in its transaction or on a session from the node's pool or stand-in.
 
 #include <janus/sql.hpp>
 

@@ -1,3 +1,5 @@
+// Chooses the SqlSource on which a statement runs: the stand-in of a test, an SQLite copy of the
+// views of a store in memory, or a pool of connections, which is opened on first use.
 #include "sql/node_databases.hpp"
 
 #include <janus/detail/grain/grain_base.hpp>

@@ -53,7 +53,7 @@ struct SqlTarget {
     bool operator<(SqlTarget const& other) const { return key() < other.key(); }
 };
 
-/// Any actor of the node may use it.
+/// Finds the pool or stand-in for each database. Any actor of the node may use it.
 class NodeDatabases final : public NodeModule {
 public:
     explicit NodeDatabases(Node& node) : node_(node) {}

@@ -1,3 +1,5 @@
+// The pool of SQL connections. A Slot is a connection with its thread. A Loan waits for a slot,
+// runs statements on it, and returns it clean even if its actor is cancelled or killed.
 #include "sql/pool.hpp"
 
 #include <optional>

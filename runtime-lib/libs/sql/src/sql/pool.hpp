@@ -16,6 +16,8 @@ public:
     /// Blocks until the connections are closed.
     ~SqlPool() override;
 
+    /// Throws `Overloaded` if no connection becomes free within `options.timeout` or too many
+    /// callers are waiting, and `Unavailable` or `Rejected` if connecting fails.
     Task<std::unique_ptr<SqlSession>> acquire(SqlOptions options) override;
     /// Returns whether no connection is in use.
     bool is_idle();

@@ -69,6 +69,7 @@ struct PostgresqlServer {
     std::shared_ptr<Poller> poller;
 };
 
+// Sends each statement in one pipeline with the statements that reset and configure the session.
 class PostgresqlClient final : public SqlConnection,
                                public std::enable_shared_from_this<PostgresqlClient> {
 public:
@@ -173,6 +174,8 @@ private:
         std::weak_ptr<PostgresqlClient> client;
     };
 
+    // Finds out which settings the session needs, and keeps them in `settings_`, because they must
+    // be applied again after each DISCARD ALL. `found` has one result for each queued statement.
     void configure(Pipeline& fresh)
     {
         std::int64_t const timeout_ms =

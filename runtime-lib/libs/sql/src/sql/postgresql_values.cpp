@@ -1,3 +1,5 @@
+// Writes parameters in PostgreSQL's text format, checks the types that the server infers for them,
+// converts its errors, and parses the values and arrays of its results.
 #include "sql/postgresql_values.hpp"
 
 #include <algorithm>
@@ -308,7 +310,8 @@ SqlValue parse_postgresql_value(std::uint32_t type, std::string_view text)
 std::optional<std::uint32_t> postgresql_element_type(std::uint32_t type)
 {
     using namespace pg_type;
-    constexpr std::uint32_t first_user_type = 16'384;
+    constexpr std::uint32_t first_user_type = 16'384; // PostgreSQL's FirstNormalObjectId
+    // Each pair has the numbers of an array type and of its element type in pg_type.
     constexpr std::array<std::pair<std::uint32_t, std::uint32_t>, 9> parsed_arrays{
         {{1000, boolean},
          {1001, bytea},

@@ -1,4 +1,5 @@
-// A connection to an SQLite database, whose statements run on the connection's thread.
+// A connection to an SQLite database, whose statements run on the connection's thread. SqliteClient
+// runs them with a timeout, and SqliteSession keeps the users of one connection apart.
 
 #include <algorithm>
 #include <cstdint>
@@ -23,6 +24,8 @@
 namespace janus::detail {
 
 namespace {
+
+// -- keeping the users of a connection apart
 
 constexpr std::int64_t no_inserted_row = INT64_MIN;
 
@@ -128,6 +131,9 @@ private:
     bool is_first_statement_ = true;
 };
 
+// -- the connection
+
+// The timeout is checked after this many instructions of SQLite's virtual machine.
 constexpr int sqlite_steps_per_check = 10'000;
 // About the time of those steps. A simulation counts it instead of reading the real clock.
 constexpr Duration sqlite_time_per_check = microseconds(200);
@@ -323,7 +329,7 @@ private:
     void let_log_restart()
     {
         constexpr std::uintmax_t large_log_bytes = 8 << 20; // twice the usual size
-        constexpr int usual_frames = 1'000;
+        constexpr int usual_frames = 1'000; // SQLite's default for automatic checkpoints
         std::error_code error;
         std::uintmax_t const size = std::filesystem::file_size(
             fmt::format("{}-wal", sqlite3_db_filename(handle(), "main")), error);

@@ -1,3 +1,5 @@
+// Binds parameters and reads columns for SQLite, and describes a violated constraint with the name
+// and the SQLSTATE that PostgreSQL would report. Both need a small tokenizer, which comes first.
 #include "sql/sqlite_values.hpp"
 
 #include <algorithm>

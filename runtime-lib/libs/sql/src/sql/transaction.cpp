@@ -1,3 +1,5 @@
+// Runs the statements that begin and end transactions and savepoints, and tracks the transactions
+// that each actor is inside.
 #include "sql/transaction.hpp"
 
 #include <janus/detail/actor/cancellation.hpp>

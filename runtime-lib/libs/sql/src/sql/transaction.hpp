@@ -1,8 +1,5 @@
 #pragma once
 // Transactions and savepoints, and the check for statements that bypass an open transaction.
-// SqlTransaction is a transaction or a savepoint. Its handle may reach other actors and may outlive
-// it, so whatever uses the session takes it out, and puts it back afterwards. If that user is
-// cancelled or killed, the session is destroyed instead, and the transaction can no longer commit.
 
 #include <optional>
 
@@ -12,7 +9,10 @@
 
 namespace janus::detail {
 
-/// Any thread may use a transaction, which must outlive its tasks. The tasks throw SqlError.
+/// A transaction or a savepoint. Its handle may reach other actors and may outlive it, so whatever
+/// uses the session takes it out, and puts it back afterwards. If that user is cancelled or killed,
+/// the session is destroyed instead, and the transaction can no longer commit. Any thread may use a
+/// transaction, which must outlive its tasks. The tasks throw SqlError.
 class SqlTransaction {
 public:
     SqlTransaction(std::unique_ptr<SqlSession> session, std::int64_t number)
@@ -23,6 +23,7 @@ public:
         : outer_(std::move(outer)), number_(outer_->number_), session_(outer_->take_session())
     {}
 
+    /// Runs BEGIN or SAVEPOINT. Await it once, before any other task.
     Task<> begin();
     /// Runs a statement. After a failure, all later statements and the commit fail too.
     Task<SqlRows> run(SqlStatement statement);

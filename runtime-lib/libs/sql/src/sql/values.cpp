@@ -1,3 +1,5 @@
+// Turns what a database has returned into Janus values: first times from text, then single values,
+// and then whole rows, whose columns are matched with the fields of a type.
 #include "sql/values.hpp"
 
 #include <algorithm>
@@ -26,6 +28,7 @@ struct SqlTime {
     bool has_offset = false;
 };
 
+// Parses `YYYY-MM-DD`, optionally followed by `hh:mm[:ss][.fraction][offset]` and by ` BC`.
 class SqlTimeScanner {
 public:
     explicit SqlTimeScanner(std::string_view text) : rest_(text) {}
@@ -223,6 +226,7 @@ std::optional<std::string_view> problem_of_time(std::optional<SqlTime> const& re
     return std::nullopt;
 }
 
+// Returns the hint for the error about a value that does not fit its type.
 std::string_view remedy_for(SqlValue const& value, SqlShape shape, bool is_in_utc)
 {
     if (auto const* const elements = std::get_if<SqlValue::Elements>(&value.content)) {

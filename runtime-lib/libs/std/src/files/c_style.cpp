@@ -24,11 +24,14 @@ namespace janus {
 
 namespace {
 
+// -- strings, vectors and sleeping
+
 std::int32_t position(Option<std::int64_t> const& found)
 {
     return found.is_some() ? static_cast<std::int32_t>(*found) : -1;
 }
 
+// The vectors of the process, by handle.
 struct Vectors {
     detail::Lock lock;
     std::map<std::int32_t, std::vector<double>> open;
@@ -144,7 +147,7 @@ std::int32_t vector_create(std::int64_t capacity)
 {
     Vectors& all = vectors();
     detail::LockGuard const guard(all.lock);
-    constexpr std::int64_t max_reserved = 1 << 20;
+    constexpr std::int64_t max_reserved = 1 << 20; // the capacity is only a hint
     std::vector<double>& made = all.open[++all.last];
     made.reserve(static_cast<std::size_t>(std::clamp<std::int64_t>(capacity, 0, max_reserved)));
     return all.last;
@@ -218,9 +221,12 @@ namespace janus {
 
 namespace {
 
+// -- the file system
+
 using detail::file_system;
 using detail::FileKind;
 
+// An open directory. `next` counts the entries that `fs_dir_next` has reached.
 struct Listing {
     std::string path;
     List<String> names;

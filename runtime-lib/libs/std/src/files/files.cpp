@@ -1,3 +1,5 @@
+// Implements <janus/files.hpp>, except for `run`. The operations check the program's pledge, and
+// run on the blocking pool against the node's FileSystem, which a simulation can replace.
 #include <janus/files.hpp>
 
 #include <cstdio>
@@ -140,6 +142,8 @@ String File::to_text() const
 {
     return state_ ? String(fmt::format("File(\"{}\")", state_->path)) : String("File()");
 }
+
+// -- whole files, directories and standard input
 
 IoTask<String> read_file(String path, Allocator)
 {

@@ -1,3 +1,5 @@
+// Buffers what a Stream receives for the cell that reads it, and charges what a slow peer has not
+// taken to the node's limit on unsent bytes.
 #include "net/connection.hpp"
 
 #include <janus/detail/wire/error_codec.hpp>
@@ -84,7 +86,7 @@ void Connection::release_backlog()
 // clients have reached does not affect fast ones.
 void Connection::charge_backlog()
 {
-    constexpr std::size_t max_total_bytes = std::size_t{256} << 20;
+    constexpr std::size_t max_total_bytes = std::size_t{256} << 20; // for all connections of a node
     if (charge_.network == nullptr) {
         return;
     }
@@ -165,6 +167,7 @@ void Connection::consume(std::size_t bytes)
     consumed_bytes_ += bytes;
     if (consumed_bytes_ == unread_.size()) {
         consumed_bytes_ = 0;
+        // A large buffer is freed, so that an idle connection holds little memory.
         unread_.capacity() > 1'024 ? std::string().swap(unread_) : unread_.clear();
     }
 }

@@ -39,11 +39,13 @@ template <class Case> [[noreturn]] void fail_with(Case error)
     throw NetFailure{{std::move(error)}};
 }
 
+/// Throws `NetError::Failed` with this message.
 [[noreturn]] inline void fail_because(std::string const& why)
 {
     fail_with(NetError::Failed{String(why)});
 }
 
+/// Awaits `step`, and yields the failure that it throws as a NetError. Cancellation passes through.
 template <class T> NetTask<T> as_result(Task<T> step)
 {
     try {
@@ -126,6 +128,7 @@ public:
     // Moves the bytes that have arrived to `unread()`. Returns false at the end of the stream.
     bool fetch();
     std::string_view unread() const { return std::string_view(unread_).substr(consumed_bytes_); }
+    /// Removes bytes from the front of `unread()`.
     void consume(std::size_t bytes);
     // Returns whether the peer has stopped sending. `failure` is empty after an orderly close.
     bool has_ended() const { return has_ended_; }

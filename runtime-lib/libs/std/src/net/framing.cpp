@@ -1,3 +1,4 @@
+// The three framings of TCP sockets: lines, length prefixes and raw bytes.
 #include "net/framing.hpp"
 
 #include <fmt/format.h>
@@ -35,7 +36,7 @@ public:
 
 private:
     std::size_t const max_size_;
-    std::size_t searched_ = 0;
+    std::size_t searched_ = 0; // the length of the prefix that is known to have no line feed
 };
 
 class LengthPrefixed final : public Framing {
@@ -70,6 +71,7 @@ class Raw final : public Framing {
 public:
     Step read(std::string_view bytes) override
     {
+        // `NetFraming::raw` promises pieces of at most 64 KiB.
         bytes = bytes.substr(0, 65'536);
         return binary(bytes.size(), bytes);
     }

@@ -22,6 +22,7 @@ enum CloseCode : std::int64_t {
     try_again_later = 1'013
 };
 
+/// A message to send. Its views must stay valid during the call that takes it.
 struct Outgoing {
     std::string_view data;
     bool is_text = true;
@@ -32,6 +33,7 @@ struct Outgoing {
 
 class Framing {
 public:
+    /// The result of one read. The event `Closed` ends the socket.
     struct Step {
         std::size_t used = 0; // bytes consumed; 0 without an event means that more input is needed
         std::optional<NetEvent> event = {};
@@ -48,6 +50,7 @@ public:
     virtual std::size_t unfinished() const { return 0; }
     virtual void drop_unfinished() {}
 
+    /// Appends the message with its framing to `out`.
     virtual void write(std::string& out, Outgoing const& message) const = 0;
     // These return the bytes of a ping and of a close, or nothing if the framing has none.
     virtual std::string ping() const { return {}; }

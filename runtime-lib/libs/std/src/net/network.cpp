@@ -1,3 +1,5 @@
+// The TLS contexts of sockets, the Network through which a node dials, pools and shuts down its
+// connections, and the Acceptor of each listening port.
 #include "net/network.hpp"
 
 #include <fmt/format.h>
@@ -281,7 +283,7 @@ void Network::remove_socket(Address cell)
 // once.
 void Network::close_sockets()
 {
-    constexpr std::int64_t pause = 20;
+    constexpr std::int64_t pause = 20; // milliseconds between two batches
     auto const are_gone = [this] {
         LockGuard const guard(lock_);
         return sockets_.empty();
@@ -291,6 +293,7 @@ void Network::close_sockets()
     lock_.unlock();
     std::int64_t const time = runtime.shutdown_milliseconds() / 2;
     Deadline const due = runtime.elapsed_milliseconds() + time;
+    // The batches are large enough for the pauses to take at most half of `time`.
     std::int64_t const batch = 200 + std::ssize(all) / (1 + time / 2 / pause);
     for (std::int64_t count = 0; auto const& [number, socket] : all) {
         post_signal_about(socket, Signal::Kind::halt, {});

@@ -74,6 +74,7 @@ struct NetMetrics {
 class Acceptor;
 class Flusher;
 
+/// Where a client connects to. It is also the key of the pool of idle connections.
 struct Destination {
     std::string host;
     std::int64_t port = 0;
@@ -101,7 +102,7 @@ public:
     static Network& of_this_node();
     explicit Network(Runtime& node_runtime);
 
-    // Throws NetFailure and ClusterError.
+    /// Opens a connection. Throws NetFailure and ClusterError.
     Task<std::shared_ptr<Connection>> dial(Destination to, Deadline deadline);
     // Puts a connection into the pool for a few seconds.
     void keep(Destination const& to, std::shared_ptr<Connection> connection);
@@ -119,6 +120,7 @@ public:
 
     // Returns false in a simulation, which skips TLS because its bytes would differ between runs.
     bool is_real() const { return runtime.sockets == nullptr; }
+    /// Returns a function that logs a warning with the prefix `net:`.
     Warn warning() const;
     /// Counts the connections that were refused or evicted at a limit, and calls `report_limit`.
     void report_losers(SharedLimit limit, std::vector<ClientId> const& losers);
@@ -193,7 +195,8 @@ private:
 // connection limit, a SharedBudget chooses the connection to close. Any thread may use it.
 class Acceptor {
 public:
-    // Throws NetFailure and ClusterError.
+    /// Starts to listen. `tls` is a folder of certificates, or empty. Throws NetFailure and
+    /// ClusterError.
     static std::shared_ptr<Acceptor> open(std::int64_t port, String const& address,
                                           String const& tls, std::int64_t max_connections);
     explicit Acceptor(Network& network) : network_(network) {}

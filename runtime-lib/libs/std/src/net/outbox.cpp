@@ -1,3 +1,5 @@
+// Queues the messages of a socket, applies its policy for a slow peer, and writes the queues of
+// many sockets in batches.
 #include "net/outbox.hpp"
 
 #include "message/mailbox/backpressure.hpp"
@@ -42,7 +44,7 @@ std::shared_ptr<Outbox> Flusher::dequeue(std::int64_t added_until)
 
 Turn Flusher::work()
 {
-    constexpr std::int64_t max_delay_ns = 4'000'000;
+    constexpr std::int64_t max_delay_ns = 4'000'000; // while actors keep sending
     bool const is_active = has_more_.exchange(false, std::memory_order_relaxed);
     std::int64_t const now = clock();
     // Write eight outboxes per turn, and then only those that are badly overdue, so that other
@@ -183,6 +185,7 @@ void Outbox::write_out()
             connection_->idle_since = now_milliseconds(*cell_.cell) + Connection::stall_timeout_ms;
         }
     }
+    // A large buffer is freed, so that an idle socket holds little memory.
     bytes_.capacity() > 2'048 ? std::string().swap(bytes_) : bytes_.clear();
     sizes_ = std::vector<std::size_t>();
     cell_.cell->backlog.store(0, std::memory_order_relaxed);

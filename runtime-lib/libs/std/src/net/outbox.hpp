@@ -40,6 +40,7 @@ private:
     std::deque<std::pair<std::shared_ptr<Outbox>, std::int64_t>> waiting_;
 };
 
+/// The options of one socket, whatever its framing is.
 struct SocketSettings {
     NetSlow slow = NetSlow::close;
     std::int64_t outbox = default_outbox;
@@ -62,6 +63,7 @@ public:
           cell_(cell), flusher_(flusher), connection_(std::move(connection))
     {}
 
+    /// Queues a message, or drops it if sending has ended. A full queue follows `settings.slow`.
     void send(Outgoing const& message);
     // Each of these three ends sending. If several give a reason, the first one is reported.
     void close(NetEvent::Closed reason);
@@ -91,6 +93,7 @@ public:
     void on_message_received();
     /// Describes the bytes that the peer had not acknowledged at the previous call.
     enum class Backlog : std::uint8_t { none, draining, stalled };
+    /// Reports whether the peer has read any of its backlog since the previous call.
     Backlog check_backlog();
     void on_pong();
     /// Returns the written bytes that no pong has confirmed. The peer may still be reading them

@@ -1,3 +1,5 @@
+// The cell of a socket, which turns incoming bytes into events for its owner under flow control,
+// and the functions of <janus/net.hpp> that open sockets and send on them.
 #include "net/sockets.hpp"
 
 #include <fmt/format.h>
@@ -21,6 +23,8 @@ namespace janus::detail {
 
 namespace {
 
+// -- the cell of a socket
+
 constexpr ActorKind socket_kind{"socket", MailboxLimits()};
 
 // The flow-control window, which counts the events that the owner has not acknowledged yet.
@@ -39,6 +43,7 @@ struct Window {
     std::atomic<bool> has_lost_event{false};
 };
 
+// Counts one event in the window until the owner has handled it, and then deletes itself.
 class Acknowledgement final : public ReplyListener, public Pooled {
 public:
     Acknowledgement(std::shared_ptr<Window> window, Envelope& event)
@@ -189,6 +194,8 @@ private:
         closing,  // waiting for the owner to handle `Closed`
         lingering // discarding input, because a close with unread input could lose our last output
     };
+    // Limits the wait for the owner to handle `Closed`, and for a lingering peer that reads
+    // nothing.
     static constexpr std::int64_t close_timeout_ms = 30'000;
 
     std::int64_t now() const { return now_milliseconds(cell()); }
@@ -252,7 +259,7 @@ private:
     // owner and small messages are not charged.
     void hold_unfinished()
     {
-        constexpr std::size_t max_total_bytes = std::size_t{128} << 20;
+        constexpr std::size_t max_total_bytes = std::size_t{128} << 20; // for all sockets of a node
         std::size_t const bytes =
             outbox_->framing->unfinished() + (has_unread_ ? 0 : connection_->unread().size());
         if (stage_ != Stage::open || bytes <= 1'024) {
@@ -464,6 +471,7 @@ Task<NetSocket> open_socket(std::shared_ptr<Connection> connection,
 
 namespace {
 
+// Runs `work` on the outbox at once, or in a grain after the turn's commit.
 template <class F> void as_effect(std::shared_ptr<Outbox> const& outbox, F work)
 {
     if (EffectBuffer* const effects = current().effects; effects != nullptr && outbox) {
@@ -487,6 +495,7 @@ void send_to(std::shared_ptr<Outbox> const& outbox, Outgoing const& message)
     as_effect(outbox, [framed](Outbox& later) { later.send({.data = framed, .is_framed = true}); });
 }
 
+// What the tasks of one port share. The port closes when the last of them ends.
 struct Listening {
     ~Listening() { acceptor->stop(); }
 
@@ -591,6 +600,8 @@ Task<bool> flushed(std::shared_ptr<Outbox> outbox)
 } // namespace janus::detail
 
 namespace janus {
+
+// -- the public functions
 
 String NetError::message() const
 {

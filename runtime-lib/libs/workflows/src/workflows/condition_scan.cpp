@@ -1,3 +1,5 @@
+// Queries the running workflows that may be waiting in `step.until`, one page at a time, and sends
+// each the command `test_condition`. Failed commands are repeated with backoff.
 #include "workflows/condition_scan.hpp"
 
 #include <janus/actor_ref.hpp>
@@ -25,7 +27,8 @@ constexpr Duration condition_scan_interval = seconds(1);
 // A row that is damaged must not keep the scan busy.
 constexpr Duration max_condition_retry_delay = minutes(10);
 constexpr Duration condition_test_timeout = seconds(10);
-// The scan leaves the cluster at least this many times as long as it takes itself.
+// After a batch, the scan pauses for this many times as long as the batch has taken, but for at
+// most `condition_scan_interval`.
 constexpr std::int64_t condition_scan_pause_factor = 3;
 // Repeated passes rarely find anything, so they get only about one per cent of the time.
 constexpr std::int64_t condition_repeat_factor = 25;

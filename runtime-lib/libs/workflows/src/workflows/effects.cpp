@@ -1,3 +1,5 @@
+// The gate at which the effects of `step.run` wait for a permit, and the attempts that run each
+// effect in a cell of its own, with a timeout.
 #include "workflows/effects.hpp"
 
 #include <fmt/format.h>
@@ -263,6 +265,7 @@ StepMark const& own_step_mark(std::string_view function)
     return *mark;
 }
 
+// The cell in which one attempt runs. It leaves the outcome in `progress_`.
 class EffectBody final : public Body {
 public:
     EffectBody(Cell& grain, std::unique_ptr<StepEffect> effect,

@@ -1,3 +1,5 @@
+// Runs one segment of a workflow. The first part keeps the instance's variables and deferred blocks
+// in step with the scope, across versions. The second runs the code, and undoes a failure.
 #include "workflows/segment.hpp"
 
 #include <fmt/format.h>

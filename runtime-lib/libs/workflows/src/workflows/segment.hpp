@@ -43,6 +43,7 @@ public:
     /// Enters the step with this name in the source, or enters the present step again. `details`
     /// has the members that depend on its arguments. Returns false if the step has failed at once.
     bool enter(std::string_view name, StoredStep details);
+    /// Implements `workflow_defer`.
     void register_block(std::string_view name);
     /// Returns whether the instance has registered the block. Throws WorkflowStuck if it has, but
     /// lacks a variable of the block.

@@ -1,3 +1,5 @@
+// Derives the status, the ids and the history of a stored workflow, fits the variables of a row to
+// the running version, and describes the progress as JSON for the tools.
 #include "workflows/stored_workflow.hpp"
 
 #include <algorithm>
@@ -175,6 +177,7 @@ bool has_foreign_variables(std::string_view state)
     return !map.empty() && !encoded_elements(map).empty();
 }
 
+// Implements `fit_frame` for one row.
 class FrameFitter {
 public:
     FrameFitter(StateTypes const& types, RowReceiver const& receiver, Layout stored)

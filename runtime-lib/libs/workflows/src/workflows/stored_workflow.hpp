@@ -34,7 +34,7 @@ struct CodeHashes {
     /// Accounts for a deferred block that is pending at the step. Call it for each, in order.
     void add_block(std::uint64_t hash, bool is_retired, bool is_registered)
     {
-        constexpr std::uint64_t odd_factor = 0x9e3779b97f4a7c15;
+        constexpr std::uint64_t odd_factor = 0x9e3779b97f4a7c15; // 2^64 / golden ratio
         if (is_registered) {
             after = after * odd_factor + hash;
         }
@@ -59,6 +59,7 @@ struct CodeHashes {
     }
 };
 
+/// What is known about an instance that continues in another version; see `prove_continuation`.
 enum class Proof : std::uint8_t {
     none,
     as_stored, ///< The instance ends as it would have in the version whose hashes it has.
@@ -89,6 +90,7 @@ enum class StepPhase : std::uint8_t {
     ended      ///< The step has its outcome, and the next segment is due.
 };
 
+/// The step at which a workflow is. Its times are in milliseconds since 1970.
 struct StoredStep {
     String name; ///< The stored name.
     StepKind kind = StepKind::start;
@@ -228,7 +230,7 @@ struct StoredWorkflow {
     HashMap<String, std::int64_t> effect_counts; ///< How often the run has entered each effect.
     Set<String> variables; ///< The stored names of the members of the frame that have a value.
     Set<String> set_aside; ///< The variables whose values a version without them has left in place.
-    /// The values of those in both sets that the running version lacks or cannot read.
+    /// The values of the variables in either set that the running version lacks or cannot read.
     HashMap<String, StoredVariable> foreign;
     Set<String> deferred; ///< The steps of the deferred blocks that are registered.
     /// The children that have refused the latest `Start` from this grain. Their results belong to
@@ -295,6 +297,7 @@ std::string_view name_of_step_kind(StepKind kind);
 /// Cuts a text to the length that a column and the log can take.
 String shorten_error_text(std::string_view text);
 
+/// Holds the StoredWorkflow in a grain's state, and tracks whether it must be written.
 class WorkflowField final : public HiddenField, public Pooled {
 public:
     static constexpr int rank = 30;

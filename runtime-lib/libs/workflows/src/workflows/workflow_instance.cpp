@@ -1,3 +1,5 @@
+// The state machine of a workflow: how messages, segments, attempts and failures change its stored
+// step. workflows.cpp decides when each transition happens.
 #include "workflows/workflow_instance.hpp"
 
 #include <fmt/format.h>
@@ -117,6 +119,8 @@ bool WorkflowInstance::has_full_outbox() const
     auto const* const posts = grain_.incarnation().state().hidden.find<PostState>();
     return posts != nullptr && posts->is_full(grain_.type());
 }
+
+// -- messages, replies and notices
 
 void WorkflowInstance::start()
 {
@@ -311,6 +315,8 @@ void WorkflowInstance::on_join(JoinNotice const& join, bool is_repeated)
     }
 }
 
+// -- entering and ending steps
+
 bool WorkflowInstance::enter(StoredStep step)
 {
     StoredWorkflow& workflow = field_.edit();
@@ -487,6 +493,8 @@ void WorkflowInstance::finish(Option<Error> error)
                          grain_.text(), shorten_error_text(workflow.error->name().view()).view()));
     }
 }
+
+// -- failures, retries and joiners
 
 bool WorkflowInstance::needs_operator() const
 {

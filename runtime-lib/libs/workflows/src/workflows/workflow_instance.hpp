@@ -9,6 +9,7 @@
 
 namespace janus::detail {
 
+/// Counts the events of a node's workflows. Any thread may use it.
 struct WorkflowMetrics {
     explicit WorkflowMetrics(MetricFamily::Registry& registry);
 
@@ -27,6 +28,7 @@ struct WorkflowWarnings {
     std::atomic<std::int64_t> missing_proof_count{0};
 };
 
+/// Each method changes the grain's WorkflowField in memory, and the next commit stores the change.
 class WorkflowInstance {
 public:
     explicit WorkflowInstance(GrainActivation& grain);
@@ -36,6 +38,7 @@ public:
     WorkflowFields object_fields() const;
     /// Copies the status, the step and the error to the grain's object.
     void update_columns() const;
+    /// Returns the wall time in milliseconds since 1970.
     std::int64_t now() const { return wall_milliseconds(grain_.cell()); }
     Timestamp exact_now() const { return wall_time(grain_); }
     /// Returns the stored due time of a wait that ends at `end`, or at once if that has passed.
@@ -49,10 +52,13 @@ public:
     bool has_pending_call() const;
 
     // -- Messages
+    /// Begins the run, unless the workflow has already started or ended.
     void start();
+    /// Ends a waiting step with `Cancelled`. A step in flight or in deferred code runs to its end.
     void cancel();
     /// Applies a `WorkflowCommand::Action`, and returns whether that was possible.
     bool handle_command(std::uint8_t action);
+    /// Ends `step.ask` with the outcome, if `call` is the post of the present step.
     void on_reply(PostNumber call, TurnOutcome const& outcome);
     /// Notes whether a child has accepted its `Start`, if that is what the post is.
     void on_receipt(PostNumber number, TurnOutcome const& outcome);
@@ -61,15 +67,19 @@ public:
 
     // -- Segments
 
-    /// Returns false if the step has failed at once, because the workflow is cancelled.
+    /// Leaves the present step and enters the next. Returns false if that has failed at once,
+    /// because the workflow is cancelled.
     bool enter(StoredStep step);
     /// Gives the present step the arguments that a retry has evaluated. Returns false if they do
     /// not allow another attempt, and the step has therefore ended.
     bool enter_again(StoredStep step);
     /// Logs that the instance has left the step although it may not be a whole run of one version.
     void report_missing_proof(StoredStep const& step) const;
+    /// Adds the post of the present `step.ask` or `step.join` to the outbox.
     void call(StoredPost post);
+    /// Asks the child for a notice of its result. Panics if the child is this workflow.
     void join(GrainId const& child);
+    /// Gives the present step its outcome, which makes the next segment due.
     void end_step(StepOutcome outcome);
     /// Takes back the success of a condition that is no longer true. The step waits again, unless
     /// the workflow has been cancelled meanwhile.
@@ -77,6 +87,7 @@ public:
     /// Throws WorkflowStuck if the loop that is about to repeat keeps ignoring a cancellation. Call
     /// it at most once in a segment, before the next step is entered.
     void check_repetition();
+    /// Ends the workflow, with success if there is no error.
     void finish(Option<Error> error);
     /// Pauses the workflow after a segment has been undone.
     void get_stuck(std::string_view reason, StuckCause cause = StuckCause::code);
@@ -89,7 +100,9 @@ public:
     void recover_call();
     /// Reminds the child of this parent, because a repair may have replaced the child's row.
     void repeat_join();
+    /// Counts the next attempt at `step.run`, which is then in flight.
     void count_attempt();
+    /// Ends the step, or schedules another attempt if this one has failed and more are allowed.
     void end_attempt(StepOutcome outcome);
     /// Ends an attempt whose process has stored no outcome.
     void lose_attempt();

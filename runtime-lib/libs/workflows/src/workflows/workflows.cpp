@@ -38,6 +38,8 @@ namespace janus::detail {
 
 namespace {
 
+// -- the part of a grain
+
 // A later due time is left to the scan, so that the workflow takes no memory until then.
 constexpr Duration max_workflow_alarm = minutes(1);
 // For a shorter wait, loading the row again would cost more than the memory is worth.
@@ -224,8 +226,8 @@ public:
     ActiveWorkflow& active() { return *active_; }
     ResultWaiters& waiters() { return waiters_; }
 
-    // Lets an attempt that waits for a permit start. A caller of `Result` is the reason, because
-    // that caller may be an effect with a permit.
+    // Starts an attempt that waits for a permit. This is done for a caller of `Result`, because
+    // that caller may be an effect that holds a permit.
     void skip_queue_of_effects()
     {
         if (attempt_ && !attempt_->has_permit()) {
@@ -801,6 +803,8 @@ public:
                      "count as failed. Increase --drain";
     }
 };
+
+// -- access to the running workflow
 
 WorkflowPart& own_workflow_part()
 {

@@ -1,5 +1,6 @@
 #pragma once
-// The part of a grain that runs its workflow. See docs/internals/workflow-runtime.md.
+// The command that operators and scans send to a workflow, and the bugs that the simulator can
+// plant in workflows. workflows.cpp has the grain part that handles the command.
 
 #include <janus/detail/codec/stored_field.hpp>
 #include <janus/detail/wire/wire_message.hpp>

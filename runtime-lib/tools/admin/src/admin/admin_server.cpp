@@ -1,3 +1,5 @@
+// Serves the admin port. The first part collects the metrics for `/metrics`, and the second checks
+// the node's health and routes each request. dashboard.cpp handles `/api/`.
 #include "admin/admin_server.hpp"
 
 #include <algorithm>

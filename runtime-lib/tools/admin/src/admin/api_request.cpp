@@ -1,3 +1,4 @@
+// Checks the origin and the token of a request to the dashboard's API, and reads its parameters.
 #include "admin/api_request.hpp"
 
 #include <charconv>

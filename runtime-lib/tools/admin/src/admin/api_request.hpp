@@ -55,6 +55,7 @@ public:
     explicit ApiParameters(HttpRequest const& request) : request_(request) {}
 
     bool has(char const* name) const { return !values(name).empty(); }
+    /// Returns a parameter, which must be given exactly once.
     std::string text(char const* name) const;
     std::int64_t number(char const* name) const;
     /// Returns the grain type that `type` names.

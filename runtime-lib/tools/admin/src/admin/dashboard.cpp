@@ -1,3 +1,5 @@
+// The dashboard's HTTP interface: the report on the cluster, the actions of an operator, and the
+// routing of requests to those and to the searches in stored_grains.cpp.
 #include "admin/dashboard.hpp"
 
 #include <map>
@@ -24,6 +26,8 @@ namespace janus::detail {
 namespace {
 
 namespace json = schema::json;
+
+// -- the report on the cluster
 
 json::object member_json(Member const& member, AccessLevel level)
 {
@@ -300,6 +304,8 @@ Task<> command_workflow(Inspector& inspector, StoreKey workflow, std::string act
     }
 }
 
+// -- responses and routing
+
 // The page may load only its own files, may not be framed, and cannot turn a string into markup.
 constexpr char const* content_security_policy =
     "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; "
@@ -353,6 +359,7 @@ std::string_view method_of_endpoint(std::string_view path)
                    "posts, dead-letters, drain, migrate, retry, drop and workflow");
 }
 
+// Checks the access of each API request, passes it to its endpoint, and turns errors into JSON.
 class Dashboard {
 public:
     Dashboard(Inspector& inspector, std::string program, std::string token)

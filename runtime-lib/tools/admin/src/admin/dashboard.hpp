@@ -17,7 +17,8 @@ std::optional<HttpResponse> dashboard_file_at(std::string_view path);
 /// node, and keep it until its tasks have ended.
 using DashboardApi = std::function<Task<HttpResponse>(HttpRequest)>;
 
-/// If `token` is empty, the API shows only counts.
+/// Makes the handler of the API. `inspector` must outlive it. If `token` is empty, the API shows
+/// only counts.
 DashboardApi make_dashboard_api(Inspector& inspector, std::string program, std::string token);
 
 } // namespace janus::detail

@@ -11,6 +11,7 @@ struct DashboardFile {
     std::string_view content;
 };
 
+/// Returns all files. Their data is static, so any thread may read it.
 std::span<DashboardFile const> dashboard_files();
 
 } // namespace janus::detail

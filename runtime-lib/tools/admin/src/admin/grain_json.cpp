@@ -1,3 +1,4 @@
+// Builds the JSON that names grains and dead letters, without revealing a secret key.
 #include "admin/grain_json.hpp"
 
 #include "activation/grain_types.hpp"

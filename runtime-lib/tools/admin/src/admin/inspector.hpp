@@ -39,6 +39,7 @@ struct InspectionFrame {
 
 class Peer;
 
+/// The JSON text with which one member has replied.
 struct NodeReply {
     NodeId node;
     std::string json;

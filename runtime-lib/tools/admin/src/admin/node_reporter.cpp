@@ -1,3 +1,5 @@
+// Builds the report of one node for the dashboard from its metrics, its recent events, its
+// supervisors, and a survey that samples its busiest grains and longest mailboxes.
 #include "admin/node_reporter.hpp"
 
 #include <algorithm>

@@ -1,3 +1,5 @@
+// Sends batches of spans to an OTLP receiver, repeats a batch after a transient failure, and
+// reports the spans that are lost.
 #include "admin/span_export.hpp"
 
 #include <algorithm>
@@ -39,7 +41,7 @@ Duration exporter_time()
 
 std::string gzipped(std::string plain)
 {
-    constexpr int gzip_window_bits = 15 + 16;
+    constexpr int gzip_window_bits = 15 + 16; // adding 16 selects the gzip format
     constexpr int default_memory_level = 8;
     z_stream stream{};
     if (deflateInit2(&stream, Z_BEST_SPEED, Z_DEFLATED, gzip_window_bits, default_memory_level,
@@ -120,8 +122,8 @@ OtlpSettings with_resource_of(Node& node, OtlpSettings settings)
 // It must run on another node than the recorder's, so that it delays no turn and is not traced.
 class OtlpExporter {
 public:
-    /// The references must outlive the exporter.
-    // Receivers refuse a charset in the content type, and the content encoding `identity`.
+    /// The references must outlive the exporter. It sends no charset in the content type, and no
+    /// content encoding `identity`, because receivers refuse both.
     OtlpExporter(OtlpSettings settings, SpanRecorder& recorder, Metrics& metrics,
                  ExportMetrics& export_metrics, Log& log)
         : settings_(std::move(settings)), recorder_(recorder), metrics_(metrics),

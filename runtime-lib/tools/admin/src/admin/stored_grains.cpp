@@ -1,3 +1,5 @@
+// Reads the store for the dashboard. Each request reads a bounded number of rows, so that it holds
+// up the commits of grains only briefly.
 #include "admin/stored_grains.hpp"
 
 #include <fmt/format.h>
@@ -20,6 +22,8 @@ namespace janus::detail {
 namespace {
 
 namespace json = schema::json;
+
+// -- reading rows, and listing the grains of a type
 
 constexpr Duration admin_store_timeout = seconds(5);
 constexpr std::size_t grains_per_page = 50;      // in a response of `GET /api/grains`
@@ -99,7 +103,7 @@ Task<std::vector<FoundRow>> read_stored_rows(GrainHost& host, std::vector<StoreK
     co_return rows;
 }
 
-// The rows that erased grains have left behind are skipped, but only so many in one request.
+// The rows that erased grains have left behind are skipped, for at most `max_rounds` reads.
 Task<json::value> GrainListing::list(GrainType const& type, std::int64_t cursor)
 {
     constexpr int max_rounds = 20;

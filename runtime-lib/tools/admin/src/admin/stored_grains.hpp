@@ -19,11 +19,13 @@ namespace janus::detail {
 
 class GrainHost;
 
+/// A row as the store has returned it.
 struct FoundRow {
     StoreKey key;
     StoreRow row; ///< Its changes are folded into one snapshot.
     bool is_damaged;
 
+    /// Decodes the row's posts. The result is empty if the row has no state or is damaged.
     StoredPosts posts() const;
 };
 

@@ -335,6 +335,7 @@ struct ListPositions {
     std::size_t after = 0;
 };
 
+// Collects the CommonRuns of two lists, given the hashes of their elements.
 class RunFinder {
 public:
     RunFinder(std::span<std::uint64_t const> before, std::span<std::uint64_t const> after)
@@ -406,7 +407,7 @@ private:
         if (at + window > end) {
             return none;
         }
-        constexpr std::uint64_t odd_multiplier = 0x9E37'79B9'7F4A'7C15;
+        constexpr std::uint64_t odd_multiplier = 0x9E37'79B9'7F4A'7C15; // 2^64 / golden ratio
         std::uint64_t combined = 0;
         for (std::uint64_t const hash : hashes.subspan(at, window)) {
             combined = combined * odd_multiplier + hash;

@@ -1,3 +1,5 @@
+// Writes values as the JSON that clients of `http_api` get, guided by their WireType. It refuses
+// the numbers that JavaScript would round.
 #include "api/conversion/api_json.hpp"
 
 #include <algorithm>
@@ -12,6 +14,7 @@ namespace janus::detail {
 
 namespace {
 
+// JavaScript's Number.MAX_SAFE_INTEGER.
 constexpr std::int64_t max_safe_integer = (std::int64_t{1} << 53) - 1;
 
 template <class Float> void write_api_float(std::string& out, Float value)

@@ -8,7 +8,7 @@ namespace janus::detail {
 /// The limit of the arguments of a request, and of the JSON of a view.
 inline constexpr std::size_t max_api_bytes = 1024 * 1024;
 
-/// These append a value, and throw UnsafeNumber.
+/// Appends a value. Throws UnsafeNumber if JavaScript would round it.
 void write_api_scalar(std::string& out, std::int64_t value);
 void write_api_scalar(std::string& out, Duration value);
 void write_api_scalar(std::string& out, Timestamp value);
@@ -20,6 +20,7 @@ void make_replacement(std::string& out, std::size_t start);
 /// Returns the key of a map as a JSON string. Throws as `write_api` does.
 std::string api_key(void const* key, WireType const& type, std::size_t max_bytes = SIZE_MAX);
 
+/// Throws ValueTooLarge if the text is longer than `max_bytes`.
 inline void check_text_size(std::string const& text, std::size_t max_bytes)
 {
     if (text.size() > max_bytes) {

@@ -1,3 +1,6 @@
+// Runs the calls of clients inside a grain. It authorises a message outside any turn, counts the
+// requests that wait in mailboxes, and adapts an ApiCall to the grain's queue of calls, which
+// detects repetitions. views_part.cpp handles the polls.
 #include "api/part/exposed_calls.hpp"
 
 #include <algorithm>

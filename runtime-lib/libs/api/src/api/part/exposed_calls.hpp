@@ -38,6 +38,7 @@ public:
     bool authorize_initial(std::string const& key, Caller const& caller);
     /// Runs the arm of a view for the last caller.
     Result<ApiValue> read(GrainActivation& grain);
+    /// Logs a panic of the hook or the view. `subject` precedes the name of the case.
     void report_panic(std::string_view subject, std::exception_ptr const& failure) const;
 
     ApiCase const& api_case() const { return *case_; }
@@ -64,6 +65,7 @@ bool authorizes_before_hooks(GrainType const& grain);
 /// replies, it never makes the grain store initial values that vary.
 void send_denial(GrainActivation& grain, std::function<void()> const& send);
 
+/// Return the kinds of grain part that handle an ApiCall and an ApiPoll.
 PartKind const& calls_kind();
 PartKind const& views_kind();
 
@@ -78,7 +80,7 @@ public:
     std::uint32_t count_beyond_share(std::uint32_t generation, Envelope& ask) noexcept override;
 
 private:
-    // It is empty for a poll of several callers.
+    // The id of a request's caller. It is empty for a poll of several callers.
     using CallerId = std::optional<String>;
 
     struct GrainLevels {
@@ -93,7 +95,7 @@ private:
     Shard& shard_of(std::uint32_t generation) { return shards_[generation % shards_.size()]; }
     void uncount(std::uint32_t generation, CallerId const& caller, Level level) noexcept;
 
-    std::array<Shard, 16> shards_;
+    std::array<Shard, 16> shards_; // so that workers rarely contend for a lock
 };
 
 } // namespace janus::detail

@@ -25,6 +25,7 @@ enum class ApiOutcome : std::uint8_t {
     bad_arguments, ///< The host runs a version that refuses them, such as one without a field.
 };
 
+/// The grain's reply to an ApiCall. `reply` is set only for the outcome `replied`.
 struct ApiReply {
     ApiOutcome outcome = ApiOutcome::replied;
     TurnOutcome reply = {};
@@ -48,6 +49,7 @@ struct WaitingMark {
     std::shared_ptr<void const> count;
 };
 
+/// Asks a grain to authorise and run one message.
 struct ApiCall {
     Caller caller;
     StoredMessage message;
@@ -88,6 +90,7 @@ struct ViewVersion {
     }
 };
 
+/// The grain's reply to an ApiPoll: the value of the view, and the version that it shows.
 struct PollReply {
     ApiReply result = {}; ///< Its outcome is `denied` only if all callers are denied.
     ViewVersion version = {};

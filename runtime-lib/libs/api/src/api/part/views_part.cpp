@@ -62,6 +62,8 @@ std::optional<ExposedMessage> authorize_poll(GrainActivation& grain, ApiPoll& po
     return std::nullopt;
 }
 
+// A poll is due until the part has looked at it. It is then kept if its version is current, and
+// becomes due again after a change or after `ApiPoll::max_wait`.
 class ViewsPart final : public GrainPart {
 public:
     // It runs after the parts that change the state, so that it shows their changes.

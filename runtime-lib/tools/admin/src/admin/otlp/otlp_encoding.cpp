@@ -1,3 +1,5 @@
+// Encodes spans for OTLP/HTTP and reads the responses, in Protocol Buffers and in JSON. Both
+// encodings are written by hand, without a library for Protocol Buffers.
 #include "admin/otlp/otlp_encoding.hpp"
 
 #include <iterator>

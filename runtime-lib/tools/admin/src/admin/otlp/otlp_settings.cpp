@@ -1,3 +1,4 @@
+// Parses and validates the OTEL_* environment variables, and explains each value that it refuses.
 #include "admin/otlp/otlp_settings.hpp"
 
 #include <algorithm>
@@ -41,6 +42,7 @@ struct UnusableVariable {
     std::string reason;
 };
 
+// Fills OtlpSettings from the environment. Its methods throw UnusableVariable.
 class OtlpEnvironment {
 public:
     explicit OtlpEnvironment(Log& log) : log_(log) {}

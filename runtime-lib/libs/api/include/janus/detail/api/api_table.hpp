@@ -21,9 +21,11 @@ struct ApiValueType {
     std::shared_ptr<void> (*make)();
 };
 
+/// A reply of the type that an ApiValueType describes.
 using ApiValue = std::shared_ptr<void const>;
 
-/// In these functions, `object` is the grain's object, and `message` is the payload of an envelope.
+/// Describes one exposed case. In its functions, `object` is the grain's object, and `message` is
+/// the payload of an envelope.
 struct ApiCase {
     std::string_view name;
     PayloadOperations const* protocol = nullptr;
@@ -35,6 +37,7 @@ struct ApiCase {
     std::span<ErrorFieldWriter const> error_fields = {};
 };
 
+/// Describes a grain class that has exposed cases.
 struct ApiType {
     std::string_view name;
     GrainType const& (*grain)();
@@ -60,6 +63,7 @@ struct ApiTypeRegistration {
 JANUS_NEEDS_API void read_api_key(void* key, WireType const& type, JsonPlace const& parts,
                                   bool is_text, bool is_secret);
 
+/// Implements `ApiType::encode_key`.
 template <class Key, bool is_secret>
 std::string encode_api_key(JsonPlace const& parts, bool is_text)
 {
@@ -72,6 +76,7 @@ std::string encode_api_key(JsonPlace const& parts, bool is_text)
 template <class T>
 inline constexpr ApiValueType api_value_type{wire_type<T>, &make_untyped_to_decode<T>};
 
+/// Implements `ApiCase::authorize` by calling the grain's `on_authorize`.
 template <class T, class Protocol>
 bool authorize_message(void* object, Caller const& caller, void const* message)
 {
@@ -141,6 +146,7 @@ constexpr bool is_case_listed(std::span<std::string_view const> listed, std::str
     return false;
 }
 
+// Implements the ApiType of the grain class `T`.
 template <class T> struct ApiTypeOf {
     using Traits = actor_traits<T>;
     using Key = typename Traits::key;

@@ -1,5 +1,6 @@
 #pragma once
-// Calls a `@blocking` function.
+// Calls a foreign function that is marked `@blocking` on the blocking pool, so that it holds up no
+// worker.
 
 #include <functional>
 #include <memory>
@@ -15,6 +16,7 @@ namespace detail {
 
 template <class T> using CopyOf = std::remove_reference_t<std::unwrap_reference_t<T>>;
 
+// Moves the copy of each `std::ref` argument back to the variable that it refers to.
 template <class Copies, class... Arguments> void copy_back(Copies& copies, Arguments&... arguments)
 {
     auto const restore = []<class Argument>(Argument& argument, auto& copy) {

@@ -163,7 +163,7 @@ public:
         std::unique_ptr<void, detail::CFree> const owned(release ? address : nullptr, release);
         return address ? some(String(static_cast<char const*>(address))) : none;
     }
-    /// Does the same for a `String` or `Bytes` of a known length.
+    /// Works like `text`, for a `String` or `Bytes` of a known length.
     template <class T, class Length>
     Option<T> sized(void* address, Length length, detail::CFree release = nullptr)
     {
@@ -232,6 +232,7 @@ private:
         }
     }
 
+    // Returns the object itself if it is owned, and otherwise the owned objects that have lent it.
     static std::vector<Object> owners_of(Object const& object)
     {
         if (object->is_owned()) {

@@ -1,6 +1,7 @@
 #pragma once
-// The opaque handles of C libraries. The headers of this folder have no source files, so that a
-// program without foreign code contains none of it.
+// The opaque handles of C libraries, and the bookkeeping that frees each C object once, after the
+// objects that depend on it. CCall in c_call.hpp updates that bookkeeping. All of it is in headers,
+// so that a program without foreign code contains none of it.
 
 #include <algorithm>
 #include <cstddef>
@@ -151,6 +152,7 @@ private:
     }
 };
 
+// A string literal as a template argument, which gives each `extern type` its own C++ type.
 template <std::size_t size> struct HandleName {
     constexpr HandleName(char const (&name)[size]) { std::copy_n(name, size, text); }
     char text[size]{};
@@ -172,6 +174,7 @@ public:
     /// Used by `CCall`.
     std::shared_ptr<detail::CObject> const& object() const { return object_; }
 
+    /// Returns the text that `println` shows.
     String to_text() const { return String("extern value"); }
     friend bool operator==(CHandle const& a, CHandle const& b)
     {

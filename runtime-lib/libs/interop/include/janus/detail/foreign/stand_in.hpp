@@ -39,6 +39,7 @@ struct StandIns {
 
 inline constinit StandIns stand_ins;
 
+// Converts the result of the real function's task to the type that a stand-in would yield.
 template <class T, class Real> Task<T> as_declared(Real task)
 {
     if constexpr (std::is_same_v<T, Unit>) {

@@ -96,6 +96,7 @@ private:
 template <class T>
 concept ZigText = std::is_same_v<T, String> || std::is_same_v<T, Bytes>;
 
+// One call of an entry: `put` encodes the input, `run` calls Zig, and `take` decodes the output.
 class ZigCall : ZigFrame {
 public:
     explicit ZigCall(char const* name) : ZigFrame{}, name_(name)

@@ -16,6 +16,7 @@ class SqlTable {
 public:
     virtual ~SqlTable() = default;
     virtual std::string_view column_name(std::size_t column) const = 0;
+    /// Returns a value as the database has typed it. Rows and columns are counted from 0.
     virtual SqlValue at(std::size_t row, std::size_t column) const = 0;
     /// Returns the elements if the value is an array of the database.
     virtual std::optional<SqlValue::Elements> array_at(std::size_t, std::size_t) const
@@ -140,6 +141,7 @@ class SqlRowReader {
 public:
     explicit SqlRowReader(SqlTable const& table) : table_(table) {}
 
+    /// Converts one row. All calls on one reader must use the same `T`.
     template <class T> T read(std::size_t row)
     {
         T made = detail::placeholder_to_decode<T>();

@@ -116,6 +116,7 @@ template <class T> constexpr SqlShape sql_shape_of()
     }
 }
 
+/// Reads the other types that `sql_value` accepts. Returns false if `into` cannot hold the value.
 template <class T> bool try_read_sql(SqlValue const& from, T& into)
 {
     if constexpr (std::is_same_v<T, SqlValue>) {

@@ -10,16 +10,21 @@
 
 namespace janus {
 
+// -- strings, whose positions and lengths are in bytes
+
 std::int32_t str_contains(String const& text, String const& part);
 std::int32_t str_starts_with(String const& text, String const& part);
 std::int32_t str_ends_with(String const& text, String const& part);
 std::int32_t str_equals(String const& a, String const& b);
 std::int32_t str_equals_ignore_case(String const& a, String const& b);
+/// Returns -1, 0 or 1 as `a` is less than, equal to or greater than `b`.
 std::int32_t str_compare(String const& a, String const& b);
+/// These two return the position of `part`, or -1 if it does not occur.
 std::int32_t str_index_of(String const& text, String const& part);
 std::int32_t str_last_index_of(String const& text, String const& part);
 std::int32_t str_length(String const& text);
 std::int32_t str_is_empty(String const& text);
+/// Returns the number of characters, whereas `str_length` counts bytes.
 std::int32_t str_char_count(String const& text);
 std::int32_t str_is_valid_utf8(String const& text);
 
@@ -44,7 +49,11 @@ std::int64_t string_length(String const& text);
 void string_print(String const& text);
 void string_free(String const& text);
 
+// -- vectors of floats
+
+/// Returns the handle of an empty vector, which lives until `vector_free`.
 std::int32_t vector_create(std::int64_t capacity);
+/// Returns 0, or -1 for an invalid handle, as `vector_free` does.
 std::int32_t vector_push(std::int32_t vector, double value);
 double vector_get(std::int32_t vector, std::int64_t index,
                   std::source_location where = std::source_location::current());
@@ -53,6 +62,9 @@ std::int32_t vector_set(std::int32_t vector, std::int64_t index, double value,
 std::int64_t vector_len(std::int32_t vector);
 std::int32_t vector_free(std::int32_t vector);
 
+// -- sleeping, the file system and paths
+
+/// These two suspend the caller without blocking a worker, and yield 0.
 Task<std::int32_t> time_sleep_millis(std::int64_t milliseconds);
 Task<std::int32_t> time_sleep_seconds(std::int64_t seconds);
 

@@ -32,13 +32,13 @@ template <class In, class Out> void workflow_handle(Workflow<In, Out>& message)
     }
 }
 
-/// Is the frame of a workflow that stores no variables.
+/// The frame of a workflow that stores no variables.
 struct EmptyFrame {
     friend bool operator==(EmptyFrame const&, EmptyFrame const&) = default;
     void serialize(auto&, unsigned) {}
 };
 
-/// Is the base of a generated workflow, which adds `janus_resume`. A workflow with messages, stored
+/// The base of a generated workflow, which adds `janus_resume`. A workflow with messages, stored
 /// fields or columns of its own declares its own `run`, `serialize` or `janus_columns`.
 template <class In, class Out, class Frame = EmptyFrame> class WorkflowGrain {
 public:
@@ -76,7 +76,7 @@ protected:
     }
 };
 
-/// Is the base of the `actor_traits` of a generated workflow.
+/// The base of the `actor_traits` of a generated workflow.
 struct WorkflowTraits {
     static constexpr bool hibernates = true;
     static constexpr bool posts = true;

@@ -8,7 +8,7 @@
 
 namespace janus {
 
-/// Is the protocol of a workflow whose input is an `In` and whose result is an `Out`.
+/// The protocol of a workflow whose input is an `In` and whose result is an `Out`.
 template <class In, class Out> struct Workflow {
     /// Starts the workflow. A repetition succeeds if its input is equal, unless the workflow has
     /// failed or was cancelled.

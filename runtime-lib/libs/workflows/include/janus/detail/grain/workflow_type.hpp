@@ -37,6 +37,7 @@ struct StepOutcome {
 /// Encodes a value. The outcome is the error `MessageTooLarge` if that takes more than 4 MiB.
 StepOutcome encode_outcome(void const* value, WireType const& type);
 
+/// Encodes what an effect has returned. The error of a `Result` fails the attempt.
 template <class T> StepOutcome outcome_of(T const& value)
 {
     if constexpr (ResultShape<T>) {
@@ -141,6 +142,7 @@ struct FrameEraser {
     std::function<bool(std::string_view)> should_clear;
 };
 
+/// Lets the runtime use a workflow class without its type. `resume` runs one segment.
 struct WorkflowType : PartCode {
     static constexpr std::string_view part_name = "workflows";
 
@@ -221,6 +223,8 @@ struct PartCodeOf<T> {
     static constexpr PartCode const* table = &type;
 };
 
+// -- the untyped forms of the functions in <janus/workflow.hpp>
+
 // These return the `Option` in the running grain, and panic unless its content has that type.
 void* workflow_input_field(WireType const& type);
 void* workflow_output_field(WireType const& type);
@@ -229,7 +233,7 @@ void start_workflow(std::shared_ptr<void> input, void* field,
                     void (*assign)(void* field, void const* input));
 void repeat_start(bool has_same_input);
 void await_workflow_result(ReplySlot* request);
-// Frees the envelope.
+// Enters `step.ask`, and frees the envelope.
 void enter_call(std::string_view name, GrainId const& receiver, Envelope* message);
 void enter_join(std::string_view name, GrainId const& child);
 void enter_effect(std::string_view name, std::unique_ptr<StepEffect> effect, std::int64_t attempts,
