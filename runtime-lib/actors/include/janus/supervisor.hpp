@@ -48,7 +48,6 @@ void post_stop_command(Address supervisor, ReplySlotOf<void>* stopped);
 void post_stop_child_command(Address supervisor, String id, ReplySlotOf<void>* stopped);
 void post_start_child_command(Address supervisor, String id, std::shared_ptr<Factory const> factory,
                               ReplySlotOf<Address>* started);
-Address find_child(SupervisionTable const& table, String const& id);
 [[noreturn]] void panic_no_child(String const& id);
 // Returns the new child, or a null address if the supervisor has ended. Panics if the supervisor
 // has no such pool.

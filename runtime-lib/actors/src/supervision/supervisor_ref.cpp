@@ -30,11 +30,6 @@ void require_started(ReplySlotOf<void> const& slot)
     }
 }
 
-Address find_child(SupervisionTable const& table, String const& id)
-{
-    return table.find(id);
-}
-
 Address started_child(ReplySlotOf<Address> const& slot, String const& id)
 {
     if (slot.result->is_ok()) {
