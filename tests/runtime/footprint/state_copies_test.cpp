@@ -1,4 +1,4 @@
-// Counts the copies of a large state that a node holds. bench/service/state.sh measures real nodes.
+// Counts the copies of a large state that a node holds. The benchmark `service` measures nodes.
 
 #include <catch2.hpp>
 
