@@ -48,7 +48,7 @@ public:
         } else if (stage == NodeStage::main && hosts_grains && program_has_durable_grains()) {
             // An unusable store ends the program before `main` has any effect.
             if (host_->store().is_shared() && quarantine() != nullptr) {
-                quarantine()->refresh();
+                quarantine()->load();
             }
         }
     }

@@ -438,7 +438,17 @@ constexpr Duration ledger_poll_interval = seconds(2);
 constexpr Duration min_ledger_backoff = milliseconds(2);
 constexpr Duration max_ledger_backoff = milliseconds(250);
 // The longest time for which a shutdown waits for the last write of the ledger.
+// An unreachable shard of the store must not keep a node from starting or stopping.
+constexpr Duration ledger_load_time = seconds(3);
 constexpr Duration ledger_flush_time = seconds(1);
+
+void poll_until(Runtime& runtime, Duration limit, auto holds)
+{
+    Deadline const end = runtime.elapsed_milliseconds() + limit.millis();
+    while (!holds() && runtime.elapsed_milliseconds() < end) {
+        runtime.block_until([] { return false; }, runtime.elapsed_milliseconds() + 1);
+    }
+}
 
 } // namespace
 
@@ -518,13 +528,15 @@ void Quarantine::refresh()
     request_round();
 }
 
+void Quarantine::load()
+{
+    refresh();
+    poll_until(host_.runtime(), ledger_load_time, [this] { return is_loaded_.load(); });
+}
+
 void Quarantine::flush()
 {
-    Runtime& runtime = host_.runtime();
-    Deadline const end = runtime.elapsed_milliseconds() + ledger_flush_time.millis();
-    while (has_attempts() && runtime.elapsed_milliseconds() < end) {
-        runtime.block_until([] { return false; }, runtime.elapsed_milliseconds() + 1);
-    }
+    poll_until(host_.runtime(), ledger_flush_time, [this] { return !has_attempts(); });
 }
 
 // The caller holds the lock.
@@ -628,6 +640,7 @@ void Quarantine::publish(AttemptLedger const& ledger)
     states_ = std::move(states);
     quarantined_ = std::move(present);
     queue_.confirm();
+    is_loaded_ = true;
 }
 
 void note_process_loss(Runtime& runtime)

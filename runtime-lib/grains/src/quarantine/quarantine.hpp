@@ -159,6 +159,9 @@ public:
     void note_stop_request();
     /// Reads the ledger in the background. The store must be open.
     void refresh();
+    /// Calls `refresh`, and waits briefly for its result. Until then a caller could activate a
+    /// quarantined grain. Call it before `main`, from outside the workers.
+    void load();
     /// Waits briefly until the ledger lists no attempt of this process. Call it at shutdown.
     void flush();
     /// See `AttemptQueue::waiting_count`.
@@ -183,6 +186,7 @@ private:
     std::atomic<Timestamp> last_loss_;
     std::atomic<bool> has_entries_{false};
     std::atomic<bool> is_started_{false};
+    std::atomic<bool> is_loaded_{false};
     std::atomic<bool> needs_round_{false};
     Lock lock_;                // guards the rest
     Cell* recorder_ = nullptr; // null unless the Recorder is running
