@@ -56,9 +56,14 @@ template <int version> struct Run {
     {
         std::string found = "NotReady";
         for (int attempt = 0; attempt < 10 && found == "NotReady"; ++attempt) {
-            found = system.run([&] { return find_players<version>(column, query); });
+            found = find_once(column, query);
         }
         return found;
+    }
+    // The query itself waits three seconds for an incomplete index.
+    std::string find_once(std::size_t column, PlayerQuery<version> const& query = {})
+    {
+        return system.run([&] { return find_players<version>(column, query); });
     }
 
     virtual_world::KeptLog log;
@@ -178,7 +183,7 @@ TEST_CASE("a row that cannot be decoded is logged, and no query leaves it out", 
         store_calls::commit(*rows, store_calls::write_of(key, 0, epoch, "\xFF\xFF"));
     }
     Run<1> run(store.url());
-    CHECK(run.find(by_score) == "NotReady");
+    CHECK(run.find_once(by_score) == "NotReady");
     CHECK(run.log.has(". The backfill of game.Player(2) fails"));
     CHECK(run.log.has("queries fail if they need the columns"));
 }
@@ -189,7 +194,7 @@ TEMPLATE_TEST_CASE("a row whose backfill has failed is retried at the next start
     TestType const store;
     Run<1>(store.url()).tell(1, 10);
     migration_fails = true;
-    CHECK(Run<3>(store.url()).find(by_score) == "NotReady");
+    CHECK(Run<3>(store.url()).find_once(by_score) == "NotReady");
     migration_fails = false;
     Run<3> fixed(store.url());
     auto const deadline = std::chrono::steady_clock::now() + std::chrono::seconds(30);
