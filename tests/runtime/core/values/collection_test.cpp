@@ -5,6 +5,7 @@
 #include <vector>
 
 #include <janus/detail/foreign/crossing_values.hpp>
+#include <janus/priority_queue.hpp>
 #include <janus/values.hpp>
 
 #include "panic_code.hpp"
