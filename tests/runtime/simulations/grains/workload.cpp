@@ -12,6 +12,7 @@
 #include "roles/cluster_member.hpp"
 #include "saga_callers.hpp"
 #include "sim/world.hpp"
+#include "store/grain_thresholds.hpp"
 
 namespace grain_workload {
 
@@ -187,7 +188,8 @@ private:
              count == 0 && ledger_.now() < limit;) {
             cause_event();
         }
-        ledger_.expect(count != 0, Rule::coverage, "the event has not happened", plan_.to_text());
+        ledger_.expect(count != 0 || may_end_before_hibernation(), Rule::coverage,
+                       "the event has not happened", plan_.to_text());
         start_query();
         if (first.way == Way::key) {
             call(first);
@@ -219,6 +221,17 @@ private:
             (void)any_node().run([&] { return janus::cluster::migrate(subject_at(0), target); });
             return world_.run_for(milliseconds(1));
         }
+    }
+
+    // A grain frees the copies of its state before it hibernates. A seed may apply that rule to
+    // small states too, but keep a delay that is longer than the workload's idle timeout.
+    bool may_end_before_hibernation() const
+    {
+        using Thresholds = janus::detail::GrainThresholds;
+        constexpr std::size_t max_state_bytes = 4 << 10;
+        return plan_.event == Event::hibernation &&
+               Thresholds::min_trimmed_bytes() < max_state_bytes &&
+               milliseconds(Thresholds::min_trim_delay_ms.as_signed()) > seconds(1);
     }
 
     // A program cannot see hibernation, so this is the one question that the host is asked.
