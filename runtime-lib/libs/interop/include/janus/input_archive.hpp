@@ -189,7 +189,7 @@ template <class T> void InputArchive::read_body(std::string_view body, T& target
     } else if constexpr (StdTuple<T> || has_serialize<T, InputArchive>()) {
         read_class(body, target);
     } else if constexpr (TextPrimitive<T>) {
-        if (!parse_primitive(body, target)) {
+        if (!detail::parse_primitive(body, target)) {
             fail("has a text that its operator >> cannot read");
         }
     } else {

@@ -150,8 +150,9 @@ bool parse_primitive(std::string_view text, void* value, void (*read)(std::istre
 
 template <class T> bool parse_primitive(std::string_view text, T& value)
 {
-    return parse_primitive(text, std::addressof(value),
-                           [](std::istream& in, void* target) { in >> *static_cast<T*>(target); });
+    return detail::parse_primitive(text, std::addressof(value), [](std::istream& in, void* target) {
+        in >> *static_cast<T*>(target);
+    });
 }
 
 /// Fails to compile, and says why the archives do not support `T`.
