@@ -190,7 +190,7 @@ def distributed_by_hand(lab):
         service.nodes[0].kill()
         service.start(0)
         adder.add(0)
-        adder.check_store()
+        adder.check_store(unsure=range(15, 25))
 
 
 def dead_worker(lab):

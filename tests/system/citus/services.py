@@ -128,11 +128,13 @@ class Adder:
             self.added[number] += 1
             self.slowest = max(self.slowest, time.monotonic() - start)
 
-    def check_store(self):
+    def check_store(self, unsure=()):
+        """Each counter in `unsure` has also had a call that timed out, and may have run."""
         self._service.await_view("counters")
         rows = self._service.schema.sql("SELECT number, count FROM counters").splitlines()
         stored = dict(map(int, row.split("|")) for row in rows)
         wrong = {n: (stored.get(n), c) for n, c in self.added.items() if stored.get(n) != c}
+        wrong = {n: (s, c) for n, (s, c) in wrong.items() if n not in unsure or s != c + 1}
         expect(not wrong, f"these counters differ from their calls: {wrong}")
 
 
