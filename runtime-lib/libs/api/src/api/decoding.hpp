@@ -8,8 +8,8 @@
 #include <janus/detail/api/api_table.hpp>
 
 #include "api/failure.hpp"
-#include "json/json_decoding.hpp"
 #include "message/dead_letter.hpp"
+#include "json/json_decoding.hpp"
 
 namespace janus::detail {
 

@@ -13,10 +13,10 @@
 #include <janus/http.hpp>
 #include <janus/version.hpp>
 
+#include "admin/otlp/otlp_encoding.hpp"
 #include "message/runtime.hpp"
 #include "net/connection.hpp"
 #include "node/node.hpp"
-#include "admin/otlp/otlp_encoding.hpp"
 #include "roles/cluster_member.hpp"
 #include "seams/backoff.hpp"
 #include "transport/tcp_net.hpp"

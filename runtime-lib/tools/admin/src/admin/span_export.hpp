@@ -3,9 +3,9 @@
 
 #include <janus/detail/node/run_on.hpp>
 
+#include "admin/otlp/otlp_settings.hpp"
 #include "node/node.hpp"
 #include "observe/metrics.hpp"
-#include "admin/otlp/otlp_settings.hpp"
 #include <memory>
 
 namespace janus::detail {

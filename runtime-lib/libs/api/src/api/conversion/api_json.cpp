@@ -7,8 +7,8 @@
 #include <cmath>
 #include <cstring>
 
-#include "json/json_decoding.hpp"
 #include "wire/wire_values.hpp"
+#include "json/json_decoding.hpp"
 
 namespace janus::detail {
 
