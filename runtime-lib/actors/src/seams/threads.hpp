@@ -200,9 +200,9 @@ private:
 };
 
 // -- the blocking pool
-// It runs functions that block their thread, such as file access, so that no worker has to wait.
-// Its threads start on demand, are never joined, and end with the process. Any thread may submit
-// work.
+// The pool runs functions that block their thread, such as file access, so that no worker has to
+// wait. The threads start on demand, are never joined, and end with the process. Any thread may
+// submit work.
 
 // Runs `work` on the pool. Up to `max_blocking_threads` functions run at a time, and the others
 // queue. Whenever the queue has not moved for half a second, the pool adds a thread. `work` must

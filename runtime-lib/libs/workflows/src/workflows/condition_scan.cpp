@@ -27,8 +27,8 @@ constexpr Duration condition_scan_interval = seconds(1);
 // A row that is damaged must not keep the scan busy.
 constexpr Duration max_condition_retry_delay = minutes(10);
 constexpr Duration condition_test_timeout = seconds(10);
-// After a batch, the scan pauses for this many times as long as the batch has taken, but for at
-// most `condition_scan_interval`.
+// The pause after a batch is the batch's duration times this factor, and at most
+// `condition_scan_interval`.
 constexpr std::int64_t condition_scan_pause_factor = 3;
 // Repeated passes rarely find anything, so they get only about one per cent of the time.
 constexpr std::int64_t condition_repeat_factor = 25;

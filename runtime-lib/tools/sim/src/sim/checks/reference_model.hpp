@@ -54,7 +54,7 @@ private:
         bool awaits_start = false;    // is waiting to be started
         bool is_grouped = false;      // is part of a group restart until it runs
         bool is_killed = false;
-        // Its last exit was that of a grain, or part of a node loss that has been counted.
+        // The child's last exit was that of a grain, or part of a node loss that has been counted.
         bool is_excused = false;
         std::int64_t excused_until = -1; // when the last node loss since its start is over
         std::int64_t failure_streak = 0;
