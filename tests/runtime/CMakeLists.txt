@@ -1,5 +1,5 @@
-# Builds one test program for each component, such as core_tests from the folder core. The target
-# runtime_tests builds all of them.
+# The folders here mirror those of runtime-lib. A test program, such as core_tests, collects the
+# folders whose tests share their fixtures. The target runtime_tests builds all programs.
 
 set(header <janus/actor.hpp>)
 if(JANUS_PRECOMPILES_CODE AND JANUS_HAS_LIBS)
@@ -12,36 +12,71 @@ target_link_libraries(runtime_test_header PUBLIC janus_core janus_test_main janu
   fmt::fmt SQLite3::SQLite3 OpenSSL::SSL absl::time_zone)
 
 # The tests of several components send these messages.
-set(samples "${CMAKE_CURRENT_SOURCE_DIR}/core/wire/sample_messages.cpp")
+set(samples "${CMAKE_CURRENT_SOURCE_DIR}/values/wire/sample_messages.cpp")
 add_library(runtime_test_samples STATIC "${samples}")
 janus_own_target(runtime_test_samples)
 janus_use_shared_header(runtime_test_samples runtime_test_header)
 
 add_custom_target(runtime_tests)
-file(GLOB components CONFIGURE_DEPENDS RELATIVE "${CMAKE_CURRENT_SOURCE_DIR}" *)
-list(REMOVE_ITEM components CMakeLists.txt simulations soak)
-foreach(component IN LISTS components)
-  janus_folder_sources(sources "${CMAKE_CURRENT_SOURCE_DIR}/${component}")
-  list(REMOVE_ITEM sources "${samples}")
-  if(sources)
-    janus_add_test_program(${component}_tests runtime ${sources})
-    target_link_libraries(${component}_tests PRIVATE runtime_test_samples)
-    janus_use_shared_header(${component}_tests runtime_test_header)
-    if(NOT component STREQUAL "core") # Those tests check backtraces.
-      janus_omit_debug_info(${component}_tests)
-    endif()
-    add_dependencies(runtime_tests ${component}_tests)
-  endif()
-endforeach()
+janus_folder_sources(unclaimed "${CMAKE_CURRENT_SOURCE_DIR}")
+list(FILTER unclaimed EXCLUDE REGEX "/tests/runtime/(simulations|soak)/")
+list(REMOVE_ITEM unclaimed "${samples}")
 
-janus_compile_as_one(actors core/actor core/message core/scheduler core/task core/supervision
-  core/observe core/memory)
-janus_compile_as_one(values core/values core/codec)
-janus_compile_as_one(stdlib stdlib)
-janus_compile_as_one(grains grains)
-janus_compile_as_one(queries grains/query)
-janus_compile_as_one(cluster cluster)
+# add_runtime_tests(<program> <folder>...): builds a test program from those sources in the folders
+# that no earlier call has claimed.
+function(add_runtime_tests program)
+  set(sources "")
+  foreach(folder IN LISTS ARGN)
+    janus_folder_sources(found "${CMAKE_CURRENT_SOURCE_DIR}/${folder}")
+    foreach(source IN LISTS found)
+      if(source IN_LIST unclaimed)
+        list(APPEND sources "${source}")
+      endif()
+    endforeach()
+  endforeach()
+  if(NOT sources) # The runtime can be built without its libraries and their tests.
+    return()
+  endif()
+  list(REMOVE_ITEM unclaimed ${sources})
+  set(unclaimed "${unclaimed}" PARENT_SCOPE)
+
+  janus_add_test_program(${program} runtime ${sources})
+  target_link_libraries(${program} PRIVATE runtime_test_samples)
+  janus_use_shared_header(${program} runtime_test_header)
+  if(NOT program STREQUAL "core_tests") # Those tests check backtraces.
+    janus_omit_debug_info(${program})
+  endif()
+  add_dependencies(runtime_tests ${program})
+endfunction()
+
+set(stdlib_folders values/calendar values/encoding libs/std/files libs/auth values/json)
+set(net_folders libs/http libs/std/net cluster/link)
+set(cluster_folders cluster libs/clients libs/groups libs/posts libs/transactions)
+
+add_runtime_tests(stdlib_tests ${stdlib_folders})
+add_runtime_tests(core_tests actors values)
+add_runtime_tests(net_tests ${net_folders} libs/interop)
+add_runtime_tests(grains_tests grains libs/queries tools/state stores)
+add_runtime_tests(cluster_tests ${cluster_folders})
+add_runtime_tests(program_tests main)
+add_runtime_tests(api_tests libs/api)
+add_runtime_tests(admin_tests tools/admin)
+add_runtime_tests(sim_tests tools/sim)
+add_runtime_tests(footprint_tests footprint)
+if(unclaimed)
+  message(FATAL_ERROR "No test program builds ${unclaimed}. Name its folder in one of them.")
+endif()
+
+# A later line takes a subfolder out of the unit of an earlier line.
+janus_compile_as_one(actors actors/actor actors/message actors/scheduler actors/task
+  actors/supervision actors/observe actors/memory)
+janus_compile_as_one(values values/values values/codec)
+janus_compile_as_one(stdlib ${stdlib_folders})
+janus_compile_as_one(grains grains tools/state stores)
+janus_compile_as_one(queries libs/queries stores/views)
+janus_compile_as_one(cluster ${cluster_folders})
 janus_compile_as_one(rebalancing cluster/rebalancing)
+janus_compile_as_one(net ${net_folders})
 
 if(NOT JANUS_HAS_LIBS)
   return()

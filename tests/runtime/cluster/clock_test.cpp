@@ -4,7 +4,7 @@
 
 #include <janus/grain.hpp>
 
-#include "../sim/sample_cluster.hpp"
+#include "../tools/sim/sample_cluster.hpp"
 #include "commit/grain_bugs.hpp"
 #include "message/runtime.hpp"
 #include "seams/node_clock.hpp"

@@ -11,8 +11,8 @@
 #include <catch2.hpp>
 #include <fmt/format.h>
 
-#include "../core/wire/sample_messages.hpp"
-#include "../core/wire/two_nodes.hpp"
+#include "../values/wire/sample_messages.hpp"
+#include "../values/wire/two_nodes.hpp"
 #include "activation/row_reading.hpp"
 #include "admin/inspector.hpp"
 #include "api/part/requests.hpp"

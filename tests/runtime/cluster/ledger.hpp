@@ -6,7 +6,7 @@
 #include <janus/registry.hpp>
 #include <janus/supervisor.hpp>
 
-#include "../core/wire/sample_messages.hpp"
+#include "../values/wire/sample_messages.hpp"
 
 namespace world_test {
 

@@ -4,8 +4,8 @@
 
 #include <catch2.hpp>
 
+#include "../libs/groups/group_workload.hpp"
 #include "delivery/stored_posts.hpp"
-#include "group_workload.hpp"
 #include "message/runtime.hpp"
 #include "newer_fields.hpp"
 #include "parts/reminders/reminders.hpp"

@@ -4,10 +4,10 @@
 
 #include <janus/grain.hpp>
 
-#include "../sim/sample_cluster.hpp"
+#include "../libs/posts/delivery_ask.hpp"
+#include "../tools/sim/sample_cluster.hpp"
 #include "commit/grain_bugs.hpp"
 #include "delivery/stored_posts.hpp"
-#include "delivery_ask.hpp"
 #include "message/runtime.hpp"
 #include "store/purging.hpp"
 #include "store/runtime_rows.hpp"

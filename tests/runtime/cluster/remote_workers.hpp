@@ -9,7 +9,7 @@
 
 #include <janus/remote.hpp>
 
-#include "../sim/sample_cluster.hpp"
+#include "../tools/sim/sample_cluster.hpp"
 
 namespace remote_test {
 

@@ -7,7 +7,7 @@
 #include <janus/cluster.hpp>
 #include <janus/grain.hpp>
 
-#include "../sim/sample_cluster.hpp"
+#include "../tools/sim/sample_cluster.hpp"
 #include "evacuations.hpp"
 #include "message/runtime.hpp"
 #include "roles/cluster_member.hpp"

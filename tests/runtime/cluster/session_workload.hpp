@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "../sim/sample_cluster.hpp"
+#include "../tools/sim/sample_cluster.hpp"
 
 namespace world_test {
 

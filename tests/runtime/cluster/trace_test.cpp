@@ -7,7 +7,7 @@
 
 #include <janus/detail/memory/memory_pool.hpp>
 
-#include "post_workload.hpp"
+#include "../libs/posts/post_workload.hpp"
 #include "sample_grains.hpp"
 #include "spans/span.hpp"
 

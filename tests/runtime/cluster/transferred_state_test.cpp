@@ -5,7 +5,7 @@
 #include <janus/cluster.hpp>
 #include <janus/grain.hpp>
 
-#include "../sim/sample_cluster.hpp"
+#include "../tools/sim/sample_cluster.hpp"
 #include "message/runtime.hpp"
 
 namespace transferred_state_test {

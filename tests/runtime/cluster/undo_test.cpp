@@ -4,7 +4,7 @@
 #include <janus/grain.hpp>
 #include <janus/keyed_ask.hpp>
 
-#include "../sim/sample_cluster.hpp"
+#include "../tools/sim/sample_cluster.hpp"
 #include "message/runtime.hpp"
 
 namespace undo_test {

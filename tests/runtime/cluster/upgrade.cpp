@@ -6,8 +6,8 @@
 
 #include <janus/grain.hpp>
 
-#include "../core/wire/two_versions.hpp"
-#include "../sim/sample_cluster.hpp"
+#include "../tools/sim/sample_cluster.hpp"
+#include "../values/wire/two_versions.hpp"
 #include "message/runtime.hpp"
 #include "sim/seeded_random.hpp"
 

@@ -8,7 +8,7 @@
 
 #include <janus/grain.hpp>
 
-#include "../sim/sample_cluster.hpp"
+#include "../tools/sim/sample_cluster.hpp"
 
 namespace world_test {
 

@@ -6,9 +6,9 @@
 #include <janus/keyed_ask.hpp>
 #include <janus/store.hpp>
 
-#include "../core/actor/virtual_world.hpp"
-#include "../grains/store/store_calls.hpp"
-#include "../grains/store/temporary_folder.hpp"
+#include "../actors/actor/virtual_world.hpp"
+#include "../stores/store_calls.hpp"
+#include "../stores/temporary_folder.hpp"
 #include "heap.hpp"
 
 namespace footprint {

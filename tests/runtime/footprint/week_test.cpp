@@ -7,7 +7,7 @@
 #include <janus/grain.hpp>
 #include <janus/keyed_ask.hpp>
 
-#include "../sim/sample_cluster.hpp"
+#include "../tools/sim/sample_cluster.hpp"
 #include "heap.hpp"
 #include "message/runtime.hpp"
 #include "sim/world.hpp"

@@ -6,7 +6,7 @@
 
 #include <janus/supervisor.hpp>
 
-#include "../../core/actor/virtual_world.hpp"
+#include "../actors/actor/virtual_world.hpp"
 #include "sample_grains.hpp"
 #include "store/store_decorators.hpp"
 

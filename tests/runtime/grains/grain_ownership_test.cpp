@@ -4,7 +4,7 @@
 
 #include <janus/system.hpp>
 
-#include "../store/temporary_folder.hpp"
+#include "../stores/temporary_folder.hpp"
 #include "sample_grains.hpp"
 
 namespace {

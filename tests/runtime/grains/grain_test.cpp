@@ -6,7 +6,7 @@
 
 #include <janus/system.hpp>
 
-#include "../store/temporary_folder.hpp"
+#include "../stores/temporary_folder.hpp"
 #include "sample_grains.hpp"
 
 using janus::ActorSystem;

@@ -5,8 +5,8 @@
 
 #include <thread>
 
-#include "../../sim/sample_cluster.hpp"
-#include "../store/file_size_limit.hpp"
+#include "../stores/file_size_limit.hpp"
+#include "../tools/sim/sample_cluster.hpp"
 #include "activation/grain_host.hpp"
 #include "sample_grains.hpp"
 #include "seams/interrupts.hpp"

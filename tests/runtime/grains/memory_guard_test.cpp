@@ -2,7 +2,7 @@
 
 #include <catch2.hpp>
 
-#include "../../sim/sample_cluster.hpp"
+#include "../tools/sim/sample_cluster.hpp"
 #include "activation/grain_host.hpp"
 #include "message/runtime.hpp"
 #include "sample_grains.hpp"

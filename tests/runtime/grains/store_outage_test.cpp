@@ -5,9 +5,9 @@
 
 #include <janus/system.hpp>
 
-#include "../../core/actor/virtual_world.hpp"
-#include "../store/file_size_limit.hpp"
-#include "../store/temporary_folder.hpp"
+#include "../actors/actor/virtual_world.hpp"
+#include "../stores/file_size_limit.hpp"
+#include "../stores/temporary_folder.hpp"
 #include "activation/row_reading.hpp"
 #include "sample_grains.hpp"
 #include "sqlite/sqlite_connection.hpp"

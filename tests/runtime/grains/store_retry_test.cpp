@@ -4,7 +4,7 @@
 
 #include <janus/supervisor.hpp>
 
-#include "../../core/actor/virtual_world.hpp"
+#include "../actors/actor/virtual_world.hpp"
 #include "activation/grain_activation.hpp"
 #include "commit/commit_queue.hpp"
 #include "message/effect_buffer.hpp"

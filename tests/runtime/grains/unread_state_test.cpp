@@ -5,9 +5,9 @@
 #include <janus/codec.hpp>
 #include <janus/system.hpp>
 
-#include "../../core/actor/virtual_world.hpp"
-#include "../store/store_calls.hpp"
-#include "../store/temporary_folder.hpp"
+#include "../actors/actor/virtual_world.hpp"
+#include "../stores/store_calls.hpp"
+#include "../stores/temporary_folder.hpp"
 #include "sample_grains.hpp"
 
 namespace {

@@ -5,7 +5,7 @@
 #include <filesystem>
 #include <fstream>
 
-#include "../grains/store/temporary_folder.hpp"
+#include "../stores/temporary_folder.hpp"
 #include "forked_program.hpp"
 
 namespace configuration_test {

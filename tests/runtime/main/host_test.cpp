@@ -11,8 +11,8 @@
 
 #include <janus/actor.hpp>
 
-#include "../core/supervision/traced_worker.hpp"
-#include "../grains/store/temporary_folder.hpp"
+#include "../actors/supervision/traced_worker.hpp"
+#include "../stores/temporary_folder.hpp"
 #include "forked_program.hpp"
 #include "sqlite/process_lock.hpp"
 

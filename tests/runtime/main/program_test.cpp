@@ -7,8 +7,8 @@
 #include <janus/files.hpp>
 #include <janus/program.hpp>
 
-#include "../grains/grain/sample_grains.hpp"
-#include "../grains/store/temporary_folder.hpp"
+#include "../grains/sample_grains.hpp"
+#include "../stores/temporary_folder.hpp"
 #include "forked_program.hpp"
 
 using forked_program::Finished;

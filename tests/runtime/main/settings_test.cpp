@@ -9,7 +9,7 @@
 #include <janus/system.hpp>
 #include <janus/values/print.hpp>
 
-#include "../core/wire/two_nodes.hpp"
+#include "../values/wire/two_nodes.hpp"
 #include "forked_program.hpp"
 #include "wire/value_codec.hpp"
 

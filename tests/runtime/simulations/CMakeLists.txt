@@ -12,18 +12,18 @@ function(add_simulation program) # SOURCE...
 endfunction()
 
 find_package(CLI11 CONFIG REQUIRED)
-janus_folder_sources(model_sources "${PROJECT_SOURCE_DIR}/tests/runtime/core/supervision/model")
+janus_folder_sources(model_sources "${PROJECT_SOURCE_DIR}/tests/runtime/actors/supervision/model")
 add_simulation(sim_supervision supervision.cpp ${model_sources})
 target_include_directories(sim_supervision PRIVATE
-  "${PROJECT_SOURCE_DIR}/tests/runtime/core/supervision/model")
+  "${PROJECT_SOURCE_DIR}/tests/runtime/actors/supervision/model")
 add_simulation(sim_cluster cluster.cpp ../cluster/workload.cpp
   ../cluster/remote_workers.cpp
   ../cluster/rooms.cpp
-  ../cluster/group_workload.cpp
+  ../libs/groups/group_workload.cpp
   ../cluster/session_workload.cpp
-  ../cluster/post_workload.cpp
-  ../grains/query/query_workload.cpp
-  ../cluster/upgrade.cpp ../core/wire/sample_messages.cpp)
+  ../libs/posts/post_workload.cpp
+  ../libs/queries/query_workload.cpp
+  ../cluster/upgrade.cpp ../values/wire/sample_messages.cpp)
 foreach(program sim_supervision sim_cluster)
   if(NOT JANUS_TEST_ALL)
     set_target_properties(${program} PROPERTIES EXCLUDE_FROM_ALL ON)

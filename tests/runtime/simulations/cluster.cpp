@@ -4,14 +4,14 @@
 
 #include <CLI/CLI.hpp>
 
-#include "../cluster/group_workload.hpp"
-#include "../cluster/post_workload.hpp"
 #include "../cluster/remote_workers.hpp"
 #include "../cluster/rooms.hpp"
 #include "../cluster/session_workload.hpp"
 #include "../cluster/upgrade.hpp"
 #include "../cluster/workload.hpp"
-#include "../grains/query/query_workload.hpp"
+#include "../libs/groups/group_workload.hpp"
+#include "../libs/posts/post_workload.hpp"
+#include "../libs/queries/query_workload.hpp"
 #include "program/number_option.hpp"
 
 namespace {

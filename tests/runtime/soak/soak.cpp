@@ -21,7 +21,7 @@
 
 #include <janus/system.hpp>
 
-#include "../core/supervision/run_uncancelled.hpp"
+#include "../actors/supervision/run_uncancelled.hpp"
 #include "deadlines.hpp"
 #include "hands.hpp"
 #include "message/runtime.hpp"

@@ -10,7 +10,7 @@
 #include <fmt/format.h>
 #include <sqlite3.h>
 
-#include "postgresql_buckets.hpp"
+#include "postgresql/postgresql_buckets.hpp"
 #include "sqlite/sqlite_connection.hpp"
 
 namespace observed_engines {

@@ -6,7 +6,7 @@
 //   begin_outage, end_outage    make the store unavailable; the in-memory store lacks these
 
 #include "failing_disk.hpp"
-#include "postgresql_buckets.hpp"
+#include "postgresql/postgresql_buckets.hpp"
 #include "sim/database/model_store.hpp"
 #include "store/store_decorators.hpp"
 #include "temporary_folder.hpp"

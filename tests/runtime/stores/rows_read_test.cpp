@@ -2,12 +2,12 @@
 // of its steps declares how many rows it needs. The database reports what it has really read.
 // A new operation of the store needs a step here; see docs/internals/store-engines.md.
 
-#include "../query/sample_view.hpp"
 #include "observed_engines.hpp"
 #include "source_statements.hpp"
 #include "store/purging.hpp"
 #include "store/runtime_rows.hpp"
 #include "store/store_engine.hpp"
+#include "views/sample_view.hpp"
 
 namespace rows_read_test {
 

@@ -2,11 +2,11 @@
 
 #include <fmt/format.h>
 
-#include "../query/sample_view.hpp"
+#include "postgresql/postgresql_buckets.hpp"
 #include "postgresql/schema.hpp"
-#include "postgresql_buckets.hpp"
 #include "sqlite/sqlite_connection.hpp"
 #include "store/store_engine.hpp"
+#include "views/sample_view.hpp"
 
 namespace type_tables_test {
 

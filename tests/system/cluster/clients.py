@@ -1,6 +1,6 @@
 """Checks clients and `janusc call` against real nodes with TLS.
 
-The simulated network tests the protocol itself, in tests/runtime/cluster/client_test.cpp.
+The simulated network tests the protocol itself, in tests/runtime/libs/clients/client_test.cpp.
 """
 
 import shutil

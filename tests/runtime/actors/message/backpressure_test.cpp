@@ -6,7 +6,7 @@
 #include <numeric>
 #include <thread>
 
-#include "../../sim/sample_cluster.hpp"
+#include "../../tools/sim/sample_cluster.hpp"
 #include "message/mailbox/backpressure.hpp"
 #include "message/runtime.hpp"
 

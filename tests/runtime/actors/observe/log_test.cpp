@@ -10,8 +10,8 @@
 #include <janus/values/numbers.hpp>
 #include <janus/values/print.hpp>
 
+#include "../../values/values/panic_code.hpp"
 #include "../actor/virtual_world.hpp"
-#include "../values/panic_code.hpp"
 
 namespace {
 

@@ -7,7 +7,7 @@
 
 #include <janus/cluster.hpp>
 
-#include "../sim/sample_cluster.hpp"
+#include "../../tools/sim/sample_cluster.hpp"
 #include "activation/grain_host.hpp"
 #include "api/feeds.hpp"
 #include "api/front_end.hpp"

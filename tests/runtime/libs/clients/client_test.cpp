@@ -5,6 +5,7 @@
 
 #include <catch2.hpp>
 
+#include "../../cluster/sample_grains.hpp"
 #include "activation/grain_host.hpp"
 #include "client/client_frames.hpp"
 #include "peer/client_peers.hpp"
@@ -12,7 +13,6 @@
 #include "peer/peer.hpp"
 #include "raw_client.hpp"
 #include "roles/cluster_member.hpp"
-#include "sample_grains.hpp"
 
 namespace client_test {
 

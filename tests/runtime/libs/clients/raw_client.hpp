@@ -1,9 +1,9 @@
 #pragma once
 // RawClient lets a test send any bytes to a simulated node in the role of a client.
 
+#include "../../cluster/sample_grains.hpp"
 #include "message/node_directory.hpp"
 #include "peer/frames.hpp"
-#include "sample_grains.hpp"
 
 namespace client_test {
 

@@ -6,7 +6,7 @@
 
 #include <janus/client.hpp>
 
-#include "workload.hpp"
+#include "../../cluster/workload.hpp"
 
 namespace tcp_client_test {
 

@@ -5,7 +5,7 @@
 
 #include <janus/group.hpp>
 
-#include "../sim/sample_cluster.hpp"
+#include "../../tools/sim/sample_cluster.hpp"
 
 namespace group_test {
 

@@ -8,7 +8,7 @@
 
 #include <janus/grain.hpp>
 
-#include "evacuations.hpp"
+#include "../../cluster/evacuations.hpp"
 #include "group_members.hpp"
 #include "message/runtime.hpp"
 #include "roles/cluster_member.hpp"

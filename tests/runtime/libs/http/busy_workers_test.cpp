@@ -13,7 +13,7 @@
 #include <janus/actor.hpp>
 #include <janus/system.hpp>
 
-#include "../core/actor/looping.hpp"
+#include "../../actors/actor/looping.hpp"
 
 namespace busy_workers_test {
 

@@ -6,7 +6,7 @@
 
 #include <janus/http.hpp>
 
-#include "../sim/sample_cluster.hpp"
+#include "../../tools/sim/sample_cluster.hpp"
 #include "net/connection.hpp"
 #include "net/network.hpp"
 #include "task/shared_budget.hpp"

@@ -6,7 +6,7 @@
 #include <janus/actor.hpp>
 #include <janus/system.hpp>
 
-#include "../core/actor/virtual_world.hpp"
+#include "../../actors/actor/virtual_world.hpp"
 
 using janus::HttpError;
 using janus::HttpRequest;

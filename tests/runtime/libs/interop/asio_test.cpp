@@ -10,7 +10,7 @@
 
 #include <janus/asio.hpp>
 
-#include "../../core/actor/probe.hpp"
+#include "../../actors/actor/probe.hpp"
 
 namespace {
 

@@ -9,8 +9,8 @@
 #include <janus/asio.hpp>
 #include <janus/system.hpp>
 
-#include "../../core/actor/virtual_world.hpp"
-#include "../../core/wire/sample_messages.hpp"
+#include "../../actors/actor/virtual_world.hpp"
+#include "../../values/wire/sample_messages.hpp"
 
 namespace keyed_ask_test {
 

@@ -7,7 +7,7 @@
 
 #include <janus/detail/memory/memory_pool.hpp>
 
-#include "../sim/sample_cluster.hpp"
+#include "../../tools/sim/sample_cluster.hpp"
 #include "activation/grain_host.hpp"
 #include "codec/encoded_fields.hpp"
 #include "commit/grain_bugs.hpp"

@@ -6,7 +6,7 @@
 
 #include <janus/keyed_ask.hpp>
 
-#include "../sim/sample_cluster.hpp"
+#include "../../tools/sim/sample_cluster.hpp"
 #include "codec/change_log.hpp"
 #include "commit/grain_bugs.hpp"
 #include "delivery_ask.hpp"

@@ -4,8 +4,8 @@
 
 #include <future>
 
-#include "../../core/actor/virtual_world.hpp"
-#include "../../sim/sample_cluster.hpp"
+#include "../../actors/actor/virtual_world.hpp"
+#include "../../tools/sim/sample_cluster.hpp"
 #include "codec/change_log.hpp"
 #include "player.hpp"
 #include "store/store_decorators.hpp"

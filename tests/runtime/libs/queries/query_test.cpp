@@ -6,8 +6,8 @@
 
 #include <janus/keyed_ask.hpp>
 
-#include "../../core/actor/virtual_world.hpp"
-#include "../store/postgresql_buckets.hpp"
+#include "../../actors/actor/virtual_world.hpp"
+#include "../../stores/postgresql/postgresql_buckets.hpp"
 #include "activation/grain_host.hpp"
 #include "node/node.hpp"
 #include "player.hpp"

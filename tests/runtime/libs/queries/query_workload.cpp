@@ -5,7 +5,7 @@
 
 #include <fmt/format.h>
 
-#include "../../sim/sample_cluster.hpp"
+#include "../../tools/sim/sample_cluster.hpp"
 #include "player.hpp"
 #include "roles/cluster_member.hpp"
 #include "sim/faults/fault_plan.hpp"

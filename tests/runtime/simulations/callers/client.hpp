@@ -4,7 +4,7 @@
 
 #include <atomic>
 
-#include "../../api/browser.hpp"
+#include "../../libs/api/browser.hpp"
 #include "ledger.hpp"
 
 namespace caller_workload {

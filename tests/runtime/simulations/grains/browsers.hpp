@@ -4,7 +4,7 @@
 
 #include <set>
 
-#include "../../api/browser.hpp"
+#include "../../libs/api/browser.hpp"
 #include "ledger.hpp"
 #include "sim/world.hpp"
 

@@ -8,8 +8,8 @@
 
 #include <janus/store.hpp>
 
-#include "store_calls.hpp"
-#include "temporary_folder.hpp"
+#include "../store_calls.hpp"
+#include "../temporary_folder.hpp"
 
 class PostgresqlServer {
 public:

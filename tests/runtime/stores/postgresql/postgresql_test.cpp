@@ -2,12 +2,12 @@
 
 #include <fstream>
 
+#include "../store_calls.hpp"
 #include "postgresql/connection/session.hpp"
 #include "postgresql/schema.hpp"
 #include "postgresql/statements.hpp"
 #include "postgresql_clients.hpp"
 #include "store/member_table.hpp"
-#include "store_calls.hpp"
 
 namespace postgresql_test {
 

@@ -11,7 +11,7 @@
 #include <sys/un.h>
 #include <unistd.h>
 
-#include "../store/postgresql_clients.hpp"
+#include "../postgresql/postgresql_clients.hpp"
 #include "postgresql/schema.hpp"
 #include "sample_view.hpp"
 #include "store/view/view_threads.hpp"

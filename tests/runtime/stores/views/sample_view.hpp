@@ -4,7 +4,7 @@
 #include <array>
 #include <random>
 
-#include "../store/store_calls.hpp"
+#include "../store_calls.hpp"
 #include "store/view/columns.hpp"
 #include "store/view/view_request.hpp"
 

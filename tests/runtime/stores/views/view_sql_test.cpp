@@ -8,7 +8,7 @@
 #include <fmt/ranges.h>
 #include <sqlite3.h>
 
-#include "../store/postgresql_clients.hpp"
+#include "../postgresql/postgresql_clients.hpp"
 #include "postgresql/connection/session.hpp"
 #include "postgresql/postgresql_views.hpp"
 #include "sample_view.hpp"

@@ -4,7 +4,7 @@
 
 #include <limits>
 
-#include "../store/providers.hpp"
+#include "../providers.hpp"
 #include "sample_view.hpp"
 #include "store/view/view_sql.hpp"
 

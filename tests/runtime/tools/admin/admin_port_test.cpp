@@ -7,8 +7,8 @@
 
 #include <janus/actor.hpp>
 
-#include "../core/actor/two_workers.hpp"
-#include "../grains/grain/sample_grains.hpp"
+#include "../../actors/actor/two_workers.hpp"
+#include "../../grains/sample_grains.hpp"
 #include "message/runtime.hpp"
 
 namespace admin_port {

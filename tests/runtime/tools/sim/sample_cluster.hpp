@@ -5,8 +5,8 @@
 
 #include <janus/registry.hpp>
 
-#include "../core/actor/virtual_world.hpp"
-#include "../core/wire/sample_messages.hpp"
+#include "../../actors/actor/virtual_world.hpp"
+#include "../../values/wire/sample_messages.hpp"
 #include "peer/peers.hpp"
 #include "sim/world.hpp"
 

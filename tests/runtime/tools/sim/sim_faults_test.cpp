@@ -6,9 +6,9 @@
 
 #include <janus/system.hpp>
 
-#include "../core/actor/probe.hpp"
-#include "../core/actor/virtual_world.hpp"
-#include "../grains/grain/sample_grains.hpp"
+#include "../../actors/actor/probe.hpp"
+#include "../../actors/actor/virtual_world.hpp"
+#include "../../grains/sample_grains.hpp"
 #include "sim/sim_executor.hpp"
 
 using namespace probe;

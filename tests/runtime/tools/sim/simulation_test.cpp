@@ -10,7 +10,7 @@
 #include <janus/supervisor.hpp>
 #include <janus/system.hpp>
 
-#include "../core/actor/probe.hpp"
+#include "../../actors/actor/probe.hpp"
 #include "sim/sim_executor.hpp"
 #include "sim/simulate.hpp"
 

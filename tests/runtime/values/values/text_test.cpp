@@ -4,7 +4,7 @@
 
 #include <janus/values.hpp>
 
-#include "../actor/virtual_world.hpp"
+#include "../../actors/actor/virtual_world.hpp"
 #include "sample_types.hpp"
 
 using janus::format_text;

@@ -1,6 +1,6 @@
 #include <catch2.hpp>
 
-#include "../actor/virtual_world.hpp"
+#include "../../actors/actor/virtual_world.hpp"
 #include "sample_messages.hpp"
 #include "two_nodes.hpp"
 

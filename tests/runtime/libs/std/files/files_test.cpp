@@ -5,7 +5,7 @@
 #include <janus/files.hpp>
 #include <janus/system.hpp>
 
-#include "../../core/actor/virtual_world.hpp"
+#include "../../../actors/actor/virtual_world.hpp"
 #include "seams/processes.hpp"
 
 using janus::IoError;
