@@ -84,7 +84,7 @@ template <class Use> void for_each_declared_field(Program& program, Use use)
 bool only_refers_to_arguments(TypeRef type)
 {
     return type->kind == TypeKind::function || type->kind == TypeKind::dyn ||
-           is_library_type(type, {"ActorRef", "GrainRef", "Group", "Channel", "Task"});
+           is_library_type(type, {"ActorRef", "GrainRef", "ClusterGroup", "Channel", "Task"});
 }
 
 /// Returns whether a value of the type keeps callbacks, and runs them when it is used.
