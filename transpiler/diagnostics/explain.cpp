@@ -251,7 +251,13 @@ constexpr Explanation explanations[] = {
      "The handler of a post or of a call with a key, and the hook `on_returned`, are repeated\n"
      "after a crash, so their changes must be committed all at once. An `ask` or a `save()`\n"
      "would commit the changes before it. Wait first, and then make the changes. Such a turn\n"
-     "cannot `receive` at all, because undoing it would lose the other message.",
+     "cannot `receive` at all, because undoing it would lose the other message.\n"
+     "\n"
+     "The same rules hold in a transaction. A message is atomic if it can reach an `@atomic`\n"
+     "arm. Only the arms of atomic messages, and of messages that are only ever enlisted, may\n"
+     "`enlist` or set a `@unique` field. Hooks `post` to such an arm, and workflows use\n"
+     "`step.ask`. An atomic message takes `ask` or `post`, but no `send`. All grains of a\n"
+     "transaction need `@persist(.turn)` and no session fields, and its messages must be storable.",
      "message Msg { Add, Get(Reply[i64]) }\n"
      "grain Counter(id: i64) implements Msg do\n"
      "    var count := 0\n"

@@ -214,11 +214,17 @@ std::string view_traits(cpp::Actor const& actor)
     if (!actor.view) {
         return {};
     }
-    return list_text("static constexpr janus::ViewColumn columns[]{", actor.view->columns, "};",
-                     4) +
+    cpp::View const& view = *actor.view;
+    std::string facts =
+        list_text("static constexpr janus::ViewColumn columns[]{", view.columns, "};", 4);
+    if (!view.indexes.empty()) {
+        facts += list_text("static constexpr janus::ViewIndex indexes[]{", view.indexes, "};", 4);
+    }
+    bool const has_indexes = !view.indexes.empty() || !actor.workflow.empty();
+    return facts +
            fmt::format(
-               "static constexpr janus::GrainView view{{name, \"{}\", revision, columns}};\n",
-               actor.view->name);
+               "static constexpr janus::GrainView view{{name, \"{}\", revision, columns{}}};\n",
+               view.name, has_indexes ? ", indexes" : "");
 }
 
 std::string api_traits(cpp::Actor const& actor)
@@ -413,6 +419,7 @@ std::string actor_traits_text(cpp::Actor const& actor)
         facts += list_text("static constexpr janus::Pledge pledge{", actor.pledges, "};", 4);
     }
     facts += names_text("reentrant", actor.reentrant);
+    facts += names_text("atomic", actor.atomic);
     facts += flag_text("has_transient_state", actor.has_transient_state);
     facts += flag_text("initial_state_varies", actor.initial_state_varies);
     facts += flag_text("upgraded_state_varies", actor.upgraded_state_varies);

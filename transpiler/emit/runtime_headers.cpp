@@ -46,13 +46,13 @@ constexpr std::array headers{
     Header{"grain.hpp", " Cache OldState Persist Unknown activate deactivate grain GrainSchema "
                         "grain_forget grain_remind grain_remind_cron grain_table grain_use "
                         "state_unchanged "},
-    Header{"grain_view.hpp", " ColumnRole ColumnType GrainView ViewColumn "},
+    Header{"grain_view.hpp", " ColumnRole ColumnType GrainView ViewColumn ViewIndex "},
     Header{"http.hpp", " Handling "},
     Header{"keyed_ask.hpp", " ask_with_key "},
     Header{"nursery.hpp", " NurseryOutcome open_nursery spawn_sharing_task spawn_task "},
     Header{"os_process.hpp", " os_process "},
     Header{"program.hpp", " NotSimulable Readiness first_value run_program "},
-    Header{"query.hpp", " Query grain_query "},
+    Header{"query.hpp", " CountQuery Query grain_count grain_query "},
     Header{"registry.hpp", " send_after whereis "},
     Header{"remote.hpp", " NodeChoice child_on pool_on spawn_on start_child_on "},
     Header{"select.hpp", " Selecting "},

@@ -132,6 +132,7 @@ struct Impl {
 struct View {
     std::string name;                 // of the SQL view, or empty
     std::vector<std::string> columns; // the initialisers of `janus::ViewColumn`
+    std::vector<std::string> indexes; // those of `janus::ViewIndex`, unless they are inherited
     /// The exposed members of the class, without the key. Empty if the base class lists them.
     std::vector<std::string> members;
 };
@@ -190,6 +191,7 @@ struct Actor {
     bool shares_variables = false;
     std::vector<std::string> pledges;          // "janus::Pledge::net_connect"
     std::vector<std::string> reentrant;        // messages: "PeerMsg.Get"
+    std::vector<std::string> atomic;           // those that begin a transaction
     std::vector<std::string> writing_messages; // those that may change a grain's stored state
     bool posts = false;
     std::string returned; // the type of the message in `on_returned`; empty without that hook

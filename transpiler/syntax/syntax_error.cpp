@@ -171,6 +171,13 @@ private:
         if (word == "cond" && kind(at_) == T::keyword_do) {
             return not_janus(first, first, "write `if … do … else if … do … end`");
         }
+        if (at_ > 0 && kind(at_) == T::keyword_do &&
+            (text(at_ - 1, at_ - 1).starts_with("atomic") ||
+             text(at_ - 1, at_ - 1) == "transaction")) {
+            return not_janus(at_ - 1, at_,
+                             "write `@atomic` before an arm of a grain's `receive`, and `enlist` "
+                             "the other grains there");
+        }
         if (word == "defmodule" && kind(at_) == T::keyword_do) {
             return not_janus(first, first,
                              "every file is already a module; remove `defmodule` and its `end`");
@@ -394,6 +401,17 @@ private:
         return kind(token) == wanted;
     }
 
+    /// Reports `:=` after a field of a struct or a case, as a `var` would have it.
+    [[nodiscard]] Diagnostic field_default() const
+    {
+        Diagnostic problem(Code::P0018, span(at_, at_), "a field's default does not follow `:=`");
+        bool const lacks_type = list_.first_on_line(at_ - 1) || kind(at_ - 2) == T::brace_open ||
+                                kind(at_ - 2) == T::comma;
+        return lacks_type
+                   ? problem.suggest(fmt::format("write `{}: Type = …`", text(at_ - 1, at_ - 1)))
+                   : problem.suggest("write `=`", "=");
+    }
+
     /// Recognises a missing colon, as in `f(n = 3)` and `var x int`.
     [[nodiscard]] std::optional<Diagnostic> missing_colon() const
     {
@@ -411,6 +429,12 @@ private:
             return without_colon(text(at_ - 1, at_ - 1), text(at_, at_));
         }
         bool const field = error_.expected == std::string_view("`:` and the type of the field");
+        bool const ends_fields =
+            error_.expected == std::string_view("`}`") &&
+            std::count(list_.kinds.begin() + first, list_.kinds.begin() + at_, T::colon) != 0;
+        if (kind(at_) == T::walrus && (field || ends_fields)) {
+            return field_default();
+        }
         if (field && at_ == first + 1 && is_name(kind(at_)) && is_name(kind(first))) {
             return without_colon(text(first, first), text(at_, at_));
         }

@@ -10,6 +10,7 @@
 #include "semantics/program/posts.hpp"
 #include "semantics/program/text/stored_names.hpp"
 #include "semantics/program/value_parts.hpp"
+#include "semantics/program/view.hpp"
 
 namespace janus::lowering {
 
@@ -89,11 +90,13 @@ cpp::Expr Intrinsics::intrinsic(Expr& expression)
     case Intrinsic::send:
     case Intrinsic::try_send:
     case Intrinsic::post:
+    case Intrinsic::enlist:
     case Intrinsic::send_after:
         return send(expression);
     case Intrinsic::ask:
         return ask(expression);
     case Intrinsic::query:
+    case Intrinsic::count:
         return query(made);
     case Intrinsic::self_ref:
         return cpp::call(fmt::format("janus::self<{}>", module_.spell_class(*shape_.actor)), {});
@@ -412,8 +415,9 @@ cpp::Expr Intrinsics::send(Expr& expression)
     if (made.intrinsic == Intrinsic::try_send) {
         return cpp::method(parts[0], "try_send", {parts[1]});
     }
-    if (made.intrinsic == Intrinsic::post) {
-        return cpp::method(parts[0], "post", {parts[1]});
+    if (made.intrinsic == Intrinsic::post || made.intrinsic == Intrinsic::enlist) {
+        return cpp::method(parts[0], made.intrinsic == Intrinsic::post ? "post" : "enlist",
+                           {parts[1]});
     }
     std::string const method(made.text.empty() ? "send" : made.text);
     if (!made.in_loop) {
@@ -537,25 +541,34 @@ cpp::Expr Intrinsics::query(IntrinsicCall& made)
     std::ranges::sort(written, {}, [](Operand const& one) { return one.expression->span.begin; });
     std::vector<cpp::Expr> const values = operands(written);
     std::vector<cpp::Expr> initialisers;
+    Actor const& grain = *made.actor;
+    auto const& fields = std::ranges::find(grain.indexes, made.text, &GrainIndex::name)->fields;
+    bool const counts = made.intrinsic == Intrinsic::count;
+    std::string const method = fmt::format("{}by_{}", counts ? "count_" : "", made.text);
+    std::string const selection = names_.make(temporary_name(method, "query"));
+    std::vector<cpp::Expr> arguments{text_literal(made.text), cpp::name(selection)};
     for (std::size_t at = 0; at < made.arguments.size(); ++at) {
         auto const given = std::ranges::find(written, made.arguments[at], &Operand::expression);
-        if (given != written.end()) {
-            initialisers.push_back(
-                cpp::binary("=", cpp::name(members[at]),
-                            values[static_cast<std::size_t>(given - written.begin())]));
+        if (given == written.end()) {
+            continue;
+        }
+        cpp::Expr const& spelled = values[static_cast<std::size_t>(given - written.begin())];
+        if (at < std::size(members)) {
+            initialisers.push_back(cpp::binary("=", cpp::name(members[at]), spelled));
+        } else { // The runtime deduces the type, which a literal would not have by itself.
+            TypeRef const leading = type_of_column(grain, fields[at - std::size(members)]);
+            arguments.push_back(cpp::call(module_.spell(leading), {spelled}));
         }
     }
-    auto const& fields = made.actor->row->fields;
-    auto const field = std::ranges::find(fields, made.text, &Field::name);
-    TypeRef const row = made.type->arguments[0]->arguments[0];
-    std::string const method = fmt::format("by_{}", made.text);
-    std::string const selection = names_.make(temporary_name(method, "query"));
+    std::string const last = module_.spell(type_of_column(grain, fields.back()));
     std::string const type =
-        fmt::format("janus::Query<{}, {}>", module_.spell(field->type), module_.spell(row));
+        counts ? fmt::format("janus::CountQuery<{}>", last)
+               : fmt::format("janus::Query<{}, {}>", last,
+                             module_.spell(made.type->arguments[0]->arguments[0]));
     add(cpp::declare(type + " const", selection, cpp::construct("", std::move(initialisers))));
-    cpp::Expr task = cpp::call(
-        fmt::format("janus::grain_query<{}>", module_.spell(*made.actor, made.type_arguments)),
-        {text_literal(made.text), cpp::name(selection)});
+    cpp::Expr task = cpp::call(fmt::format("janus::grain_{}<{}>", counts ? "count" : "query",
+                                           module_.spell(*made.actor, made.type_arguments)),
+                               std::move(arguments));
     return parts_.calls.awaited(std::move(task), "auto", AwaitNames::of_call(method), made.type,
                                 rows);
 }

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "lowering/bodies/parts.hpp"
 #include "lowering/declarations/data_types.hpp"
@@ -420,7 +421,7 @@ private:
             for (Case const& one : protocol->variants->cases) {
                 std::vector<Arm const*> const arms = arms_reached_by(actor_, one);
                 if (!arms.empty() &&
-                    std::ranges::all_of(arms, [&](Arm const* arm) { return holds(*arm); })) {
+                    std::ranges::all_of(arms, [&](Arm const* arm) { return holds(*arm, one); })) {
                     messages.push_back(fmt::format("{}.{}", protocol->variants->name, one.name));
                 }
             }
@@ -431,8 +432,11 @@ private:
     void traits()
     {
         mailbox();
-        made_.reentrant = messages_where([](Arm const& arm) { return arm.reentrant; });
-        made_.writing_messages = messages_where([](Arm const& arm) { return arm.may_write; });
+        made_.reentrant = messages_where([](Arm const& arm, Case const&) { return arm.reentrant; });
+        made_.atomic = messages_where(
+            [&](Arm const&, Case const& one) { return atomic_arm_of(actor_, one) != nullptr; });
+        made_.writing_messages =
+            messages_where([](Arm const& arm, Case const&) { return arm.may_write; });
         for (std::string_view const pledge : actor_.options.pledges) {
             made_.pledges.push_back("janus::Pledge::" + std::string(pledge));
         }
@@ -516,9 +520,14 @@ private:
             } else if (column.since != actor_.options.revision) {
                 more = fmt::format(", {}", column.since);
             }
-            made.columns.push_back(
-                fmt::format("{{\"{}\", janus::ColumnType::{}, janus::ColumnRole::{}{}}}",
-                            column.name, column.type, column.role, more));
+            made.columns.push_back(fmt::format(
+                "{{\"{}\", janus::ColumnType::{}, janus::ColumnRole::{}{}}}", column.name,
+                column.type, column.role == "key" ? "key" : "field", more));
+        }
+        for (GrainIndex const& index : actor_.indexes) {
+            made.indexes.push_back(fmt::format("{{.fields = {{\"{}\"}}{}}}",
+                                               fmt::join(index.fields, "\", \""),
+                                               index.is_unique ? ", .is_unique = true" : ""));
         }
         for (ExposedField const& column : actor_.columns) {
             auto const field = std::ranges::find(actor_.state_locals, column.name, &Local::name);
@@ -536,6 +545,9 @@ private:
         constexpr std::ptrdiff_t count = 3;
         if (std::ssize(view.members) == count) {
             view.members.clear();
+        }
+        if (view.indexes.size() == 1) { // It is the index on `status`.
+            view.indexes.clear();
         }
         // In a later revision, each column also says since which revision it is unchanged.
         if (actor_.options.revision == 1) {

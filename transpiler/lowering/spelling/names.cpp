@@ -459,8 +459,9 @@ std::string value_name(Expr const& value)
         }
         break;
     case ExprKind::intrinsic:
-        if (auto const& call = as<IntrinsicCall>(value);
-            call.actor && call.intrinsic != Intrinsic::query) {
+        if (auto const& call = as<IntrinsicCall>(value); call.actor &&
+                                                         call.intrinsic != Intrinsic::query &&
+                                                         call.intrinsic != Intrinsic::count) {
             return snake_case(call.actor->name);
         }
         break;

@@ -48,7 +48,7 @@ static Names methods_without_declaration(Environment const& environment, TypeRef
         return {"send", "try_send", "ask", "send_after", "deactivate"};
     }
     if (type->structure == known.grain_ref) {
-        return {"post", "send", "try_send", "ask", "send_after", "deactivate"};
+        return {"post", "enlist", "send", "try_send", "ask", "send_after", "deactivate"};
     }
     if (type->structure == known.reply) {
         return {"send", "fail", "ok"};

@@ -5,6 +5,7 @@
 #include "semantics/check/body/body_checker.hpp"
 #include "semantics/declare/actor_annotations.hpp"
 #include "semantics/declare/actor_signature.hpp"
+#include "semantics/declare/columns.hpp"
 #include "semantics/declare/declarations.hpp"
 #include "semantics/declare/exposure.hpp"
 #include "semantics/declare/name_annotations.hpp"
@@ -535,8 +536,17 @@ public:
                 made.reductions = read_reductions(environment_, annotation);
             } else if (name == "reentrant") {
                 made.reentrant = true;
+            } else if (name == "atomic") {
+                made.atomic = annotation.span;
+                if (!annotation.arguments.empty()) {
+                    environment_.report(
+                        diagnostic(Code::S2001, annotation.span, "`@atomic` takes no arguments")
+                            .suggest("remove them; a transaction is always serialisable, and is "
+                                     "repeated after a conflict"));
+                }
             } else {
-                unknown_annotation(environment_, annotation, {"resume", "reductions", "reentrant"});
+                unknown_annotation(environment_, annotation,
+                                   {"resume", "reductions", "reentrant", "atomic"});
             }
         }
     }
@@ -693,6 +703,7 @@ void check_actor(Environment& environment, Actor& actor, ast::Actor const& synta
     }
     checker.check_names();
     read_exposed_cases(environment, actor, syntax);
+    record_indexed_names(environment, actor, syntax);
     for (Function* function : actor.functions) {
         if (actor.generics.empty() && function->generics.empty()) {
             check_default_arguments(environment, *function);

@@ -78,8 +78,8 @@ public:
     {
         std::string_view const name = annotation.name.text;
         static std::vector<std::string_view> const grains{
-            "lifecycle", "persist", "revision",    "evolve", "name", "was",
-            "placement", "retry",   "idempotency", "view",   "key",  "expose"};
+            "lifecycle", "persist",     "revision", "evolve", "name",   "was",   "placement",
+            "retry",     "idempotency", "view",     "key",    "expose", "index", "unique"};
         if (std::ranges::find(grains, name) != grains.end()) {
             return of_grain(annotation);
         }
@@ -154,6 +154,8 @@ private:
             actor_.options.key_retention_ms = positive_time(first, annotation.span);
         } else if (name == "expose") {
             actor_.options.is_exposed = true; // `read_exposed_cases` reads the arguments.
+        } else if (declares_index(annotation)) {
+            return; // `resolve_columns` reads it.
         } else if (name == "view") {
             read_view_name(environment_, actor_, annotation);
         } else if (name == "evolve") {
@@ -436,6 +438,13 @@ void unknown_annotation(Environment& environment, ast::Annotation const& annotat
         diagnostic(Code::P0010, annotation.span, "`@{}` is not a valid annotation here", name);
     if (name == "secret") {
         problem.suggest("write it before a field, or before a variable or a parameter of an actor");
+    } else if (name == "atomic" || name.starts_with("transaction") ||
+               name.starts_with("Transaction")) {
+        problem.suggest("write `@atomic` before an arm of a grain's `receive`, and `enlist` the "
+                        "other grains there");
+        if (std::ranges::count(known, "atomic") != 0) {
+            problem.edits = {{annotation.span, "@atomic"}};
+        }
     } else if (std::string const near{nearest_name(name, known)}; !near.empty()) {
         problem.suggest(fmt::format("did you mean `@{}`?", near));
         problem.edits = {{annotation.name.span, near}};
@@ -492,9 +501,9 @@ FieldAnnotations read_field_annotations(Environment& environment,
             made.tag = read_memory_tag(environment, annotation);
         } else {
             if (name != "was" && name != "tag" && name != "secret" && !exposes_field(annotation)) {
-                unknown_annotation(
-                    environment, annotation,
-                    {"transient", "persist", "memory", "was", "tag", "index", "column", "secret"});
+                unknown_annotation(environment, annotation,
+                                   {"transient", "persist", "memory", "was", "tag", "index",
+                                    "unique", "column", "secret"});
             }
             continue;
         }

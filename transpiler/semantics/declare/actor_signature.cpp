@@ -173,9 +173,10 @@ static void declare_workflow_columns(Environment& environment, Actor& grain)
     auto* const initial = environment.make<EnumCase>();
     *initial = {{ExprKind::enum_case, place, status}, &status->variants->cases.front()};
     add_state(environment, grain, {"status", place, status, initial})->mutable_ = false;
-    grain.columns = {{"status", place, status, true},
+    grain.columns = {{"status", place, status},
                      {"step", place, environment.string()},
                      {"error", place, environment.string()}};
+    grain.indexes = {{"status", {"status"}, place}};
 }
 
 /// Sets `Actor::workflow` and adds its columns, or reports why the actor cannot be a workflow. The

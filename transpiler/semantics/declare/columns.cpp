@@ -9,6 +9,7 @@
 #include "semantics/program/view.hpp"
 
 #include <cctype>
+#include <fmt/ranges.h>
 
 namespace janus::semantics {
 
@@ -16,6 +17,9 @@ namespace {
 
 // PostgreSQL silently cuts longer names, which could make two of them equal.
 constexpr std::size_t max_sql_name_bytes = 63;
+
+// With more fields of text, an entry could exceed what an index of PostgreSQL can hold.
+constexpr std::size_t max_index_fields = 4;
 
 // These tables and indexes of an SQLite store lack the prefix `janus_`.
 constexpr std::string_view store_tables[] = {"claims",  "grains", "heartbeats",
@@ -46,6 +50,11 @@ public:
 
     void run(ast::Actor const& syntax)
     {
+        for (ast::Annotation const& annotation : syntax.annotations) {
+            if (declares_index(annotation) && actor_.grain) {
+                read_index(annotation);
+            }
+        }
         ast::Annotation const* first = nullptr;
         for (ast::ActorMember const& member : syntax.members) {
             if (ast::Annotation const* const annotation = exposing_annotation(member)) {
@@ -63,6 +72,7 @@ public:
         if (actor_.row) {
             fill_row();
         }
+        std::erase_if(actor_.indexes, [&](GrainIndex const& index) { return !check_index(index); });
     }
 
 private:
@@ -78,13 +88,101 @@ private:
             if (exposes_field(annotation) && &annotation != &first) {
                 refuse(annotation.span,
                        fmt::format("this field already has `@{}`", first.name.text),
-                       "keep only one annotation; a field with `@index` is a column too");
+                       "keep only one annotation; a field with an index is a column too");
             }
         }
         if (!first.arguments.empty()) {
             environment_.report(
                 diagnostic(Code::S2001, first.span, "`@{}` takes no arguments", first.name.text)
-                    .suggest("remove them; to make a value unique, use it as the key of a grain"));
+                    .suggest("write `@unique` for a unique value, or `@index(a, b)` before the "
+                             "grain for an index on several fields"));
+        }
+    }
+
+    /// Reads `@index(a, b)` or `@unique(a, b)` before the grain.
+    void read_index(ast::Annotation const& annotation)
+    {
+        std::vector<std::string_view> fields;
+        for (ast::Argument const& argument : annotation.arguments) {
+            auto const* const field = ast::get_if<ast::NameExpr>(argument.value);
+            if (field && !argument.name && std::ranges::count(fields, field->name.text) == 0) {
+                fields.push_back(field->name.text);
+            }
+        }
+        if (fields.empty() || fields.size() != annotation.arguments.size() ||
+            fields.size() > max_index_fields) {
+            return environment_.report(
+                diagnostic(Code::S2001, annotation.span, "invalid arguments for `@{}`",
+                           annotation.name.text)
+                    .suggest(fmt::format("name 1 to {} different fields, as in `@{}(author, slug)`",
+                                         max_index_fields, annotation.name.text)));
+        }
+        add_index(annotation, std::move(fields));
+    }
+
+    void add_index(ast::Annotation const& annotation, std::vector<std::string_view> fields)
+    {
+        std::string name = fmt::format("{}", fmt::join(fields, "_and_"));
+        if (auto const other = std::ranges::find(actor_.indexes, name, &GrainIndex::name);
+            other != actor_.indexes.end()) {
+            return environment_.report(diagnostic(Code::S0008, annotation.span,
+                                                  "`{}` has two indexes for `by_{}`", actor_.name,
+                                                  name)
+                                           .at(other->span, "the other index is declared here")
+                                           .suggest("keep only one; `@unique` serves queries too"));
+        }
+        actor_.indexes.push_back({std::move(name), std::move(fields), annotation.span,
+                                  annotation.name.text == "unique"});
+    }
+
+    /// Returns false if the index names something that the rows do not have.
+    bool check_index(GrainIndex const& index)
+    {
+        if (!actor_.row) {
+            refuse(index.span, fmt::format("`{}` has no field with `@column`", actor_.name),
+                   "write `@column` before each field of the index; it needs at least one field");
+            return false;
+        }
+        for (std::string_view const name : index.fields) {
+            auto const field = std::ranges::find(actor_.row->fields, name, &Field::name);
+            bool const is_key = std::ranges::count(actor_.parameters, name, &Local::name) != 0;
+            if (field == actor_.row->fields.end()) {
+                if (is_key || std::ranges::count(actor_.columns, name, &ExposedField::name) != 0) {
+                    return false; // `add_to_row` has reported it.
+                }
+                refuse(index.span,
+                       fmt::format("`{}` is neither a column nor a parameter of `{}`", name,
+                                   actor_.name),
+                       fmt::format("declare the field as `@column var {}`", name));
+                return false;
+            }
+            if (is_key && field->type->kind != TypeKind::error && !is_column_type(field->type)) {
+                refuse(index.span,
+                       fmt::format("a parameter of type `{}` cannot be in an index",
+                                   to_string(field->type)),
+                       "keep the value that you search by in a field with `@column`");
+            }
+        }
+        if (index.is_unique) {
+            check_unique(index);
+        }
+        return true;
+    }
+
+    void check_unique(GrainIndex const& index)
+    {
+        auto const is_runtime_column = [&](std::string_view name) {
+            return actor_.workflow && (name == "status" || name == "step" || name == "error");
+        };
+        if (std::ranges::any_of(index.fields, is_runtime_column)) {
+            refuse(index.span, "the progress of a workflow cannot be unique", "write `@index`");
+        } else if (std::ranges::find_first_of(index.fields, null_at_first_) == index.fields.end()) {
+            environment_.report(
+                diagnostic(Code::S2001, index.span,
+                           "`@unique` needs a field that is an option and starts as `null`")
+                    .note("otherwise all new grains would have the same value")
+                    .suggest("declare the field without an initial value, as in `var name: "
+                             "?String`, and set it in an `@atomic` arm"));
         }
     }
 
@@ -104,8 +202,7 @@ private:
                 "declare it with `var`");
         }
         MemoryTag tag = MemoryTag::none;
-        ExposedField column{var->name.text, var->name.span, environment_.error_type(),
-                            word == "index"};
+        ExposedField column{var->name.text, var->name.span, environment_.error_type()};
         if (var->type) {
             column.type = TypeReader{environment_, context_}.read_tagged(var->type, tag);
         } else {
@@ -134,6 +231,13 @@ private:
                     .suggest("keep the value that you search by in a field of its own"));
         }
         actor_.columns.push_back(column);
+        if ((column.type->kind == TypeKind::option || column.type->kind == TypeKind::error) &&
+            (!var->value || var->value->kind == ast::ExprKind::null_literal)) {
+            null_at_first_.push_back(column.name);
+        }
+        if (declares_index(annotation)) {
+            add_index(annotation, {column.name});
+        }
     }
 
     void check_grain(ast::Annotation const& first)
@@ -147,8 +251,7 @@ private:
         } else if (!actor_.generics.empty()) {
             refuse(first.span, fmt::format("`@{}` is not available in a generic grain", word),
                    "declare a grain without type parameters for each type that you query");
-        } else if (word == "column" && actor_.options.view_span.empty() &&
-                   std::ranges::none_of(actor_.columns, &ExposedField::is_indexed)) {
+        } else if (word == "column" && actor_.options.view_span.empty() && actor_.indexes.empty()) {
             refuse(first.span,
                    fmt::format(
                        "nothing can read this column, because `{}` has no index and no SQL view",
@@ -189,6 +292,7 @@ private:
     Environment& environment_;
     Actor& actor_;
     TypeContext const& context_;
+    std::vector<std::string_view> null_at_first_; // the columns whose initial value is `null`
 };
 
 bool is_plain_sql_name(std::string_view name)
@@ -199,9 +303,14 @@ bool is_plain_sql_name(std::string_view name)
 
 } // namespace
 
+bool declares_index(ast::Annotation const& annotation)
+{
+    return annotation.name.text == "index" || annotation.name.text == "unique";
+}
+
 bool exposes_field(ast::Annotation const& annotation)
 {
-    return annotation.name.text == "index" || annotation.name.text == "column";
+    return declares_index(annotation) || annotation.name.text == "column";
 }
 
 void declare_row(Environment& environment, Actor& grain, ast::Actor const& syntax,
@@ -281,6 +390,24 @@ void resolve_columns(Environment& environment, Actor& actor, ast::Actor const& s
                      TypeContext const& context)
 {
     ColumnResolver{environment, actor, context}.run(syntax);
+}
+
+void record_indexed_names(Environment& environment, Actor const& grain, ast::Actor const& syntax)
+{
+    std::vector<Local*> locals = grain.parameters;
+    locals.insert(locals.end(), grain.state_locals.begin(), grain.state_locals.end());
+    for (ast::Annotation const& annotation : syntax.annotations) {
+        for (ast::Argument const& argument : annotation.arguments) {
+            auto const* const field = ast::get_if<ast::NameExpr>(argument.value);
+            if (!field || !declares_index(annotation)) {
+                continue;
+            }
+            if (auto const local = std::ranges::find(locals, field->name.text, &Local::name);
+                local != locals.end()) {
+                record_name(environment, field->name.span, *local);
+            }
+        }
+    }
 }
 
 } // namespace janus::semantics

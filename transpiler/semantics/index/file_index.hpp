@@ -65,7 +65,8 @@ struct CallSite {
     Expr const* node = nullptr; ///< What the call has become in the checked program, or null.
 };
 
-/// A `send`, `try_send`, `send_after`, `post` or `ask` that names the case of its message.
+/// A `send`, `try_send`, `send_after`, `post`, `enlist` or `ask` that names the case of its
+/// message.
 struct MessageSite {
     Span span;
     Intrinsic operation{};

@@ -142,6 +142,7 @@ public:
         warn_of_unused_values(environment_);
         order_globals(program, diagnostics);
         check_atomic_turns(program, gathered.atomic_calls, diagnostics);
+        check_transactions(program, diagnostics);
         check_outliving_tasks(program, diagnostics);
         check_backfilled_fields(program, diagnostics);
         check_migration_steps(program, diagnostics);

@@ -24,14 +24,17 @@ enum class Intrinsic : std::uint8_t {
     start_supervisor, // arguments for `supervisor`; suspends
     grain_reference,  // the key of the grain `actor`
     activate_grain,   // the key of the grain `actor`
-    /// Value, from, to, descending, limit, after, each of which may be null; suspends. Lists the
-    /// rows of the grain `actor` by its indexed field `text`.
+    /// Value, from, to, descending, limit, after, each of which may be null, and then a value for
+    /// each field of the index but the last; suspends. Lists the rows of the grain `actor` by the
+    /// index whose name is `text`.
     query,
+    count,    // like `query`, but counts the rows; descending, limit and after are null
     send,     // target, message; suspends if `in_loop`; `text` is "publish" for a group
     try_send, // target, message
     /// A `GrainRef`, message. In a `step.ask`, `text` is "step", and the translation of the
     /// workflow appends the name of the step.
     post,
+    enlist,     // a `GrainRef`, message
     send_after, // milliseconds, target, message
     ask,        // target, case, timeout in milliseconds or null, [key]; suspends
     self_ref,

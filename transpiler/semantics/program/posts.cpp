@@ -110,7 +110,7 @@ bool is_keyed_ask(IntrinsicCall const& call)
 
 Actor const* named_receiver(IntrinsicCall const& call)
 {
-    Expr const& target = *call.arguments[0];
+    Expr const& target = *call.arguments[call.intrinsic == Intrinsic::send_after ? 1 : 0];
     Expr const& named = target.kind == ExprKind::convert ? *as<Convert>(target).operand : target;
     return named.kind == ExprKind::intrinsic ? as<IntrinsicCall>(named).actor : nullptr;
 }

@@ -35,7 +35,19 @@ inline bool is_durable_call(IntrinsicCall const& call)
     return call.intrinsic == Intrinsic::post && !call.text.empty();
 }
 
-/// Returns the grain type that a `post` or an `ask` names, as in `Account(to).post(…)`, or null if
+/// Returns whether the call sends, posts or enlists a message, or asks with one.
+inline bool is_messaging(IntrinsicCall const& call)
+{
+    return call.intrinsic >= Intrinsic::send && call.intrinsic <= Intrinsic::ask;
+}
+
+/// Returns the message of a call that `is_messaging`. The receiver is the argument before it.
+inline Expr const& message_of(IntrinsicCall const& call)
+{
+    return *call.arguments[call.intrinsic == Intrinsic::send_after ? 2 : 1];
+}
+
+/// Returns the grain type that such a call names, as in `Account(to).post(…)`, or null if
 /// the receiver is any other expression.
 Actor const* named_receiver(IntrinsicCall const& call);
 

@@ -104,6 +104,30 @@ std::vector<Arm const*> arms_reached_by(Actor const& actor, Case const& message)
     return reached;
 }
 
+Arm const* atomic_arm_of(Actor const& actor, Case const& message)
+{
+    for (Arm const* const arm : arms_reached_by(actor, message)) {
+        if (arm->atomic) {
+            return arm;
+        }
+    }
+    return nullptr;
+}
+
+Arm const* atomic_arm_of(Actor const& actor, Arm const& arm)
+{
+    if (!actor.has_atomic_arm()) {
+        return nullptr;
+    }
+    for (Case const* const message : arm.cases) {
+        if (Arm const* const atomic = atomic_arm_of(actor, *message);
+            atomic && std::ranges::count(arms_reached_by(actor, *message), &arm) != 0) {
+            return atomic;
+        }
+    }
+    return nullptr;
+}
+
 bool serves_view(Actor const& actor, Arm const& arm)
 {
     return std::ranges::any_of(actor.exposed, [&](ExposedCase const& one) {

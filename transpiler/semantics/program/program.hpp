@@ -335,9 +335,10 @@ struct Arm {
     Local* acknowledgement = nullptr; // the implicit `reply`, if the body names it
     bool names_message = false;       // the body or guard uses the actor's `message_local`
     bool suspends = false;
-    bool reentrant = false;   // @reentrant
-    bool keeps_state = false; // the arm certainly leaves stored and session fields unchanged
-    bool may_write = false;   // the arm may end with a commit of a grain's state
+    bool reentrant = false;     // @reentrant
+    bool keeps_state = false;   // the arm certainly leaves stored and session fields unchanged
+    bool may_write = false;     // the arm may end with a commit of a grain's state
+    std::optional<Span> atomic; // the place of `@atomic`; see `atomic_arm_of`
     std::optional<std::int64_t> reductions; // @reductions
     std::vector<TypeRef> resumes;           // @resume: errors that do not end the actor
     std::vector<Case const*> cases;         // the cases that the arm can match, in protocol order
@@ -378,14 +379,21 @@ struct ActorOptions {
     Span view_span;
 };
 
-/// A stored field of a grain that `@index` or `@column` exposes to queries and to the SQL view.
+/// A stored field of a grain that `@index`, `@unique` or `@column` exposes to queries and to SQL.
 struct ExposedField {
     std::string_view name;
     Span span;
     TypeRef type = nullptr;
-    bool is_indexed = false;
     std::uint32_t origin = 0;    // see `janus::ViewColumn::origin`
     std::uint32_t stored_as = 0; // see `janus::ViewColumn::stored_as`
+};
+
+/// An `@index` or a `@unique`, before a field or before its grain.
+struct GrainIndex {
+    std::string name;                     ///< What follows `by_`, such as "author_and_created".
+    std::vector<std::string_view> fields; ///< Names of fields of `Actor::row`.
+    Span span;
+    bool is_unique = false;
 };
 
 /// A case of a grain's protocol that `@expose` names.
@@ -433,6 +441,7 @@ struct Actor : Entity {
     TypeRef returned = nullptr; // the type of the message in `on_returned`; null without that hook
     std::optional<Workflow> workflow;
     std::vector<ExposedField> columns;
+    std::vector<GrainIndex> indexes;
     std::vector<ExposedCase> exposed; // from `@expose`
     /// The fields that lead to each struct in the state that no code replaces as a whole.
     std::vector<std::vector<Field const*>> in_place;
@@ -441,10 +450,17 @@ struct Actor : Entity {
     StateVariation state_variation = StateVariation::none;
     Struct* row = nullptr; // holds the key and the columns; null if the grain exposes no field
 
-    /// Returns true for a grain that is stored even without fields, so that it can use posts.
+    /// Returns true for a grain that is stored even without fields, so that it can use posts or
+    /// transactions.
     [[nodiscard]] bool needs_row_for_posts() const
     {
-        return options.persist == Persist::turn && (posts || options.names_persist);
+        return options.persist == Persist::turn &&
+               (posts || options.names_persist || has_atomic_arm());
+    }
+
+    [[nodiscard]] bool has_atomic_arm() const
+    {
+        return std::ranges::any_of(arms, [](Arm const& arm) { return arm.atomic.has_value(); });
     }
 
     [[nodiscard]] bool has_hook(ast::HookKind wanted) const
@@ -458,6 +474,13 @@ struct Actor : Entity {
 
 /// Returns the arms that a message of this case may reach, in the order in which they are tried.
 std::vector<Arm const*> arms_reached_by(Actor const& actor, Case const& message);
+
+/// Returns the first `@atomic` arm that a message of this case may reach, or null. If there is one,
+/// the message is atomic in whichever arm it is handled.
+Arm const* atomic_arm_of(Actor const& actor, Case const& message);
+
+/// Returns the `@atomic` arm that makes some message of `arm` atomic, or null.
+Arm const* atomic_arm_of(Actor const& actor, Arm const& arm);
 
 /// Returns whether a message that is exposed as a view may reach the arm.
 bool serves_view(Actor const& actor, Arm const& arm);

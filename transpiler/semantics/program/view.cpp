@@ -33,6 +33,11 @@ bool is_column_type(TypeRef type)
     return column_type_of(type) != opaque_column;
 }
 
+TypeRef type_of_column(Actor const& grain, std::string_view name)
+{
+    return std::ranges::find(grain.row->fields, name, &Field::name)->type;
+}
+
 std::int64_t last_revision_changing(Actor const& grain, std::string_view field)
 {
     std::int64_t last = grain.options.revision;
@@ -58,9 +63,12 @@ std::vector<ViewColumn> view_columns(Actor const& grain)
         columns.push_back({part->name, column_type_of(part->type), "key"});
     }
     for (ExposedField const& field : grain.columns) {
-        columns.push_back(
-            {field.name, column_type_of(field.type), field.is_indexed ? "indexed" : "plain",
-             last_revision_changing(grain, field.name), field.origin, field.stored_as});
+        bool const is_indexed = std::ranges::any_of(grain.indexes, [&](GrainIndex const& index) {
+            return std::ranges::count(index.fields, field.name) != 0;
+        });
+        columns.push_back({field.name, column_type_of(field.type), is_indexed ? "indexed" : "plain",
+                           last_revision_changing(grain, field.name), field.origin,
+                           field.stored_as});
     }
     return columns;
 }

@@ -11,7 +11,7 @@ namespace janus::semantics {
 struct ViewColumn {
     std::string_view name;
     std::string_view type;  // the name of a `janus::ColumnType`
-    std::string_view role;  // the name of a `janus::ColumnRole`
+    std::string_view role;  // "key", "plain", or "indexed" for a field that is in some index
     std::int64_t since = 1; // the last revision whose schema migration may change the value
     std::uint32_t origin = 0;
     std::uint32_t stored_as = 0;
@@ -19,6 +19,9 @@ struct ViewColumn {
 
 /// Returns whether a field of this type may have `@index` or `@column`.
 bool is_column_type(TypeRef type);
+
+/// Returns the type of a field of the grain's rows, which must exist.
+TypeRef type_of_column(Actor const& grain, std::string_view name);
 
 /// Returns the last revision whose schema migration may change the field, or else 1. A step
 /// that the grain lacks may have changed any field.

@@ -143,7 +143,7 @@ static Insight insight_of_conversion(Conversion conversion)
 static Insight insight_of_intrinsic(Intrinsic which)
 {
     using enum Intrinsic;
-    constexpr std::array passing{send, try_send, post, send_after, ask, assert_};
+    constexpr std::array passing{send, try_send, post, enlist, send_after, ask, assert_};
     constexpr std::array printing{print, println, eprint,      eprintln,
                                   log,   to_text, format_text, error_name};
     return std::ranges::count(passing, which) != 0    ? Insight::impls

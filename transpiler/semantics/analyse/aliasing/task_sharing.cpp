@@ -501,6 +501,7 @@ private:
         case Intrinsic::send:
         case Intrinsic::try_send:
         case Intrinsic::post:
+        case Intrinsic::enlist:
         case Intrinsic::send_after:
         case Intrinsic::ask:
         case Intrinsic::start_supervisor:

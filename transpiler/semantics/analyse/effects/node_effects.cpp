@@ -101,6 +101,7 @@ static EffectSet effects_of_intrinsic(Intrinsic which)
     case Intrinsic::ask:
         return {EffectKind::sends, EffectKind::io};
     case Intrinsic::post:
+    case Intrinsic::enlist:
         return {EffectKind::sends, EffectKind::changes_grain};
     case Intrinsic::remind:
     case Intrinsic::remind_cron:
@@ -114,6 +115,7 @@ static EffectSet effects_of_intrinsic(Intrinsic which)
     case Intrinsic::receive_message:
         return {EffectKind::uses_self, EffectKind::io};
     case Intrinsic::query:
+    case Intrinsic::count:
     case Intrinsic::cluster_idle:
     case Intrinsic::cluster_run:
     case Intrinsic::supervisor_child:

@@ -19,6 +19,7 @@ static std::string_view waiting_intrinsic(IntrinsicCall const& call)
     case Intrinsic::ask:
         return "`ask`";
     case Intrinsic::query:
+    case Intrinsic::count:
         return "a query";
     case Intrinsic::start_supervisor:
         return "starting a supervisor";

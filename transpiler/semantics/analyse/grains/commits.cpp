@@ -184,9 +184,9 @@ void check_early_replies(Owner owner, Diagnostics& diagnostics)
 
 // -- atomic turns
 // Rejects an `ask` or a `save()` that follows a change in an atomic turn. Such a turn handles a
-// post, an exposed call or a call with a key, or runs `on_returned`. The wait would commit the
-// change, and a retry of the turn would then repeat it. The pass also rejects any `receive` in
-// such a turn, because undoing the turn would lose the message that it has taken.
+// post, an exposed call, a call with a key or a part of a transaction, or runs `on_returned`. The
+// wait would commit the change, and a retry of the turn would then repeat it. The pass also rejects
+// any `receive` in such a turn, because undoing the turn would lose the message that it has taken.
 //
 // The pass sees the messages whose case is written in the call, and follows calls of named
 // functions. It reports a commit only if every path to it makes a change. The runtime checks the
@@ -360,7 +360,7 @@ private:
             note_wait(call.span);
         } else if (which == receive_message) {
             found_.receive = found_.receive.value_or(call.span);
-        } else if (which == post || which == remind) {
+        } else if (which == post || which == enlist || which == remind) {
             note_change(call.span);
         }
     }
@@ -464,11 +464,16 @@ public:
     {
         FunctionEffects functions;
         for (Arm& arm : grain.arms) {
-            if (IntrinsicCall const* const call = arm.body ? find_call(grain, arm) : nullptr) {
+            if (Arm const* const atomic = arm.body ? atomic_arm_of(grain, arm) : nullptr) {
+                report(TurnWalker(grain, functions).effects_of(arm.body), *atomic->atomic,
+                       "a transaction is committed or undone as a whole");
+            } else if (IntrinsicCall const* const call =
+                           arm.body ? find_call(grain, arm) : nullptr) {
                 report(TurnWalker(grain, functions).effects_of(arm.body), call->span,
                        is_durable_call(*call) ? "this step must take effect exactly once"
-                       : call->intrinsic == Intrinsic::post ? "the message is posted here"
-                                                            : "the message gets a key here");
+                       : call->intrinsic == Intrinsic::post   ? "the message is posted here"
+                       : call->intrinsic == Intrinsic::enlist ? "the message is enlisted here"
+                                                              : "the message gets a key here");
             } else if (ExposedCase const* const exposed = find_exposed_call(grain, arm)) {
                 report(TurnWalker(grain, functions).effects_of(arm.body), exposed->span,
                        "a client repeats this call until it gets a response");
@@ -535,7 +540,8 @@ AtomicCalls find_atomic_calls(Owner owner)
     for_each_expression(owner, [&](Expr const& node) {
         if (node.kind == ExprKind::intrinsic) {
             auto const& call = as<IntrinsicCall>(node);
-            if ((call.intrinsic == Intrinsic::post || is_keyed_ask(call)) &&
+            if ((call.intrinsic == Intrinsic::post || call.intrinsic == Intrinsic::enlist ||
+                 is_keyed_ask(call)) &&
                 call.arguments[1]->kind == ExprKind::construct_case) {
                 found.push_back(&call);
             }

@@ -22,7 +22,7 @@ void check_early_replies(Owner owner, diagnostics::Diagnostics& diagnostics);
 
 using AtomicCalls = std::vector<IntrinsicCall const*>;
 
-/// Returns the calls of `post`, and of `ask` with a key, that name the case of their message.
+/// Returns the calls of `post`, `enlist` and `ask` with a key that name the case of their message.
 AtomicCalls find_atomic_calls(Owner owner);
 
 /// Reports S3003 for a commit or a `receive` in the middle of an atomic turn. `calls` are those of
@@ -113,5 +113,11 @@ void find_unchanged_state(Program& program);
 
 /// Sets `Actor::in_place` and `Actor::edited`. Call it after a check of the whole program.
 void find_replaced_state(Program& program);
+
+// -- transactions.cpp
+
+/// Reports S3003 for an `enlist` or a change of a `@unique` field outside a transaction, for grains
+/// and messages that cannot take part in one, and for a `send` of an atomic message.
+void check_transactions(Program& program, diagnostics::Diagnostics& diagnostics);
 
 } // namespace janus::semantics

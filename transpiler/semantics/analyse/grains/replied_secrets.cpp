@@ -608,6 +608,7 @@ private:
         auto const arguments = call.arguments;
         switch (call.intrinsic) {
         case Intrinsic::post:
+        case Intrinsic::enlist:
         case Intrinsic::ask:
             return send(call, 1);
         case Intrinsic::send:
@@ -651,8 +652,9 @@ private:
     Value evaluate_actor_intrinsic(IntrinsicCall const& call)
     {
         Value value = operands_of(call);
-        Actor const* const actor =
-            call.intrinsic == Intrinsic::query ? call.actor : activation_.actor;
+        bool const is_query =
+            call.intrinsic == Intrinsic::query || call.intrinsic == Intrinsic::count;
+        Actor const* const actor = is_query ? call.actor : activation_.actor;
         if (!actor) {
             return value;
         }
@@ -674,7 +676,7 @@ private:
             }
         } else if (call.intrinsic == Intrinsic::old_field) {
             add_state(call.text);
-        } else if (call.intrinsic == Intrinsic::query) {
+        } else if (is_query) {
             value = flow_.read_key(activation_, *actor);
             std::ranges::for_each(actor->columns, add_state, &ExposedField::name);
         }

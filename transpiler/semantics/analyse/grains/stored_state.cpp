@@ -297,6 +297,11 @@ void find_unchanged_state(Program& program)
             arm.may_write =
                 stores && (writes_borrowed || turn.effects.has({EffectKind::changes_grain}) ||
                            writes_state(turn, actor, Sessions::ignored));
+            // A transaction writes the row even without a change, to prove what it has read.
+            if (atomic_arm_of(actor, arm)) {
+                arm.keeps_state = false;
+                arm.may_write = true;
+            }
         }
     }
 }

@@ -5,6 +5,7 @@
 #include "semantics/advice/fixes.hpp"
 #include "semantics/check/body/parts.hpp"
 #include "semantics/environment/traits.hpp"
+#include "semantics/program/posts.hpp"
 
 namespace janus::semantics {
 
@@ -292,10 +293,10 @@ void FinalTypes::finish_index(FileIndex& index)
     for (Expr const* const made : body_.nodes) {
         auto const* const call =
             made->kind == ExprKind::intrinsic ? &as<IntrinsicCall>(*made) : nullptr;
-        if (!call || call->intrinsic < Intrinsic::send || call->intrinsic > Intrinsic::ask) {
+        if (!call || !is_messaging(*call)) {
             continue;
         }
-        Expr const* message = call->arguments[call->intrinsic == Intrinsic::send_after ? 2 : 1];
+        Expr const* message = &message_of(*call);
         while (message->kind == ExprKind::convert) {
             message = as<Convert>(*message).operand;
         }

@@ -56,7 +56,7 @@ Expr* Methods::call_method(Expr* receiver, ast::Name name, CallArguments const& 
             }
         }
         if (type->structure == environment_.builtins.grain_ref && name.text != "post" &&
-            !finds_method(type, name.text)) {
+            name.text != "enlist" && !finds_method(type, name.text)) {
             TypeRef const actor = environment_.actor_ref(type->arguments[0]);
             return call_method(convert(Conversion::grain_ref, receiver, actor), name, arguments,
                                expected);

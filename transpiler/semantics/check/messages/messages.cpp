@@ -3,6 +3,7 @@
 #include "semantics/check/messages/messages.hpp"
 
 #include "semantics/check/body/parts.hpp"
+#include "semantics/declare/annotations.hpp"
 #include "semantics/program/posts.hpp"
 #include "semantics/program/view.hpp"
 
@@ -103,23 +104,28 @@ Expr* Messages::ask(Expr* target, CallArguments const& arguments)
                      arguments.span);
 }
 
-Expr* Messages::post(Expr* target, CallArguments const& arguments)
+Expr* Messages::post(Expr* target, ast::Name name, CallArguments const& arguments)
 {
+    bool const is_post = name.text == "post";
     if (arguments.written.size() != 1 || !arguments.written[0].value) {
-        return wrong_argument_count("`post`", 1, arguments.written.size(), arguments.span);
+        return wrong_argument_count(quoted(name.text), 1, arguments.written.size(), arguments.span);
     }
     TypeRef const protocol = resolve(target->type)->arguments[0];
     Expr* const message = message_argument(protocol, arguments.written[0].value, true);
-    if (body_.actor ? !body_.actor->grain : !may_be_step_helper(body_)) {
+    if (is_post && (body_.actor ? !body_.actor->grain : !may_be_step_helper(body_))) {
         return fail(post_outside_grain(arguments.span));
     }
     Expr* const grain = parts_.coercions.try_coerce(target, environment_.grain_ref(protocol));
     if (!grain) {
-        return fail(diagnostic(Code::S2001, target->span, "`post` needs a `GrainRef`, found {}",
-                               show(target->type))
+        return fail(diagnostic(Code::S2001, target->span, "`{}` needs a `GrainRef`, found {}",
+                               name.text, show(target->type))
                         .note("an `ActorRef` may refer to an actor that ends with its process")
                         .suggest(fmt::format("declare the reference as `GrainRef[{}]`",
                                              to_string(resolve(protocol)))));
+    }
+    if (!is_post) { // `check_transactions` finds out later whether a transaction runs this code.
+        return intrinsic(Intrinsic::enlist, {grain, message}, scalar(TypeKind::void_),
+                         arguments.span);
     }
     environment_.body->found.posts = true;
     if (body_.actor) {
@@ -143,8 +149,8 @@ Expr* Messages::actor_method(Expr* receiver, ast::Name name, CallArguments const
     if (name.text == "try_send") {
         return one_message(Intrinsic::try_send);
     }
-    if (name.text == "post") {
-        return post(receiver, arguments);
+    if (name.text == "post" || name.text == "enlist") {
+        return post(receiver, name, arguments);
     }
     if (name.text == "ask") {
         return ask(receiver, arguments);
@@ -503,16 +509,25 @@ Expr* GroupCalls::join(Expr* receiver, CallArguments const& arguments)
 // -- queries
 
 constexpr std::string_view query_prefix = "by_";
+constexpr std::string_view count_prefix = "count_by_";
+
+/// Returns the `by_` or `count_by_` with which the name begins, or an empty string.
+static std::string_view prefix_of(ast::Name name)
+{
+    return name.text.starts_with(query_prefix)   ? query_prefix
+           : name.text.starts_with(count_prefix) ? count_prefix
+                                                 : "";
+}
 
 Expr* Queries::query(Actor& actor, ast::Call const& expression, ast::Name name)
 {
-    if (!actor.grain || !name.text.starts_with(query_prefix)) {
+    if (!actor.grain || prefix_of(name).empty()) {
         return nullptr;
     }
-    auto const column = std::ranges::find(actor.columns, name.text.substr(query_prefix.size()),
-                                          &ExposedField::name);
-    if (column != actor.columns.end() && column->is_indexed) {
-        return call(actor, *column, expression, name);
+    auto const index = std::ranges::find(actor.indexes, name.text.substr(prefix_of(name).size()),
+                                         &GrainIndex::name);
+    if (index != actor.indexes.end()) {
+        return call(actor, *index, expression, name);
     }
     // For a grain without a key, this may be a function that takes the reference to the grain.
     if (actor.parameters.empty() && body_.context.scope->find(name.text)) {
@@ -523,18 +538,21 @@ Expr* Queries::query(Actor& actor, ast::Call const& expression, ast::Name name)
 
 Expr* Queries::no_index(Actor const& grain, ast::Name name)
 {
-    std::string_view const field = name.text.substr(query_prefix.size());
+    std::string field{name.text.substr(prefix_of(name).size())};
     auto problem =
         diagnostic(Code::S0002, name.span, "`{}` has no index on `{}`", grain.name, field);
     Names queries;
-    for (ExposedField const& column : grain.columns) {
-        if (column.name == field) {
-            return fail(problem.at(column.span, "declared here, with `@column`")
-                            .suggest("write `@index` instead of `@column`"));
+    for (GrainIndex const& index : grain.indexes) {
+        queries.push_back(environment_.keep(fmt::format("{}{}", prefix_of(name), index.name)));
+        if (index.fields.front() == field) {
+            return fail(problem.suggest(fmt::format(
+                "write `{}`, which takes `{}` as its first argument", queries.back(), field)));
         }
-        if (column.is_indexed) {
-            queries.push_back(environment_.keep(fmt::format("{}{}", query_prefix, column.name)));
-        }
+    }
+    if (auto const column = std::ranges::find(grain.columns, field, &ExposedField::name);
+        column != grain.columns.end()) {
+        return fail(problem.at(column->span, "declared here, with `@column`")
+                        .suggest("write `@index` instead of `@column`"));
     }
     if (std::ranges::count(grain.parameters, field, &Local::name) != 0) {
         return fail(problem.suggest(fmt::format("`{}` is a part of the key; list the keys with "
@@ -545,37 +563,73 @@ Expr* Queries::no_index(Actor const& grain, ast::Name name)
         if (!queries.empty()) {
             problem.note(fmt::format("its queries are `{}`", fmt::join(queries, "`, `")));
         }
-        problem.suggest(fmt::format("declare the field as `@index var {}`", field));
+        constexpr std::string_view separator = "_and_";
+        bool const is_compound = field.find(separator) != field.npos;
+        for (std::size_t at = 0; (at = field.find(separator)) != field.npos;) {
+            field.replace(at, separator.size(), ", ");
+        }
+        problem.suggest(is_compound ? fmt::format("write `@index({})` before the grain", field)
+                                    : fmt::format("declare the field as `@index var {}`", field));
     }
     return fail(std::move(problem));
 }
 
-Expr* Queries::call(Actor& grain, ExposedField const& index, ast::Call const& expression,
+/// Checks that values for all fields but the last come first, and that at most one more value
+/// has no name. `named` lists the other parameters.
+static std::optional<Diagnostic> find_misplaced_value(GrainIndex const& index, Names const& named,
+                                                      ast::Call const& call, ast::Name name)
+{
+    std::size_t const fields = index.fields.size();
+    std::size_t values = 0;
+    while (values < call.arguments.size() && !call.arguments[values].name) {
+        ++values;
+    }
+    if (values + 1 < fields) {
+        return diagnostic(Code::S2001, call.span, "`{}` needs a value for `{}`", name.text,
+                          index.fields[values])
+            .suggest(
+                fmt::format("write `{}({}, …)`; only the last field can have a range or no value",
+                            name.text, fmt::join(std::span(index.fields).first(fields - 1), ", ")));
+    }
+    if (values > fields) {
+        ast::Expr const* const extra = call.arguments[fields].value;
+        return diagnostic(Code::S2001, extra ? extra->span : call.span,
+                          "`{}` takes only {} without a name", name.text,
+                          fields == 1 ? "one argument" : fmt::format("{} arguments", fields))
+            .suggest(fmt::format("name this argument: {}",
+                                 option_choices({named.begin() + 1, named.end()})));
+    }
+    return find_naming_error(quoted(name.text), named, call.arguments.subspan(fields - 1));
+}
+
+Expr* Queries::call(Actor& grain, GrainIndex const& index, ast::Call const& expression,
                     ast::Name name)
 {
-    Names const parameters{"value", "from", "to", "descending", "limit", "after"};
-    ast::List<ast::Argument> const written = expression.arguments;
-    if (written.size() > 1 && !written[0].name && !written[1].name) {
-        return fail(
-            diagnostic(Code::S2001, written[1].value ? written[1].value->span : expression.span,
-                       "`{}` takes only one argument without a name", name.text)
-                .suggest("name this argument: `from`, `to`, `descending`, `limit` or `after`"));
-    }
-    if (auto problem = find_naming_error(quoted(name.text), parameters, written)) {
+    bool const counts = prefix_of(name) == count_prefix;
+    Names const parameters = counts ? Names{"value", "from", "to"}
+                                    : Names{"value", "from", "to", "descending", "limit", "after"};
+    if (auto problem = find_misplaced_value(index, parameters, expression, name)) {
         return fail(std::move(*problem));
     }
     TypeRef const row = environment_.types.structure(grain.row);
-    TypeRef const bound = without_option(index.type);
-    TypeRef const wanted[] = {index.type,
-                              bound,
-                              bound,
-                              scalar(TypeKind::boolean),
-                              scalar(TypeKind::i64),
-                              environment_.option(row)};
-    std::vector<Expr*> arguments(parameters.size(), nullptr);
-    for (ast::Argument const& argument : written) {
+    TypeRef const last = type_of_column(grain, index.fields.back());
+    TypeRef const bound = without_option(last);
+    std::vector<TypeRef> wanted{last,
+                                bound,
+                                bound,
+                                scalar(TypeKind::boolean),
+                                scalar(TypeKind::i64),
+                                environment_.option(row)};
+    std::vector<Expr*> arguments(wanted.size(), nullptr);
+    for (std::size_t position = 0; position < expression.arguments.size(); ++position) {
+        ast::Argument const& argument = expression.arguments[position];
         if (!argument.value) {
             return fail(Code::S2001, expression.span, "a query takes values, not types");
+        }
+        if (position + 1 < index.fields.size()) {
+            arguments.push_back(
+                check_as(argument.value, type_of_column(grain, index.fields[position])));
+            continue;
         }
         auto const parameter =
             argument.name ? std::ranges::find(parameters, argument.name.text) : parameters.begin();
@@ -594,8 +648,10 @@ Expr* Queries::call(Actor& grain, ExposedField const& index, ast::Call const& ex
                         .note("an index holds the names of the cases, not their order")
                         .suggest("make one query for each case"));
     }
-    TypeRef const result = environment_.result(environment_.list(row), environment_.open_error());
-    IntrinsicCall* const made = intrinsic(Intrinsic::query, arguments, result, expression.span);
+    TypeRef const result = environment_.result(
+        counts ? scalar(TypeKind::i64) : environment_.list(row), environment_.open_error());
+    IntrinsicCall* const made =
+        intrinsic(counts ? Intrinsic::count : Intrinsic::query, arguments, result, expression.span);
     made->actor = &grain;
     made->text = index.name;
     return made;

@@ -77,7 +77,8 @@ public:
     Expr* message_argument(TypeRef protocol, ast::Expr const* message, bool reply_is_optional);
 
 private:
-    Expr* post(Expr* target, CallArguments const& arguments);
+    /// Checks `post` and `enlist`, which have the same type.
+    Expr* post(Expr* target, ast::Name name, CallArguments const& arguments);
 
     /// Returns the protocol in `several` that declares the message's case, or null. Sets `reported`
     /// if the failure needs no further diagnostic.
@@ -108,9 +109,8 @@ public:
     Expr* query(Actor& actor, ast::Call const& expression, ast::Name name);
 
 private:
-    Expr* call(Actor& grain, ExposedField const& index, ast::Call const& expression,
-               ast::Name name);
-    /// Reports a `by_…` for which the grain has no index.
+    Expr* call(Actor& grain, GrainIndex const& index, ast::Call const& expression, ast::Name name);
+    /// Reports a `by_…` or `count_by_…` for which the grain has no index.
     Expr* no_index(Actor const& grain, ast::Name name);
 };
 

@@ -1015,8 +1015,10 @@ std::string_view name_of(Intrinsic intrinsic)
     case Intrinsic::grain_reference: return "grain_reference";
     case Intrinsic::activate_grain: return "activate_grain";
     case Intrinsic::query: return "query";
+    case Intrinsic::count: return "count";
     case Intrinsic::send: return "send";
     case Intrinsic::post: return "post";
+    case Intrinsic::enlist: return "enlist";
     case Intrinsic::try_send: return "try_send";
     case Intrinsic::send_after: return "send_after";
     case Intrinsic::ask: return "ask";

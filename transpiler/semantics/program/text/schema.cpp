@@ -516,7 +516,7 @@ private:
     {
         static constexpr std::string_view refusals[] = {
             "ActorDead",     "Restarting",      "Unhandled",     "MailboxFull", "Deadlock",
-            "NoCapableNode", "ActiveElsewhere", "StorageFailed", "Overloaded"};
+            "NoCapableNode", "ActiveElsewhere", "StorageFailed", "Overloaded",  "NotReady"};
         Texts members = fields(one.fields, bound);
         if (entity.builtin && entity.name == "AskError" &&
             std::ranges::count(refusals, one.name) != 0) {
@@ -626,6 +626,22 @@ std::string session_member(Actor const& grain, SchemaWriter& writer)
                            : fmt::format("\n  \"session\": {},", tagged_array("struct", session));
 }
 
+/// Returns the member `indexes` after a comma, or nothing if the roles of the columns imply it.
+std::string indexes_member(Actor const& grain)
+{
+    Texts indexes;
+    bool is_implied = true;
+    for (GrainIndex const& index : grain.indexes) {
+        Texts fields;
+        std::ranges::transform(index.fields, std::back_inserter(fields),
+                               [](std::string_view name) { return json_string(name); });
+        indexes.push_back(tagged_array(index.is_unique ? "unique" : "index", fields));
+        is_implied = is_implied && !index.is_unique && fields.size() == 1 &&
+                     std::ranges::count(grain.parameters, index.name, &Local::name) == 0;
+    }
+    return is_implied ? "" : fmt::format(",\n    \"indexes\": {}", json_array(indexes));
+}
+
 /// Returns the member `view`, followed by a comma, or nothing if the grain exposes no field.
 std::string view_member(Actor const& grain)
 {
@@ -647,8 +663,9 @@ std::string view_member(Actor const& grain)
     if (columns.empty()) {
         return {};
     }
-    return fmt::format("\n  \"view\": {{\"name\": {}, \"columns\": [\n    {}]}},",
-                       json_string(grain.options.view), fmt::join(columns, ",\n    "));
+    return fmt::format("\n  \"view\": {{\"name\": {}, \"columns\": [\n    {}]{}}},",
+                       json_string(grain.options.view), fmt::join(columns, ",\n    "),
+                       indexes_member(grain));
 }
 
 /// Returns the member `secret_key`, followed by a comma, or nothing if no parameter is secret.

@@ -5,7 +5,8 @@
 //!               secret_key: [position of a secret part of the key…],
 //!               stores: bool, messages: ["actor", protocol…], session: type, types,
 //!               work: ["reminders" | "posts" | "posted_to"…],
-//!               view: {name, columns: [[name, column type, role, since, origin, stored_as]…]},
+//!               view: {name, columns: [[name, column type, role, since, origin, stored_as]…],
+//!                      indexes: [["index" | "unique", name of a column…]…]},
 //!               steps: [step…], refuses_unknown: true, unpublished: true,
 //!               in_place: [[stored name…]…], edited: [[stored name…]…],
 //!               stored_types: [see `stored_types_of`…],
@@ -26,7 +27,7 @@
 //! `work` accompanies `messages`. It says whether the grain can handle reminders and posts, and
 //! whether some grain may post to it. `in_place` and `edited` are those of `Actor`, and `edited`,
 //! `instances`, `stored_types` and `workflow` also accompany `messages`. The driver adds `api`;
-//! see tools/api/description.hpp.
+//! see tools/api/description.hpp. Without `indexes`, each column with the role "indexed" has one.
 #pragma once
 
 #include "semantics/program/program.hpp"

@@ -34,7 +34,7 @@ struct Builtin {
         self_of_grain,
         actor_name,
         grain_name,
-        indexed_grain_name, ///< The name is a prefix, which the name of an indexed field follows.
+        indexed_grain_name, ///< The name is a prefix, which the name of an index follows.
         supervisor_name,
         void_type,
         cluster,
@@ -93,6 +93,8 @@ constexpr Builtin all_builtins[] = {
     {After::actor_ref, "deactivate", "()", "Deactivates a grain."},
     {After::grain_ref, "post", "(message: M)",
      "Stores a durable message with the current turn of the calling grain."},
+    {After::grain_ref, "enlist", "(message: M)",
+     "Adds the grain to the transaction of this `@atomic` arm. All turns commit, or none."},
     {After::reply, "fail", "(error: Error)", "Replies with an error."},
     {After::reply, "ok", "()", "Replies to a request that expects no value."},
     {After::nursery, "spawn", "(function: F, arguments…) -> Task[T]",
@@ -115,8 +117,11 @@ constexpr Builtin all_builtins[] = {
     {After::indexed_grain_name, "by_",
      "(value: T, from: T, to: T, descending: bool = false, limit: i64 = 100, after: ?Row = null)"
      " -> ![Row]",
-     "Returns the rows of the grains whose indexed field has this value, or is in this range.",
+     "Returns the rows of the grains whose indexed field has this value, or is in this range. "
+     "In a compound index that is the last field, and values for the others come first.",
      true},
+    {After::indexed_grain_name, "count_by_", "(value: T, from: T, to: T) -> !i64",
+     "Counts the rows that the query of the same name finds, by reading all of them.", true},
     {After::supervisor_name, "start", "(arguments…)", "Starts the supervisor and its children.",
      true},
     {After::void_type, "ok", "()", "Returns the value of a `void` that has succeeded."},
@@ -129,6 +134,7 @@ constexpr Builtin all_builtins[] = {
 };
 
 constexpr AnnotationWords all_annotations[] = {
+    {"atomic"},
     {"blocking"},
     {"borrowed"},
     {"column"},
@@ -162,6 +168,7 @@ constexpr AnnotationWords all_annotations[] = {
     {"simulable"},
     {"tag"},
     {"transient"},
+    {"unique"},
     {"view"},
     {"waits"},
     {"was"},
@@ -648,10 +655,11 @@ private:
     void add_actor_functions(Actor const& actor)
     {
         add_builtins(actor.grain ? After::grain_name : After::actor_name, found_);
-        for (ExposedField const& column : actor.columns) {
-            if (column.is_indexed) {
-                add_builtins(After::indexed_grain_name, found_);
-                found_.back().name += column.name;
+        for (GrainIndex const& index : actor.indexes) {
+            std::size_t const first = found_.size();
+            add_builtins(After::indexed_grain_name, found_);
+            for (Candidate& query : std::span(found_).subspan(first)) {
+                query.name += index.name;
             }
         }
         if (actor.grain && actor.parameters.empty() && actor.message) {

@@ -5,6 +5,7 @@
 #include <set>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "ide/navigation/outline.hpp"
 #include "ide/navigation/references.hpp"
@@ -505,6 +506,37 @@ Actor const* actor_with_state(Program const& program, Local const* local)
     return found == program.actors.end() ? nullptr : &*found;
 }
 
+struct RenamedQuery {
+    std::string_view grain;
+    std::string new_name;
+};
+
+/// Returns the queries whose names contain that of a field or parameter, by their present names.
+std::map<std::string, RenamedQuery, std::less<>> renamed_queries(Program const& program,
+                                                                 Local const* local,
+                                                                 std::string_view new_name)
+{
+    std::map<std::string, RenamedQuery, std::less<>> queries;
+    for (Actor const& grain : program.actors) {
+        if (std::ranges::count(grain.state_locals, local) +
+                std::ranges::count(grain.parameters, local) ==
+            0) {
+            continue;
+        }
+        for (GrainIndex const& index : grain.indexes) {
+            std::vector<std::string_view> fields = index.fields;
+            std::ranges::replace(fields, local->name, new_name);
+            for (std::string const prefix : {"by_", "count_by_"}) {
+                if (fields != index.fields) {
+                    queries[prefix + index.name] = {
+                        grain.name, fmt::format("{}{}", prefix, fmt::join(fields, "_and_"))};
+                }
+            }
+        }
+    }
+    return queries;
+}
+
 /// The edits of one rename.
 class Renaming {
 public:
@@ -620,6 +652,7 @@ private:
         FileIndex const& index = program_.index(file.id());
         auto const* const local = target_as<Local>(target_);
         Actor const* const grain = actor_with_state(program_.environment()->program, local);
+        auto const queries = renamed_queries(program_.environment()->program, local, new_name_);
         bool const may_hide_uses = program_.diagnostics().error_count(file.id()) != 0 &&
                                    (!local || grain || references_.front().span.file == file.id());
         for (std::uint32_t at = 0; at < tokens.size(); ++at) {
@@ -627,9 +660,10 @@ private:
             if (text.find(old_name_) == text.npos) {
                 continue;
             }
-            if (grain && text == "by_" + old_name_ && tokens.is_dot(at - 1) &&
-                tokens.text(at - 2) == grain->name) {
-                add_before({tokens.span(at), "by_" + new_name_});
+            if (auto const query = queries.find(text); query != queries.end() &&
+                                                       tokens.is_dot(at - 1) &&
+                                                       tokens.text(at - 2) == query->second.grain) {
+                add_before({tokens.span(at), query->second.new_name});
             } else if (kind_of(target_) == Kind::actor && text == '"' + old_name_ + '"' &&
                        tokens.is_dot(at - 3) && tokens.text(at - 2).ends_with("child")) {
                 add_before({tokens.span(at), '"' + new_name_ + '"'}); // the default id of a child
