@@ -279,6 +279,22 @@ private:
         }
     }
 
+    void write_group(Keys const& keys, bool appends)
+    {
+        auto const all = std::make_shared<std::vector<janus::GuestWrite>>();
+        for (StoreKey const& key : keys) {
+            janus::StoreRow& row = rows_[key];
+            StoreWrite next = store_calls::write_of(key, row.etag++, row.epoch, "state");
+            next.appends = appends;
+            next.columns = columns_of(key, middle);
+            all->push_back({std::move(next), store_->owner()});
+        }
+        StoreWrite host = std::move(all->back().write);
+        all->pop_back();
+        host.guests = all;
+        require_done(store_calls::commit(*store_, host));
+    }
+
     void edit(Store& store, Keys const& keys, RowEdit::Kind kind)
     {
         static std::int64_t edits = 0; // each deletion replaces the record of the previous one
@@ -330,6 +346,10 @@ private:
         each_write("append little", [](StoreWrite& w) { w.appends = true; });
         each_write("schedule a purge",
                    [](StoreWrite& w) { w.purge_at = RowTime(first_purge + middle); });
+        if (store_->has_one_database()) {
+            each("replace in a group", [&] { write_group(keys, false); });
+            each("append in a group", [&] { write_group(keys, true); });
+        }
         each("postpone", [&] { edit(*store_, keys, RowEdit::Kind::postpone); });
         each("rewrite", [&] { edit(*store_, keys, RowEdit::Kind::rewrite); });
         each("take over from a dead process", [&] {

@@ -117,7 +117,10 @@ enum class StoreStatus : std::uint8_t {
     conflict,    ///< Another process has written or owns the row.
     unknown,     ///< The write may have happened; read the row and compare `write_id`.
     unavailable, ///< The request failed, and nothing was written.
-    elsewhere    ///< The row is owned by another process that is alive.
+    elsewhere,   ///< The row is owned by another process that is alive.
+    /// A unique index has refused the write, and nothing was written. The failure is specific to
+    /// the row, and its text contains the database's name of the index.
+    duplicate
 };
 
 /// Explains why the store failed a request.
@@ -165,6 +168,8 @@ private:
     std::shared_ptr<std::string const> shared_;
 };
 
+struct GuestWrite;
+
 /// Describes one conditional write to a row.
 struct StoreWrite {
     StoreKey key;                  ///< The row to write.
@@ -186,6 +191,15 @@ struct StoreWrite {
     /// Makes the purge examine the row at this time at the latest, because a part of the row is
     /// obsolete by then. If it is not set, the row keeps its time.
     RowTime purge_at = {};
+    /// The writes to other rows that form a *group* with this one, or null. Copies of the write
+    /// share the list, so it must not change once the write has been passed to a store.
+    std::shared_ptr<std::vector<GuestWrite>> guests = {};
+};
+
+/// Describes a write that a process makes on behalf of the row's owner, as part of a group.
+struct GuestWrite {
+    StoreWrite write;        ///< The write, which has no guests of its own.
+    std::uint64_t owner = 0; ///< The write conflicts unless the row has this `Store::owner`.
 };
 
 /// Holds the result of `commit`.
@@ -383,6 +397,9 @@ public:
     virtual void flush(Listed done) { list({}, 0, std::move(done)); }
     /// Returns the number of shards, which never changes, even if shards move between servers.
     virtual std::size_t shard_count() const { return 1; }
+    /// Returns false if the rows are spread over several databases, as on Citus. Such a store has
+    /// neither groups of writes nor unique indexes.
+    virtual bool has_one_database() const { return shard_count() == 1; }
     /// Reads a row and makes this process its owner, even if nothing is stored yet. Fails with
     /// `elsewhere` if another process owns the row and is alive. Taking a row over from a process
     /// that has ended raises its epoch.
@@ -390,6 +407,10 @@ public:
     /// Writes a row that this process owns. Requests for one key are carried out in order. While
     /// another client locks the row, they wait, and requests for other rows overtake them. A write
     /// that is repeated after it has succeeded changes nothing, and fails with `conflict`.
+    ///
+    /// A write with guests changes all rows of its group at one instant, or none. It fails with
+    /// `conflict` if the condition of any row fails, or if it expects one etag of a row twice. It
+    /// keeps its order only among the requests for `write.key`. It needs `has_one_database`.
     virtual void commit(StoreWrite write, Committed done) = 0;
     /// Gives up the ownership of a row that was never written. Does nothing to other rows.
     virtual void release(StoreKey key) = 0;

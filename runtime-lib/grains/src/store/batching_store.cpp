@@ -58,7 +58,16 @@ void BatchingStore::due(std::int64_t from, std::int64_t until, std::size_t limit
 
 void BatchingStore::commit(StoreWrite write, Committed done)
 {
-    if (write.bytes.size() > max_value_) {
+    std::size_t largest = write.bytes.size();
+    if (write.guests) [[unlikely]] {
+        if (!has_one_database()) {
+            return done(refused_as_group(name_));
+        }
+        for (GuestWrite const& guest : *write.guests) {
+            largest = std::max(largest, guest.write.bytes.size());
+        }
+    }
+    if (largest > max_value_) {
         std::string const text =
             fmt::format("store '{}': it cannot hold a state of more than {} MiB. Split the grain.",
                         name_, max_value_ >> 20);
@@ -119,11 +128,12 @@ void BatchingStore::report(Requests requests) const
     LockGuard const guard(report_lock_);
     for (Request& request : requests) {
         if (request.commit_result.status == StoreStatus::conflict) {
-            request.commit_result.failure = {
-                fmt::format("store '{}': another process has written a grain that is active here, "
-                            "or the store has lost writes.",
-                            name_),
-                true};
+            char const* const cause =
+                request.write.guests
+                    ? "a participant of a transaction has given up waiting, or has a new owner"
+                    : "another process has written a grain that is active here, or the store has "
+                      "lost writes";
+            request.commit_result.failure = {fmt::format("store '{}': {}.", name_, cause), true};
         }
         if (request.loaded) {
             request.loaded(std::move(request.load_result));
@@ -164,7 +174,7 @@ void recycle_request(BatchingStore::Request& request)
     std::size_t const kept_bytes = write.key.key.capacity() + write.bytes.str().capacity() +
                                    write.columns.indexed.capacity() +
                                    write.columns.plain.capacity();
-    if (request.call == BatchingStore::Call::commit &&
+    if (request.call == BatchingStore::Call::commit && !write.guests &&
         request.commit_result.status == StoreStatus::done && kept_bytes < large_value) {
         request.committed = nullptr;
         request.commit_result = {};

@@ -4,6 +4,7 @@
 
 #include <atomic>
 #include <functional>
+#include <optional>
 #include <span>
 #include <string>
 #include <utility>
@@ -80,6 +81,8 @@ public:
         /// The group of keys by which a store with several connections has chosen one.
         std::uint32_t route = no_route;
         bool has_been_refused = false; // An engine may try once more before it blames the row.
+        /// Is set if an engine has made this request from one of the guests of another request.
+        std::optional<std::uint64_t> guest_owner = {};
 
         bool only_reads() const { return call == Call::read || call == Call::locate || listed; }
     };

@@ -9,6 +9,7 @@
 #include "seams/lock.hpp"
 #include "store/member_table.hpp"
 #include "store/purging.hpp"
+#include "store/store_engine.hpp"
 #include "store/view/view_request.hpp"
 
 namespace janus::detail {
@@ -195,11 +196,18 @@ public:
         std::function<void()> notify;
         CommitResult result = locked([&] {
             StoreRow& row = rows_[write.key];
-            CommitResult outcome = row.owner == owner_
-                                       ? commit_to(row, write)
-                                       : CommitResult{StoreStatus::conflict, row.etag};
-            if (leaves_candidate(write) || row.etag == 0) {
+            CommitResult outcome = check_conditions(row, write);
+            bool has_new_candidate = false;
+            if (outcome.status == StoreStatus::done) {
+                has_new_candidate = apply(row, write);
+                for (GuestWrite const& guest : guests_of(write)) {
+                    has_new_candidate |= apply(rows_.at(guest.write.key), guest.write);
+                }
+            } else if (row.etag == 0) { // the lookup may have created the row
                 table_->index(write.key, row);
+                has_new_candidate = true;
+            }
+            if (has_new_candidate) {
                 notify.swap(notify_);
             }
             return outcome;
@@ -331,6 +339,38 @@ private:
     {
         LockGuard const guard(table_->lock);
         return work();
+    }
+    static bool is_as_expected(StoreRow const& row, StoreWrite const& write, std::uint64_t owner)
+    {
+        return row.owner == owner && row.etag == write.expect_etag && row.epoch == write.epoch;
+    }
+    // Returns the result that the write and its guests will have, and changes nothing.
+    CommitResult check_conditions(StoreRow const& row, StoreWrite const& write) const
+    {
+        if (!is_as_expected(row, write, owner_) || (write.guests && !are_guests_current(write))) {
+            return {StoreStatus::conflict, row.etag};
+        }
+        // The conditions hold.
+        return {StoreStatus::done, row.etag + 1};
+    }
+    bool are_guests_current(StoreWrite const& write) const
+    {
+        std::set<StoreKey> seen{write.key};
+        return std::ranges::all_of(*write.guests, [&](GuestWrite const& guest) {
+            auto const found = rows_.find(guest.write.key);
+            return found != rows_.end() && seen.insert(found->first).second &&
+                   is_as_expected(found->second, guest.write, guest.owner);
+        });
+    }
+    // Returns whether the row is a candidate for the purge afterwards.
+    bool apply(StoreRow& row, StoreWrite const& write)
+    {
+        commit_to(row, write);
+        bool const is_candidate = leaves_candidate(write);
+        if (is_candidate) {
+            table_->index(write.key, row);
+        }
+        return is_candidate;
     }
     static LoadResult take_over(StoreRow& row, std::uint64_t owner)
     {

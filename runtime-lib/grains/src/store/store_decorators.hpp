@@ -49,6 +49,7 @@ public:
     std::uint64_t interruptions(std::size_t shard) override { return store_->interruptions(shard); }
     void flush(Listed done) override { store_->flush(done); }
     std::size_t shard_count() const override { return store_->shard_count(); }
+    bool has_one_database() const override { return store_->has_one_database(); }
     bool is_shared() const override { return store_->is_shared(); }
     std::uint64_t owner() const override { return store_->owner(); }
     void renew_owner() override { store_->renew_owner(); }

@@ -238,6 +238,21 @@ void require_store_format(std::string_view name, std::int64_t found)
     }
 }
 
+CommitResult refused_as_duplicate(std::string_view store, std::string_view index)
+{
+    std::string text = fmt::format(
+        "store '{}': another grain has the same value in the unique index {}.", store, index);
+    return {StoreStatus::duplicate, 0, {std::move(text), true}};
+}
+
+CommitResult refused_as_group(std::string_view store)
+{
+    std::string text = fmt::format(
+        "store '{}': Citus cannot commit several grains at once. Use `post` instead of `enlist`.",
+        store);
+    return {StoreStatus::unavailable, 0, {std::move(text), true}};
+}
+
 std::string table_name_of(std::string_view type)
 {
     // PostgreSQL cuts a name after 63 bytes, and Citus appends the number of a shard.

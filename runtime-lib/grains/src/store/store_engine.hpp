@@ -137,6 +137,18 @@ inline Duration time_since_boot()
     return nanoseconds(RealClock().boot_nanoseconds());
 }
 
+/// Returns the writes that form a group with `write`, which are none for a plain write.
+inline std::span<GuestWrite const> guests_of(StoreWrite const& write)
+{
+    return write.guests ? std::span<GuestWrite const>(*write.guests)
+                        : std::span<GuestWrite const>();
+}
+
+/// Returns the result of a write that the unique index with this name has refused.
+CommitResult refused_as_duplicate(std::string_view store, std::string_view index);
+/// Returns the result of a group of writes in a store that has several databases.
+CommitResult refused_as_group(std::string_view store);
+
 // -- restores; see docs/internals/restores.md
 
 /// Records that `janusc state restore` has begun and not finished, because a program would take the

@@ -459,6 +459,7 @@ public:
     {
         return shards_ != nullptr ? shards_->shard_count() : 1;
     }
+    bool has_one_database() const override { return shards_ == nullptr; }
 
     // After a failure, the first grain to be loaded will report the error.
     std::vector<StoredType> types(StoreUser const&) override

@@ -179,6 +179,11 @@ std::map<std::string, bool> TypeTables::find_unknown(Tables const& all,
         if (!request.listed && !contains(request.write.key.type)) {
             unknown[request.write.key.type] |= needs_table(request);
         }
+        for (GuestWrite const& guest : guests_of(request.write)) {
+            if (!contains(guest.write.key.type)) {
+                unknown.try_emplace(guest.write.key.type, false);
+            }
+        }
     }
     return unknown;
 }

@@ -22,11 +22,19 @@ bool has_long_key(BatchingStore::Request const& request)
 void StoredKeys::look_up(Pipeline& server, BatchingStore::Requests requests)
 {
     std::vector<StoreKey const*> asked;
+    auto const ask = [&](StoreKey const& key) {
+        asked.push_back(&key);
+        server.queue("SELECT substr($1::bytea, 1, $2::bigint::int) || sha256($1)",
+                     {key.key, std::uint64_t{max_plain_key}});
+    };
     for (Request const& request : requests) {
         if (has_long_key(request)) {
-            StoreKey const& key = *asked.emplace_back(&request.write.key);
-            server.queue("SELECT substr($1::bytea, 1, $2::bigint::int) || sha256($1)",
-                         {key.key, std::uint64_t{max_plain_key}});
+            ask(request.write.key);
+        }
+        for (GuestWrite const& guest : guests_of(request.write)) {
+            if (guest.write.key.key.size() > max_plain_key) {
+                ask(guest.write.key);
+            }
         }
     }
     if (asked.empty()) {
@@ -223,8 +231,9 @@ void prepare_commits(Preparer const& prepare)
         SELECT $1, $2, etag, $10/*+, ?*/ FROM written RETURNING etag)"));
 }
 
-// In a FROM clause, `unnest` would copy each array into a tuple store first. The INSERT must be the
-// main statement, because Citus would otherwise copy the rows of `written` to every server.
+// In a FROM clause, `unnest` would copy each array into a tuple store first. The INSERT of
+// `append_all` must be the main statement, because Citus would otherwise copy the rows of `written`
+// to every server.
 void prepare_grouped_commits(Preparer const& prepare)
 {
     constexpr char const* pattern = R"(
@@ -232,25 +241,40 @@ void prepare_grouped_commits(Preparer const& prepare)
             UPDATE janus_grains g SET etag = g.etag + 1, write_id = w.write_id,
                 revision = w.revision, stored_at = w.stored_at, checksum = w.checksum,
                 next_reminder = w.next_reminder, indexed_fields = w.indexed::jsonb,
-                plain_fields = w.plain::jsonb {}
+                plain_fields = w.plain::jsonb {0}
             FROM (SELECT unnest($1::text[]), unnest($2::bytea[]), unnest($4::int8[]),
                          unnest($5::int8[]), unnest($6::int8[]), unnest($7::int8[]),
                          unnest($8::int8[]), unnest($9::int8[]), unnest($10::bytea[]),
                          unnest($11::int8[]), unnest($12::text[]), unnest($13::text[]),
-                         generate_series(1, cardinality($1)))
+                         generate_series(1, cardinality($1)) {1})
                 AS w(type, key, etag, epoch, write_id, revision, stored_at, checksum, bytes,
                      next_reminder, indexed, plain, place)
             WHERE g.type = ANY (ARRAY[w.type]) AND g.key = w.key /*+AND g.bucket = ?*/
-                AND g.owner = $3 AND g.etag = w.etag AND g.epoch = w.epoch
+                AND g.owner = {2} AND g.etag = w.etag AND g.epoch = w.epoch
                 /*+AND length(w.key) * 0 = 0*/
-            RETURNING g.type, g.key, {}) {})";
-    prepare("replace_all", fmt::format(pattern, ", bytes = w.bytes", "w.place", R"(,
+            RETURNING g.type, g.key, {3}))";
+    std::string const drop = R"(,
         dropped AS (DELETE FROM janus_changes c USING written w
-                    WHERE c.type = ANY (ARRAY[w.type]) AND c.key = w.key /*+AND c.bucket = ?*/)
-        SELECT place FROM written)"));
-    prepare("append_all", fmt::format(pattern, "", "g.etag, w.bytes", R"(
+                    WHERE c.type = ANY (ARRAY[w.type]) AND c.key = w.key /*+AND c.bucket = ?*/))";
+    std::string const insert = R"(
         INSERT INTO janus_changes (type, key, etag, bytes/*+, bucket*/)
-        SELECT type, key, etag, bytes/*+, ?*/ FROM written RETURNING type, key)"));
+        SELECT type, key, etag, bytes/*+, ?*/ FROM written RETURNING type, key)";
+    auto const replace = [&](char const* owners, char const* owner) {
+        return fmt::format(pattern, ", bytes = w.bytes", owners, owner, "w.place") + drop;
+    };
+    auto const append = [&](char const* owners, char const* owner) {
+        return fmt::format(pattern, "", owners, owner, "g.etag, w.bytes");
+    };
+    prepare("replace_all", replace("", "$3") + " SELECT place FROM written");
+    prepare("append_all", append("", "$3") + insert);
+
+    // Plain SQL cannot raise an error, but the logarithm of zero does, with a code of its own.
+    constexpr char const* require_all =
+        " SELECT ln((count(*) = cardinality($1))::int) AS no_row_has_a_conflict FROM written";
+    constexpr char const* owners = ", unnest($3::int8[]) AS owner";
+    prepare("replace_groups", replace(owners, "w.owner") + require_all);
+    prepare("append_groups",
+            append(owners, "w.owner") + ", added AS (" + insert + ")" + require_all);
 }
 
 } // namespace
@@ -265,6 +289,11 @@ std::map<std::string, std::string> statements_for(Tables const& tables)
     prepare_commits(prepare);
     prepare_grouped_commits(prepare);
     return texts;
+}
+
+bool is_conflict_in_group(PostgresError const& error)
+{
+    return error.sqlstate() == "2201E"; // invalid_argument_for_logarithm
 }
 
 void queue_statement(Pipeline& server, Tables const& tables, char const* name,

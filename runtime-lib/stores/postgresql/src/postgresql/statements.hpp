@@ -70,6 +70,8 @@ std::string stored_key_sql(std::string_view whole);
 //   restore           bytes, next reminder, indexed fields, plain fields
 //   replace_all,      as `replace`, with arrays for everything except the owner
 //   append_all
+//   replace_groups,   as `replace`, with arrays for everything
+//   append_groups
 //   list              type, key, limit
 //   due               from, until, limit
 //
@@ -82,8 +84,12 @@ std::string stored_key_sql(std::string_view whole);
 // `claim_new`, `claim` and `append_all` return the type and key of each row that they have written.
 // `replace`, `append` and `restore` return one row if they have written, and `replace_all` returns
 // the positions that it has written. Positions count from 1.
+// `replace_groups` and `append_groups` fail their transaction unless they have written every row.
 // `list` and `due` return whole keys, and all other statements use stored keys (see `StoredKeys`).
 std::map<std::string, std::string> statements_for(Tables const& tables);
+
+/// Returns whether `replace_groups` or `append_groups` has failed because of a row's condition.
+bool is_conflict_in_group(PostgresError const& error);
 
 /// Queues one of those statements. A connection prepares it at its first use for these tables.
 void queue_statement(Pipeline& server, Tables const& tables, char const* name,

@@ -201,12 +201,15 @@ constexpr char const* select_sql =
 constexpr char const* insert_sql =
     "INSERT INTO grains (type, key, etag, epoch, owner, write_id, revision, stored_at,"
     " bytes, checksum, next_reminder, indexed_fields, plain_fields)"
-    " VALUES (?1, ?2, 1, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?13, ?14) ON CONFLICT DO NOTHING";
+    " VALUES (?1, ?2, 1, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?13, ?14)"
+    " ON CONFLICT (type, key) DO NOTHING";
 constexpr char const* update_sql =
     "UPDATE grains SET etag = etag + 1, write_id = ?5, revision = ?6, stored_at = ?7,"
     " bytes = iif(?12, bytes, ?8), checksum = ?9, next_reminder = ?10,"
     " indexed_fields = ?13, plain_fields = ?14"
     " WHERE type = ?1 AND key = ?2 AND owner = ?4 AND etag = ?11 AND epoch = ?3";
+constexpr char const* end_claim_sql =
+    "DELETE FROM claims WHERE type = ?1 AND key = ?2 AND owner = ?3 AND epoch = ?4";
 constexpr char const* take_over_sql =
     "UPDATE grains SET owner = ?3, epoch = ?4 WHERE type = ?1 AND key = ?2";
 constexpr char const* copy_to_piece_sql =
@@ -272,6 +275,7 @@ GrainRows::GrainRows(StoreFile& file, RowTables& tables)
       claim_(file.connection(),
              "REPLACE INTO claims (type, key, owner, epoch) VALUES (?1, ?2, ?3, ?4)"),
       release_(file.connection(), "DELETE FROM claims WHERE type = ?1 AND key = ?2 AND owner = ?3"),
+      end_claim_(file.connection(), end_claim_sql),
       pieces_(file.connection(),
               "SELECT rowid FROM pieces WHERE type = ?1 AND key = ?2 ORDER BY etag"),
       add_piece_(file.connection(), "INSERT INTO pieces VALUES (?1, ?2, ?3, ?4)"),
@@ -344,10 +348,11 @@ ListResult GrainRows::due(std::int64_t from, std::int64_t until, std::uint64_t l
 
 // Binds the parameters that `insert_sql`, `update_sql` and `fast_update_sql` share. The caller
 // binds ?12.
-bool GrainRows::write_row(SqliteStatement& statement, StoreWrite const& write, bool is_piece)
+bool GrainRows::write_row(SqliteStatement& statement, StoreWrite const& write, std::uint64_t owner,
+                          bool is_piece)
 {
     statement.bind(1, std::string_view(write.key.type)).bind_blob(2, write.key.key);
-    statement.bind(3, write.epoch).bind(4, own_number());
+    statement.bind(3, write.epoch).bind(4, owner);
     statement.bind(5, write.write_id).bind(6, std::uint64_t{write.revision});
     statement.bind(7, write.stored_at.millis()).bind(9, stored_checksum(write));
     statement.bind(10, write.next_reminder.millis());
@@ -369,7 +374,7 @@ std::int64_t& GrainRows::cached_row_id(StoreKey const& key)
     return row_ids_[StoreKeyHash()(key) % cached_row_ids];
 }
 
-bool GrainRows::try_fast_write(StoreWrite const& write, bool is_piece)
+bool GrainRows::try_fast_write(StoreWrite const& write, std::uint64_t owner, bool is_piece)
 {
     static auto const& plain = *new std::string(fast_update_sql(false));
     static auto const& indexed = *new std::string(fast_update_sql(true));
@@ -377,7 +382,7 @@ bool GrainRows::try_fast_write(StoreWrite const& write, bool is_piece)
     std::int64_t& row_id = cached_row_id(write.key);
     auto const update_by = [&](std::string const& sql) {
         return write_row(tables_.statement(write.key.type, sql.c_str()).bind(12, row_id), write,
-                         is_piece);
+                         owner, is_piece);
     };
     auto const update = [&] {
         return is_piece ? update_by(with_pieces)
@@ -394,12 +399,12 @@ bool GrainRows::try_fast_write(StoreWrite const& write, bool is_piece)
     return std::exchange(row_id, found) != found && update();
 }
 
-CommitResult GrainRows::write(StoreWrite const& write)
+CommitResult GrainRows::write(StoreWrite const& write, std::uint64_t owner)
 {
     bool const first = write.expect_etag == 0;
     bool const is_piece = write.appends || (!write.erase && write.bytes.size() >= large_value);
     CommitResult const done{StoreStatus::done, write.expect_etag + 1};
-    bool const is_fast = !first && try_fast_write(write, is_piece);
+    bool const is_fast = !first && try_fast_write(write, owner, is_piece);
     if (is_fast && !is_piece) {
         return done;
     }
@@ -407,8 +412,11 @@ CommitResult GrainRows::write(StoreWrite const& write)
     auto const write_slowly = [&] {
         SqliteStatement& statement =
             tables_.statement(write.key.type, first ? insert_sql : update_sql);
-        return first ? release(write.key) && write_row(statement, write, is_piece)
-                     : write_row(statement.bind(12, std::int64_t{write.appends}), write, is_piece);
+        if (first) {
+            return run(bind_key(end_claim_, write.key).bind(3, owner).bind(4, write.epoch)) &&
+                   write_row(statement, write, owner, is_piece);
+        }
+        return write_row(statement.bind(12, std::int64_t{write.appends}), write, owner, is_piece);
     };
     if (!is_fast && !write_slowly()) {
         return {StoreStatus::conflict, write.expect_etag};
@@ -444,9 +452,9 @@ bool GrainRows::try_extend_last_piece(StoreWrite const& write)
                    .bind(4, std::uint64_t{large_value - write.bytes.size()}));
 }
 
-bool GrainRows::release(StoreKey const& key)
+void GrainRows::release(StoreKey const& key)
 {
-    return run(bind_key(release_, key).bind(3, file_.own_number()));
+    bind_key(release_, key).bind(3, file_.own_number()).run();
 }
 
 StoreRow GrainRows::read(StoreKey const& key)
@@ -518,7 +526,7 @@ bool GrainRows::run(SqliteStatement& statement)
 void GrainRows::reset() noexcept
 {
     for (SqliteStatement* const statement :
-         {&claimant_, &claim_, &release_, &pieces_, &add_piece_, &drop_pieces_}) {
+         {&claimant_, &claim_, &release_, &end_claim_, &pieces_, &add_piece_, &drop_pieces_}) {
         statement->reset();
     }
     tables_.reset();
@@ -537,10 +545,7 @@ std::string if_unchanged(std::string const& statement)
 } // namespace
 
 RowPurging::RowPurging(StoreFile& file, RowTables& tables)
-    : file_(file), tables_(tables),
-      remove_claim_(
-          file.connection(),
-          "DELETE FROM claims WHERE type = ?1 AND key = ?2 AND owner = ?3 AND epoch = ?4"),
+    : file_(file), tables_(tables), remove_claim_(file.connection(), end_claim_sql),
       drop_pieces_(file.connection(), "DELETE FROM pieces WHERE type = ?1 AND key = ?2"),
       record_deletion_(file.connection(),
                        "INSERT INTO janus_deletions VALUES (1, ?1) ON CONFLICT"

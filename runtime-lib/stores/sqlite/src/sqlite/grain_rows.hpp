@@ -88,11 +88,11 @@ public:
     ListResult due(std::int64_t from, std::int64_t until, std::uint64_t limit);
     /// Reads the row and makes this process the owner, unless another living process owns it.
     LoadResult load(StoreKey const& key);
-    /// Writes the row if its owner, etag and epoch are as expected, and otherwise reports a
-    /// conflict.
-    CommitResult write(StoreWrite const& write);
-    /// Removes this process's entry in `claims`. Returns false if there was none.
-    bool release(StoreKey const& key);
+    /// Writes the row if it has this owner and the expected etag and epoch, and otherwise reports a
+    /// conflict. It ignores the guests of the write.
+    CommitResult write(StoreWrite const& write, std::uint64_t owner);
+    /// Removes this process's entry in `claims`, if there is one.
+    void release(StoreKey const& key);
     /// Resets all statements. After an error, the transaction cannot end until this is called.
     void reset() noexcept;
 
@@ -104,10 +104,11 @@ private:
     StoreRow with_pieces(StoreKey const& key, StoreRow row);
     LoadResult take_over(StoreClaim const& claim, StoreRow row);
     // Returns true if the statement has changed a row.
-    bool write_row(SqliteStatement& statement, StoreWrite const& write, bool is_piece);
+    bool write_row(SqliteStatement& statement, StoreWrite const& write, std::uint64_t owner,
+                   bool is_piece);
     // Updates a row whose next reminder stays, and whose bytes stay in the row or in pieces.
     // Returns false if the general path is needed.
-    bool try_fast_write(StoreWrite const& write, bool is_piece);
+    bool try_fast_write(StoreWrite const& write, std::uint64_t owner, bool is_piece);
     bool try_extend_last_piece(StoreWrite const& write);
     std::int64_t& cached_row_id(StoreKey const& key);
     // Returns the owner and the epoch of a grain that was never stored, or zeros without a claim.
@@ -123,6 +124,7 @@ private:
     SqliteStatement claimant_;
     SqliteStatement claim_;
     SqliteStatement release_;
+    SqliteStatement end_claim_;
     SqliteStatement pieces_;
     SqliteStatement add_piece_;
     SqliteStatement drop_pieces_;

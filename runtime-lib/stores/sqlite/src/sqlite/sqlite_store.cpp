@@ -406,6 +406,22 @@ bool is_permanent(SqliteError const& error)
            code == SQLITE_MISMATCH;
 }
 
+// The code of an SqliteError that rolls back the rows which a group has written before a conflict.
+// That is rare, whereas a savepoint would make every group copy the pages that it changes.
+constexpr int conflict_in_group = -1;
+
+// Returns the name of the unique index on exposed fields that has caused the error, or nothing.
+// SQLite names an index only if it has expressions, which no primary key of the store has.
+std::optional<std::string_view> violated_index(SqliteError const& error)
+{
+    constexpr std::string_view prefix = "UNIQUE constraint failed: index ";
+    std::string_view const text = error.what();
+    if (error.code() != SQLITE_CONSTRAINT || !text.starts_with(prefix)) {
+        return std::nullopt;
+    }
+    return text.substr(prefix.size());
+}
+
 // SqliteStore keeps grains in an SQLite file, in WAL mode with synchronous=FULL.
 class SqliteStore final : public BatchingStore, public StoreViews, public StoreDiagnosis {
 public:
@@ -506,10 +522,11 @@ private:
         bool const is_outcome_unknown =
             stage == Stage::commit && !file_.connection().in_transaction();
         roll_back();
+        if (stage == Stage::requests && requests.size() == 1) {
+            return fail_alone(requests[0], *error);
+        }
         if (stage == Stage::begin || requests.size() == 1) {
-            bool const is_row_specific = stage == Stage::requests && is_permanent(*error);
-            return fail(requests, {log_line_for(name(), *error), is_row_specific},
-                        is_outcome_unknown);
+            return fail(requests, {log_line_for(name(), *error)}, is_outcome_unknown);
         }
         if (stage == Stage::commit) {
             return run_each(requests, is_outcome_unknown);
@@ -517,6 +534,18 @@ private:
         run(requests.first(reached));
         run(requests.subspan(reached, 1));
         run(requests.subspan(reached + 1));
+    }
+
+    // Reports an error that the request has caused in a transaction of its own.
+    void fail_alone(Request& request, SqliteError const& error)
+    {
+        if (error.code() == conflict_in_group) {
+            request.commit_result = {StoreStatus::conflict, request.write.expect_etag};
+        } else if (auto const index = violated_index(error)) {
+            request.commit_result = refused_as_duplicate(name(), *index);
+        } else {
+            fail(Requests(&request, 1), {log_line_for(name(), error), is_permanent(error)}, false);
+        }
     }
 
     // The snapshot is a transaction that stays open until the store is closed. A damaged row fails
@@ -536,8 +565,7 @@ private:
                 run_one(request);
             } catch (SqliteError const& error) {
                 rows_.reset();
-                fail(Requests(&request, 1), {log_line_for(name(), error), is_permanent(error)},
-                     false);
+                fail_alone(request, error);
             }
         }
     }
@@ -608,9 +636,9 @@ private:
             request.load_result = rows_.load(write.key);
             break;
         case Call::commit:
-            request.commit_result = rows_.write(write);
-            if (write.purge_at.is_set() && request.commit_result.status == StoreStatus::done) {
-                ensure_purging().schedule(write);
+            request.commit_result = write_row(write, owner());
+            if (write.guests && request.commit_result.status == StoreStatus::done) {
+                write_guests(*write.guests);
             }
             break;
         case Call::candidates:
@@ -634,6 +662,24 @@ private:
             request.list_result = rows_.due(static_cast<std::int64_t>(request.from),
                                             write.next_reminder.millis(), request.limit);
             break;
+        }
+    }
+
+    CommitResult write_row(StoreWrite const& write, std::uint64_t row_owner)
+    {
+        CommitResult result = rows_.write(write, row_owner);
+        if (write.purge_at.is_set() && result.status == StoreStatus::done) {
+            ensure_purging().schedule(write);
+        }
+        return result;
+    }
+
+    void write_guests(std::vector<GuestWrite> const& guests)
+    {
+        for (GuestWrite const& guest : guests) {
+            if (write_row(guest.write, guest.owner).status != StoreStatus::done) {
+                throw SqliteError(conflict_in_group, "the row of a guest has changed");
+            }
         }
     }
 

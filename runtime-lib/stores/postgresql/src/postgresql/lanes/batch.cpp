@@ -19,6 +19,8 @@ using Array = Pipeline::Array;
 
 // For a larger write, the copies into and out of an array outweigh a statement of its own.
 constexpr std::size_t max_grouped_bytes = 16'384;
+// Guests can be many and large, and the server limits a message to 1 GiB.
+constexpr std::size_t max_statement_bytes = 1 << 20;
 
 // Reads one row from the result of the statement "read", and advances `next` past all result rows
 // that hold a piece of its state.
@@ -80,19 +82,29 @@ void Batch::add(Tables tables, BatchingStore::Requests requests)
     all_types_ = tables_ = tables;
     added_.push_back(requests);
     for (Request& request : requests) {
-        if (keys_.queue_whole_key(server_, tables_, request)) {
-            result_handlers_.emplace_back();
-        }
-        if (request.listed || gathered_.contains(keys_.of(request))) {
-            queue_each_type();
-        }
-        if (request.listed) {
-            queue_alone(request);
-        } else {
-            gathered_[keys_.of(request)] = &request;
+        gather(request);
+        for (GuestWrite const& guest : guests_of(request.write)) {
+            guests_.push_back(
+                {.call = Call::commit, .write = guest.write, .guest_owner = guest.owner});
+            gather(guests_.back());
         }
     }
     queue_each_type();
+}
+
+void Batch::gather(Request& request)
+{
+    if (keys_.queue_whole_key(server_, tables_, request)) {
+        result_handlers_.emplace_back();
+    }
+    if (request.listed || gathered_.contains(keys_.of(request))) {
+        queue_each_type();
+    }
+    if (request.listed) {
+        queue_alone(request);
+    } else {
+        gathered_[keys_.of(request)] = &request;
+    }
 }
 
 void Batch::run()
@@ -133,6 +145,7 @@ void Batch::queue_each_type()
 void Batch::queue_gathered()
 {
     Group new_rows, claims, loads, reads, snapshots, changes, edits, scheduling;
+    Group joint_snapshots, joint_changes; // of writes that have guests or are guests
     std::map<FormerOwners const*, Group> blind_claims;
     for (auto const& [key, request] : std::exchange(gathered_, {})) {
         StoreWrite const& write = request->write;
@@ -156,6 +169,8 @@ void Batch::queue_gathered()
             if (tables_.has_buckets()) {
                 new_rows.push_back(request);
             }
+        } else if (write.guests || request->guest_owner) {
+            (write.appends ? joint_changes : joint_snapshots).push_back(request);
         } else if (request->committed && write.bytes.size() <= max_grouped_bytes) {
             (write.appends ? changes : snapshots).push_back(request);
         } else if (!request->loaded) {
@@ -171,6 +186,8 @@ void Batch::queue_gathered()
     queue_reads(reads);
     queue_commits(snapshots);
     queue_commits(changes);
+    queue_all_or_none(joint_snapshots);
+    queue_all_or_none(joint_changes);
     queue_purge_times(scheduling);
     queue_edits(std::move(edits));
 }
@@ -289,6 +306,42 @@ void Batch::queue_commits(Group const& commits)
         std::ranges::for_each(commits, [this](Request* one) { queue_alone(*one); });
         return;
     }
+    for (Request* const one : commits) {
+        one->commit_result = result_of(one->write, false);
+    }
+    bool const appends = commits[0]->write.appends;
+    queue_writes(appends ? "append_all" : "replace_all", commits, owner_,
+                 [this, commits, appends](Rows const& written) {
+                     for (int row = 0; row < written.count(); ++row) {
+                         Request& one = appends ? request_for(commits, written, row)
+                                                : *commits[written.number(0, row) - 1];
+                         one.commit_result = result_of(one.write, true);
+                     }
+                 });
+}
+
+void Batch::queue_all_or_none(Group const& commits)
+{
+    for (auto next = commits.begin(); next != commits.end();) {
+        Group part;
+        Array owners;
+        for (std::size_t size = 0; next != commits.end() && size < max_statement_bytes; ++next) {
+            part.push_back(*next);
+            owners.add((*next)->guest_owner.value_or(owner_));
+            size += (*next)->write.bytes.size();
+        }
+        queue_writes(part[0]->write.appends ? "append_groups" : "replace_groups", part, owners,
+                     [part](Rows const&) {
+                         for (Request* const one : part) {
+                             one->commit_result = result_of(one->write, true);
+                         }
+                     });
+    }
+}
+
+void Batch::queue_writes(char const* statement, Group const& commits, Pipeline::Value const& owners,
+                         std::function<void(Rows const&)> take)
+{
     KeyArrays const rows(keys_, commits);
     Array etags, epochs, ids, revisions, times, checksums, bytes(Array::bytea), reminders;
     Array indexed(Array::text), plain(Array::text);
@@ -304,19 +357,11 @@ void Batch::queue_commits(Group const& commits)
         reminders.add(static_cast<std::uint64_t>(write.next_reminder.millis()));
         indexed.add(json_or_null(columns_after(write).indexed));
         plain.add(json_or_null(columns_after(write).plain));
-        one->commit_result = result_of(write, false);
     }
-    bool const appends = commits[0]->write.appends;
-    queue(appends ? "append_all" : "replace_all",
-          {rows.types, rows.keys, owner_, etags, epochs, ids, revisions, times, checksums, bytes,
+    queue(statement,
+          {rows.types, rows.keys, owners, etags, epochs, ids, revisions, times, checksums, bytes,
            reminders, indexed, plain},
-          [this, commits, appends](Rows const& written) {
-              for (int row = 0; row < written.count(); ++row) {
-                  Request& one = appends ? request_for(commits, written, row)
-                                         : *commits[written.number(0, row) - 1];
-                  one.commit_result = result_of(one.write, true);
-              }
-          });
+          std::move(take));
 }
 
 void Batch::queue_alone(Request& request)

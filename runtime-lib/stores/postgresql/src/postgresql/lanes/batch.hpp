@@ -4,6 +4,7 @@
 // one statement each.
 
 #include <atomic>
+#include <deque>
 #include <functional>
 #include <map>
 #include <set>
@@ -48,6 +49,8 @@ private:
     // Queues one of `statements_for`. `run` passes its result to `take`.
     void queue(char const* statement, std::initializer_list<Pipeline::Value> values,
                std::function<void(Rows const&)> take = {});
+    // Adds a request to `gathered_`, after queueing what must precede it.
+    void gather(Request& request);
     // Queues the requests in `gathered_`, with separate statements for each type.
     void queue_each_type();
     // Does so for requests of one type, which it groups by their kind.
@@ -63,6 +66,11 @@ private:
     void queue_loads(Group const& loads);
     void queue_reads(Group const& reads);
     void queue_commits(Group const& commits);
+    // Queues writes that have guests or are guests. If one has a conflict, the transaction fails.
+    void queue_all_or_none(Group const& commits);
+    // Queues a statement that takes arrays of writes.
+    void queue_writes(char const* statement, Group const& commits, Pipeline::Value const& owners,
+                      std::function<void(Rows const&)> take);
     void queue_alone(Request& request);
     void queue_proof(Request& request);
     // Sets the status `elsewhere` if another living process has kept the row.
@@ -97,6 +105,7 @@ private:
     Tables all_types_ = Tables::plain(); // the tables of the requests that are being added
     Tables tables_ = Tables::plain();    // the same, or the partition whose requests are queued
     std::vector<BatchingStore::Requests> added_;
+    std::deque<Request> guests_;             // one for each guest of the added requests
     std::map<StoredKey, Request*> gathered_; // not queued yet; at most one for each row
     std::vector<std::function<void(Rows const&)>> result_handlers_; // one for each statement
 };

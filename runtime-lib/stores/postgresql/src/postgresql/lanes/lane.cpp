@@ -165,6 +165,14 @@ BatchingStore::Requests split_off_other_types(BatchingStore::Requests requests)
     });
 }
 
+// Returns whether a unique index on exposed fields has refused a write.
+bool is_duplicate_value(PostgresError const& error)
+{
+    constexpr std::string_view unique_violation = "23505";
+    return error.sqlstate() == unique_violation && !error.constraint().empty() &&
+           !error.constraint().ends_with("_pkey");
+}
+
 // Returns whether a row is the cause of `error`, by testing that the server accepts other writes.
 // No code proves that by itself: a server that refuses all writes to avoid wraparound uses the code
 // for a value that is too large. The probe needs no table, so no damaged page can fail it. Throws
@@ -574,6 +582,14 @@ void Lane::recover(Requests requests, StoredKeys const& keys, PostgresError cons
     }
     if (requests.size() > 1) {
         return execute_halves(requests, locks);
+    }
+    if (Request& request = requests[0]; request.write.guests && is_conflict_in_group(error)) {
+        request.commit_result = {StoreStatus::conflict, request.write.expect_etag};
+        return;
+    }
+    if (requests[0].call == BatchingStore::Call::commit && is_duplicate_value(error)) {
+        requests[0].commit_result = refused_as_duplicate(context_.store.name(), error.constraint());
+        return;
     }
     bool const is_permanent = probe_for_fault_of_row(session_.server(), error);
     // An outage may have ended just before the probe, so the request must fail once more.

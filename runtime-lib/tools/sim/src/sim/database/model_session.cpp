@@ -3,6 +3,7 @@
 #include "seams/node_clock.hpp"
 #include "store/hashes.hpp"
 #include "store/memory_store.hpp"
+#include "store/store_engine.hpp"
 #include "store/view/view_request.hpp"
 
 namespace janus::detail {
@@ -19,6 +20,13 @@ constexpr Duration model_retransmission_period = milliseconds(200);
 } // namespace
 
 // -- ModelQueue
+
+std::vector<StoreKey> ModelQueue::Request::rows() const
+{
+    std::vector<StoreKey> all = guests;
+    all.push_back(key);
+    return all;
+}
 
 ModelQueue::ModelQueue(ModelSession& session, ModelShards::Part part)
     : session_(session), model_(session.model_), node_(session.node_), part_(part)
@@ -108,14 +116,14 @@ void ModelQueue::run_first_request()
     if (std::ranges::count(set_aside_, request.key, &Request::key) != 0) {
         return set_aside(std::move(request)); // the requests for one row keep their order
     }
-    if (request.is_write && !model_.locks_.try_pass(request.key)) {
+    if (request.is_write && !session_.try_pass_locks(request.rows())) {
         if (set_aside_.empty()) {
             pause(model_lock_timeout);
         }
         return set_aside(std::move(request));
     }
     if (request.is_write && session_.stall_) {
-        is_paused_ = session_.try_stall(ModelSession::Connection::rows, request.key,
+        is_paused_ = session_.try_stall(ModelSession::Connection::rows, request.rows(),
                                         [this, request](bool is_rolled_back) {
                                             if (is_rolled_back) {
                                                 request.fail(StoreStatus::unknown);
@@ -190,7 +198,7 @@ public:
                 send(request, done);
             }
         };
-        if (!session_.try_stall(Connection::members, membership_row(), resume)) {
+        if (!session_.try_stall(Connection::members, {membership_row()}, resume)) {
             send(std::move(request), std::move(done));
         }
     }
@@ -318,7 +326,7 @@ void ModelSession::submit(Target target, std::function<void(Result)> done, Work 
     };
     queues_.at(model_.shards_.count() == 0 ? ModelShards::coordinator : target.part)
         .submit({std::move(target.key), target.is_write, std::move(execute), std::move(fail),
-                 std::move(target.would_write)});
+                 std::move(target.would_write), std::move(target.guests)});
 }
 
 void ModelSession::read(StoreKey key, Loaded done)
@@ -355,21 +363,33 @@ void ModelSession::load(StoreKey key, Loaded done)
 
 void ModelSession::commit(StoreWrite write, Committed done)
 {
-    submit(write_to(write.key), std::move(done),
-           [this, write](Store& rows, Committed const& report) {
-               rows.commit(write, [&](CommitResult result) {
-                   if (result.status == StoreStatus::conflict) {
-                       result.failure = {"another process has written a grain that is active here.",
-                                         true};
-                   } else {
-                       model_.written(model_.server_of(node_), write, owner_);
-                   }
-                   if (notify_ && leaves_candidate(write)) {
-                       std::exchange(notify_, nullptr)();
-                   }
-                   report(std::move(result));
-               });
-           });
+    if (write.guests && !has_one_database()) {
+        return done(refused_as_group("simulated"));
+    }
+    Target target = write_to(write.key);
+    for (GuestWrite const& guest : guests_of(write)) {
+        target.guests.push_back(guest.write.key);
+    }
+    submit(std::move(target), std::move(done), [this, write](Store& rows, Committed const& report) {
+        rows.commit(write, [&](CommitResult result) {
+            if (result.status == StoreStatus::conflict) {
+                result.failure = {"another process has written a grain that is active here.", true};
+            }
+            auto const on_row = [&](StoreWrite const& one) {
+                if (result.status == StoreStatus::done) {
+                    model_.written(model_.server_of(node_), one, owner_);
+                }
+                if (notify_ && leaves_candidate(one)) {
+                    std::exchange(notify_, nullptr)();
+                }
+            };
+            on_row(write);
+            for (GuestWrite const& guest : guests_of(write)) {
+                on_row(guest.write);
+            }
+            report(std::move(result));
+        });
+    });
 }
 
 void ModelSession::release(StoreKey key)
@@ -491,18 +511,31 @@ void ModelSession::stall_at_next_write(Connection connection, std::function<void
 }
 
 // Returns false if no stall is planned. Otherwise `resume` runs when the node has thawed.
-bool ModelSession::try_stall(Connection connection, StoreKey const& key,
+bool ModelSession::try_pass_locks(std::vector<StoreKey> const& rows)
+{
+    return std::ranges::all_of(rows,
+                               [this](StoreKey const& key) { return model_.locks_.try_pass(key); });
+}
+
+// Ending the stalled session through one of its rows rolls back the whole transaction.
+bool ModelSession::try_stall(Connection connection, std::vector<StoreKey> const& rows,
                              std::function<void(bool is_rolled_back)> resume)
 {
     if (!stall_ || stall_->connection != connection || !model_.is_writable_for(node_) ||
-        !model_.locks_.try_pass(key)) {
+        !try_pass_locks(rows)) {
         return false;
     }
-    model_.locks_.lock(key, node_);
+    for (StoreKey const& key : rows) {
+        model_.locks_.lock(key, node_);
+    }
     // The node cannot freeze at once, because it may be in the middle of a turn.
     model_.timeline_.after({}, Timeline::fault_schedule, std::exchange(stall_, {})->freeze);
-    model_.timeline_.after({}, node_, [this, key, resume = std::move(resume)] {
-        resume(!model_.locks_.unlock(key, node_));
+    model_.timeline_.after({}, node_, [this, rows, resume = std::move(resume)] {
+        bool is_rolled_back = false;
+        for (StoreKey const& key : rows) {
+            is_rolled_back |= !model_.locks_.unlock(key, node_);
+        }
+        resume(is_rolled_back);
     });
     return true;
 }

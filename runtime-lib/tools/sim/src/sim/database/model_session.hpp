@@ -25,8 +25,11 @@ public:
         std::function<void(StoreStatus)> fail;
         /// Updates `is_write`, if that depends on the row. Most requests lack it.
         std::function<bool()> would_write = {};
+        std::vector<StoreKey> guests = {}; ///< The further rows of a group of writes.
         Duration submitted{};
 
+        /// Returns all rows that the request locks.
+        std::vector<StoreKey> rows() const;
         void update_is_write() { is_write = would_write ? would_write() : is_write; }
     };
 
@@ -135,6 +138,7 @@ private:
         StoreKey key = {}; // empty for a listing
         bool is_write = false;
         std::function<bool()> would_write = {}; // see ModelQueue::Request
+        std::vector<StoreKey> guests = {};
     };
     struct Stall {
         Connection connection;
@@ -144,8 +148,9 @@ private:
     template <class Result, class Work>
     void submit(Target target, std::function<void(Result)> done, Work work);
     Target write_to(StoreKey const& key) const;
+    bool try_pass_locks(std::vector<StoreKey> const& rows);
     StoreRow present_row(StoreKey const& key) const;
-    bool try_stall(Connection connection, StoreKey const& key,
+    bool try_stall(Connection connection, std::vector<StoreKey> const& rows,
                    std::function<void(bool is_rolled_back)> resume);
     void compare_clocks();
     Duration now() const { return nanoseconds(model_.timeline_.now()); }

@@ -17,6 +17,7 @@
 #include "delivery/stored_posts.hpp"
 #include "queries/backfill.hpp"
 #include "store/store_decorators.hpp"
+#include "store/store_engine.hpp"
 #include "store/view/view_request.hpp"
 
 namespace janus::detail::rehearsal {
@@ -196,15 +197,22 @@ public:
     StoreFeatures features() override { return {.views = this}; }
     void commit(StoreWrite write, Committed done) override
     {
-        StoreRow const& row = node_.rows()[write.key];
-        due_rows_.erase({row.next_reminder.millis(), write.key});
+        std::vector<StoreKey> keys{write.key};
+        for (GuestWrite const& guest : guests_of(write)) {
+            keys.push_back(guest.write.key);
+        }
+        for (StoreKey const& key : keys) {
+            due_rows_.erase({node_.rows()[key].next_reminder.millis(), key});
+        }
         store_->commit(write, [&](CommitResult result) {
             node_.world().after(commit_time, [done, result] { done(result); });
         });
-        if (row.next_reminder.is_set()) {
-            due_rows_.emplace(row.next_reminder.millis(), write.key);
+        for (StoreKey const& key : keys) {
+            if (RowTime const due = node_.rows()[key].next_reminder; due.is_set()) {
+                due_rows_.emplace(due.millis(), key);
+            }
+            node_.on_written(key);
         }
-        node_.on_written(write.key);
     }
     // The store in memory would read all rows for each page, in every simulated second.
     void due(std::int64_t from, std::int64_t until, std::size_t limit, Listed done) override

@@ -19,6 +19,7 @@
 #include "parts/keys/request_record.hpp"
 #include "sim/sim_history.hpp"
 #include "store/store_decorators.hpp"
+#include "store/store_engine.hpp"
 #include "wire/message_codec.hpp"
 #include "wire/references.hpp"
 
@@ -510,6 +511,9 @@ public:
     {
         store_->commit(write, [&](CommitResult result) {
             node_.on_written(write.key);
+            for (GuestWrite const& guest : guests_of(write)) {
+                node_.on_written(guest.write.key);
+            }
             done(result);
         });
     }
