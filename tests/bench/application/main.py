@@ -19,6 +19,7 @@ import accounts
 import conduit
 import marketplace
 import processes
+import transfers
 from nodes import ROOT
 from processes import run
 from servers import Postgresql
@@ -28,6 +29,7 @@ processes.COMMAND_TIMEOUT = 1800  # seconds, for an optimised build of more than
 # The function of each part, and the programs that it needs.
 PARTS = {
     "go": (accounts.compare_with_go, ["accounts"]),
+    "transfers": (transfers.compare_transfers, ["transfers"]),
     "indexes": (accounts.compare_indexes, ["accounts", "accounts_with_more_types"]),
     "orders": (marketplace.compare_orders, ["marketplace"]),
     "idle": (marketplace.compare_idle, ["marketplace"]),
@@ -54,7 +56,7 @@ class Build:
         if name in ("marketplace", "conduit"):
             main = shutil.copytree(ROOT / "examples" / name, sources) / "main.jan"
         else:
-            main = shutil.copytree(HERE, sources) / "accounts.jan"
+            main = shutil.copytree(HERE, sources) / f"{name.partition('_')[0]}.jan"
         if name == "accounts_with_more_types":
             accounts.write_more_types(sources / "more_types.jan")
         print(f"bench: building {self.title(name)}", file=sys.stderr)
@@ -121,7 +123,7 @@ def parse_options():
     add("--rounds", type=int, default=3, metavar="N")
     add("--rows", type=int, default=1_000_000, metavar="N", help="stored accounts, for `go`")
     add("--requests", type=int, default=4000, metavar="N", help="of each kind, for `go`")
-    add("--seconds", type=int, default=10, metavar="N", help="for `orders` and `idle`")
+    add("--seconds", type=int, default=10, metavar="N", help="for each timed measurement")
     options = parser.parse_intermixed_args()
     if unknown := set(options.parts) - set(PARTS):
         parser.error(f"there is no part '{unknown.pop()}'")

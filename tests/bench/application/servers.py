@@ -73,11 +73,18 @@ class Postgresql:
 
     def rows_written(self, before, after):
         """Counts the rows that were inserted, updated or deleted between two results of `usage`."""
+        return self._log_records(before, after, "^Heap/(INSERT|UPDATE|HOT_UPDATE|DELETE)")
+
+    def commits(self, before, after):
+        """Counts the transactions that have written in the same way, heartbeats included."""
+        return self._log_records(before, after, "^Transaction/COMMIT")
+
+    def _log_records(self, before, after, pattern):
         span = ", ".join(f"'0/0'::pg_lsn + {usage.log_position}" for usage in (before, after))
         return int(
             self._catalogue.sql(
                 f"SELECT sum(count) FROM pg_get_wal_stats({span}, true) WHERE"
-                " \"resource_manager/record_type\" ~ '^Heap/(INSERT|UPDATE|HOT_UPDATE|DELETE)'"
+                f" \"resource_manager/record_type\" ~ '{pattern}'"
             )
         )
 
