@@ -117,7 +117,7 @@ command_faults() {
     ! choose_build "${1:-}" || shift
     packages+=(python3 postgresql pgbouncer "${fault_lab_packages[@]}")
     set_up_for "$preset"
-    build "$preset" janus_installed faults_service
+    build "$preset" janus_installed faults_service faults_transactions
     as_root env SEED="${SEED:-1}" python3 -B "$root/tests/system/faults/faults.py" \
         --programs "$root/build/$preset/bin" "$@"
 }

@@ -5,6 +5,9 @@ option(JANUS_TEST_ALL_FAULTS "Run all scenarios of the fault lab; needs an optim
 add_executable(faults_service)
 janus_share_program_header(faults_service)
 janus_add_sources(faults_service SOURCES service.jan accounts.jan listeners.jan load.jan)
+add_executable(faults_transactions)
+janus_share_program_header(faults_transactions)
+janus_add_sources(faults_transactions SOURCES transactions.jan)
 
 set(python python3 -B)
 set(lab ${python} "${CMAKE_CURRENT_SOURCE_DIR}/faults.py" --programs "$<TARGET_FILE_DIR:janusc>")

@@ -33,6 +33,7 @@ def parse_arguments():
     parser.add_argument("--jobs", type=int, default=3, help="scenarios to run at once (default 3)")
     parser.add_argument("--keep", type=Path, metavar="FOLDER", help="save logs and histories")
     parser.add_argument("--ignore-times", action="store_true", help="accept a slow recovery")
+    parser.add_argument("--kills", type=int, default=12, help="for transactions_* (default 12)")
     parser.add_argument("--programs", type=Path, required=True, help=argparse.SUPPRESS)
     parser.add_argument("--isolated", help=argparse.SUPPRESS)
     arguments = parser.parse_args()
@@ -63,9 +64,9 @@ def missing_requirement():
     return None
 
 
-def run_scenario(scenario, programs, ignores_times):
+def run_scenario(scenario, programs, ignores_times, kills):
     """Runs in the isolated child. Prints a report, and returns the problems that were found."""
-    lab = Lab(programs, scenario.settings)
+    lab = Lab(programs, scenario.settings, kills)
     problems = []
     try:
         scenario.inject(lab)
@@ -96,7 +97,7 @@ def run_isolated(name, arguments):
     with tempfile.TemporaryDirectory(prefix="janus-faults-") as folder:
         os.chmod(folder, 0o755)
         command = [*ISOLATE, sys.executable, "-B", Path(__file__).absolute(), "--isolated", name]
-        command += ["--programs", arguments.programs.absolute()]
+        command += ["--programs", arguments.programs.absolute(), "--kills", str(arguments.kills)]
         command += ["--ignore-times"] if arguments.ignore_times else []
         with open(Path(folder, "report.log"), "w+") as report:
             child = subprocess.Popen(command, cwd=folder, stdout=report, stderr=report)
@@ -123,7 +124,9 @@ def main():
         return 0
     if arguments.isolated:
         scenario = SCENARIOS[arguments.isolated]
-        problems = run_scenario(scenario, arguments.programs, arguments.ignore_times)
+        problems = run_scenario(
+            scenario, arguments.programs, arguments.ignore_times, arguments.kills
+        )
         for problem in problems[:10]:
             print("  FAILED:", problem)
         return 1 if problems else 0

@@ -13,6 +13,7 @@ from processes import Failure, Process, run, wait_until
 from transfers import TransferWorkload
 from workload import SERVICE_PORT, Workload, request
 
+SERVICE = "faults_service"
 CLUSTER_PORT = 7000
 ADMIN_PORT = 7001
 KINDS_WITH_COPY = ("send", "ask")  # these grains pass each item on to another grain
@@ -22,6 +23,7 @@ KINDS_WITH_COPY = ("send", "ask")  # these grains pass each item on to another g
 class Settings:
     """What a scenario needs before its faults begin."""
 
+    program: str = SERVICE  # a scenario with another one starts its own workload
     nodes: str = "abc"  # each letter is the name of a node
     options: tuple = ()  # further options for every node
     standby: str | None = None  # see Database
@@ -52,7 +54,8 @@ class Figure:
 class Lab:
     """Runs in the current folder. A method raises a Failure if its expectation is not met."""
 
-    def __init__(self, programs, settings):
+    def __init__(self, programs, settings, kills):
+        self.kills = kills  # for the scenarios that kill nodes again and again
         self.network = Network()
         self.database = Database(self.network, settings.standby, settings.pool_mode)
         self.processes = {}
@@ -64,7 +67,8 @@ class Lab:
         self._fault_time = time.monotonic()
         run(programs / "janusc", "cert", "lab", "tls")
         self.start(*settings.nodes)
-        self.transfers = TransferWorkload(self, settings.nodes) if settings.nodes else None
+        has_accounts = settings.nodes and settings.program == SERVICE
+        self.transfers = TransferWorkload(self, settings.nodes) if has_accounts else None
         if settings.starts_workload:
             self.start_workload()
 
@@ -77,7 +81,7 @@ class Lab:
         address = self.network.address(node)
         command = [
             *self.network.prefix(node),
-            self._programs / "faults_service",
+            self._programs / self._settings.program,
             *["--cluster", "lab", "--node", name or node, "--store", self.database.url],
             *["--listen", f"{address}:{CLUSTER_PORT}", "--admin", f"{address}:{ADMIN_PORT}"],
             *["--tls", "tls", "--workers", 2, *self._settings.options, *options],
