@@ -382,7 +382,7 @@ template <> struct janus::actor_traits<order::Shipment>
         {"order", janus::ColumnType::text, janus::ColumnRole::key},
         {"number", janus::ColumnType::integer, janus::ColumnRole::key},
         status_column, step_column, error_column};
-    static constexpr janus::GrainView view{name, "", revision, columns};
+    static constexpr janus::GrainView view{name, "", revision, columns, indexes};
     static constexpr std::array<std::string_view, 2> writing_messages{
         "Workflow.Start", "Workflow.Cancel"};
 };
@@ -394,7 +394,7 @@ template <> struct janus::actor_traits<order::Order>
     static constexpr janus::ViewColumn columns[]{
         {"id", janus::ColumnType::text, janus::ColumnRole::key},
         status_column, step_column, error_column};
-    static constexpr janus::GrainView view{name, "", revision, columns};
+    static constexpr janus::GrainView view{name, "", revision, columns, indexes};
     static constexpr std::array<std::string_view, 3> writing_messages{
         "OrderMsg.Decide", "Workflow.Start", "Workflow.Cancel"};
 };

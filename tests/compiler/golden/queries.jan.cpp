@@ -136,11 +136,15 @@ template <> struct janus::actor_traits<queries::Account>
     static constexpr janus::ViewColumn columns[]{
         {"bank", janus::ColumnType::integer, janus::ColumnRole::key},
         {"owner", janus::ColumnType::text, janus::ColumnRole::key},
-        {"city", janus::ColumnType::text, janus::ColumnRole::indexed, 1, 0x25cbfc4f},
-        {"balance", janus::ColumnType::integer, janus::ColumnRole::indexed},
-        {"tier", janus::ColumnType::text, janus::ColumnRole::indexed, 1, 0x6ed517ad},
-        {"visits", janus::ColumnType::u64, janus::ColumnRole::plain}};
-    static constexpr janus::GrainView view{name, "accounts", revision, columns};
+        {"city", janus::ColumnType::text, janus::ColumnRole::field, 1, 0x25cbfc4f},
+        {"balance", janus::ColumnType::integer, janus::ColumnRole::field},
+        {"tier", janus::ColumnType::text, janus::ColumnRole::field, 1, 0x6ed517ad},
+        {"visits", janus::ColumnType::u64, janus::ColumnRole::field}};
+    static constexpr janus::ViewIndex indexes[]{
+        {.fields = {"city"}},
+        {.fields = {"balance"}},
+        {.fields = {"tier"}}};
+    static constexpr janus::GrainView view{name, "accounts", revision, columns, indexes};
     static constexpr std::array<std::string_view, 1> writing_messages{"AccountMsg.Visit"};
 };
 template struct janus::grain_table<queries::Account>;

@@ -2,12 +2,15 @@
 #define JANUS_GENERATED
 #include <recursion.jan.hpp>
 #include <janus/detail/actor/recursive_call.hpp>
+#include <janus/detail/wire/wire_message.hpp>
 #include <janus/program.hpp>
 
 // Comments on the declarations in recursion.jan.hpp:
 //
 // Point
 //   Only the code that can recurse checks the stack.
+// RoomMsg
+//   A group only names its message type, so `Room` does not hold itself.
 
 namespace recursion {
 
@@ -58,6 +61,9 @@ janus::Task<> main_()
 }
 
 }  // namespace recursion
+
+janus::WireMessage const janus::type_info<recursion::RoomMsg>::wire =
+    janus::wire_message<recursion::RoomMsg>();
 
 int main(int argc, char** argv)
 {

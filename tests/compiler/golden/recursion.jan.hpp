@@ -2,6 +2,7 @@
 #pragma once
 
 #include <janus/core.hpp>
+#include <janus/group.hpp>
 
 namespace recursion {
 
@@ -27,6 +28,29 @@ struct Tree {
     }
 };
 
+struct RoomMsg;
+
+struct Room {
+    janus::Group<RoomMsg> members;
+
+    friend bool operator==(Room const&, Room const&) = default;
+    void serialize(auto& archive, unsigned) { archive & boost::make_nvp("members", members); }
+};
+
+struct RoomMsg {
+    struct Moved {
+        Room to;
+
+        friend bool operator==(Moved const&, Moved const&) = default;
+        void serialize(auto& archive, unsigned) { archive & boost::make_nvp("to", to); }
+    };
+
+    enum class Case : std::uint8_t { Moved };
+    janus::Variant<Moved> value;
+
+    friend bool operator==(RoomMsg const&, RoomMsg const&) = default;
+};
+
 }  // namespace recursion
 
 template <> struct janus::type_info<recursion::Point> {
@@ -38,6 +62,16 @@ template <> struct janus::type_info<recursion::Tree> {
     static constexpr std::string_view name = "recursion.Tree";
     static constexpr bool is_plain = true;
     static constexpr bool may_skip_defaults = true;
+};
+template <> struct janus::type_info<recursion::Room> {
+    static constexpr std::string_view name = "recursion.Room";
+    static constexpr bool may_skip_defaults = true;
+};
+template <> struct janus::type_info<recursion::RoomMsg> {
+    static constexpr std::string_view name = "recursion.RoomMsg";
+    static constexpr bool may_skip_defaults = true;
+    static constexpr std::array<std::string_view, 1> cases{"Moved"};
+    static janus::WireMessage const wire;
 };
 
 namespace recursion {

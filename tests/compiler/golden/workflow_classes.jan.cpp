@@ -145,11 +145,11 @@ template <> struct janus::actor_traits<workflow_classes::Wide>
     using workflow = janus::Workflow<workflow_classes::frame_, workflow_classes::WorkflowGrain_>;
     static constexpr janus::ViewColumn columns[]{
         {"id", janus::ColumnType::text, janus::ColumnRole::key, 1},
-        {"status", janus::ColumnType::text, janus::ColumnRole::indexed},
-        {"step", janus::ColumnType::text, janus::ColumnRole::plain},
-        {"error", janus::ColumnType::text, janus::ColumnRole::plain},
-        {"notes", janus::ColumnType::integer, janus::ColumnRole::plain}};
-    static constexpr janus::GrainView view{name, "", revision, columns};
+        {"status", janus::ColumnType::text, janus::ColumnRole::field},
+        {"step", janus::ColumnType::text, janus::ColumnRole::field},
+        {"error", janus::ColumnType::text, janus::ColumnRole::field},
+        {"notes", janus::ColumnType::integer, janus::ColumnRole::field}};
+    static constexpr janus::GrainView view{name, "", revision, columns, indexes};
     static constexpr std::array<std::string_view, 3> writing_messages{
         "Workflow.Start", "Workflow.Cancel", "input.Note"};
 };
@@ -159,7 +159,7 @@ template <> struct janus::actor_traits<workflow_classes::Plain>
     : janus::actor_interface<workflow_classes::Plain>, janus::WorkflowTraits {
     using workflow = janus::Workflow<janus::Unit, janus::Unit>;
     static constexpr janus::ViewColumn columns[]{status_column, step_column, error_column};
-    static constexpr janus::GrainView view{name, "", revision, columns};
+    static constexpr janus::GrainView view{name, "", revision, columns, indexes};
     static constexpr std::array<std::string_view, 2> writing_messages{
         "Workflow.Start", "Workflow.Cancel"};
 };

@@ -8,7 +8,8 @@ find_package(Boost 1.81 CONFIG REQUIRED COMPONENTS serialization)
 
 set(sources "${CMAKE_CURRENT_SOURCE_DIR}/boost_archives_test.cpp"
   "${CMAKE_CURRENT_SOURCE_DIR}/serialized_test.cpp"
-  "${CMAKE_CURRENT_SOURCE_DIR}/stored_archives_test.cpp")
+  "${CMAKE_CURRENT_SOURCE_DIR}/stored_archives_test.cpp"
+  "${CMAKE_CURRENT_SOURCE_DIR}/transactions_test.cpp")
 add_executable(mixed_tests ${sources})
 janus_own_target(mixed_tests)
 janus_compile_together(mixed_tests ${sources})

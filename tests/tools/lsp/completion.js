@@ -47,7 +47,7 @@ editorTest("a dot offers the members of the receiver's type", bank, async (edito
     await offers(
         editor,
         "self.",
-        ["balance", "owner", "remind", "post"],
+        ["balance", "owner", "remind", "post", "enlist"],
         [],
         account,
         "            visits +=",
@@ -59,7 +59,7 @@ editorTest("a dot offers the members of the receiver's type", bank, async (edito
 });
 
 editorTest("a dot offers the members of types, grains and modules", bank, async (editor) => {
-    await offers(editor, "Account.", ["all", "by_city", "get"], ["by_balance"]);
+    await offers(editor, "Account.", ["all", "by_city", "count_by_city", "get"], ["by_balance"]);
     await offers(editor, "let m = AccountMsg.", ["Deposit", "Close"]);
     await offers(editor, "account.", ["balance_of", "Entry"], ["doubled"]);
     await offers(editor, "math.", ["sqrt"], ["String"]);
@@ -104,6 +104,7 @@ editorTest("a word offers locals, declarations, modules and keywords", bank, asy
     );
     await offers(editor, "import ", ["account", "std"], ["main"], main, "struct Point");
     await offers(editor, "import std.net.", ["http"], [], main, "struct Point");
+    await offers(editor, "@uni", ["unique"], [], account, "    var entries");
     await offers(editor, "@tra", ["transient"], [], account, "    var entries");
 });
 

@@ -292,6 +292,27 @@ editorTest("renaming what a workflow stores strands no instance", trip, async (e
     assert.equal(await first("{ ‸miles", "length"), 'struct Leg { @was("miles") length: i64 }');
 });
 
+const blog = {
+    [account]: "",
+    [main]: `@index(author, created)
+grain Article(author: String, slug: String) do
+    @column var created: i64
+end
+func main() -> !void do
+    println(Article.count_by_author_and_created("ann")?)
+end
+`,
+};
+
+editorTest("a rename reaches compound indexes and their queries", blog, async (editor) => {
+    assert.deepEqual(await renamed(editor, main, "author, ‸created", "day"), [
+        "@index(author, day)",
+        '@was("created") @column var day: i64',
+        'println(Article.count_by_author_and_day("ann")?)',
+    ]);
+    assert.equal((await renamed(editor, main, "Article(‸author", "writer")).length, 3);
+});
+
 const tour = {
     [account]: "",
     [main]: `pub func book(mut seat: i64) -> !void do

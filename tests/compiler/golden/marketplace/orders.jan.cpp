@@ -10,7 +10,7 @@
 #include <janus/net.hpp>
 #include <janus/values/fused.hpp>
 
-// The checkout. It continues on another node after a crash, and undoes its steps if one fails.
+// An order continues on another node after a crash, and undoes its steps if one fails.
 
 // Comments on the declarations in orders.jan.hpp:
 //
@@ -21,13 +21,9 @@ namespace orders {
 
 struct OrderFrame {
     janus::Error fulfil_return_error;
-    janus::List<products::Line> fulfil_reserved;
     std::int64_t fulfil_for_held_index = 0;
     janus::List<products::Line> fulfil_for_held_items;
     products::Line fulfil_held;
-    std::int64_t fulfil_for_line_index = 0;
-    janus::List<products::Line> fulfil_for_line_items;
-    products::Line fulfil_line;
     std::int64_t fulfil_total = 0;
     bool fulfil_is_paid = false;
 
@@ -35,13 +31,9 @@ struct OrderFrame {
     void serialize(auto& archive, unsigned)
     {
         archive & boost::make_nvp("fulfil.return.error", fulfil_return_error);
-        archive & boost::make_nvp("fulfil.reserved", fulfil_reserved);
         archive & boost::make_nvp("fulfil.for.held.index", fulfil_for_held_index);
         archive & boost::make_nvp("fulfil.for.held.items", fulfil_for_held_items);
         archive & boost::make_nvp("fulfil.held", fulfil_held);
-        archive & boost::make_nvp("fulfil.for.line.index", fulfil_for_line_index);
-        archive & boost::make_nvp("fulfil.for.line.items", fulfil_for_line_items);
-        archive & boost::make_nvp("fulfil.line", fulfil_line);
         archive & boost::make_nvp("fulfil.total", fulfil_total);
         archive & boost::make_nvp("fulfil.is_paid", fulfil_is_paid);
     }
@@ -60,7 +52,7 @@ janus::Task<janus::Result<std::int64_t, janus::Error>> call_provider(
     janus::String method, janus::String order, janus::String body);
 
 // grain Order
-/// `Start` is not exposed, so every line has passed the checks of a cart.
+/// `Start` is not exposed, so a cart has reserved every line.
 class Order : public janus::WorkflowGrain<janus::List<products::Line>, janus::Unit, OrderFrame> {
 public:
     using Message =
@@ -91,36 +83,31 @@ private:
     janus::String const buyer;
     janus::String const id;
     janus::List<products::Line> items;
-    Stage stage = Stage::Reserving;
+    Stage stage = Stage::Paying;
     janus::Option<janus::String> failure;
 };
 
-janus::WorkflowTable const Order::janus_steps{.hash = 0x07f7eac9c842c404,
+janus::WorkflowTable const Order::janus_steps{.hash = 0x7b4204b41391ed0b,
     .steps = {
         {.name = "release", .kind = janus::StepKind::ask, .is_deferred = true,
-         .hashes = {0x27377c89be768f90, 0xa306a010ee2ef8b4, 0x4b9403f6c3cc7d53},
+         .hashes = {0xead108eabcadcbe8, 0xa306a010ee2ef8b4, 0x4b9403f6c3cc7d53},
          .needs = {"fulfil.return.error", "fulfil.for.held.index", "fulfil.for.held.items",
-             "fulfil.held"}, .unused = {"fulfil.reserved"},
-         .pending = {{"release", 0x4b9403f6c3cc7d53}}},
-        {.name = "reserve", .kind = janus::StepKind::ask,
-         .hashes = {0x80421d013c0a6f83, 0, 0x3dc853158c4f54fe},
-         .needs = {"fulfil.reserved", "fulfil.for.line.index", "fulfil.for.line.items",
-             "fulfil.line"}, .pending = {{"release", 0x4cfca9086ca629d8}}},
+             "fulfil.held"}, .pending = {{"release", 0x4b9403f6c3cc7d53}}},
         {.name = "refund", .kind = janus::StepKind::run, .is_deferred = true,
-         .hashes = {0x7bbe7856b830e4d0, 0x2ba86803673f55b0, 0x95b5a9f12f10c6e5},
-         .needs = {"fulfil.return.error"}, .unused = {"fulfil.reserved"},
-         .pending = {{"release", 0xf94dc5c2f296d653}, {"refund", 0x95b5a9f12f10c6e5}}},
+         .hashes = {0xa30f2fe37cfb0e47, 0x2ba86803673f55b0, 0x95b5a9f12f10c6e5},
+         .needs = {"fulfil.return.error"},
+         .pending = {{"release", 0x6ca28088adbf4775}, {"refund", 0x95b5a9f12f10c6e5}}},
         {.name = "charge", .kind = janus::StepKind::run,
-         .hashes = {0xda644c06529005bf, 0xeeeeb83d97cca772, 0xaa1282d500c736b9},
-         .needs = {"fulfil.total"}, .unused = {"fulfil.reserved"},
-         .pending = {{"release", 0x8dd04f27b13e9b01}, {"refund", 0x88ae034c327004b8}}},
+         .hashes = {0x917b2f59eab8192f, 0xeeeeb83d97cca772, 0xc4d2cb0769253872},
+         .needs = {"fulfil.total"},
+         .pending = {{"release", 0x8da349dc4f0dff03}, {"refund", 0xc87aaca072b8c93b}}},
         {.name = "pack", .kind = janus::StepKind::sleep,
-         .hashes = {0x901514195c62952c, 0, 0x04adea79b9d17d2f},
-         .unused = {"fulfil.reserved", "fulfil.total", "fulfil.is_paid"},
-         .pending = {{"release", 0x4d0bcd86e003b24c}, {"refund", 0xceebb57962bcad7e}}}},
-    .deferred = {{.steps = {"release"}, .needs = {"fulfil.reserved"}}, {.steps = {"refund"}}}};
+         .hashes = {0xd9c48f3f1eedb7c6, 0, 0x2f940ad925070fa9},
+         .unused = {"fulfil.total", "fulfil.is_paid"},
+         .pending = {{"release", 0xa646e41c832c53d7}, {"refund", 0xe0d171b09f962896}}}},
+    .deferred = {{.steps = {"release"}}, {.steps = {"refund"}}}};
 enum class OrderPosition {
-    start, release, reserve, refund, charge, pack, enter_release, enter_refund, enter_charge};
+    start, release, refund, charge, pack, enter_release, enter_refund, enter_charge};
 
 janus::Behaviour Order::run(janus::Mailbox<Message>& inbox)
 {
@@ -136,8 +123,8 @@ bool Order::on_authorize(janus::Caller const& caller, Message const& message)
         && janus::which(
                 janus::as<janus::Workflow<janus::List<products::Line>, janus::Unit>>(message))
             == janus::Workflow<janus::List<products::Line>, janus::Unit>::Case::Cancel) {
-        // Cancelling an id that was made up would store a row for nothing.
-        return caller.id == buyer && status != janus::WorkflowStatus::New;
+        // An order that is cancelled before `on_run` has begun would never release its stock.
+        return caller.id == buyer && !items.is_empty();
     } else {
         return caller.id == buyer;
     }
@@ -149,33 +136,9 @@ janus::Task<> Order::janus_resume()
     janus::FairTurn turn;
     janus::Result<janus::Unit, janus::Error> fulfil_result;
     switch (janus::workflow_position<OrderPosition>()) {
-    case OrderPosition::start: {
+    case OrderPosition::start:
         items = input.unwrap();
-        janus::List<products::Line> zero;
-        frame.fulfil_reserved = std::move(zero);
         janus::workflow_defer("release");
-        frame.fulfil_for_line_index = 0;
-        frame.fulfil_for_line_items = input.unwrap();
-    }
-    loop_reserve:
-        if (frame.fulfil_for_line_index >= frame.fulfil_for_line_items.len()) {
-            goto after_loop_reserve;
-        }
-        frame.fulfil_line = frame.fulfil_for_line_items.at(frame.fulfil_for_line_index);
-        co_return janus::workflow_ask(
-            "reserve",
-            janus::grain_ref<products::Product>(
-                frame.fulfil_line.seller, frame.fulfil_line.product),
-            products::ProductMsg::Reserve{frame.fulfil_line});
-    case OrderPosition::reserve:
-        if (janus::workflow_has_failed(frame.fulfil_return_error)) {
-            goto errdefer_release;
-        }
-        frame.fulfil_reserved.push(frame.fulfil_line);
-        frame.fulfil_for_line_index = janus::add(frame.fulfil_for_line_index, 1);
-        goto loop_reserve;
-    after_loop_reserve:
-        stage = Stage::Paying;
         // The refund comes first, because a charge that has timed out may still have been made.
         janus::workflow_defer("refund");
         frame.fulfil_total =
@@ -262,7 +225,7 @@ janus::Task<> Order::janus_resume()
             goto fulfil_failed;
         }
         frame.fulfil_for_held_index = 0;
-        frame.fulfil_for_held_items = frame.fulfil_reserved;
+        frame.fulfil_for_held_items = input.unwrap();
     loop_release:
         if (frame.fulfil_for_held_index >= frame.fulfil_for_held_items.len()) {
             goto fulfil_failed;
@@ -357,7 +320,7 @@ template <> struct janus::actor_traits<orders::Order>
         {"buyer", janus::ColumnType::text, janus::ColumnRole::key},
         {"id", janus::ColumnType::text, janus::ColumnRole::key},
         status_column, step_column, error_column};
-    static constexpr janus::GrainView view{name, "", revision, columns};
+    static constexpr janus::GrainView view{name, "", revision, columns, indexes};
     static constexpr std::string_view api_name = "Order";
     static constexpr std::array<std::string_view, 1> exposed_calls{"Workflow.Cancel"};
     static constexpr std::array<std::string_view, 1> exposed_views{"OrderMsg.Track"};
@@ -385,12 +348,10 @@ janus::GrainSchema const Order{"orders.Order", R"json({
         ["Done", 3, "Done"], ["Failed", 4, "Failed"], ["Cancelled", 5, "Cancelled"]],
     "orders.OrderFrame": ["struct",
         ["fulfil.return.error", ["struct", ["name", "String"], ["text", "String"]]],
-        ["fulfil.reserved", ["list", "products.Line"]], ["fulfil.for.held.index", "i64"],
-        ["fulfil.for.held.items", ["list", "products.Line"]], ["fulfil.held", "products.Line"],
-        ["fulfil.for.line.index", "i64"], ["fulfil.for.line.items", ["list", "products.Line"]],
-        ["fulfil.line", "products.Line"], ["fulfil.total", "i64"], ["fulfil.is_paid", "bool"]],
-    "orders.Stage": ["enum", ["Reserving", 0, "Reserving"], ["Paying", 1, "Paying"],
-        ["Packing", 2, "Packing"], ["Shipped", 3, "Shipped"]],
+        ["fulfil.for.held.index", "i64"], ["fulfil.for.held.items", ["list", "products.Line"]],
+        ["fulfil.held", "products.Line"], ["fulfil.total", "i64"], ["fulfil.is_paid", "bool"]],
+    "orders.Stage": ["enum", ["Paying", 0, "Paying"], ["Packing", 1, "Packing"],
+        ["Shipped", 2, "Shipped"]],
     "products.Line": ["struct", ["seller", "String"], ["product", "String"], ["quantity", "i64"],
         ["price", "i64"]]}})json",
     1, {"orders.OrderFrame", "products.Line"}

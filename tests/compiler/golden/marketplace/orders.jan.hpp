@@ -11,7 +11,7 @@
 
 namespace orders {
 
-enum class Stage : std::int32_t { Reserving = 0, Paying = 1, Packing = 2, Shipped = 3 };
+enum class Stage : std::int32_t { Paying = 0, Packing = 1, Shipped = 2 };
 
 struct Progress {
     janus::WorkflowStatus status{};
@@ -66,8 +66,7 @@ struct OrderRow {
 
 template <> struct janus::type_info<orders::Stage> {
     static constexpr std::string_view name = "orders.Stage";
-    static constexpr std::array<janus::EnumCase<orders::Stage>, 4> cases{{
-        {orders::Stage::Reserving, "Reserving"},
+    static constexpr std::array<janus::EnumCase<orders::Stage>, 3> cases{{
         {orders::Stage::Paying, "Paying"},
         {orders::Stage::Packing, "Packing"},
         {orders::Stage::Shipped, "Shipped"}}};

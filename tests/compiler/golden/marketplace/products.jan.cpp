@@ -203,12 +203,13 @@ template <> struct janus::actor_traits<products::Product>
     static constexpr janus::ViewColumn columns[]{
         {"seller", janus::ColumnType::text, janus::ColumnRole::key},
         {"name", janus::ColumnType::text, janus::ColumnRole::key},
-        {"stock", janus::ColumnType::integer, janus::ColumnRole::indexed},
-        {"price", janus::ColumnType::integer, janus::ColumnRole::plain},
-        {"reserved", janus::ColumnType::integer, janus::ColumnRole::plain},
-        {"sold", janus::ColumnType::integer, janus::ColumnRole::plain},
-        {"revenue", janus::ColumnType::integer, janus::ColumnRole::plain}};
-    static constexpr janus::GrainView view{name, "products", revision, columns};
+        {"stock", janus::ColumnType::integer, janus::ColumnRole::field},
+        {"price", janus::ColumnType::integer, janus::ColumnRole::field},
+        {"reserved", janus::ColumnType::integer, janus::ColumnRole::field},
+        {"sold", janus::ColumnType::integer, janus::ColumnRole::field},
+        {"revenue", janus::ColumnType::integer, janus::ColumnRole::field}};
+    static constexpr janus::ViewIndex indexes[]{{.fields = {"stock"}}};
+    static constexpr janus::GrainView view{name, "products", revision, columns, indexes};
     static constexpr std::string_view api_name = "Product";
     static constexpr std::array<std::string_view, 1> exposed_calls{"ProductMsg.Offer"};
     static constexpr std::array<std::string_view, 3> writing_messages{

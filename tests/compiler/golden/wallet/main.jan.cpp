@@ -367,9 +367,10 @@ template <> struct janus::actor_traits<main_::Account> : janus::actor_interface<
     using returned = janus::OneOf<main_::AccountMsg, main_::WebhookMsg>;
     static constexpr janus::ViewColumn columns[]{
         {"owner", janus::ColumnType::text, janus::ColumnRole::key},
-        {"city", janus::ColumnType::text, janus::ColumnRole::indexed, 1, 0x25cbfc4f},
-        {"balance", janus::ColumnType::integer, janus::ColumnRole::plain}};
-    static constexpr janus::GrainView view{name, "accounts", revision, columns};
+        {"city", janus::ColumnType::text, janus::ColumnRole::field, 1, 0x25cbfc4f},
+        {"balance", janus::ColumnType::integer, janus::ColumnRole::field}};
+    static constexpr janus::ViewIndex indexes[]{{.fields = {"city"}}};
+    static constexpr janus::GrainView view{name, "accounts", revision, columns, indexes};
 };
 template struct janus::grain_table<main_::Account>;
 
