@@ -1,7 +1,7 @@
 // The page of the marketplace. `janusc run` and `janusc build` generate api.js from the grains.
 import { connect } from "./api.js";
 
-const STAGES = ["Reserving", "Paying", "Packing", "Shipped"];
+const STAGES = ["Paying", "Packing", "Shipped"];
 const POLL_INTERVAL_MS = 2000;
 const SIGN_IN_ERRORS = { 401: "wrong password", 429: "too many attempts, so try again later" };
 

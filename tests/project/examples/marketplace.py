@@ -43,11 +43,12 @@ shoppers.stop()
 nodes[0].crash()
 nodes[2].crash()
 sites[:] = [site_of(start("d"))]
-for order in shoppers.orders:
+orders = [order for order in shoppers.orders if order.id]
+for order in orders:
     status = order.buyer.get(order.path() + "/Track")["status"]
     expect_equal((order.path(), status), (order.path(), order.status))
 
-order = shoppers.orders[0]
+order = orders[0]
 other = next(buyer for buyer in shoppers.buyers if buyer is not order.buyer)
 negative = {"seller": "ann", "product": "item1", "quantity": -1, "price": 138}
 offer = {"price": 1, "quantity": 1}

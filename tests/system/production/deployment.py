@@ -22,10 +22,10 @@ PARTITION_TIME = 8  # seconds, which is long enough for the other nodes to evict
 # The second version adds a field and a step to the workflow.
 SECOND_VERSION = {
     "    var failure: ?String\n": "    var failure: ?String\n    var is_screened := false\n",
-    "        stage = .Paying\n": (
+    "        stage = .Packing\n": (
         '        step.sleep("screen", 300.millis)?\n'
         "        is_screened = true\n"
-        "        stage = .Paying\n"
+        "        stage = .Packing\n"
     ),
 }
 

@@ -33,8 +33,8 @@ def practise_restore(deployment, shoppers):
 
     has_view = "SELECT to_regclass('products') IS NOT NULL"
     wait_until(lambda: server.sql(has_view) == "t", "the node has created the SQL views")
-    wait_until(lambda: all(order.id for order in started), "all checkouts have their ids")
-    open_orders = [order for order in started if order.id not in ended]
+    wait_until(lambda: all(order.id or order.status for order in started), "all checkouts end")
+    open_orders = [order for order in started if order.id and order.id not in ended]
 
     def find_errors():
         shipped = [order for order in ended.values() if order.status == "Done"]

@@ -9,7 +9,7 @@ import threading
 import time
 from dataclasses import dataclass
 
-from processes import expect, wait_until
+from processes import expect, expect_equal, wait_until
 
 SELLER_CODE = "invitation"
 ENVIRONMENT = {"JANUS_SESSION_KEY": "k" * 32, "JANUS_SELLER_CODE": SELLER_CODE}
@@ -18,7 +18,7 @@ PRICES = {  # in cents, by seller and product
     for index, seller in enumerate(["ann", "bob", "cy"])
     for number in range(4)
 }
-SCARCE_PRODUCT = ("ann", "item0")  # it is supplied so slowly that orders find it sold out
+SCARCE_PRODUCT = ("ann", "item0")  # it is supplied so slowly that buyers find it sold out
 AMPLE_SUPPLY = 1_000_000
 REQUEST_TIMEOUT = 7  # seconds; this is longer than the timeout of an ask
 RETRY_TIMEOUT = 90  # seconds; no fault of the drill lasts nearly as long
@@ -98,7 +98,7 @@ class Order:
     buyer: User
     quantities: dict  # by seller and product
     id: str | None = None
-    status: str | None = None  # the final status
+    status: str | None = None  # the final status, or "Refused" for a checkout that made no order
     failure: str | None = None
     was_stuck: bool = False
     progress: dict | None = None  # the latest value of the view, while the order is open
@@ -149,7 +149,7 @@ class Shoppers:
 
     def finished_count(self):
         self.check()
-        return sum(order.status is not None for order in self.orders)
+        return sum(order.status in FINAL_STATUSES for order in self.orders)
 
     def stop(self):
         """Starts no further checkout, and waits until every order has ended."""
@@ -185,18 +185,28 @@ class Shoppers:
         due = time.monotonic() + random.uniform(0, self._period)
         while not self.stopping.wait(due - time.monotonic()):
             due = time.monotonic() + self._period * random.uniform(0.5, 1.5)
-            self._follow(self._check_out(buyer))
+            order = self._check_out(buyer)
+            if order.id:
+                self._follow(order)
 
     def _check_out(self, buyer):
-        cart = f"/api/Cart/{buyer.name}"
         products = random.sample(list(PRICES), random.randint(1, 2))
         order = Order(buyer, {product: random.randint(1, 3) for product in products})
-        for (seller, name), quantity in order.quantities.items():
-            price = PRICES[seller, name]
-            buyer.call(cart + "/Put", seller=seller, product=name, quantity=quantity, price=price)
+        self._put(buyer, order.quantities)
         self.orders.append(order)
-        order.id = buyer.call(cart + "/CheckOut")
+        status, reply = buyer.request("POST", f"/api/Cart/{buyer.name}/CheckOut", {}, is_keyed=True)
+        if status == 200:
+            order.id = reply
+        else:
+            expect_equal((status, reply["error"]), (409, "sold_out"))
+            order.status, order.failure = "Refused", reply["error"]
+            self._put(buyer, dict.fromkeys(products, 0))
         return order
+
+    def _put(self, buyer, quantities):
+        for (seller, name), quantity in quantities.items():
+            line = {"seller": seller, "product": name, "price": PRICES[seller, name]}
+            buyer.call(f"/api/Cart/{buyer.name}/Put", quantity=quantity, **line)
 
     def _follow(self, order):
         will_cancel = random.random() < 0.1
