@@ -383,6 +383,26 @@ bool GrainHost::try_release(Cell& cell, std::function<NameRecord::State()> const
     return true;
 }
 
+namespace {
+
+// Only an `@atomic` arm can call `enlist` or assign a `@unique` field.
+void require_support_for_transactions(Store const& store,
+                                      std::vector<GrainType const*> const& types)
+{
+    for (GrainType const* const type : types) {
+        if (!type->atomic_messages.empty() && !store.has_one_database()) {
+            throw StoreError(fmt::format(
+                "the grain type {} handles {} in an `@atomic` arm, but Citus supports neither "
+                "transactions across grains nor `@unique`\n"
+                "Use plain PostgreSQL. Or use `post` or a workflow instead of `enlist`, and a "
+                "grain for each value instead of `@unique`.",
+                type->name, type->atomic_messages.front()));
+        }
+    }
+}
+
+} // namespace
+
 Store& GrainHost::store()
 {
     if (is_client(runtime_)) {
@@ -393,6 +413,9 @@ Store& GrainHost::store()
         std::unique_ptr<Store> opened = stores_ != nullptr ? stores_->open(store_address_, program_)
                                                            : open_store(store_address_, program_);
         compare_clocks(*opened, runtime_);
+        if (stores_ == nullptr) { // a simulation may link types that it never activates
+            require_support_for_transactions(*opened, types());
+        }
         StoreFeatures const features = opened->features();
         if (std::ranges::any_of(types(), &GrainType::exposed)) {
             if (features.views == nullptr) {

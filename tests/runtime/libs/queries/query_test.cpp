@@ -110,6 +110,19 @@ TEST_CASE("a program with an index refuses an engine without views", "[query]")
                       Catch::Matchers::ContainsSubstring("does not support `@index`"));
 }
 
+TEST_CASE("a program with an atomic arm refuses a store on Citus", "[query]")
+{
+    static constexpr std::array<std::string_view, 1> atomic{"PlayerMsg.Trade"};
+    janus::detail::GrainType trader = *program<1>()->grains[0];
+    trader.atomic_messages = atomic;
+    janus::detail::ProgramTypes const types{{&trader}, program<1>()->messages};
+    PostgresqlBuckets const citus;
+    janus::ActorSystem system(Run<1>::options_for(citus.url()), {.types = &types});
+    using Catch::Matchers::ContainsSubstring;
+    CHECK_THROWS_WITH(janus::detail::host_of(system.runtime()).store(),
+                      ContainsSubstring("PlayerMsg.Trade") && ContainsSubstring("use `post`"));
+}
+
 TEST_CASE("a query refuses values that no index holds", "[query]")
 {
     using janus::detail::ColumnValue;
