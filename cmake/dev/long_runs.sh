@@ -28,13 +28,14 @@ run_seeds() { # PROGRAM SEEDS [OPTION...]
 }
 
 command_sim() {
-    local preset=clang seeds=1000 arguments=() options=()
+    local preset=clang seeds=1000 arguments=() options=() workload=()
     ! choose_build "${1:-}" || shift
-    if [[ ! "${1:-}" =~ ^(supervision|cluster|grains|callers|membership)$ ]]; then
+    if [[ ! "${1:-}" =~ ^(supervision|cluster|grains|transactions|callers|membership)$ ]]; then
         help_for sim >&2
         exit 2
     fi
     local target="sim_$1"
+    [[ "$1" != transactions ]] || target=sim_grains workload=(--transactions)
     [[ "$1" != membership ]] || seeds=1 # one seed takes minutes
     shift
     while (($# > 0)); do
@@ -50,6 +51,7 @@ command_sim() {
     [[ "$seeds" =~ ^[1-9][0-9]*$ ]] || fail "sim: --seeds needs a number" 2
     [[ "$target" == sim_callers ]] || ((${#options[@]} == 0)) ||
         fail "sim: only callers takes ${options[0]}" 2
+    options+=(${workload[@]+"${workload[@]}"})
     set_up_for "$preset"
     build "$preset" "$target"
     local program="$root/build/$preset/bin/$target"

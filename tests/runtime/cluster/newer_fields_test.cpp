@@ -253,9 +253,9 @@ private:
         World::Settings made = world_test::Cluster::settings(3, "none");
         made.types = &types;
         made.replication = Replication::none;
-        made.on_stored = [this](janus::StoreKey const& key) {
-            if (key.type == "newer.Strict") {
-                janus::StoreRow& row = sim.world.store().rows().at(key);
+        made.on_stored = [this](janus::StoreWrite const& write) {
+            if (write.key.type == "newer.Strict") {
+                janus::StoreRow& row = sim.world.store().rows().at(write.key);
                 if (newer_members_.contains(row.owner)) {
                     add_newer_fields(row);
                 }

@@ -38,13 +38,19 @@ set(pairs "${JANUS_TEST_PREFIX}simulations/every pair of grain parts meets every
 set(mixed "${JANUS_TEST_PREFIX}simulations/random combinations of grain features")
 add_test(NAME "${pairs}" COMMAND sim_grains --pairs)
 add_test(NAME "${mixed}" COMMAND sim_grains --seeds 36)
-set_tests_properties("${pairs}" "${mixed}" PROPERTIES LABELS simulations TIMEOUT 300)
+set(transactions "${JANUS_TEST_PREFIX}simulations/transactions are serialisable")
+add_test(NAME "${transactions}" COMMAND sim_grains --transactions --seeds 100)
+set_tests_properties("${pairs}" "${mixed}" "${transactions}"
+  PROPERTIES LABELS simulations TIMEOUT 300)
 if(JANUS_PLANTED_BUGS)
   set(bugs "${JANUS_TEST_PREFIX}simulations/the planted bugs of workflows are found")
   add_test(NAME "${bugs}" COMMAND sim_grains --bugs --seeds 2000)
   set(api_bugs "${JANUS_TEST_PREFIX}simulations/the planted bugs of calls and views are found")
   add_test(NAME "${api_bugs}" COMMAND sim_grains --bugs --browsers --seeds 2000)
-  set_tests_properties("${bugs}" "${api_bugs}" PROPERTIES LABELS simulations TIMEOUT 300)
+  set(transaction_bugs "${JANUS_TEST_PREFIX}simulations/the planted bugs of transactions are found")
+  add_test(NAME "${transaction_bugs}" COMMAND sim_grains --bugs --transactions --seeds 2000)
+  set_tests_properties("${bugs}" "${api_bugs}" "${transaction_bugs}"
+    PROPERTIES LABELS simulations TIMEOUT 300)
 endif()
 
 janus_folder_sources(caller_sources "${CMAKE_CURRENT_SOURCE_DIR}/callers")
@@ -66,7 +72,7 @@ add_test(NAME "${members} 66 nodes" COMMAND sim_membership --nodes 66 --only cra
 set_tests_properties("${members} 12 nodes" "${members} 66 nodes"
   PROPERTIES LABELS simulations TIMEOUT 600)
 
-foreach(subject posts claims)
+foreach(subject posts claims transactions)
   set(model "${JANUS_TEST_PREFIX}simulations/the model of ${subject}")
   add_test(NAME "${model}" COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/${subject}_model.py")
   set_tests_properties("${model}" PROPERTIES LABELS simulations TIMEOUT 300)

@@ -64,6 +64,27 @@ Job& draw_call(Ledger& ledger, Way way, std::int64_t grain)
     return job;
 }
 
+// Returns the etag of each row that has expired, by the number of its grain.
+std::map<std::int64_t, std::uint64_t> expired_rows(Ledger& ledger, Rows const& rows)
+{
+    janus::RowTime const now(janus::nanoseconds(ledger.clock.wall_nanoseconds()).millis());
+    std::map<std::int64_t, std::uint64_t> etags;
+    for (std::int64_t grain = 0; grain < first_lazy_grain; ++grain) {
+        auto const stored = rows.find(
+            {std::string(type_name_of(grain)), *janus::detail::encode_key(std::tuple{grain})});
+        if (!ledger.plan.expires(grain) || stored == rows.end()) {
+            continue;
+        }
+        janus::StoreRow const& row = stored->second;
+        // A row that waits for a reminder or a post is due sooner after its write.
+        if (row.has_fields() && row.next_reminder >= row.stored_at + expiry_time &&
+            now > std::max(row.next_reminder, row.stored_at + janus::divide(expiry_time * 9, 8))) {
+            etags[grain] = row.etag;
+        }
+    }
+    return etags;
+}
+
 } // namespace
 
 janus::Task<janus::Result<std::int64_t>> request(Ledger& ledger, Job& job, Duration timeout)
@@ -111,7 +132,7 @@ janus::Behaviour check_query(Ledger& ledger, Rows const& rows)
     for (std::int64_t grain = 0; grain < first_lazy_grain; ++grain) {
         confirmed[grain] = ledger.record(grain).last_confirmed;
     }
-    std::int64_t const start_ms = janus::nanoseconds(ledger.clock.wall_nanoseconds()).millis();
+    auto const expired_before = expired_rows(ledger, rows);
     auto querying = query_subjects();
     auto const found = co_await querying;
     ledger.expect(found.is_ok() || !ledger.plan.is_calm(), Rule::coverage,
@@ -121,17 +142,13 @@ janus::Behaviour check_query(Ledger& ledger, Rows const& rows)
         co_return;
     }
     std::map<std::int64_t, std::int64_t> values;
+    auto const expired_after = expired_rows(ledger, rows);
     for (SubjectRow const& row : *found) {
         values[row.key] = row.last_turn;
-        // A row that waits for a reminder or a post is due sooner after its write.
-        auto const stored = rows.find(
-            {std::string(type_name_of(0)), *janus::detail::encode_key(std::tuple{row.key})});
-        bool const has_expired =
-            ledger.plan.expires(row.key) && stored != rows.end() && stored->second.has_fields() &&
-            stored->second.next_reminder >= stored->second.stored_at + expiry_time &&
-            janus::RowTime(start_ms) >
-                std::max(stored->second.next_reminder,
-                         stored->second.stored_at + janus::divide(expiry_time * 9, 8));
+        // The query may have read any version of a row that a write or a failover has changed.
+        bool const has_expired = expired_before.contains(row.key) &&
+                                 expired_after.contains(row.key) &&
+                                 expired_before.at(row.key) == expired_after.at(row.key);
         ledger.expect(!has_expired, Rule::bookkeeping, "a query returns a grain that has expired",
                       fmt::format("grain {}", row.key));
     }

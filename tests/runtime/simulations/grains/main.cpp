@@ -9,16 +9,19 @@
 #include "api/instrumentation.hpp"
 #include "commit/grain_bugs.hpp"
 #include "seams/processes.hpp"
+#include "transactions/workload.hpp"
 #include "workflows/workflows.hpp"
 #include "workload.hpp"
 
 namespace {
 
 constexpr char const* usage =
-    R"(usage: sim_grains [--pairs] [--bugs] [--browsers] [--first SEED] [--seeds N] [--seed SEED]
+    R"(usage: sim_grains [--pairs | --browsers | --transactions] [--bugs]
+                  [--first SEED] [--seeds N] [--seed SEED]
   --pairs   only take each pair of parts through each event, without other features or faults
   --bugs    plant each bug of turns and workflows, and fail unless one of the seeds finds it
   --browsers  give every seed browsers; with --bugs, plant the bugs of calls and views
+  --transactions  run the workload of transactions instead; with --bugs, plant their bugs
   --first   the first seed (default: 1)
   --seeds   the number of seeds (default: one for each pair and event)
   --seed    run only this seed, and show its events
@@ -30,6 +33,7 @@ struct Arguments {
     bool is_pair_only = false;
     bool plants_bugs = false;
     bool has_browsers = false;
+    bool has_transactions = false;
     bool is_verbose = false;
 };
 
@@ -38,8 +42,8 @@ std::optional<Arguments> parse(std::span<char*> words)
     Arguments parsed;
     for (std::size_t i = 1; i < words.size(); ++i) {
         std::string_view const option = words[i];
-        if (option == "--browsers") {
-            parsed.has_browsers = true;
+        if (option == "--browsers" || option == "--transactions") {
+            (option == "--browsers" ? parsed.has_browsers : parsed.has_transactions) = true;
             continue;
         }
         if (option == "--pairs" || option == "--bugs") {
@@ -146,6 +150,14 @@ int main(int argc, char** argv)
     if (!arguments) {
         fmt::print(stderr, "{}", usage);
         return 2;
+    }
+    if (arguments->has_transactions) {
+        using namespace transaction_workload;
+        bool const has_passed =
+            arguments->plants_bugs
+                ? find_planted_bugs(arguments->first, arguments->seeds)
+                : check_seeds(arguments->first, arguments->seeds, arguments->is_verbose);
+        return has_passed ? 0 : 1;
     }
     if (arguments->plants_bugs) {
         return search_for_bugs(*arguments);

@@ -69,20 +69,23 @@ void Subject::check_state() const
            "a new field has the value of a turn that was rolled back");
 }
 
-// -- hooks
-
-void Subject::on_activate()
+// A denied call loads the grain without `on_activate`, so the ledger would otherwise not learn
+// which unconfirmed turns a crash has undone. An empty state proves nothing, because the front end
+// also runs `on_authorize` on a new object.
+void Subject::note_loaded_state() const
 {
-    note("is activated");
+    if (!has_activated_ && last_turn_ != 0 && last_turn_ != record().stored.value() &&
+        plan().is_lossy() && !is_evicted()) {
+        note("is loaded");
+        become_current();
+    }
+}
+
+// Makes the ledger follow this object, whose state has just been loaded.
+void Subject::become_current() const
+{
     GrainRecord& known = record();
-    if (is_evicted()) { // a node that was suspended may finish a load, but stays silent
-        known.object = known.object == this ? nullptr : known.object; // an address may be reused
-        return;
-    }
     known.object = this;
-    if (ledger->now() < ledger->watched_until) {
-        known.expiries_since_use = 0;
-    }
     // A grain that is killed while it expires is erased without its hook.
     if (Turn const* const last = known.stored.last_turn();
         plan().has(Feature::kills) && plan().expires(key_) && last_turn_ == 0 &&
@@ -104,6 +107,23 @@ void Subject::on_activate()
                plan().persist_of(key_) != Persist::turn || ledger->has_lost_session,
            Rule::atomicity, "the stored and the replicated fields are from different turns");
     check_state();
+}
+
+// -- hooks
+
+void Subject::on_activate()
+{
+    note("is activated");
+    has_activated_ = true;
+    GrainRecord& known = record();
+    if (is_evicted()) { // a node that was suspended may finish a load, but stays silent
+        known.object = known.object == this ? nullptr : known.object; // an address may be reused
+        return;
+    }
+    if (ledger->now() < ledger->watched_until) {
+        known.expiries_since_use = 0;
+    }
+    become_current();
     if (plan().has(Feature::hooks)) {
         ++hook_runs_;
     }

@@ -27,6 +27,7 @@ public:
     void on_returned(janus::GrainRef<JobMsg> const&, JobMsg message, janus::AskError const& error);
     bool on_authorize(janus::Caller const& caller, SubjectMsg const&) const
     {
+        note_loaded_state();
         return admits(caller.id.view(), last_turn_);
     }
     void janus_view(SubjectMsg& message) const
@@ -68,6 +69,8 @@ private:
     void note(std::string_view what) const;
     void expect(bool holds, Rule rule, std::string_view problem) const;
     void check_state() const;
+    void note_loaded_state() const;
+    void become_current() const;
 
     janus::Task<janus::Result<std::int64_t>> handle(Job& job);
     janus::Task<> handle_call(JobCall& call);
@@ -82,6 +85,7 @@ private:
     void expire();
 
     std::int64_t key_;
+    bool has_activated_ = false;
     std::int64_t last_turn_ = 0;
     std::int64_t session_turn_ = 0;
     bool has_added_field_ = is_upgraded_node();
@@ -101,8 +105,9 @@ template <> struct janus::actor_traits<grain_workload::Subject> {
     static constexpr std::string_view name = "workload.Subject";
     static constexpr std::array<janus::ViewColumn, 2> columns{
         {{"key", janus::ColumnType::integer, janus::ColumnRole::key},
-         {"last_turn", janus::ColumnType::integer, janus::ColumnRole::indexed}}};
-    static constexpr janus::GrainView view{name, "", 1, columns};
+         {"last_turn", janus::ColumnType::integer, janus::ColumnRole::field}}};
+    static constexpr janus::ViewIndex indexes[]{{.fields = {"last_turn"}}};
+    static constexpr janus::GrainView view{name, "", 1, columns, indexes};
     static constexpr std::array<std::string_view, 2> writing_messages{"JobMsg.Call", "JobMsg.Tell"};
     static constexpr std::string_view api_name = "Subject";
     static constexpr std::array<std::string_view, 1> exposed_calls{"JobMsg.Call"};

@@ -86,7 +86,7 @@ private:
         made.drains_like_signal = true;
         // Unlike a real timeout, this fault also ends an activation that waits with a suspect.
         made.has_quarantine = !plan_.faults.has("deactivate");
-        made.on_stored = [this](janus::StoreKey const& key) { count_recorded_attempts(key); };
+        made.on_stored = [this](janus::StoreWrite const& one) { count_recorded_attempts(one.key); };
         return made;
     }
 

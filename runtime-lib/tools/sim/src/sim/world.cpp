@@ -112,6 +112,7 @@ struct World::Machine {
     {}
 };
 
+// Each part adds an arbitrary offset to the seed, so that the parts draw different numbers.
 World::World(std::uint64_t seed, Settings settings, Log& log, Output& output, SimEvents& events,
              ManualClock& clock)
     : seed_(seed), settings_(std::move(settings)), log_(log), output_(output), clock_(clock),
@@ -127,7 +128,7 @@ World::World(std::uint64_t seed, Settings settings, Log& log, Output& output, Si
                       check_.checks.commits.stored(write.write_id);
                       check_.checks.sessions.stored(write);
                       if (settings_.on_stored) {
-                          settings_.on_stored(write.key);
+                          settings_.on_stored(write);
                       }
                   }},
              replication_for(settings_, seed), is_store_sharded(settings_, seed))
@@ -159,6 +160,7 @@ World::World(std::uint64_t seed, Settings settings, Log& log, Output& output, Si
         });
     }
     store_.failing_exchange = settings_.failing_exchange;
+    store_.planted = settings_.faults.planted;
     for (std::size_t i = 0; i < settings_.nodes; ++i) {
         start_another();
     }

@@ -63,8 +63,8 @@ public:
         // Gives the nodes of a cluster a quarantine, for a test whose handlers crash their nodes.
         bool has_quarantine = false;
         Stores* stores = nullptr; // opens the store of a single node, unless it is null
-        // Is called after each write to the ModelStore.
-        std::function<void(StoreKey const&)> on_stored{};
+        // Is called for each write to the ModelStore, after all rows of its group have changed.
+        std::function<void(StoreWrite const&)> on_stored{};
         DrawnThresholds thresholds = DrawnThresholds::none;
     };
 

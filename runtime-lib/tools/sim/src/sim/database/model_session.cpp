@@ -184,6 +184,7 @@ void ModelQueue::pause(Duration time)
 
 // -- ModelSession
 
+// The session's access to the membership table, whose requests take virtual time.
 class ModelSession::Table final : public MemberTable {
 public:
     explicit Table(ModelSession& session) : session_(session) {}
@@ -207,6 +208,7 @@ private:
     // Returns the key under which the table's single document is locked.
     static StoreKey membership_row() { return {"", "members"}; }
 
+    // A request usually takes up to 2 ms, and occasionally up to 200 ms.
     static std::int64_t after_delay(ModelStore& model)
     {
         std::uint64_t const max_delay = model.random_.one_in(64) ? 200'000'000 : 2'000'000;
@@ -361,6 +363,25 @@ void ModelSession::load(StoreKey key, Loaded done)
            [key](Store& rows, Loaded const& report) { rows.load(key, report); });
 }
 
+StoreWrite ModelSession::with_planted_bugs(StoreWrite write) const
+{
+    if (!write.guests || !model_.planted) {
+        return write;
+    }
+    write.guests = std::make_shared<std::vector<GuestWrite>>(*write.guests);
+    if (model_.has_bug(bugs::ignores_owner_of_guest)) {
+        for (GuestWrite& guest : *write.guests) {
+            guest.owner = present_row(guest.write.key).owner;
+            guest.write.epoch = present_row(guest.write.key).epoch;
+        }
+    } else if (model_.has_bug(bugs::splits_group)) {
+        std::erase_if(*write.guests, [this](GuestWrite const& guest) {
+            return present_row(guest.write.key).etag != guest.write.expect_etag;
+        });
+    }
+    return write;
+}
+
 void ModelSession::commit(StoreWrite write, Committed done)
 {
     if (write.guests && !has_one_database()) {
@@ -371,7 +392,9 @@ void ModelSession::commit(StoreWrite write, Committed done)
         target.guests.push_back(guest.write.key);
     }
     submit(std::move(target), std::move(done), [this, write](Store& rows, Committed const& report) {
-        rows.commit(write, [&](CommitResult result) {
+        StoreWrite const applied = with_planted_bugs(write);
+        rows.commit(applied, [&](CommitResult result) {
+            model_.refused_duplicates += result.status == StoreStatus::duplicate ? 1 : 0;
             if (result.status == StoreStatus::conflict) {
                 result.failure = {"another process has written a grain that is active here.", true};
             }
@@ -383,8 +406,8 @@ void ModelSession::commit(StoreWrite write, Committed done)
                     std::exchange(notify_, nullptr)();
                 }
             };
-            on_row(write);
-            for (GuestWrite const& guest : guests_of(write)) {
+            on_row(applied);
+            for (GuestWrite const& guest : guests_of(applied)) {
                 on_row(guest.write);
             }
             report(std::move(result));

@@ -150,6 +150,7 @@ private:
     Target write_to(StoreKey const& key) const;
     bool try_pass_locks(std::vector<StoreKey> const& rows);
     StoreRow present_row(StoreKey const& key) const;
+    StoreWrite with_planted_bugs(StoreWrite write) const;
     bool try_stall(Connection connection, std::vector<StoreKey> const& rows,
                    std::function<void(bool is_rolled_back)> resume);
     void compare_clocks();

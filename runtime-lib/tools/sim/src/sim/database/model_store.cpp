@@ -425,7 +425,8 @@ void ModelStore::check_for_loss(std::size_t node)
     ModelServer& server = server_of(node);
     std::uint64_t& counter = server.table.counters[node];
     Watch& watch = watches_[node];
-    if (std::exchange(watch.timeline, server.timeline) != server.timeline) {
+    if (std::exchange(watch.timeline, server.timeline) != server.timeline &&
+        !has_bug(bugs::hides_lost_commits)) {
         watch.may_have_lost |= !watch.was_synchronous || counter < watch.counter;
     }
     watch.was_synchronous = replication == Replication::synchronous;

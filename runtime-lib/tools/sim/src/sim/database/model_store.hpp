@@ -16,6 +16,7 @@
 #include <janus/values/time_values.hpp>
 
 #include "membership/membership_view.hpp"
+#include "seams/planted_bugs.hpp"
 #include "sim/seeded_random.hpp"
 #include "sim/timeline.hpp"
 #include "store/member_table.hpp"
@@ -24,6 +25,13 @@
 namespace janus::detail {
 
 class ModelSession;
+
+// These planted bugs make the simulated store break a promise on which transactions rely.
+namespace bugs {
+inline constexpr PlantedBug ignores_owner_of_guest{"ignores_owner_of_guest", PlantedBug::always};
+inline constexpr PlantedBug splits_group{"splits_group", PlantedBug::always};
+inline constexpr PlantedBug hides_lost_commits{"hides_lost_commits", PlantedBug::always};
+} // namespace bugs
 
 /// ModelServer holds the data of one simulated database server: the rows of the grains and the
 /// membership table.
@@ -301,6 +309,8 @@ public:
     bool is_split_off(NodeId member) const;
     std::size_t failovers() const noexcept { return failovers_; }
     std::map<StoreKey, StoreRow>& rows() { return primary_.rows.all(); }
+    /// Returns the rows that the last asynchronous failover has left to the isolated nodes.
+    std::map<StoreKey, StoreRow>& rows_of_former_primary() { return old_primary_.rows.all(); }
     MembershipView const& membership() const noexcept { return primary_.table.membership; }
     ModelShards& shards() noexcept { return shards_; }
     ModelLocks& locks() noexcept { return locks_; }
@@ -309,6 +319,8 @@ public:
     ServiceTimes service_times;
     /// If it is positive, the response to the membership transaction with this number is lost.
     std::int64_t failing_exchange = 0;
+    std::optional<PlantedBug> planted;
+    std::size_t refused_duplicates = 0; ///< Counts the writes that a unique index has refused.
 
 private:
     friend class ModelQueue;
@@ -334,6 +346,7 @@ private:
         std::size_t followed_failovers = 0; // as of its last report of the primary's timeline
     };
 
+    bool has_bug(PlantedBug bug) const { return has_planted_bugs && planted == bug; }
     ModelServer& server_of(std::size_t node);
     void check_for_loss(std::size_t node);
     void written(ModelServer const& server, StoreWrite const& write, NodeId writer);

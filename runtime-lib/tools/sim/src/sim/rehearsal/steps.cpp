@@ -23,6 +23,7 @@
 #include "sim/rehearsal/successor.hpp"
 #include "sim/world.hpp"
 #include "store/hashes.hpp"
+#include "store/view/unique_values.hpp"
 
 namespace janus::detail::rehearsal {
 
@@ -74,8 +75,27 @@ private:
             written.checksum = checksum_of(written.bytes);
             written.revision = std::max(row.revision, grain.type().revision);
             ++written.etag;
+            check_unique_values(grain, *state.object);
         }
         throw PropagatedExit{ExitReason{ExitReason::shutdown{}}};
+    }
+
+    void check_unique_values(GrainContext const& grain, Grain const& object)
+    {
+        GrainType const& type = grain.type();
+        if (type.exposed == nullptr || !type.exposed->view.has_unique_index()) {
+            return;
+        }
+        ColumnValues values;
+        object.expose(values);
+        if (auto const found = duplicates_[&type].add(type.exposed->view, grain.key(), values)) {
+            StoredGrain const earlier(StoreKey{std::string(type.name), found->earlier_key});
+            result_.defects.push_back(
+                earlier.defect(DefectKind::duplicate_value,
+                               fmt::format("{} and {} have the same `{}`, which must be unique",
+                                           earlier.title(), grain.text(), found->fields),
+                               found->fields));
+        }
     }
 
     void on_warning(StoredGrain const& grain, std::string_view line) override
@@ -125,6 +145,7 @@ private:
 
     Snapshot const& snapshot_;
     std::map<StoreKey, std::string> causes_; // the last warning of each grain
+    std::map<GrainType const*, DuplicateFinder> duplicates_;
     StepResult result_;
 };
 
@@ -198,7 +219,7 @@ private:
         }
         made.always_models_store = true;
         made.drains_like_signal = true;
-        made.on_stored = [this](StoreKey const& row) { on_stored(row); };
+        made.on_stored = [this](StoreWrite const& write) { on_stored(write.key); };
         return made;
     }
 
