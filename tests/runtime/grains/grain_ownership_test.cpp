@@ -1,10 +1,13 @@
 #include <catch2.hpp>
 
+#include <chrono>
+#include <future>
 #include <memory>
 
 #include <janus/system.hpp>
 
 #include "../stores/temporary_folder.hpp"
+#include "quarantine/attempt_ledger.hpp"
 #include "sample_grains.hpp"
 
 namespace {
@@ -61,4 +64,32 @@ TEST_CASE("a grain that stored nothing is released when it deactivates", "[grain
     }
     deposit_for_ann(second, 2);
     CHECK(is_elsewhere(first));
+}
+
+TEST_CASE("the first call of a host in C++ activates no quarantined grain", "[grain][sqlite]")
+{
+    using janus::detail::LedgerEntry;
+    TemporaryFolder const folder;
+    ActorSystem system(options_with(folder.file("store.db")));
+    {
+        auto const store = janus::open_sqlite_store(folder.file("store.db"));
+        auto const kind = janus::detail::WorkKind::activation;
+        janus::StoreKey const ann{"sample.Account",
+                                  *janus::detail::encode_key(std::tuple{janus::String("ann")})};
+        std::int64_t const now =
+            std::chrono::system_clock::now().time_since_epoch() / std::chrono::milliseconds(1);
+        LedgerEntry const entry{.subject = janus::detail::subject_of(ann, kind, {}),
+                                .kind = static_cast<std::uint8_t>(kind),
+                                .state = LedgerEntry::quarantined,
+                                .at = now};
+        std::promise<janus::StoreStatus> status;
+        janus::detail::replace_ledger(*store, {}, {entry}, now, [&](janus::CommitResult result) {
+            status.set_value(result.status);
+        });
+        REQUIRE(status.get_future().get() == janus::StoreStatus::done);
+    }
+    int const activations = sample::hooks.activated;
+    CHECK(balance_of_ann(system).is_error());
+    CHECK(sample::hooks.activated == activations);
+    CHECK(system.grain<Account>(janus::String("bob")).ask_blocking(AccountMsg::Balance{}).is_ok());
 }

@@ -17,6 +17,7 @@
 #include "actor/failure.hpp"
 #include "message/mailbox/receiving.hpp"
 #include "message/runtime.hpp"
+#include "message/signal.hpp"
 #include "seams/backoff.hpp"
 #include "store/grain_thresholds.hpp"
 #include "store/store_call.hpp"
@@ -437,8 +438,8 @@ constexpr Duration ledger_poll_interval = seconds(2);
 // Most failures are conflicts with another node, whose write takes a few milliseconds.
 constexpr Duration min_ledger_backoff = milliseconds(2);
 constexpr Duration max_ledger_backoff = milliseconds(250);
-// The longest time for which a shutdown waits for the last write of the ledger.
-// An unreachable shard of the store must not keep a node from starting or stopping.
+// These limit the waits for the first reading and the last write of the ledger, because an
+// unreachable shard of the store must not keep a node from starting or stopping.
 constexpr Duration ledger_load_time = seconds(3);
 constexpr Duration ledger_flush_time = seconds(1);
 
@@ -531,7 +532,30 @@ void Quarantine::refresh()
 void Quarantine::load()
 {
     refresh();
-    poll_until(host_.runtime(), ledger_load_time, [this] { return is_loaded_.load(); });
+    poll_until(host_.runtime(), ledger_load_time, [this] { return is_loaded(); });
+    end_loading();
+}
+
+void Quarantine::wake_when_loaded(Address grain)
+{
+    refresh();
+    LockGuard const guard(lock_);
+    if (!is_loaded()) {
+        awaiting_load_.push_back(grain);
+    }
+}
+
+void Quarantine::end_loading()
+{
+    std::vector<Address> grains;
+    {
+        LockGuard const guard(lock_);
+        is_loaded_ = true;
+        grains.swap(awaiting_load_);
+    }
+    for (Address const grain : grains) {
+        post_call(grain, make_call([](Cell&) {}));
+    }
 }
 
 void Quarantine::flush()
@@ -608,6 +632,7 @@ Task<StoreStatus> Quarantine::run_round()
         co_return result.status;
     }
     publish(planned);
+    end_loading();
     co_return StoreStatus::done;
 }
 
@@ -640,7 +665,6 @@ void Quarantine::publish(AttemptLedger const& ledger)
     states_ = std::move(states);
     quarantined_ = std::move(present);
     queue_.confirm();
-    is_loaded_ = true;
 }
 
 void note_process_loss(Runtime& runtime)
@@ -694,6 +718,9 @@ public:
 
     std::optional<PolledTask<bool>> load(StoreRow const& row) override
     {
+        if (Quarantine& quarantine = grain_.runtime().get<Quarantine>(); !quarantine.is_loaded()) {
+            return load_after_ledger(quarantine, row);
+        }
         auto const state = listed_state(grain_, WorkKind::activation, {});
         if (state == LedgerEntry::quarantined) {
             refuse();
@@ -737,6 +764,22 @@ private:
     {
         throw EscapedError(Error("Quarantined", "the activation of this grain has ended several "
                                                 "processes; see `janusc state quarantine ls`"));
+    }
+
+    // A host that is written in C++ opens its store, and so the ledger, only for its first grain.
+    PolledTask<bool> load_after_ledger(Quarantine& quarantine, StoreRow const& row)
+    {
+        if (grain_.route() != nullptr || grain_.host().store().is_shared()) {
+            quarantine.wake_when_loaded(address_of(grain_.cell()));
+            Countdown const limit(grain_.cell(), ledger_load_time);
+            co_await until([&] { return quarantine.is_loaded(); }, limit);
+        }
+        quarantine.end_loading();
+        if (std::optional<PolledTask<bool>> task = load(row)) {
+            PolledTask<bool> loading = *std::move(task);
+            co_return co_await loading;
+        }
+        co_return true;
     }
 
     // A caller does not wait in the queue, because it may be the suspect that holds the queue up.
@@ -787,12 +830,13 @@ public:
     }
     void before_activation(GrainActivation& grain) const override
     {
-        if (grain.runtime().find<Quarantine>() == nullptr ||
-            grain.type().persist == Persist::never) {
+        Quarantine const* const quarantine = grain.runtime().find<Quarantine>();
+        if (quarantine == nullptr || grain.type().persist == Persist::never) {
             return;
         }
         ActivationCause const cause = cause_in_mailbox(grain);
-        if (cause != ActivationCause::caller || listed_state(grain, WorkKind::activation, {})) {
+        if (cause != ActivationCause::caller || !quarantine->is_loaded() ||
+            listed_state(grain, WorkKind::activation, {})) {
             ensure(grain).set_cause(cause);
         }
     }

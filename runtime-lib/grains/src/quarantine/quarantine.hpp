@@ -159,9 +159,15 @@ public:
     void note_stop_request();
     /// Reads the ledger in the background. The store must be open.
     void refresh();
-    /// Calls `refresh`, and waits briefly for its result. Until then a caller could activate a
-    /// quarantined grain. Call it before `main`, from outside the workers.
+    /// Calls `refresh`, and waits briefly for its result, so that no activation has to. Call it
+    /// from outside the workers.
     void load();
+    /// Returns false while an activation must wait for the first reading of the ledger.
+    bool is_loaded() const { return is_loaded_.load(); }
+    /// Calls `refresh`, and wakes the grain when `is_loaded` has become true.
+    void wake_when_loaded(Address grain);
+    /// Makes `is_loaded` true, also if the ledger does not exist or has not been read in time.
+    void end_loading();
     /// Waits briefly until the ledger lists no attempt of this process. Call it at shutdown.
     void flush();
     /// See `AttemptQueue::waiting_count`.
@@ -193,6 +199,7 @@ private:
     AttemptQueue queue_;
     std::map<std::uint64_t, LedgerEntry::State> states_; // by subject
     std::vector<LedgerEntry> quarantined_;
+    std::vector<Address> awaiting_load_;
 };
 
 /// Calls `Quarantine::note_loss` if the node has a quarantine.
