@@ -68,7 +68,9 @@ public:
         } else if (stage == NodeStage::storage) {
             host_->close();
             if (abandon_unstored_work(*host_)) {
-                node_.record_lost_work();
+                node_.record_lost_work(); // the log has the cause and the counts already
+            } else {
+                report_unfinished_grains(node_.runtime());
             }
         } else if (stage == NodeStage::objects) {
             memory_watch_.reset();

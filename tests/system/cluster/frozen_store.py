@@ -28,6 +28,7 @@ hasty.await_log("^3000 calls have failed")
 hasty.signal(signal.SIGTERM)
 hasty.expect_exit(1)
 expect(hasty.logged("the program ends while the store is away"), "the loss was not reported")
+expect_equal(hasty.logged("shutdown: .*(?:did not stop in time|are lost)"), [])
 
 patient.await_log("first to wait for the store")
 server.process.resume()

@@ -349,6 +349,11 @@ private:
 
 } // namespace
 
+void report_unfinished_grains(Runtime& runtime)
+{
+    report_unfinished(runtime, {Owner::grain});
+}
+
 void start_service(Runtime& runtime, std::unique_ptr<Body> service)
 {
     // It has no number, so that the numbers of the actors of the program do not depend on it.
@@ -574,7 +579,6 @@ void Node::stop_stage(NodeStage stage)
     } else if (stage == NodeStage::monitoring) {
         handler_scan_.reset();
     } else if (stage == NodeStage::workers) {
-        report_unfinished(*runtime_, {Owner::grain});
         runtime_->stop_threads();
         runtime_->get<TaskFailures>().close();
         finish_backtraces();

@@ -200,6 +200,9 @@ inline constexpr Duration startup_poll_interval = milliseconds(50);
 /// Runs a service of the runtime, which is neither listed nor stopped with the program's actors.
 void start_service(Runtime& runtime, std::unique_ptr<Body> service);
 
+/// Logs the grains that are still active at the end of a shutdown, if there are any.
+void report_unfinished_grains(Runtime& runtime);
+
 /// Waits until the node serves or stops, but at most for `limit`.
 Task<> wait_while_starting(Runtime& runtime, Duration limit);
 
