@@ -6,19 +6,20 @@ from nodes import configure, fetch, join, request
 from processes import expect, expect_equal, run, wait_until
 
 
-def start(name, text):
-    Path(name).mkdir()
-    Path(name, "bags.jan").write_text(text)
-    node = join(name, "janusc", "run", f"{name}/bags.jan")
+def start(name, version):
+    node = join(name, "janusc", "run", f"{version}/bags.jan")
     node.url = "http://127.0.0.1:" + node.await_log(r"^port (\d+)")
     return node
 
 
 configure(cluster="bags", store="bags.db")
 source = Path(__file__).with_suffix(".jan").read_text()
-old = start("old", source)
+for version, text in {"old": source, "new": source.replace("//next ", "")}.items():
+    Path(version).mkdir()
+    Path(version, "bags.jan").write_text(text)
+old = start("old", "old")
 run("janusc", "cluster", "pause-rebalancing")
-new = start("new", source.replace("//next ", ""))
+new = start("new", "new")
 
 outcomes = dict(new.logged(r"^= (.*): (.*)"))
 refused = {what for what, outcome in outcomes.items() if outcome == "Err(Unhandled)"}
@@ -35,12 +36,27 @@ expect_equal(
 fetch(f"{old.url}/copy/cat")
 old.await_log("is stuck at the step 'read': the result of that step has a field")
 
-# The old version keeps the level in the state, but could not put it into a post.
-expect(fetch(f"{old.url}/pass/cat").startswith("Err("), "the old version has posted an item")
+expect("not_capable" in fetch(f"{old.url}/pull/cat"), "a new state has migrated to an old node")
 expect("sword" not in fetch(f"{new.url}/items/bob"), "the post has not waited")
+
+# After a rollback, the old version keeps the level in the state, but cannot put it into a post.
+new.drain()
+expect_equal(fetch(f"{old.url}/items/cat").count("sword"), 2)
+expect_equal(fetch(f"{old.url}/cart/ann").count("sword"), 1)
+expect(fetch(f"{old.url}/pass/dan").startswith("Err("), "the old version has posted an item")
+expect_equal(fetch(f"{old.url}/host/cat"), "old")
+
+# The old node hands its active and inactive grains over as soon as a new node serves again.
+new = start("newer", "new")
+wait_until(lambda: fetch(f"{old.url}/host/cat") == "newer", "an active grain is handed over")
+expect("level: 7" in fetch(f"{new.url}/cart/ann"), "the copy of a session has lost the level")
+for owner in "dan", "eve":
+    expect("level: 7" in fetch(f"{new.url}/items/{owner}"), f"a reply of {owner} has lost the level")
+expect_equal(fetch(f"{old.url}/share/eve/cat")[:2], "Ok")
+wait_until(lambda: fetch(f"{new.url}/items/cat").count("sword") == 3, "the post of a copy arrives")
 
 old.drain()
 for owner in "bob", "copies":
     wait_until(lambda: "sword" in fetch(f"{new.url}/items/{owner}"), f"the sword of {owner}")
     expect("level: 7" in fetch(f"{new.url}/items/{owner}"), f"{owner} has lost the level")
-expect_equal(fetch(f"{new.url}/items/cat").count("level: 7"), 2)
+expect_equal(fetch(f"{new.url}/items/cat").count("level: 7"), 3)

@@ -100,7 +100,7 @@ NodeId ActivationTrials::on_failure(Placement& placement, Failure const& failure
     GrainType const& type = grain.type();
     auto const reach = placement.chooser.reach();
     std::vector<NodeId> const members = members_for_trial(placement, type, [&](Member const& one) {
-        return one.revision_of(type.name) >= failure.revision &&
+        return failure.version.is_known_to(one, type) &&
                reach->serves(one.id, type.name, grain.store_shard()) &&
                !failure.failed_on.contains(one.id);
     });

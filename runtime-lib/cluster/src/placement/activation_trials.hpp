@@ -21,7 +21,7 @@ public:
     struct Failure {
         GrainContext const& grain;
         bool is_stored;
-        std::uint32_t revision;        ///< Of the grain's row.
+        StateVersion version;          ///< Of the grain's row.
         List<NodeId> const& failed_on; ///< The earlier members of the same trial.
         /// For how long the activation has been waiting, or nothing if it has ended.
         std::optional<Duration> waited;

@@ -78,7 +78,7 @@ std::optional<int> HostChooser::rank(Member const& member, HostQuery const& quer
     }
     bool const is_unfit = reach.is_unfit(member.id);
     bool const is_overdue = overdue_.contains(member.id);
-    bool const is_older = member.revision_of(query.type.name) < query.revision;
+    bool const is_older = !query.version.is_known_to(member, query.type);
     bool const may_compromise = query.reason == PlacementReason::drain ||
                                 query.reason == PlacementReason::trial ||
                                 query.reason == PlacementReason::probe;
@@ -129,7 +129,7 @@ NodeId HostChooser::choose_blindly(MembershipView const& membership, GrainType c
         return 0;
     }
     std::vector<NodeId> best =
-        most_suitable(membership, {type, shard, type.revision, PlacementReason::activation});
+        most_suitable(membership, {type, shard, {type.revision}, PlacementReason::activation});
     if (is_proposed) {
         std::erase_if(best, [this](NodeId node) { return node != lease_.holder(); });
     }

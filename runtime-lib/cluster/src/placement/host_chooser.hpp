@@ -11,6 +11,7 @@
 #include "membership/lease.hpp"
 #include "membership/membership_view.hpp"
 #include "message/node_directory.hpp"
+#include "placement/state_version.hpp"
 #include "seams/lock.hpp"
 
 namespace janus::detail {
@@ -65,7 +66,7 @@ enum class PlacementReason : std::uint8_t {
     drain,
     rebalance,
     requested, // by `cluster.migrate` or by an operator
-    revision,  // the row is of a newer revision than the program of its host
+    revision,  // the host's program is too old for the grain's state; see StateVersion
     trial,     // its host could not activate it; see ActivationTrials
     probe      // the target tests whether it can activate grains again
 };
@@ -73,8 +74,8 @@ enum class PlacementReason : std::uint8_t {
 /// Describes the grain for which a host is needed.
 struct HostQuery {
     GrainType const& type;
-    std::size_t shard;      // of the store
-    std::uint32_t revision; // of the grain's row
+    std::size_t shard; // of the store
+    StateVersion version;
     PlacementReason reason;
     NodeId only = 0; // the only member to consider, or 0 for all members
 };

@@ -8,6 +8,7 @@
 
 #include "activation/incarnation.hpp"
 #include "actor/cold_state.hpp"
+#include "codec/change_log.hpp"
 #include "message/mailbox/inbox_level.hpp"
 #include "message/observation/observer.hpp"
 #include "placement/activation_trials.hpp"
@@ -46,7 +47,7 @@ bool has_activation_failed(GrainActivation const& grain, ExitReason const& reaso
 Hosting::Hosting(RouteContext& context, LoadResult row, Option<ExitReason> recent_end)
     : Hosting(context, std::make_unique<Ownership>(context, row.row))
 {
-    is_stored_ = row.row.has_fields();
+    note_row(row.row);
     row_ = std::make_unique<LoadResult>(std::move(row));
     ownership_->recent_end = std::move(recent_end);
 }
@@ -66,6 +67,7 @@ void Hosting::load(StoreKey key, Store::Loaded done)
 {
     ownership_->revision =
         std::max(ownership_->revision, type_.revision); // any activation may write
+    has_own_layouts_ = true;
     Store& store = context_.placement.host.store();
     if (row_ != nullptr) {
         return done(std::move(*std::exchange(row_, nullptr)));
@@ -78,6 +80,56 @@ void Hosting::load(StoreKey key, Store::Loaded done)
         }
         done(std::move(found));
     });
+}
+
+// -- The version of the state
+
+void Hosting::note_row(StoreRow const& row)
+{
+    is_stored_ = row.has_fields();
+    ownership_->newer_layouts.reset();
+    std::string_view const layout = is_stored_ ? layout_in_trailer(row.bytes) : "";
+    has_own_layouts_ = is_stored_ && layout == StateVersion::of(type_).fields;
+    if (is_stored_ && !has_own_layouts_) {
+        note_version({row.revision, layout});
+    }
+}
+
+// Only the layouts count, because this program cannot tell whether an unknown field has its
+// default. A grain that is handed over for no reason loses nothing.
+void Hosting::note_version(StateVersion found)
+{
+    if (found.revision < type_.revision || !found.has_fields_unknown_to(StateVersion::of(type_))) {
+        return;
+    }
+    ownership_->revision = std::max(ownership_->revision, found.revision);
+    StateVersion const earlier = version_with(found.revision);
+    ownership_->newer_layouts.reset(new Ownership::NewerLayouts{
+        std::string(found.fields.empty() ? earlier.fields : found.fields),
+        std::string(found.session.empty() ? earlier.session : found.session)});
+}
+
+StateVersion Hosting::version_with(std::uint32_t revision) const
+{
+    if (auto const& newer = ownership_->newer_layouts) {
+        return {revision, newer->fields, newer->session};
+    }
+    bool const is_own = has_own_layouts_ && revision == type_.revision;
+    return is_own ? StateVersion::of(type_) : StateVersion{revision};
+}
+
+// A starting member does not count, because its `main` may be waiting for this grain.
+bool Hosting::has_member_for_layouts()
+{
+    auto const membership = context_.placement.membership();
+    Ownership::NewerLayouts& newer = *ownership_->newer_layouts;
+    if (std::exchange(newer.checked_view, membership->view) != membership->view) {
+        StateVersion const version = version_with(ownership_->revision);
+        newer.has_reader = std::ranges::any_of(membership->members, [&](Member const& member) {
+            return member.is_serving() && version.is_known_to(member, type_);
+        });
+    }
+    return newer.has_reader;
 }
 
 // -- Subscribers
@@ -206,6 +258,9 @@ bool Hosting::try_begin_migration()
         sampled_turn->type = &type_;
         sampled_turn->is_movable = may_rebalance();
     }
+    if (needs_newer_host()) [[unlikely]] {
+        request_migration(PlacementReason::revision);
+    }
     if (!migration_ || migration_->in_flight) {
         return migration_ != nullptr;
     }
@@ -214,8 +269,9 @@ bool Hosting::try_begin_migration()
     if (context_.grain.is_active() && transfers_state(type_)) {
         ownership_->revision = std::max(ownership_->revision,
                                         type_.revision); // the target must read the unsaved state
+        has_own_layouts_ = true;
     }
-    HostQuery const query{type_, context_.grain.store_shard(), ownership_->revision,
+    HostQuery const query{type_, context_.grain.store_shard(), version_with(ownership_->revision),
                           migration_->reason, migration_->target};
     NodeId const target =
         may_migrate(query.reason) ? placement.chooser.choose(*membership, query) : 0;
@@ -228,13 +284,16 @@ bool Hosting::try_begin_migration()
     }
     if (migration_->requester.number != 0) {
         Member const* const named = membership->find(query.only);
-        bool const is_too_old =
-            named != nullptr && named->revision_of(type_.name) < ownership_->revision;
+        bool const is_too_old = named != nullptr && !query.version.is_known_to(*named, type_);
         context_.send(
             migration_->requester,
             {.kind = GrainControl::reply, .node = context_.self, .is_target_too_old = is_too_old});
     }
     migration_.reset();
+    // The messages wait for the next attempt, unless a deactivation would lose the state.
+    if (needs_newer_host() && !transfers_state(type_)) {
+        interrupt(context_.grain);
+    }
     return false;
 }
 
@@ -288,8 +347,11 @@ NodeId Hosting::choose_trial_target(std::optional<Duration> waited)
         context_.placement.host.is_stopping()) {
         return 0;
     }
+    // The failed activation has stored nothing, so the row need not have this program's layouts.
+    StateVersion const version =
+        ownership_->newer_layouts ? version_with(stored_revision_) : StateVersion{stored_revision_};
     return context_.runtime().get<ActivationTrials>().on_failure(
-        context_.placement, {context_.grain, is_stored_, stored_revision_, failed_on_, waited});
+        context_.placement, {context_.grain, is_stored_, version, failed_on_, waited});
 }
 
 bool Hosting::try_abandon_activation()
@@ -398,7 +460,7 @@ bool Hosting::advance_handover()
     forget_row();
     ownership_->epoch = row->epoch;
     ownership_->revision = stored_revision_ = row->revision;
-    is_stored_ = row->has_fields();
+    note_row(*row);
     return false;
 }
 

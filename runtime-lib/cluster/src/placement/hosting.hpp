@@ -25,6 +25,13 @@ public:
         bool is_watching = false;
         bool is_revoked = false;
     };
+    /// The layouts of a state whose values may have fields that this program does not know.
+    struct NewerLayouts {
+        std::string fields;
+        std::string session;
+        std::uint64_t checked_view = 0; // the version of the view to which `has_reader` applies
+        bool has_reader = false;
+    };
 
     /// `row` must name this node as its owner.
     Ownership(RouteContext const& context, StoreRow const& row)
@@ -51,6 +58,7 @@ public:
     NodeId const owner; // this node's member id when it took the row
     std::uint64_t epoch;
     std::vector<Subscriber> subscribers;
+    std::unique_ptr<NewerLayouts> newer_layouts;
     Option<ExitReason> recent_end; // see Hosting::recent_end
     Duration rebalanced_from;      // rebalancing leaves the grain alone before this time
     Duration retain_until;         // holds RouteContext::retain_until while the grain hibernates
@@ -98,6 +106,11 @@ public:
     bool is_lost() const { return is_lost_->load(std::memory_order_acquire); }
     /// Returns whether a newer revision of the program has written the row.
     bool has_newer_row() const { return ownership_->revision > type_.revision; }
+    /// Notes the version of the grain's row, transferred state or session.
+    void note_version(StateVersion found);
+    /// Returns whether this program would send copies of the grain's values without some of their
+    /// fields, while a serving member knows those fields.
+    bool needs_newer_host() { return ownership_->newer_layouts && has_member_for_layouts(); }
     /// Returns false while the Ownership alone would not be enough to continue.
     bool may_hibernate() const { return !migration_ && context_.now() >= paused_until_; }
     /// Moves the Ownership out of this object, which must then be destroyed.
@@ -179,6 +192,9 @@ public:
 private:
     using Subscriber = Ownership::Subscriber;
 
+    void note_row(StoreRow const& row);
+    StateVersion version_with(std::uint32_t revision) const;
+    bool has_member_for_layouts();
     bool may_unload() const;
     bool may_rebalance() const;
     bool may_migrate(PlacementReason reason);
@@ -201,6 +217,7 @@ private:
     std::unique_ptr<TransferredState> arrived_state_; // a copy, until the activation has succeeded
     std::uint32_t stored_revision_;                   // unaffected by failed activations
     bool is_stored_ = true;
+    bool has_own_layouts_ = true; // this program has written the state, or may have
     bool is_activating_ = false;
 };
 

@@ -435,8 +435,8 @@ PolledTask<std::optional<LoadResult>> Lookup::claim_unless_owned(LoadResult resu
         std::uint32_t const revision = result.row.has_fields()
                                            ? result.row.revision
                                            : std::max(result.row.revision, type.revision);
-        HostQuery const query{type, context_.grain.store_shard(), revision,
-                              PlacementReason::activation};
+        HostQuery const query{
+            type, context_.grain.store_shard(), {revision}, PlacementReason::activation};
         NodeId const chosen = knows_all_members ? placement.chooser.choose(*membership, query) : 0;
         // A member that has the type may only lack its proof.
         if (chosen == 0 && (!knows_all_members || has_member_for(*membership, type))) {

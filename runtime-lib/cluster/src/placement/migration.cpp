@@ -358,6 +358,9 @@ PolledTask<Location> MigrationTarget::run(bool activates, bool is_requested)
     } else {
         discard_transferred_messages();
     }
+    if (context_.state) {
+        hosting_->note_version({context_.state->revision, context_.state->layout});
+    }
     hosting_->continue_trial(failed_on_);
     if (is_requested) {
         hosting_->postpone_rebalancing();

@@ -210,6 +210,14 @@ std::optional<GrainRoute::Place> Route::advance(std::unique_ptr<Hosting>& hostin
     } else if (has_work && hosting->has_newer_row()) {
         hosting->request_migration(PlacementReason::revision);
     }
+    if (hosting->needs_newer_host()) {
+        if (!hosting->try_begin_migration()) {
+            context_.wake_within(RouteContext::poll_interval);
+            return Place::unknown;
+        }
+        state_ = std::make_unique<MigrationSource>(context_, std::move(hosting));
+        return std::nullopt;
+    }
     Migration const* const migration = hosting->migration();
     if (migration == nullptr) {
         return Place::here;
@@ -279,6 +287,11 @@ bool Route::expects_messages() const
 void Route::load(StoreKey key, Store::Loaded done)
 {
     active_hosting().load(std::move(key), std::move(done));
+}
+
+void Route::note_session_layout(std::string_view layout)
+{
+    active_hosting().note_version({grain().type().revision, {}, layout});
 }
 
 GrainRoute::Permit Route::permit()

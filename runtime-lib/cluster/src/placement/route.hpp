@@ -24,6 +24,7 @@ public:
     bool expects_messages() const override;
     bool has_row() const override { return active_hosting().has_row(); }
     void load(StoreKey key, Store::Loaded done) override;
+    void note_session_layout(std::string_view layout) override;
     Permit permit() override;
     bool try_begin_migration() override { return active_hosting().try_begin_migration(); }
     bool try_abandon_activation() override { return active_hosting().try_abandon_activation(); }

@@ -8,9 +8,11 @@
 
 #include <fmt/format.h>
 
+#include "placement/state_version.hpp"
 #include "platform/platform.hpp"
 #include "seams/real_world.hpp"
 #include "store/store_engine.hpp"
+#include "store/view/columns.hpp"
 #include "transport/certificate_monitor.hpp"
 #include "transport/tcp_net.hpp"
 #include "transport/tls.hpp"
@@ -120,7 +122,10 @@ void ClusterNetwork::list_hostable_types(Member& self, GrainHost& host) const
     };
     for (GrainType const* const type : host.types()) {
         if (std::ranges::all_of(type->capabilities, is_offered)) {
-            self.program.types.push({String(type->name), type->revision});
+            announce_type(self.program, *type);
+        }
+        if (type->exposed != nullptr && type->exposed->view.has_unique_index()) {
+            self.program.add_unique_signature(type->name, unique_signature(type->exposed->view));
         }
     }
     for (ActorType const* const type : actor_types(host.runtime().types)) {

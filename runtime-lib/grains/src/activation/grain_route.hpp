@@ -75,6 +75,8 @@ public:
 
     /// Loads the grain's row.
     virtual void load(StoreKey key, Store::Loaded done) = 0;
+    /// Reports that another version of the program has written the session, with this layout.
+    virtual void note_session_layout(std::string_view) {}
     /// Returns whether this node's lease allows the grain to reply.
     virtual Permit permit() = 0;
     /// Begins a migration that has been requested, and returns true if the grain must now
@@ -137,6 +139,9 @@ public:
         ScanShare const share = share_of_scan(type);
         return share.count != 0 && share.index == 0;
     }
+    /// Returns whether a live member hosts the type with other unique indexes than this node has.
+    /// Any thread may call it.
+    virtual bool has_mixed_unique_indexes(GrainType const&) { return false; }
     /// Returns whether this node is sure to be a member now. Any thread may call it.
     virtual bool holds_lease() const = 0;
     /// Classifies the owner of a row. The result is reliable if this node has held its lease since

@@ -153,6 +153,8 @@ void Incarnation::restore_parts(StoreRow const& row)
     if (GrainSession* const session = committer_.session()) {
         if (std::optional<std::string> const error = session->restore()) {
             grain_.host().report_once(LogLevel::error, *error);
+        } else if (grain_.route() != nullptr && !session->kept_layout().empty()) {
+            grain_.route()->note_session_layout(session->kept_layout());
         }
     }
     for (PartKind const* const kind : part_kinds()) {

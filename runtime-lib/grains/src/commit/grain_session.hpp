@@ -113,6 +113,8 @@ public:
     std::string encoded();
     /// Returns the bytes of the last write.
     std::string const& written() const { return written_; }
+    /// Returns the layout of a session that another version has written, or an empty string.
+    std::string const& kept_layout() const { return kept_layout_; }
 
 private:
     class LocalReplica;

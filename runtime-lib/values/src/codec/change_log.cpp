@@ -233,6 +233,18 @@ bool has_changes(std::string_view stored)
     return !find_encoded_field(stored, change_tag).bytes.empty();
 }
 
+std::string_view layout_in_trailer(std::string_view stored)
+{
+    for (ByteCursor from(stored); !from.at_end() && !from.failed();) {
+        u128 const key = from.varint();
+        if (key == counted_field_key(layout_tag)) {
+            return from.counted();
+        }
+        from.skip(static_cast<WireKind>(key & 7));
+    }
+    return {};
+}
+
 Folded fold_changes(std::string& stored, std::string* layout, ElementNumbers* numbers)
 {
     bool has_trailer = false;

@@ -42,6 +42,8 @@ std::string change_of(std::string_view operations, bool supersedes);
 
 /// Returns the field `@layout`, which follows a snapshot and precedes its changes.
 std::string layout_trailer(std::string_view layout);
+/// Returns the layout in the trailer of a stored state, or an empty string if there is none.
+std::string_view layout_in_trailer(std::string_view stored);
 
 /// Holds the numbers that the elements of collections have in the row, by the path of the
 /// collection. The elements of a collection without an entry are numbered from 0.
