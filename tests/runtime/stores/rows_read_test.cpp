@@ -7,6 +7,7 @@
 #include "store/purging.hpp"
 #include "store/runtime_rows.hpp"
 #include "store/store_engine.hpp"
+#include "store/view/unique_values.hpp"
 #include "views/sample_view.hpp"
 
 namespace rows_read_test {
@@ -30,8 +31,13 @@ using Keys = std::vector<StoreKey>;
 using Change = std::function<void(StoreWrite&)>;
 
 // The rows of the first type have their columns, and those of the second wait for the backfill.
-constexpr janus::GrainView indexed = sample_view::old_accounts;
-constexpr janus::GrainView unfilled{"bank.Loan", "loans", 1, indexed.columns};
+constexpr janus::ViewIndex indexes[]{{.fields = {"city"}},
+                                     {.fields = {"balance"}},
+                                     {.fields = {"city", "balance"}, .is_unique = true}};
+constexpr std::size_t by_pair = 2;
+constexpr janus::GrainView indexed{sample_view::accounts.type, "accounts", 1,
+                                   sample_view::old_accounts.columns, indexes};
+constexpr janus::GrainView unfilled{"bank.Loan", "loans", 1, indexed.columns, indexed.indexes};
 constexpr std::array<std::string_view, 3> grain_types{indexed.type, unfilled.type, "bank.Plain"};
 
 constexpr std::size_t rows_per_type = 600;      // far more than any step may read
@@ -451,16 +457,26 @@ private:
         using sample_view::balance, sample_view::city;
         std::string const key = new_keys(indexed.type, 1)[0].key;
         std::map<std::string, SelectPage> const pages{
-            {"all", {.column = balance}},
-            {"a range", {.column = balance, .from = middle / 2, .to = middle + middle / 2}},
-            {"an empty range", {.column = balance, .from = -2 * middle, .to = -middle}},
-            {"a common value", {.column = city, .equals = "Oslo"s}},
-            {"a missing value", {.column = city, .equals = "Lima"s}},
-            {"null", {.column = city, .equals = ColumnValue()}},
-            {"a later page", {.column = city, .after = {{"Bern"s, "0150"}}}},
-            {"the end of a value", {.column = city, .after = {{"Bern"s, key}}}},
+            {"all", {.index = index_by(balance)}},
+            {"a range",
+             {.index = index_by(balance), .from = middle / 2, .to = middle + middle / 2}},
+            {"an empty range", {.index = index_by(balance), .from = -2 * middle, .to = -middle}},
+            {"a common value", {.index = index_by(city), .equals = "Oslo"s}},
+            {"a missing value", {.index = index_by(city), .equals = "Lima"s}},
+            {"a compound index", {.index = by_pair, .leading = {"Oslo"s}}},
+            {"a later page of a compound index",
+             {.index = by_pair, .after = {{middle + middle / 2, "0450"}}, .leading = {"Oslo"s}}},
+            {"a count",
+             {.index = by_pair,
+              .from = middle,
+              .to = middle + 1,
+              .leading = {"Oslo"s},
+              .purpose = SelectPage::Purpose::count}},
+            {"null", {.index = index_by(city), .equals = ColumnValue()}},
+            {"a later page", {.index = index_by(city), .after = {{"Bern"s, "0150"}}}},
+            {"the end of a value", {.index = index_by(city), .after = {{"Bern"s, key}}}},
             {"a later page of a value",
-             {.column = city, .equals = "Oslo"s, .after = {{"Oslo"s, "0450"}}}}};
+             {.index = index_by(city), .equals = "Oslo"s, .after = {{"Oslo"s, "0450"}}}}};
         for (auto [name, page] : pages) {
             page.limit = page_size;
             for (bool const is_descending : {false, true}) {
@@ -474,11 +490,16 @@ private:
 
     void backfill()
     {
+        step("check a value before its unique index is built", 1, [&] {
+            CHECK(sample_view::try_request(
+                      *store_, unique_check_request(indexed, {by_pair, {"Oslo"s, middle}}))
+                      .refusal == ViewResult::Refusal::not_ready);
+        });
         Keys const keys = new_keys(unfilled.type, group_size);
         load(keys);
         write(keys);
         step("query before the backfill", 1, [&] {
-            SelectPage const page{.column = sample_view::balance, .limit = page_size};
+            SelectPage const page{.index = index_by(sample_view::balance), .limit = page_size};
             CHECK(sample_view::try_request(*store_, {unfilled, page}).refusal ==
                   ViewResult::Refusal::not_ready);
         });

@@ -57,7 +57,8 @@ TEMPLATE_TEST_CASE("the statements of a type touch nothing that belongs to anoth
 {
     TestType provider;
     auto const store = provider.open();
-    janus::GrainView const other{"Other", "", 1, sample_view::old_accounts.columns};
+    janus::GrainView const other{"Other", "", 1, sample_view::old_accounts.columns,
+                                 sample_view::old_accounts.indexes};
     sample_view::update_schema(*store, other);
     sample_view::update_schema(*store, sample_view::old_accounts);
     Person person(provider.url());
@@ -81,7 +82,7 @@ TEMPLATE_TEST_CASE("the statements of a type touch nothing that belongs to anoth
         CHECK(wait_for(std::move(write)).status == StoreStatus::done);
     }
     janus::detail::SelectPage const page{
-        sample_view::city, janus::detail::ColumnValue(), {}, {}, false, 1};
+        index_by(sample_view::city), janus::detail::ColumnValue(), {}, {}, false, 1};
     CHECK(sample_view::keys_from(*store, {sample_view::old_accounts, page}) == "0 ");
 }
 

@@ -5,6 +5,7 @@
 
 #include "placement/migration.hpp"
 #include "placement/route.hpp"
+#include "store/view/columns.hpp"
 #include "values/assertion.hpp"
 
 namespace janus::detail {
@@ -132,6 +133,16 @@ GrainRoutes::ScanShare Placement::share_of_scan(GrainType const& type)
         return {};
     }
     return {static_cast<std::size_t>(self - scanners.begin()), scanners.size()};
+}
+
+bool Placement::has_mixed_unique_indexes(GrainType const& type)
+{
+    std::string const own = detail::unique_signature(type.exposed->view);
+    auto const view = membership();
+    return std::ranges::any_of(view->members, [&](Member const& member) {
+        return member.is_live() && member.revision_of(type.name) != 0 &&
+               member.program.unique_signature_of(type.name) != own;
+    });
 }
 
 // A view that does not have this node as an active member may lack other members too.

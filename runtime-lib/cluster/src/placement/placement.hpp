@@ -87,6 +87,7 @@ public:
     std::unique_ptr<GrainRoute> open(GrainActivation& grain) override;
     std::uint64_t membership_version() override { return membership()->view; }
     ScanShare share_of_scan(GrainType const& type) override;
+    bool has_mixed_unique_indexes(GrainType const& type) override;
     bool holds_lease() const override { return lease.is_held(); }
     OwnerKind kind_of_owner(std::uint64_t owner) override;
 

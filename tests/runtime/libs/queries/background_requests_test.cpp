@@ -13,7 +13,8 @@
 
 template <> struct janus::actor_traits<players::Player<4>> : players::PlayerTraits {
     static constexpr std::string_view name = "game.Locked";
-    static constexpr GrainView view{name, "locked", 1, {players::player_columns.data(), 3U}};
+    static constexpr GrainView view{name, "locked", 1, players::player_columns,
+                                    players::player_indexes};
 };
 
 namespace background_requests_test {

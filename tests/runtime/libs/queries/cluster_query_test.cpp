@@ -9,6 +9,7 @@
 #include "message/runtime.hpp"
 #include "player.hpp"
 #include "query_workload.hpp"
+#include "store/view/columns.hpp"
 
 namespace players {
 
@@ -149,6 +150,45 @@ TEST_CASE("an index is not ready until the old version has left", "[query][clust
     sim.world.store().cut(janus::detail::ModelStore::all_nodes);
     CHECK(find(by_twice) == "StorageFailed");
     CHECK(sim.finish() == "");
+}
+
+TEST_CASE("a unique index exists exactly while some member has it", "[query][cluster]")
+{
+    auto settings = Cluster::settings(2, "none");
+    settings.types = program<1>();
+    Cluster sim(1, settings);
+    REQUIRE(sim.world.run_until_stable());
+    REQUIRE(sim.world.node(1).run([] { return tell_player<1>(1, 10); }));
+    // The backfill can give the same score to a second row only while there is no unique index.
+    auto const is_enforced = [&] {
+        sim.world.run_for(janus::seconds(3));
+        auto& rows = sim.world.store().rows();
+        auto const key_of = [](std::int64_t id) {
+            return janus::StoreKey{"game.Player", janus::detail::encoded_key(
+                                                      janus::detail::encode_key(std::tuple(id)))};
+        };
+        (rows[key_of(2)] = rows.at(key_of(1))).columns = {};
+        sim.world.run_for(janus::seconds(3));
+        bool const has_failed = janus::detail::has_failed_backfill(
+            janus::actor_traits<Player<1>>::view, rows.at(key_of(2)).columns);
+        rows.erase(key_of(2));
+        return has_failed;
+    };
+    CHECK_FALSE(is_enforced());
+    std::size_t const newer = sim.world.start_another({}, program<5>());
+    REQUIRE(sim.world.run_until_stable());
+    CHECK(is_enforced());
+    sim.world.drain(newer);
+    REQUIRE(sim.world.run_until_stable());
+    CHECK_FALSE(is_enforced());
+
+    // Each of the two old members in turn becomes the one that maintains the schema.
+    sim.world.start_another({}, program<5>());
+    for (std::size_t const older : {0U, 1U}) {
+        REQUIRE(sim.world.run_until_stable());
+        CHECK(is_enforced());
+        sim.world.drain(older);
+    }
 }
 
 } // namespace players

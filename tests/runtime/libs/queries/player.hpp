@@ -4,6 +4,7 @@
 //   1  the index `score`
 //   2  also the index `twice`, which is always twice the score
 //   3  as version 2, with a schema migration that multiplies the score by ten
+//   5  as version 1, but the index is unique
 
 #include <array>
 #include <stdexcept>
@@ -55,7 +56,7 @@ public:
     }
     void janus_columns(auto& columns) const
     {
-        if constexpr (version == 1) {
+        if constexpr (version == 1 || version == 5) {
             columns(score_);
         } else {
             columns(score_, twice_);
@@ -94,8 +95,9 @@ inline constexpr std::size_t by_score = 1;
 inline constexpr std::size_t by_twice = 2;
 inline constexpr std::array<janus::ViewColumn, 3> player_columns{
     {{"id", janus::ColumnType::integer, janus::ColumnRole::key},
-     {"score", janus::ColumnType::integer, janus::ColumnRole::indexed},
-     {"twice", janus::ColumnType::integer, janus::ColumnRole::indexed}}};
+     {"score", janus::ColumnType::integer, janus::ColumnRole::field},
+     {"twice", janus::ColumnType::integer, janus::ColumnRole::field}}};
+inline constexpr janus::ViewIndex player_indexes[]{{.fields = {"score"}}, {.fields = {"twice"}}};
 
 struct PlayerTraits {
     using message = std::int64_t;
@@ -107,11 +109,20 @@ struct PlayerTraits {
 
 template <> struct janus::actor_traits<players::Player<0>> : players::PlayerTraits {};
 
+template <> struct janus::actor_traits<players::Player<5>> : players::PlayerTraits {
+    static constexpr ViewIndex indexes[]{{.fields = {"score"}, .is_unique = true}};
+    static constexpr GrainView view{
+        name, "players", 1, {players::player_columns.data(), 2}, indexes};
+};
+
 template <int version>
 struct janus::actor_traits<players::Player<version>> : players::PlayerTraits {
     static constexpr std::uint32_t revision = version == 3 ? 2 : 1;
-    static constexpr GrainView view{
-        name, "players", revision, {players::player_columns.data(), version == 1 ? 2U : 3U}};
+    static constexpr GrainView view{name,
+                                    "players",
+                                    revision,
+                                    {players::player_columns.data(), version == 1 ? 2U : 3U},
+                                    {players::player_indexes, version == 1 ? 1U : 2U}};
 };
 
 // The usual table would register the type with the process, and so with the nodes of other tests.
@@ -146,7 +157,7 @@ template <int version> using PlayerQuery = janus::Query<std::int64_t, PlayerRow<
 template <int version>
 janus::Task<std::string> find_players(std::size_t column, PlayerQuery<version> query = {})
 {
-    auto querying = janus::grain_query<Player<version>>(column, query);
+    auto querying = janus::grain_query<Player<version>>(player_columns[column].name, query);
     auto const found = co_await querying;
     if (found.is_error()) {
         co_return found.error().name().to_std();

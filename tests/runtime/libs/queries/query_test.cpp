@@ -103,6 +103,23 @@ TEST_CASE("a query finds, orders and pages the grains by an indexed field", "[qu
     CHECK(run.find(by_score, {.from = 30}) == "5=40 2=50");
 }
 
+TEST_CASE("a count takes the conditions of a query", "[query]")
+{
+    Run<1> run("memory");
+    for (auto const& [key, score] : {std::pair{1, 30}, {2, 10}, {3, 20}, {4, 20}}) {
+        run.tell(key, score);
+    }
+    auto const count = [&](janus::CountQuery<std::int64_t> const& query) {
+        auto const found =
+            run.system.run([&] { return janus::grain_count<Player<1>>("score", query); });
+        return found.is_ok() ? std::to_string(*found) : found.error().name().to_std();
+    };
+    CHECK(count({}) == "4");
+    CHECK(count({.equals = 20}) == "2");
+    CHECK(count({.from = 11, .to = 30}) == "3");
+    CHECK(count({.equals = 1, .to = 2}) == "InvalidQuery");
+}
+
 TEST_CASE("a program with an index refuses an engine without views", "[query]")
 {
     Run<1> run("toy://box"); // store_engine_test.cpp registers this engine
@@ -129,7 +146,7 @@ TEST_CASE("a query refuses values that no index holds", "[query]")
     Run<1> run("memory");
     auto const error_for = [&](ColumnValue const& from) {
         auto const found = run.system.run([&] {
-            return janus::detail::query_rows(janus::detail::grain_type_of<Player<1>>, by_score,
+            return janus::detail::query_rows(janus::detail::grain_type_of<Player<1>>, 0,
                                              {.from = from});
         });
         return found.is_ok() ? std::string() : found.error().name().to_std();
@@ -241,7 +258,7 @@ TEST_CASE("versions share a written column, and a computed one only with the sam
     using namespace janus::detail;
     auto const& view = janus::actor_traits<Player<2>>::view;
     auto columns = player_columns;
-    janus::GrainView const other{view.type, view.name, view.revision, columns};
+    janus::GrainView const other{view.type, view.name, view.revision, columns, view.indexes};
     janus::StoreColumns const none;
     auto const written = encode_columns(view, ColumnValues(3));
     auto const computed = ColumnEncoder(view, &none).encode(ColumnValues(3));
@@ -263,8 +280,9 @@ TEST_CASE("completing a row never changes a value by which a query has selected 
     auto const completes_with = [](std::int64_t score) {
         auto columns = player_columns;
         columns[by_score].origin = 7;
-        janus::GrainView const older{"game.Player", "players", 1, {columns.data(), 2}};
-        janus::GrainView const newer{"game.Player", "players", 1, columns};
+        janus::GrainView const older{
+            "game.Player", "players", 1, {columns.data(), 2}, {player_indexes, 1}};
+        janus::GrainView const newer{"game.Player", "players", 1, columns, player_indexes};
         janus::StoreColumns const none;
         ColumnValue const key = std::int64_t{1};
         auto selected = ColumnEncoder(older, &none).encode({key, std::int64_t{10}});

@@ -185,7 +185,8 @@ private:
     {
         std::map<std::int64_t, Expected> const before = expected_;
         players::PlayerQuery<version> const all{.descending = below(2) == 0};
-        auto querying = janus::grain_query<players::Player<version>>(column, all);
+        auto querying =
+            janus::grain_query<players::Player<version>>(players::player_columns[column].name, all);
         auto const found = co_await querying;
         if (found.is_error()) {
             co_return false;

@@ -133,11 +133,11 @@ private:
     std::thread thread_;
 };
 
-constexpr janus::GrainView loans{"bank.Loan", "", 1, account_columns};
+constexpr janus::GrainView loans{"bank.Loan", "", 1, account_columns, account_indexes};
 
 ViewRequest with_balance(std::int64_t value, std::size_t limit = 10)
 {
-    return {accounts, SelectPage{.column = balance, .equals = value, .limit = limit}};
+    return {accounts, SelectPage{.index = index_by(balance), .equals = value, .limit = limit}};
 }
 
 std::string only_key_of(std::future<ViewResult> query)
@@ -152,7 +152,7 @@ struct ScriptedEngine final : ViewEngine {
 
     static bool is_slow(ViewRequest const& request)
     {
-        return std::get<SelectPage>(request.operation).column == city;
+        return std::get<SelectPage>(request.operation).index == index_by(city);
     }
     ViewResult run(ViewRequest const& request, TimeLeft const&) override
     {
@@ -195,7 +195,7 @@ TEST_CASE("16 queries at once take two round trips, and are not parsed again", "
         for (auto const held = proxy.hold(); std::ssize(queries) < count;) {
             std::int64_t const i = std::ssize(queries);
             SelectPage const page{
-                i % 2 == 0 ? balance : since, i, {}, {}, false, queries.size() + 1};
+                index_by(i % 2 == 0 ? balance : since), i, {}, {}, false, queries.size() + 1};
             queries.push_back(start_request(*store, {accounts, page}));
         }
         for (std::size_t i = 0; i < queries.size(); ++i) {
@@ -229,7 +229,7 @@ TEST_CASE("a query that waits or fails in the server spares the others", "[store
     PostgresqlServer const server;
     auto const store = server.open();
     put(*store, "ann", {{balance, std::int64_t{1}}, {city, std::string("Oslo")}});
-    ViewRequest const all_loans{loans, SelectPage{.column = balance, .limit = 10}};
+    ViewRequest const all_loans{loans, SelectPage{.index = index_by(balance), .limit = 10}};
     keys_from(*store, all_loans);
     Person person(server.url());
     person.sql(

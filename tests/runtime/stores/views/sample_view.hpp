@@ -19,17 +19,34 @@ using namespace janus::detail;
 enum Column : std::size_t { owner, city, balance, serial, ratio, is_open, since, visits };
 inline constexpr std::array<janus::ViewColumn, 8> account_columns{
     {{"owner", ColumnType::text, ColumnRole::key},
-     {"city", ColumnType::text, ColumnRole::indexed},
-     {"balance", ColumnType::integer, ColumnRole::indexed},
-     {"serial", ColumnType::u64, ColumnRole::indexed},
-     {"ratio", ColumnType::real, ColumnRole::indexed},
-     {"open", ColumnType::boolean, ColumnRole::indexed},
-     {"since", ColumnType::timestamp, ColumnRole::indexed},
-     {"visits", ColumnType::integer, ColumnRole::plain}}};
-inline constexpr janus::GrainView accounts{"bank.Account", "accounts", 1, account_columns};
+     {"city", ColumnType::text, ColumnRole::field},
+     {"balance", ColumnType::integer, ColumnRole::field},
+     {"serial", ColumnType::u64, ColumnRole::field},
+     {"ratio", ColumnType::real, ColumnRole::field},
+     {"open", ColumnType::boolean, ColumnRole::field},
+     {"since", ColumnType::timestamp, ColumnRole::field},
+     {"visits", ColumnType::integer, ColumnRole::field}}};
+inline constexpr janus::ViewIndex account_indexes[]{{{"city"}},  {{"balance"}}, {{"serial"}},
+                                                    {{"ratio"}}, {{"open"}},    {{"since"}}};
+constexpr std::size_t index_by(Column column)
+{
+    return column - city;
+}
+inline constexpr janus::GrainView accounts{"bank.Account", "accounts", 1, account_columns,
+                                           account_indexes};
 // An earlier version, which exposes only the city and the balance.
 inline constexpr janus::GrainView old_accounts{
-    "bank.Account", "accounts", 1, {account_columns.data(), 3}};
+    "bank.Account", "accounts", 1, {account_columns.data(), 3}, {account_indexes, 2}};
+
+// A version with compound indexes, one of which begins with a part of the key.
+enum CompoundIndex : std::size_t { city_and_since, owner_and_balance, four_fields, unique_pair };
+inline constexpr janus::ViewIndex compound_indexes[]{
+    {.fields = {"city", "since"}},
+    {.fields = {"owner", "balance"}},
+    {.fields = {"since", "ratio", "serial", "open"}},
+    {.fields = {"city", "balance"}, .is_unique = true}};
+inline constexpr janus::GrainView compound{accounts.type, accounts.name, 1, account_columns,
+                                           compound_indexes};
 
 // Returns `size` bytes that no database can compress.
 inline std::string noise(std::size_t size, std::uint32_t seed)
@@ -116,7 +133,7 @@ inline void update_schema(Store& store, janus::GrainView const& view = accounts)
 
 inline ViewRequest all_by(Column column)
 {
-    return {accounts, SelectPage{.column = column, .limit = 1'000}};
+    return {accounts, SelectPage{.index = index_by(column), .limit = 1'000}};
 }
 
 } // namespace sample_view

@@ -14,6 +14,7 @@
 #include "sample_view.hpp"
 #include "sqlite/sqlite_connection.hpp"
 #include "sqlite/sqlite_views.hpp"
+#include "store/view/unique_values.hpp"
 #include "store/view/view_sql.hpp"
 #include "store/view/view_threads.hpp"
 
@@ -179,7 +180,7 @@ struct PostgresqlClient {
 std::string index_names(janus::GrainView const& view, SqlDialect const& dialect)
 {
     std::set<std::string> names;
-    for (ViewIndex const& index : ViewSql(view, dialect).indexes()) {
+    for (SqlIndex const& index : ViewSql(view, dialect).indexes()) {
         names.insert(index.name + '\n');
     }
     return fmt::to_string(fmt::join(names, ""));
@@ -201,17 +202,18 @@ std::vector<ViewStatement> statements_of_store(SqlDialect const& dialect)
     std::vector all{sql.find_incomplete({{}, 10}), sql.find_incomplete({"k1500", 10}),
                     sql.find_incomplete({"k1500", 10, true})};
     for (auto const& [column, value] : fields_with(common_number)) {
-        all.push_back(sql.find_unready(column));
+        std::size_t const index = index_by(column);
+        all.push_back(sql.find_unready({index}));
         for (bool const descending : {false, true}) {
             SelectPage::Position const deep{value, descending ? "k1010" : "k1990"};
             for (SelectPage const& page :
-                 {SelectPage{column, {}, {}, {}, descending, 10},
-                  SelectPage{column, {}, {}, {}, descending, 10, deep},
-                  SelectPage{column, value, {}, {}, descending, 10},
-                  SelectPage{column, {}, value, value, descending, 10},
-                  SelectPage{column, {}, value, value, descending, 10, deep},
-                  SelectPage{column, ColumnValue(), {}, {}, descending, 10},
-                  SelectPage{column, ColumnValue(), {}, {}, descending, 10, {{{}, "k1500"}}}}) {
+                 {SelectPage{index, {}, {}, {}, descending, 10},
+                  SelectPage{index, {}, {}, {}, descending, 10, deep},
+                  SelectPage{index, value, {}, {}, descending, 10},
+                  SelectPage{index, {}, value, value, descending, 10},
+                  SelectPage{index, {}, value, value, descending, 10, deep},
+                  SelectPage{index, ColumnValue(), {}, {}, descending, 10},
+                  SelectPage{index, ColumnValue(), {}, {}, descending, 10, {{{}, "k1500"}}}}) {
                 std::ranges::copy(sql.select(page), std::back_inserter(all));
             }
         }
@@ -287,6 +289,96 @@ TEMPLATE_TEST_CASE("queries and reports read only the rows that they need", "[st
     }
 }
 
+// One half of the rows has the same city, and only a few of all rows lack a field.
+TEMPLATE_TEST_CASE("compound indexes serve queries, counts, checks and reports", "[store][query]",
+                   SqliteClient, PostgresqlClient)
+{
+    TestType client;
+    auto const store = client.open();
+    update_schema(*store, compound);
+    keys_from(*store, {compound, BuildUniqueIndex{unique_pair}});
+    std::vector<std::pair<std::string, janus::StoreColumns>> rows;
+    for (std::int64_t i = 1'000; i < 3'000; ++i) {
+        std::string const key = fmt::format("k{}", i);
+        auto fields = fields_with(i);
+        fields[0].second = fmt::format("c{}", i < 2'000 ? common_number : i);
+        rows.emplace_back(key, columns_with(key, fields, compound));
+    }
+    insert_rows(client, compound, rows);
+    typename TestType::Meter meter(client);
+    ViewSql const sql(compound, client.dialect);
+    ColumnValues const common{std::string("c5")};
+    ColumnValue const middle = std::int64_t{1'500'000'000};
+    auto const check =
+        unique_check_request(compound, {unique_pair, {common[0], std::int64_t{1'500}}});
+    for (bool const has_statistics : {false, true}) {
+        CAPTURE(has_statistics);
+        for (SelectPage const& page :
+             {SelectPage{city_and_since, {}, {}, {}, true, 10, {}, common},
+              {city_and_since, {}, {}, {}, false, 10, {{middle, "k1500"}}, common},
+              {city_and_since, {}, {}, {}, true, 10, {{middle, "k1500"}}, common},
+              {city_and_since, {}, {}, {}, false, 10, {}, {ColumnValue()}},
+              {city_and_since,
+               {},
+               middle,
+               middle,
+               false,
+               0,
+               {},
+               common,
+               SelectPage::Purpose::count},
+              {unique_pair, ColumnValue(), {}, {}, false, 10, {}, common},
+              {unique_pair, {}, {}, {}, true, 10, {}, common},
+              {owner_and_balance, {}, {}, {}, false, 10, {}, {std::string("k2900")}},
+              {four_fields, {}, {}, {}, false, 10, {}, {middle, 187.5, std::uint64_t{1'500}}},
+              std::get<SelectPage>(check.operation)}) {
+            meter.check_statement(sql.find_unready(page));
+            for (ViewStatement const& statement : sql.select(page)) {
+                meter.check_statement(statement);
+            }
+        }
+        for (char const* const rest : {"WHERE city = 'c5' ORDER BY since DESC LIMIT 10",
+                                       "WHERE city = 'c5' AND balance BETWEEN 1500 AND 1505",
+                                       "WHERE owner = 'k2900' AND balance > 0"}) {
+            meter.check_report(fmt::format("SELECT visits FROM accounts {}", rest));
+        }
+        client.sql("ANALYZE");
+    }
+}
+
+TEST_CASE("PostgreSQL drops what a failed build of a unique index has left", "[store][query]")
+{
+    using postgresql_clients::Person;
+    PostgresqlClient client;
+    auto const store = client.open();
+    update_schema(*store, compound);
+    Person person(client.server.url());
+    Person observer(client.server.url());
+    ColumnValues const pair{std::string("Oslo"), std::int64_t{1}};
+    janus::StoreColumns const columns =
+        columns_with("", {{city, pair[0]}, {balance, pair[1]}}, compound);
+    put(*store, next_write(*store, "ann", columns));
+    // The search for duplicates cannot see this row, for which the build then waits.
+    person.begin(fmt::format("INSERT INTO janus_grains (type, key, owner, indexed_fields)"
+                             " VALUES ('bank.Account', 'bob', 1, {})",
+                             quote_sql(columns.indexed, '\'')));
+    ViewRequest const build{compound, BuildUniqueIndex{unique_pair}};
+    std::future<ViewResult> building = start_request(*store, build);
+    observer.await("EXISTS (SELECT FROM pg_stat_activity WHERE query LIKE 'CREATE UNIQUE%'"
+                   " AND wait_event_type = 'Lock')");
+    person.sql("COMMIT");
+    CHECK(store_calls::wait_for(std::move(building)).refusal == ViewResult::Refusal::duplicate);
+    constexpr char const* invalid = "SELECT count(*) FROM pg_index WHERE NOT indisvalid";
+    REQUIRE(observer.sql(invalid) == 1);
+    ViewRequest const check = unique_check_request(compound, {unique_pair, pair});
+    CHECK(try_request(*store, check).refusal == ViewResult::Refusal::not_ready);
+    CHECK(try_request(*store, build).rows.size() == 2);
+    CHECK(observer.sql(invalid) == 0);
+    person.sql("DELETE FROM janus_grains WHERE key = 'bob'");
+    keys_from(*store, build);
+    CHECK(keys_from(*store, check) == "ann ");
+}
+
 TEST_CASE("PostgreSQL reads only the rows that it fills, even without statistics", "[store][query]")
 {
     PostgresqlClient client;
@@ -318,7 +410,7 @@ TEMPLATE_TEST_CASE("a report finds a grain by every kind of key", "[store][query
          {"serial", ColumnType::u64, ColumnRole::key},
          {"made", ColumnType::timestamp, ColumnRole::key},
          {"size", ColumnType::real, ColumnRole::key},
-         {"stock", ColumnType::integer, ColumnRole::plain}}};
+         {"stock", ColumnType::integer, ColumnRole::field}}};
     static constexpr janus::GrainView products{"shop.Product", "products", 1, columns};
     TestType client;
     auto const store = client.open();
@@ -411,10 +503,11 @@ TEMPLATE_TEST_CASE("a view shows exact values, and only for reading", "[store][q
     put(*store, next_write(*store, "hidden", {std::string(hidden_row)}));
     // Another grain type has a field of the same name and of another type.
     constexpr std::array<janus::ViewColumn, 1> other{
-        {{"balance", ColumnType::text, ColumnRole::indexed}}};
+        {{"balance", ColumnType::text, ColumnRole::field}}};
     janus::StoreWrite write = store_calls::write_of(
         {"Other", "k"}, 0, store_calls::load(*store, {"Other", "k"}).row.epoch, "s");
-    write.columns = encode_columns({"Other", "", 1, other}, {std::string("much")});
+    write.columns =
+        encode_columns({"Other", "", 1, other, old_accounts.indexes}, {std::string("much")});
     put(*store, write);
 
     auto const shown = [&](char const* column) {
@@ -455,7 +548,7 @@ TEMPLATE_TEST_CASE("the schema follows the program, and spares the objects of ot
     CHECK(client.indexes() == index_names(accounts, client.dialect));
 
     static constexpr janus::GrainView renamed{accounts.type, "Old \"ones\"", 1,
-                                              old_accounts.columns};
+                                              old_accounts.columns, old_accounts.indexes};
     update_schema(*store, renamed);
     CHECK(client.sql("SELECT owner FROM \"Old \"\"ones\"\"\"") == "ann\n");
     CHECK_THROWS(client.sql("SELECT owner FROM accounts"));
@@ -575,7 +668,7 @@ TEMPLATE_TEST_CASE("the periodic check restores indexes, and spares those of ano
     keys_from(*store, {accounts, UpdateSchema{.only_adds = true}});
     std::string const indexes = client.indexes();
     for (janus::GrainView const* const view : {&accounts, &old_accounts}) {
-        for (ViewIndex const& index : ViewSql(*view, client.dialect).indexes()) {
+        for (SqlIndex const& index : ViewSql(*view, client.dialect).indexes()) {
             CHECK(has(indexes, index.name));
         }
         keys_from(*store, {*view, UpdateSchema{.only_adds = true}});

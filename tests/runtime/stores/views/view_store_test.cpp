@@ -68,7 +68,8 @@ std::string keys_of_all_pages(Store& store, SelectPage page)
         REQUIRE(result.status == StoreStatus::done);
         for (ViewResult::Row const& row : result.rows) {
             keys += row.key + ' ';
-            ColumnValue const value = decode_columns(accounts, row.columns)[page.column].value();
+            ColumnValue const value =
+                decode_columns(accounts, row.columns)[city + page.index].value();
             page.after = {as_indexed(value), row.key};
         }
         REQUIRE(keys.size() < 100'000);
@@ -112,7 +113,7 @@ TEMPLATE_TEST_CASE("a store orders and pages the values of every type", "[store]
                 }
             }
             CAPTURE(column, page.limit, wanted.size());
-            page.column = column;
+            page.index = index_by(column);
             CHECK(keys_of_all_pages(*store, page) == keys);
             page.descending = true;
             std::reverse(keys.begin(), keys.end() - 1);
@@ -135,11 +136,13 @@ TEMPLATE_TEST_CASE("a position outside the range of a query does not widen it", 
         put(*store, std::to_string(value), {{balance, value}});
     }
     auto const after = [&](ColumnValue const& value, bool descending) {
-        return keys_from(
-            *store,
-            {accounts,
-             SelectPage{
-                 balance, {}, std::int64_t{3}, std::int64_t{3}, descending, 10, {{value, "0"}}}});
+        return keys_from(*store, {accounts, SelectPage{index_by(balance),
+                                                       {},
+                                                       std::int64_t{3},
+                                                       std::int64_t{3},
+                                                       descending,
+                                                       10,
+                                                       {{value, "0"}}}});
     };
     CHECK(after(std::int64_t{1}, false) == "3 ");
     CHECK(after(ColumnValue(), false) == "3 ");
@@ -177,7 +180,7 @@ TEMPLATE_TEST_CASE("no value makes a store refuse a write", "[store][query]", Me
     CHECK((city_of(2) == long_text));
     CHECK(keys_from(*store, all_by(ratio)) == "zero tiny ");
     std::string const paged =
-        keys_of_all_pages(*store, {.column = city, .from = std::string("~"), .limit = 1});
+        keys_of_all_pages(*store, {.index = index_by(city), .from = std::string("~"), .limit = 1});
     CHECK(paged.size() == keys[0].size() + keys[1].size() + keys[2].size() + 3);
     CHECK(
         std::ranges::all_of(keys, [&](auto const& key) { return paged.find(key) != paged.npos; }));
@@ -196,13 +199,14 @@ TEMPLATE_TEST_CASE("a version with other initial values leaves the indexes ready
         columns[column].origin = 7;
         values[column] = ordered_values(column)[1];
     }
-    janus::GrainView const newer{accounts.type, accounts.name, accounts.revision, columns};
+    janus::GrainView const newer{accounts.type, accounts.name, accounts.revision, columns,
+                                 account_indexes};
     janus::StoreColumns const none;
     put(*store, next_write(*store, "computed", ColumnEncoder(accounts, &none).encode(values)));
     put(*store, next_write(*store, "written", encode_columns(newer, values)));
     for (Column const column : indexed) {
         CAPTURE(column);
-        SelectPage const page{.column = column, .equals = values[column], .limit = 5};
+        SelectPage const page{.index = index_by(column), .equals = values[column], .limit = 5};
         CHECK(keys_from(*store, {accounts, page}) == "computed written ");
         CHECK(try_request(*store, {newer, page}).refusal == ViewResult::Refusal::not_ready);
     }
@@ -224,8 +228,9 @@ TEMPLATE_TEST_CASE("every kind of write sets the columns", "[store][query]", Mem
         write.appends = appends;
         put(*store, write);
         CAPTURE(step);
-        CHECK(keys_from(*store, {accounts, SelectPage{balance, step, {}, {}, false, 5}}) ==
-              (changed == balance ? "a " : ""));
+        CHECK(
+            keys_from(*store, {accounts, SelectPage{index_by(balance), step, {}, {}, false, 5}}) ==
+            (changed == balance ? "a " : ""));
         CHECK(decode_columns(accounts, store_calls::load(*store, row_key("a")).row.columns) ==
               decode_columns(accounts, write.columns));
     };
@@ -242,9 +247,9 @@ TEMPLATE_TEST_CASE("every kind of write sets the columns", "[store][query]", Mem
     only_posts.revision = 0;
     put(*store, only_posts);
     CHECK(keys_from(*store, all_by(balance)) == "");
-    CHECK(keys_from(*store, {accounts,
-                             SelectPage{.column = balance, .equals = ColumnValue(), .limit = 5}}) ==
-          "");
+    CHECK(keys_from(*store, {accounts, SelectPage{.index = index_by(balance),
+                                                  .equals = ColumnValue(),
+                                                  .limit = 5}}) == "");
 
     // Writes that are submitted together are grouped into one statement by PostgreSQL.
     std::vector<janus::StoreWrite> writes;
@@ -290,7 +295,7 @@ TEMPLATE_TEST_CASE("a query is not ready while a row lacks its column", "[store]
     CHECK(keys_from(*store, {accounts, FindIncomplete{{}, 1}}) == "b ");
     CHECK(keys_from(*store, {accounts, FindIncomplete{"b", 5}}) == long_key + ' ');
     CHECK(keys_from(*store, {accounts, FindIncomplete{long_key, 5}}) == "");
-    constexpr janus::GrainView other{"Other", "", 1, account_columns};
+    constexpr janus::GrainView other{"Other", "", 1, account_columns, account_indexes};
     ViewRequest const backlogs{other, FindBacklogs{{other, accounts}}};
     CHECK(keys_from(*store, backlogs) == "bank.Account ");
 

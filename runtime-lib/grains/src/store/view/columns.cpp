@@ -228,6 +228,26 @@ std::string name_with(GrainView const& view, ViewColumn const& column, std::stri
     return source == 0 ? name : fmt::format("{}:{:x}", name, source);
 }
 
+bool is_plain(GrainView const& view, ViewColumn const& column)
+{
+    return column.role == ColumnRole::field && !is_indexed(view, column);
+}
+
+bool has_cut_copy(GrainView const& view, ViewColumn const& column)
+{
+    return column.role == ColumnRole::key && column.type == ColumnType::text &&
+           is_indexed(view, column);
+}
+
+// Says where a row has the column. Completeness marks include this number, so it must not change.
+char placement_of(GrainView const& view, ViewColumn const& column)
+{
+    if (column.role == ColumnRole::key) {
+        return has_cut_copy(view, column) ? 3 : 0;
+    }
+    return is_plain(view, column) ? 1 : 2;
+}
+
 std::string merged_object(std::string const& object, std::string const& other)
 {
     std::string merged = object.empty() ? "{}" : object;
@@ -241,19 +261,75 @@ std::string merged_object(std::string const& object, std::string const& other)
 
 } // namespace
 
+std::vector<std::size_t> columns_of(GrainView const& view, ViewIndex const& index)
+{
+    std::vector<std::size_t> positions;
+    for (std::string_view const field : index.fields) {
+        if (!field.empty()) {
+            auto const column = std::ranges::find(view.columns, field, &ViewColumn::name);
+            JANUS_ASSERT(column != view.columns.end() && column->type != ColumnType::opaque);
+            positions.push_back(static_cast<std::size_t>(column - view.columns.begin()));
+        }
+    }
+    return positions;
+}
+
+std::string field_list(ViewIndex const& index, std::string_view separator)
+{
+    std::string list;
+    for (std::string_view const field : index.fields) {
+        list.append(list.empty() || field.empty() ? "" : separator).append(field);
+    }
+    return list;
+}
+
+std::optional<std::size_t> find_index(GrainView const& view, std::string_view name)
+{
+    for (std::size_t at = 0; at < view.indexes.size(); ++at) {
+        if (query_name(view.indexes[at]) == name) {
+            return at;
+        }
+    }
+    return std::nullopt;
+}
+
+bool is_indexed(GrainView const& view, ViewColumn const& column)
+{
+    return std::ranges::any_of(view.indexes, [&](ViewIndex const& index) {
+        return std::ranges::count(index.fields, column.name) != 0;
+    });
+}
+
+std::string unique_signature(GrainView const& view)
+{
+    std::string names;
+    for (ViewIndex const& index : view.indexes) {
+        if (index.is_unique) {
+            for (std::size_t const at : columns_of(view, index)) {
+                names += indexed_name(view, view.columns[at]) + computed_name(view.columns[at], "");
+            }
+            names += ' ';
+        }
+    }
+    return names.empty() ? "" : fmt::format("{:x}", checksum_of(names));
+}
+
 std::string json_name(GrainView const& view, ViewColumn const& column)
 {
     return name_with(view, column, json_type(column.type));
 }
 
-bool is_indexed_by_bits(ViewColumn const& column)
+bool is_indexed_by_bits(GrainView const& view, ViewColumn const& column)
 {
-    return column.role != ColumnRole::plain && column.type == ColumnType::real;
+    return column.type == ColumnType::real && !is_plain(view, column);
 }
 
 std::string indexed_name(GrainView const& view, ViewColumn const& column)
 {
-    return is_indexed_by_bits(column) ? name_with(view, column, "bits") : json_name(view, column);
+    if (is_indexed_by_bits(view, column)) {
+        return name_with(view, column, "bits");
+    }
+    return has_cut_copy(view, column) ? name_with(view, column, "cut") : json_name(view, column);
 }
 
 std::string computed_name(ViewColumn const& column, std::string_view name)
@@ -267,7 +343,7 @@ std::string completeness_mark(GrainView const& view)
     for (ViewColumn const& column : view.columns) {
         layout.append(1, ' ').append(column.name);
         layout += static_cast<char>(column.type);
-        layout += static_cast<char>(column.role);
+        layout += placement_of(view, column);
         if (revision_of_column(view, column) != view.revision) {
             layout += std::to_string(column.since);
         }
@@ -308,6 +384,11 @@ ColumnValue as_indexed(ColumnValue value)
     return value;
 }
 
+bool is_long_text(ColumnValue const& value)
+{
+    return text_size(value) > max_decisive_text;
+}
+
 std::string column_json(ColumnValue const& value)
 {
     auto const format = []<class T>(T const& held) -> std::string {
@@ -338,12 +419,13 @@ ColumnEncoder::ColumnEncoder(GrainView const& view, StoreColumns const* backfill
         std::string const indexed = indexed_name(view, column);
         bool const is_computed =
             backfilled != nullptr && column.role != ColumnRole::key &&
-            !(column.role == ColumnRole::plain ? find_json_member(backfilled->plain, plain)
-                                               : find_json_member(backfilled->indexed, indexed));
+            !(is_plain(view, column) ? find_json_member(backfilled->plain, plain)
+                                     : find_json_member(backfilled->indexed, indexed));
         auto const head = [&](std::string const& name) {
             return fmt::format(",\"{}\":", is_computed ? computed_name(column, name) : name);
         };
-        columns_.push_back({column, head(plain), head(indexed)});
+        columns_.push_back({column, is_plain(view, column), has_cut_copy(view, column), head(plain),
+                            head(indexed)});
     }
 }
 
@@ -365,19 +447,23 @@ StoreColumns ColumnEncoder::encode(ColumnValues values) const
     }
     indexed.append(mark_);
     for (std::size_t i = 0; i < values.size(); ++i) {
-        auto const& [column, plain_head, indexed_head] = columns_[i];
-        if (column.type == ColumnType::opaque) {
+        Column const& one = columns_[i];
+        if (one.column.type == ColumnType::opaque) {
             continue;
         }
         ColumnValue const& value = values[i];
-        bool const is_key = column.role == ColumnRole::key;
-        if (column.role == ColumnRole::plain) {
-            add(plain, plain_head, column_json(value));
+        bool const is_key = one.column.role == ColumnRole::key;
+        std::string const& indexed_head = one.has_cut_copy ? one.plain_head : one.indexed_head;
+        if (one.has_cut_copy) {
+            add(indexed, one.indexed_head, indexed_json(as_indexed(value)));
+        }
+        if (one.is_plain) {
+            add(plain, one.plain_head, column_json(value));
         } else if (text_size(value) <= max_indexed_text ||
                    (is_key && key_size <= max_indexed_key_text)) {
             add(indexed, indexed_head, indexed_json(value));
         } else {
-            add(plain, plain_head, column_json(value));
+            add(plain, one.plain_head, column_json(value));
             add(indexed, indexed_head,
                 indexed_json(is_key ? shortened_key_part(std::get<std::string>(value))
                                     : as_indexed(value)));
@@ -388,6 +474,30 @@ StoreColumns ColumnEncoder::encode(ColumnValues values) const
     plain.push_back('}');
     indexed.push_back('}');
     return {fmt::to_string(indexed), fmt::to_string(plain)};
+}
+
+IndexReader::IndexReader(GrainView const& view, ViewIndex const& index)
+{
+    for (std::size_t const at : columns_of(view, index)) {
+        std::string const name = indexed_name(view, view.columns[at]);
+        fields_.push_back({view.columns[at].type, name, computed_name(view.columns[at], name)});
+    }
+}
+
+std::optional<ColumnValues> IndexReader::read(StoreColumns const& columns) const
+{
+    ColumnValues values;
+    for (Field const& field : fields_) {
+        auto json = find_json_member(columns.indexed, field.written_name);
+        json = json ? json : find_json_member(columns.indexed, field.computed_name);
+        if (!json) {
+            return std::nullopt;
+        }
+        values.push_back((field.type == ColumnType::real ? parse_ordered_bits(*json)
+                                                         : parse_column(field.type, *json))
+                             .value_or(ColumnValue()));
+    }
+    return values;
 }
 
 StoreColumns encode_columns(GrainView const& view, ColumnValues values)
@@ -461,8 +571,7 @@ std::vector<std::string_view> find_stale_columns(GrainView const& view, ColumnVa
                              !has_failed_backfill(view, stored);
     std::vector<std::string_view> stale;
     for (std::size_t i = 0; i < values.size(); ++i) {
-        bool const is_present =
-            (view.columns[i].role == ColumnRole::plain ? plain : indexed)[i].has_value();
+        bool const is_present = (is_plain(view, view.columns[i]) ? plain : indexed)[i].has_value();
         bool const differs =
             (is_complete && !is_present) || (plain[i] && *plain[i] != as_storable(values[i])) ||
             (indexed[i] && *indexed[i] != wanted[i].value_or(as_indexed(values[i])));

@@ -19,6 +19,9 @@ inline constexpr std::string_view hidden_row = "{}";
 /// The length in bytes to which indexed text is cut. Together with the longest stored key, it fills
 /// an entry of a PostgreSQL index.
 inline constexpr std::size_t max_indexed_text = 256;
+/// A text that is cut for its index ends up to three bytes early, at the start of a character. The
+/// index alone can therefore compare it only with texts of up to this length.
+inline constexpr std::size_t max_decisive_text = max_indexed_text - 4;
 /// The total length in bytes up to which the strings of a key are indexed whole. In a longer key,
 /// each long string is shortened, so that `max_indexed_key_parts` parts fit into such an entry.
 inline constexpr std::size_t max_indexed_key_text = 2'400;
@@ -33,6 +36,25 @@ inline StoreColumns const& columns_after(StoreWrite const& write)
     return write.erase || write.revision == no_fields_revision ? erased : write.columns;
 }
 
+// -- Indexes
+
+/// Returns the positions of the index's fields in `view.columns`.
+std::vector<std::size_t> columns_of(GrainView const& view, ViewIndex const& index);
+/// Returns the names of the index's fields, as in "author, slug".
+std::string field_list(ViewIndex const& index, std::string_view separator = ", ");
+/// Returns what follows `by_` in the name of the index's query, such as "author_and_slug".
+inline std::string query_name(ViewIndex const& index)
+{
+    return field_list(index, "_and_");
+}
+/// Returns the position in `view.indexes` of the index with this `query_name`.
+std::optional<std::size_t> find_index(GrainView const& view, std::string_view name);
+/// Returns whether some index has the column.
+bool is_indexed(GrainView const& view, ViewColumn const& column);
+/// Returns a text that is equal for two versions of a type if they have the same unique indexes. It
+/// is empty if there are none.
+std::string unique_signature(GrainView const& view);
+
 // -- The names of members
 
 /// Returns the name of a column in the JSON objects, such as `city:text:1`. It includes the
@@ -41,8 +63,10 @@ inline StoreColumns const& columns_after(StoreWrite const& write)
 std::string json_name(GrainView const& view, ViewColumn const& column);
 /// Returns whether the column is a float in an index. It is stored as an integer that is made of
 /// the float's bits, because versions of SQLite round some decimal numbers differently.
-bool is_indexed_by_bits(ViewColumn const& column);
-/// Returns the name of an indexed column, or of a part of the key, in `StoreColumns::indexed`.
+bool is_indexed_by_bits(GrainView const& view, ViewColumn const& column);
+/// Returns the name of an indexed column, or of a part of the key, in `StoreColumns::indexed`. A
+/// text of the key that is in an index has this member besides its `json_name`, because the SQL
+/// view needs more of that text than fits into a compound index.
 std::string indexed_name(GrainView const& view, ViewColumn const& column);
 /// Returns what a backfill uses instead of `name`, which is one of the two names above. Readers use
 /// that member if the row lacks `name`. The result is empty for a part of the key.
@@ -63,6 +87,8 @@ ColumnValue as_storable(ColumnValue value);
 void cut_text(std::string& text, std::size_t max_bytes);
 /// Returns `value` as an index holds it, which is storable and cut.
 ColumnValue as_indexed(ColumnValue value);
+/// Returns whether the value is a text that is longer than `max_decisive_text`.
+bool is_long_text(ColumnValue const& value);
 /// Returns the JSON text of a value.
 std::string column_json(ColumnValue const& value);
 /// Returns the JSON text that an index holds for a value that has passed `as_indexed`. For a float,
@@ -82,12 +108,35 @@ public:
 private:
     struct Column {
         ViewColumn column;
+        bool is_plain;
+        bool has_cut_copy;      // see `indexed_name`
         std::string plain_head; // `,"name":`
         std::string indexed_head;
     };
 
     std::string mark_; // the beginning of the indexed object
     std::vector<Column> columns_;
+};
+
+/// IndexReader finds in the columns of rows what one index of the database holds for them.
+class IndexReader {
+public:
+    IndexReader(GrainView const& view, ViewIndex const& index);
+    /// Returns a value for each field of the index, or nothing if the row lacks one of them.
+    std::optional<ColumnValues> read(StoreColumns const& columns) const;
+
+    friend bool operator==(IndexReader const&, IndexReader const&) = default;
+
+private:
+    struct Field {
+        ColumnType type;
+        std::string written_name;
+        std::string computed_name;
+
+        friend bool operator==(Field const&, Field const&) = default;
+    };
+
+    std::vector<Field> fields_;
 };
 
 /// Returns the columns of a row that has the given values.

@@ -13,6 +13,7 @@
 #include "store/hashes.hpp"
 #include "store/store_engine.hpp"
 #include "store/view/columns.hpp"
+#include "values/assertion.hpp"
 
 namespace janus::detail {
 
@@ -20,6 +21,9 @@ namespace {
 
 constexpr std::string_view both_objects =
     "CAST(indexed_fields AS text), CAST(plain_fields AS text)";
+
+// Ends the name of a unique index. All other names end with a hexadecimal digit.
+constexpr std::string_view unique_suffix = "_u";
 
 // Every range has a lower bound, so that SQLite does not read the nulls at the start of the index.
 ColumnValue min_value_of(ColumnType type)
@@ -63,6 +67,11 @@ std::string are_null(std::vector<std::string> const& terms)
     return fmt::format("{} IS NULL", fmt::join(terms, " IS NULL AND "));
 }
 
+bool is_compound(ViewIndex const& index)
+{
+    return !index.fields[1].empty();
+}
+
 } // namespace
 
 std::string quote_sql(std::string_view text, char quote)
@@ -82,7 +91,7 @@ std::string quote_sql(std::string_view text, char quote)
 ViewSql::Terms ViewSql::terms_of(ViewColumn const& column, std::string_view object,
                                  std::string_view name, std::string_view fallback) const
 {
-    if (is_indexed_by_bits(column)) {
+    if (is_indexed_by_bits(view_, column)) {
         return {dialect_.real_from_bits(
             dialect_.comparable(ColumnType::integer, object, name, fallback))};
     }
@@ -99,6 +108,27 @@ ViewSql::Terms ViewSql::indexed_terms_of(ViewColumn const& column) const
     return terms_of(column, "indexed_fields", name, computed_name(column, name));
 }
 
+ViewSql::Terms ViewSql::indexed_terms_of(ViewIndex const& index) const
+{
+    Terms terms;
+    for (std::size_t const at : columns_of(view_, index)) {
+        std::ranges::move(indexed_terms_of(view_.columns[at]), std::back_inserter(terms));
+    }
+    return terms;
+}
+
+ViewColumn const& ViewSql::last_column_of(SelectPage const& page) const
+{
+    return view_.columns[columns_of(view_, view_.indexes[page.index]).back()];
+}
+
+std::string ViewSql::is_equal(ViewColumn const& column, ColumnValue const& value,
+                              std::string_view parameter) const
+{
+    return value == ColumnValue() ? are_null(indexed_terms_of(column))
+                                  : compare(column, "=", parameter);
+}
+
 // Compares each term of the column with that of a member of `ViewStatement::values`.
 std::string ViewSql::compare(ViewColumn const& column, std::string_view relation,
                              std::string_view parameter) const
@@ -113,23 +143,34 @@ std::string ViewSql::compare(ViewColumn const& column, std::string_view relation
 
 std::string ViewSql::shown_value_of(ViewColumn const& column) const
 {
-    if (is_indexed_by_bits(column)) {
+    if (is_indexed_by_bits(view_, column)) {
         return indexed_terms_of(column).front();
     }
-    char const* const object = column.role == ColumnRole::plain ? "plain_fields" : "indexed_fields";
+    char const* const object = column.role == ColumnRole::key || is_indexed(view_, column)
+                                   ? "indexed_fields"
+                                   : "plain_fields";
     std::string const name = json_name(view_, column);
     return dialect_.shown(
         column.type, dialect_.comparable(column.type, object, name, computed_name(column, name)));
 }
 
-// The index of a column ends with this expression. It is null for a row that lacks the column, so
-// the same index finds those rows.
-std::string ViewSql::key_if_row_has(ViewColumn const& column) const
+// The index for queries ends with this expression. It is null for a row that lacks a field.
+std::string ViewSql::key_if_row_has(ViewIndex const& index) const
 {
-    std::string const name = indexed_name(view_, column);
-    return fmt::format(
-        "CASE WHEN {} IS NOT NULL THEN key END",
-        dialect_.member_or("indexed_fields", "->", name, computed_name(column, name)));
+    Terms members;
+    for (std::size_t const at : columns_of(view_, index)) {
+        std::string const name = indexed_name(view_, view_.columns[at]);
+        members.push_back(dialect_.member_or("indexed_fields", "->", name,
+                                             computed_name(view_.columns[at], name)));
+    }
+    return fmt::format("CASE WHEN {} IS NOT NULL THEN {} END",
+                       fmt::join(members, " IS NOT NULL AND "),
+                       is_compound(index) ? dialect_.short_key("key") : "key");
+}
+
+std::string ViewSql::lacks_field(ViewIndex const& index) const
+{
+    return fmt::format("{} AND {} IS NULL", is_not_hidden(), key_if_row_has(index));
 }
 
 std::string ViewSql::mark() const
@@ -163,13 +204,31 @@ std::string ViewSql::select_where(std::string_view columns, std::string const& c
         dialect_.comparable(ColumnType::integer, dialect_.phrases.values_parameter, "limit", {}));
 }
 
-ViewStatement ViewSql::find_unready(std::size_t column) const
+ViewStatement ViewSql::find_unready(SelectPage const& page) const
 {
-    ViewColumn const& indexed = view_.columns[column];
-    Terms terms = indexed_terms_of(indexed);
-    terms.push_back(key_if_row_has(indexed));
-    return {dialect_.select_any(table(), fmt::format("{} AND {}", is_not_hidden(), are_null(terms)),
-                                order_of(terms, {}, false), index_of(indexed).name)};
+    ViewIndex const& index = view_.indexes[page.index];
+    Terms terms = is_compound(index) ? Terms() : indexed_terms_of(index);
+    terms.push_back(key_if_row_has(index));
+    std::string const search =
+        dialect_.select_any(table(), fmt::format("{} AND {}", is_not_hidden(), are_null(terms)),
+                            order_of(terms, {}, false), readiness_index(index).name);
+    if (page.purpose != SelectPage::Purpose::unique_check) {
+        return {search};
+    }
+    return {fmt::format("SELECT 1 FROM ({}) found UNION ALL SELECT 1 WHERE NOT {}", search,
+                        dialect_.is_valid(unique_index(index).name))};
+}
+
+ViewStatement ViewSql::find_duplicates(ViewIndex const& index) const
+{
+    Terms const terms = indexed_terms_of(index);
+    std::string const condition =
+        fmt::format("{0} AND ({1}) IN (SELECT {1} FROM {2} WHERE {0} AND {3} IS NOT NULL"
+                    " GROUP BY {1} HAVING count(*) > 1 LIMIT {4})",
+                    is_not_hidden(), order_of({}, terms, false), table(),
+                    fmt::join(terms, " IS NOT NULL AND "), BuildUniqueIndex::max_rows / 2);
+    return {select_where(both_objects, condition, order_of({}, terms, false)),
+            fmt::format(R"({{"limit":{}}})", BuildUniqueIndex::max_rows)};
 }
 
 ViewStatement ViewSql::find_incomplete(FindIncomplete const& search) const
@@ -188,7 +247,7 @@ ViewStatement ViewSql::find_incomplete(FindIncomplete const& search) const
 std::vector<ViewStatement> ViewSql::select(SelectPage const& page) const
 {
     ColumnValue const min =
-        page.equals.value_or(page.from.value_or(min_value_of(view_.columns[page.column].type)));
+        page.equals.value_or(page.from.value_or(min_value_of(last_column_of(page).type)));
     std::optional<ColumnValue> const& max = page.equals ? page.equals : page.to;
     bool const is_below = page.after && page.after->value < min;
     bool const is_above = page.after && max && page.after->value > *max;
@@ -202,7 +261,7 @@ std::vector<ViewStatement> ViewSql::select(SelectPage const& page) const
     if (page.equals) {
         return statements;
     }
-    if (view_.columns[page.column].type != ColumnType::timestamp) {
+    if (last_column_of(page).type != ColumnType::timestamp) {
         statements.push_back(select_range(page, &page.after->value));
         return statements;
     }
@@ -217,42 +276,67 @@ std::vector<ViewStatement> ViewSql::select(SelectPage const& page) const
     return statements;
 }
 
+// Adds the leading fields to a statement that selects by the last one. `fixed` has the terms to
+// which `condition` gives a single value, and `values` has the members of the first parameter.
+ViewStatement ViewSql::select_matching(SelectPage const& page, std::string condition, Terms fixed,
+                                       Terms order, std::string values) const
+{
+    ViewIndex const& index = view_.indexes[page.index];
+    std::vector<std::size_t> const columns = columns_of(view_, index);
+    JANUS_ASSERT(page.leading.size() + 1 == columns.size());
+    for (std::size_t i = page.leading.size(); i-- > 0;) {
+        ViewColumn const& column = view_.columns[columns[i]];
+        std::string const parameter = fmt::format("field{}", i);
+        condition += " AND " + is_equal(column, page.leading[i], parameter);
+        values += fmt::format(R"(,"{}":{})", parameter, indexed_json(page.leading[i]));
+        Terms const terms = indexed_terms_of(column);
+        fixed.insert(fixed.begin(), terms.begin(), terms.end());
+    }
+    condition = fmt::format("{} AND {}", is_not_hidden(), condition);
+    values = fmt::format(R"({{"limit":{},{}}})", page.limit, values);
+    if (page.purpose == SelectPage::Purpose::count) {
+        return {fmt::format("SELECT count(*), {} IS NULL, {} IS NULL FROM {} WHERE {}",
+                            dialect_.phrases.values_parameter, dialect_.phrases.key_parameter,
+                            table(), condition),
+                values};
+    }
+    order.push_back(key_if_row_has(index));
+    return {select_where(both_objects, condition, order_of(fixed, order, page.descending)), values};
+}
+
 ViewStatement ViewSql::select_equal(SelectPage const& page, ColumnValue const& value,
                                     std::string const* after_key) const
 {
-    ViewColumn const& column = view_.columns[page.column];
-    Terms const terms = indexed_terms_of(column);
-    std::string const key = key_if_row_has(column);
-    std::string condition =
-        fmt::format("{} AND {}", is_not_hidden(),
-                    value == ColumnValue() ? are_null(terms) : compare(column, "=", "value"));
+    ViewIndex const& index = view_.indexes[page.index];
+    ViewColumn const& column = last_column_of(page);
+    std::string condition = is_equal(column, value, "value");
     if (after_key != nullptr) {
-        condition += fmt::format(" AND {} {} {}", key, page.descending ? '<' : '>',
-                                 dialect_.phrases.key_parameter);
+        std::string const& key = dialect_.phrases.key_parameter;
+        condition +=
+            fmt::format(" AND {} {} {}", key_if_row_has(index), page.descending ? '<' : '>',
+                        is_compound(index) ? dialect_.short_key(key) : key);
     }
-    return {select_where(both_objects, condition, order_of(terms, {key}, page.descending)),
-            fmt::format(R"({{"limit":{},"value":{}}})", page.limit, indexed_json(value)),
-            after_key != nullptr ? *after_key : std::string()};
+    ViewStatement statement = select_matching(page, condition, indexed_terms_of(column), {},
+                                              R"("value":)" + indexed_json(value));
+    statement.key = after_key != nullptr ? *after_key : std::string();
+    return statement;
 }
 
 ViewStatement ViewSql::select_range(SelectPage const& page, ColumnValue const* after_value) const
 {
-    ViewColumn const& column = view_.columns[page.column];
+    ViewColumn const& column = last_column_of(page);
     bool const skips_min = after_value != nullptr && !page.descending;
     bool const skips_max = after_value != nullptr && page.descending;
     ColumnValue const min =
         skips_min ? *after_value : page.from.value_or(min_value_of(column.type));
     ColumnValue const max = skips_max ? *after_value : page.to.value_or(ColumnValue());
-    std::string condition =
-        fmt::format("{} AND {}", is_not_hidden(), compare(column, skips_min ? ">" : ">=", "min"));
+    std::string condition = compare(column, skips_min ? ">" : ">=", "min");
     if (max != ColumnValue()) {
         condition += " AND " + compare(column, skips_max ? "<" : "<=", "max");
     }
-    Terms terms = indexed_terms_of(column);
-    terms.push_back(key_if_row_has(column));
-    return {select_where(both_objects, condition, order_of({}, terms, page.descending)),
-            fmt::format(R"({{"limit":{},"min":{},"max":{}}})", page.limit, indexed_json(min),
-                        indexed_json(max))};
+    return select_matching(
+        page, condition, {}, indexed_terms_of(column),
+        fmt::format(R"("min":{},"max":{})", indexed_json(min), indexed_json(max)));
 }
 
 // -- the schema
@@ -268,8 +352,8 @@ std::string ViewSql::name_prefix() const
 }
 
 // The name depends on the definition, so an index with the right name is the right index.
-ViewIndex ViewSql::index(std::string_view label, Terms const& terms,
-                         std::string const& condition) const
+SqlIndex ViewSql::sql_index(std::string_view label, Terms const& terms,
+                            std::string const& condition, bool is_unique) const
 {
     constexpr std::size_t max_label = 32; // PostgreSQL cuts a name after 63 bytes
     std::string const definition =
@@ -278,38 +362,72 @@ ViewIndex ViewSql::index(std::string_view label, Terms const& terms,
     for (char const byte : label.substr(0, max_label)) {
         name += (byte >= 'a' && byte <= 'z') || (byte >= '0' && byte <= '9') ? byte : '_';
     }
-    return {fmt::format("{}_{}", name, fingerprint_of(definition)), definition};
+    name += fmt::format("_{}{}", fingerprint_of(definition), is_unique ? unique_suffix : "");
+    return {name, fmt::format("CREATE{} INDEX{} IF NOT EXISTS {} {}", is_unique ? " UNIQUE" : "",
+                              dialect_.phrases.index_manner, name, definition)};
 }
 
-ViewIndex ViewSql::index_of(ViewColumn const& column) const
+SqlIndex ViewSql::query_index(ViewIndex const& index) const
 {
-    Terms terms = indexed_terms_of(column);
-    terms.push_back(key_if_row_has(column));
-    return index(column.name, terms, is_not_hidden());
+    Terms terms = indexed_terms_of(index);
+    terms.push_back(key_if_row_has(index));
+    return sql_index(field_list(index, "_"), terms, is_not_hidden());
+}
+
+// The rows that lack its only field lie together in an index, whereas those that lack one of
+// several fields are scattered. A compound index therefore has a companion, which is normally
+// empty.
+SqlIndex ViewSql::readiness_index(ViewIndex const& index) const
+{
+    return is_compound(index) ? sql_index("lacks_" + field_list(index, "_"),
+                                          {key_if_row_has(index)}, lacks_field(index))
+                              : query_index(index);
+}
+
+// The condition is spelled unlike that of any query, so that no planner prefers this index.
+SqlIndex ViewSql::unique_index(ViewIndex const& index) const
+{
+    return sql_index(field_list(index, "_"), indexed_terms_of(index),
+                     fmt::format("indexed_fields <> '{}'", hidden_row), true);
+}
+
+std::string ViewSql::drop_index(std::string const& name) const
+{
+    return fmt::format("DROP INDEX{} IF EXISTS {}", dialect_.phrases.index_manner,
+                       quote_sql(name, '"'));
 }
 
 // The primary key cannot serve the SQL view, because the database cannot decode it.
-std::vector<ViewIndex> ViewSql::indexes() const
+std::vector<SqlIndex> ViewSql::indexes() const
 {
     bool const has_view = !view_.name.empty();
-    std::vector<ViewIndex> all;
+    std::vector<SqlIndex> all;
+    auto const add = [&](SqlIndex index) {
+        if (std::ranges::count(all, index.name, &SqlIndex::name) == 0) {
+            all.push_back(std::move(index));
+        }
+    };
+    for (ViewIndex const& index : view_.indexes) {
+        add(query_index(index));
+        add(readiness_index(index));
+        ViewColumn const& first = view_.columns[columns_of(view_, index).front()];
+        bool const begins_key = first.role == ColumnRole::key && &first == view_.columns.data();
+        if (std::string const shown = shown_value_of(first);
+            has_view && !begins_key && shown != indexed_terms_of(first).front()) {
+            add(sql_index(first.name, {shown}, is_not_hidden()));
+        }
+    }
     Terms key_parts;
     for (ViewColumn const& column : view_.columns) {
-        if (column.role == ColumnRole::indexed) {
-            all.push_back(index_of(column));
-            if (std::string const shown = shown_value_of(column);
-                has_view && shown != indexed_terms_of(column).front()) {
-                all.push_back(index(column.name, {shown}, is_not_hidden()));
-            }
-        } else if (column.role == ColumnRole::key && column.type != ColumnType::opaque &&
-                   key_parts.size() < max_indexed_key_parts) {
+        if (column.role == ColumnRole::key && column.type != ColumnType::opaque &&
+            key_parts.size() < max_indexed_key_parts) {
             key_parts.push_back(shown_value_of(column));
         }
     }
-    all.push_back(index("incomplete", {mark(), "key"}, is_incomplete()));
+    all.push_back(sql_index("incomplete", {mark(), "key"}, is_incomplete()));
     if (has_view && !key_parts.empty()) {
         // With the view's whole condition, the database can count the view without reading a row.
-        all.push_back(index("key", key_parts, is_in_view()));
+        all.push_back(sql_index("key", key_parts, is_in_view()));
     }
     return all;
 }
@@ -344,27 +462,22 @@ using Statements = std::vector<std::string>;
 
 // An index that is missing is built before an obsolete one is dropped, so that the older version of
 // the program keeps its indexes for as long as possible.
-void add_index_changes(Statements& changes, ViewSql const& sql, SqlDialect const& dialect,
+void add_index_changes(Statements& changes, ViewSql const& sql,
                        std::vector<SchemaObject> const& existing)
 {
-    std::string_view const manner = dialect.phrases.index_manner;
-    auto const drop = [&](std::string const& name) {
-        changes.push_back(fmt::format("DROP INDEX{} IF EXISTS {}", manner, quote_sql(name, '"')));
-    };
-    std::vector<ViewIndex> const wanted = sql.indexes();
-    for (ViewIndex const& index : wanted) {
+    std::vector<SqlIndex> const wanted = sql.indexes();
+    for (SqlIndex const& index : wanted) {
         auto const found = std::ranges::find(existing, index.name, &SchemaObject::name);
         if (found != existing.end() && !found->is_usable) {
-            drop(index.name);
+            changes.push_back(sql.drop_index(index.name));
         }
         if (found == existing.end() || !found->is_usable) {
-            changes.push_back(fmt::format("CREATE INDEX{} IF NOT EXISTS {} {}", manner, index.name,
-                                          index.definition));
+            changes.push_back(index.create);
         }
     }
     for (SchemaObject const& object : existing) {
-        if (!object.is_view && std::ranges::count(wanted, object.name, &ViewIndex::name) == 0) {
-            drop(object.name);
+        if (!object.is_view && std::ranges::count(wanted, object.name, &SqlIndex::name) == 0) {
+            changes.push_back(sql.drop_index(object.name));
         }
     }
 }
@@ -401,10 +514,10 @@ void add_view_changes(Statements& changes, GrainView const& view, SqlDialect con
 void ignore_other_versions(std::vector<SchemaObject>& existing, GrainView const& view,
                            SqlDialect const& dialect)
 {
-    std::vector<ViewIndex> const wanted = ViewSql(view, dialect).indexes();
+    std::vector<SqlIndex> const wanted = ViewSql(view, dialect).indexes();
     std::erase_if(existing, [&](SchemaObject const& object) {
         return object.is_view ? object.name != view.name
-                              : std::ranges::count(wanted, object.name, &ViewIndex::name) == 0;
+                              : std::ranges::count(wanted, object.name, &SqlIndex::name) == 0;
     });
     for (SchemaObject& object : existing) {
         object.is_usable = object.is_usable || object.is_view;
@@ -414,13 +527,21 @@ void ignore_other_versions(std::vector<SchemaObject>& existing, GrainView const&
 } // namespace
 
 Statements schema_changes(GrainView const& view, SqlDialect const& dialect,
-                          std::vector<SchemaObject> existing, bool only_adds)
+                          std::vector<SchemaObject> existing, UpdateSchema update)
 {
-    if (only_adds) {
+    ViewSql const sql(view, dialect);
+    std::erase_if(existing, [&](SchemaObject const& object) {
+        auto const is_own = [&](ViewIndex const& index) {
+            return index.is_unique && sql.unique_index(index).name == object.name;
+        };
+        return !object.is_view && object.name.ends_with(unique_suffix) &&
+               (update.keeps_unique_indexes || std::ranges::any_of(view.indexes, is_own));
+    });
+    if (update.only_adds) {
         ignore_other_versions(existing, view, dialect);
     }
     Statements changes;
-    add_index_changes(changes, ViewSql(view, dialect), dialect, existing);
+    add_index_changes(changes, sql, existing);
     add_view_changes(changes, view, dialect, existing);
     return changes;
 }
@@ -429,7 +550,7 @@ Statements view_script(GrainView const& view, SqlDialect const& dialect)
 {
     // The view counts as present here, because its statements need a guard.
     SchemaObject const present{std::string(view.name), true, true};
-    Statements script = schema_changes(view, dialect, {present}, false);
+    Statements script = schema_changes(view, dialect, {present}, {});
     script.insert(script.begin(), dialect.create_table(view.type));
     if (!view.name.empty()) {
         std::ranges::copy(dialect.create_view_guarded(view), std::back_inserter(script));

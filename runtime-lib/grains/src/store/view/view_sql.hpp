@@ -63,6 +63,10 @@ public:
     /// finds such grains in the given `order`, but may not be built yet.
     virtual std::string select_any(std::string_view table, std::string_view condition,
                                    std::string_view order, std::string_view index_name) const = 0;
+    /// Returns a condition that holds if the index exists and its build has succeeded.
+    virtual std::string is_valid(std::string_view index_name) const = 0;
+    /// Returns a stored key in a form that fits into an index beside `max_index_fields` texts.
+    virtual std::string short_key(std::string const& key) const { return key; }
     /// Returns a statement that creates the table of a grain type, unless it exists.
     virtual std::string create_table(std::string_view grain_type) const = 0;
     /// Returns a query that yields the fields of one `SchemaObject` in each row.
@@ -91,10 +95,10 @@ struct ViewStatement {
     std::string key = {};
 };
 
-/// An index that a view needs.
-struct ViewIndex {
+/// An index of the database that a view needs.
+struct SqlIndex {
     std::string name;
-    std::string definition; ///< What follows the name in CREATE INDEX.
+    std::string create; ///< The statement that creates it, unless it exists.
 };
 
 /// ViewSql spells the SQL expressions of one view for one engine. Indexes, queries and the SQL view
@@ -103,20 +107,27 @@ class ViewSql {
 public:
     ViewSql(GrainView const& view, SqlDialect const& dialect) : view_(view), dialect_(dialect) {}
 
-    /// Returns a statement that yields a row if some grain lacks the indexed column.
-    ViewStatement find_unready(std::size_t column) const;
+    /// Returns a statement that yields a row if the page must be refused with `not_ready`.
+    ViewStatement find_unready(SelectPage const& page) const;
     /// Returns statements that each read one range of an index, and yield the key and both JSON
-    /// objects. Their rows, in this order and cut to the limit, are the page.
+    /// objects. Their rows, in this order and cut to the limit, are the page. A count is one
+    /// statement, whose first column has the number.
     std::vector<ViewStatement> select(SelectPage const& page) const;
     /// Returns a statement that yields keys. Its parameters do not depend on the view.
     ViewStatement find_incomplete(FindIncomplete const& search) const;
+    /// Returns a statement that yields the rows with which `BuildUniqueIndex` is refused.
+    ViewStatement find_duplicates(ViewIndex const& index) const;
 
     /// Returns the name of the table that has the rows of the grain type.
     std::string table() const;
     /// Returns how the names of the grain type's indexes begin, in every version of the program.
     std::string name_prefix() const;
     /// Returns all indexes that the queries, the backfill and the SQL view need.
-    std::vector<ViewIndex> indexes() const;
+    std::vector<SqlIndex> indexes() const;
+    /// Returns the further index that enforces `ViewIndex::is_unique`. No query uses it.
+    SqlIndex unique_index(ViewIndex const& index) const;
+    /// Returns a statement that drops an index if it exists.
+    std::string drop_index(std::string const& name) const;
     /// Returns the SELECT statement that defines the SQL view.
     std::string view_definition() const;
     /// Returns the mark that the SQL view carries in a comment. It distinguishes our views from
@@ -130,17 +141,26 @@ private:
     Terms terms_of(ViewColumn const& column, std::string_view object, std::string_view name,
                    std::string_view fallback = {}) const;
     Terms indexed_terms_of(ViewColumn const& column) const;
+    Terms indexed_terms_of(ViewIndex const& index) const;
+    ViewColumn const& last_column_of(SelectPage const& page) const;
+    std::string is_equal(ViewColumn const& column, ColumnValue const& value,
+                         std::string_view parameter) const;
     std::string compare(ViewColumn const& column, std::string_view relation,
                         std::string_view parameter) const;
     std::string shown_value_of(ViewColumn const& column) const;
-    std::string key_if_row_has(ViewColumn const& column) const;
+    std::string key_if_row_has(ViewIndex const& index) const;
+    std::string lacks_field(ViewIndex const& index) const;
     std::string mark() const;
     std::string is_incomplete() const;
     std::string order_of(Terms fixed, Terms const& others, bool descending) const;
     std::string select_where(std::string_view columns, std::string const& condition,
                              std::string const& order) const;
-    ViewIndex index(std::string_view label, Terms const& terms, std::string const& condition) const;
-    ViewIndex index_of(ViewColumn const& column) const;
+    SqlIndex sql_index(std::string_view label, Terms const& terms, std::string const& condition,
+                       bool is_unique = false) const;
+    SqlIndex query_index(ViewIndex const& index) const;
+    SqlIndex readiness_index(ViewIndex const& index) const;
+    ViewStatement select_matching(SelectPage const& page, std::string condition, Terms fixed,
+                                  Terms order, std::string values) const;
     ViewStatement select_equal(SelectPage const& page, ColumnValue const& value,
                                std::string const* after_key) const;
     ViewStatement select_range(SelectPage const& page, ColumnValue const* after_value) const;
@@ -161,14 +181,14 @@ struct SchemaObject {
     bool is_usable = false; ///< The index is valid, or the view has the present definition.
 };
 
-/// Returns the statements that turn the `existing` objects into those that `view` needs. With
-/// `only_adds`, they keep the objects of other versions.
+/// Returns the statements that turn the `existing` objects into those that `view` needs.
 std::vector<std::string> schema_changes(GrainView const& view, SqlDialect const& dialect,
-                                        std::vector<SchemaObject> existing, bool only_adds);
+                                        std::vector<SchemaObject> existing, UpdateSchema update);
 
 /// Implements `janusc schema sql`. Returns the statements, without semicolons, that create what a
 /// program would create for `view`. Run them one by one, outside a transaction, on a store that has
-/// its tables. They can be repeated, and never drop a view that Janus has not created.
+/// its tables. They can be repeated, and never drop a view that Janus has not created. They
+/// omit the unique indexes.
 std::vector<std::string> view_script(GrainView const& view, SqlDialect const& dialect);
 
 /// Returns the message for a view whose name another object of the database has taken.

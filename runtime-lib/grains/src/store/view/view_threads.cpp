@@ -56,15 +56,14 @@ ViewThreads::Kind ViewThreads::kind_of(ViewRequest const& request)
         return {};
     }
     return {page->limit <= max_batched_limit ? Lane::batched : Lane::slow, request.view.type,
-            page->column};
+            page->index, page->purpose};
 }
 
 void ViewThreads::submit(ViewRequest request, StoreViews::ViewUsed done)
 {
     constexpr Duration schema_timeout = days(7); // in effect unlimited
-    bool const changes_schema = std::holds_alternative<UpdateSchema>(request.operation);
     Duration const deadline =
-        time_since_boot() + (changes_schema ? schema_timeout : view_request_timeout);
+        time_since_boot() + (request.changes_schema() ? schema_timeout : view_request_timeout);
     Kind const kind = kind_of(request);
     {
         LockGuard const guard(lock_);

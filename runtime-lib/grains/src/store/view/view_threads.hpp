@@ -44,9 +44,9 @@ public:
 class ViewThreads {
 public:
     using MakeEngine = std::function<std::unique_ptr<ViewEngine>()>;
-    /// Limits the queries by one field that wait or run. More would wait for over a second.
+    /// Limits the queries by one index that wait or run. More would wait for over a second.
     static constexpr std::size_t max_waiting = 1'024;
-    /// Limits the queries by one field in a batch, and so the time for which they delay others.
+    /// Limits the queries by one index in a batch, and so the time for which they delay others.
     static constexpr std::size_t max_batched = 16;
     /// A query with a larger limit is never part of a batch.
     static constexpr std::size_t max_batched_limit = 1'000;
@@ -69,7 +69,8 @@ private:
     struct Kind {
         Lane usual_lane = Lane::backfill;
         std::string_view type = {};
-        std::size_t column = 0;
+        std::size_t index = 0;
+        SelectPage::Purpose purpose = {};
 
         friend auto operator<=>(Kind const&, Kind const&) = default;
     };

@@ -1,9 +1,10 @@
 #pragma once
-// Queries find grains by the value of an indexed field. They read only the store, and activate no
+// Queries find grains by the values of indexed fields. They read only the store, and activate no
 // grain. Call them from an actor or from `main`.
 
 #include <cstddef>
 #include <cstdint>
+#include <initializer_list>
 #include <memory>
 #include <optional>
 #include <string>
@@ -30,6 +31,13 @@ template <class V, class Row> struct Query {
     bool descending = false;      ///< Reverses the order of the rows.
     std::int64_t limit = 100;     ///< The largest number of rows to return.
     Option<Row> after = {};       ///< The last row of the previous page.
+};
+
+/// Selects the grains to count. Its members mean the same as those of `Query`.
+template <class V> struct CountQuery {
+    std::optional<V> equals = {}; ///< Counts only this value. It excludes `from` and `to`.
+    std::optional<V> from = {};   ///< The smallest value to count.
+    std::optional<V> to = {};     ///< The largest value to count.
 };
 
 namespace detail {
@@ -73,29 +81,46 @@ struct RowKeyOf<std::tuple<Parts...>, std::index_sequence<at...>> {
     static constexpr RowKey table{sizeof...(Parts), &encode, &decode};
 };
 
-// A `Query` without its types. The members that it lacks are null.
-struct QueryArguments {
+// The value of a field before the last one of an index.
+struct LeadingValue {
+    void const* value;
+    WireType const& type;
+};
+
+// What a query or a count searches for, without its types. The members that it lacks are null.
+struct QueryCondition {
+    std::string_view index;
+    std::initializer_list<LeadingValue> leading;
     WireType const& value_type;
-    WireType const& rows_type; // `List<Row>`
-    RowKey const& key;
     void const* equals;
     void const* from;
     void const* to;
-    void const* after;
+};
+
+// The other members of a `Query`, without their types.
+struct QueryArguments {
+    WireType const& rows_type; // `List<Row>`
+    RowKey const& key;
+    void const* after; // may be null
     bool descending;
     std::int64_t limit;
 };
 
+template <class V> void const* address_or_null(std::optional<V> const& value)
+{
+    return value ? &*value : nullptr;
+}
+
 struct PreparedQuery;
 using QueryHandle = std::shared_ptr<PreparedQuery>;
 
-// Copies the arguments.
-JANUS_NEEDS_GRAINS QueryHandle prepare_query(GrainType const& type, std::size_t column,
+// These two copy their arguments, and panic if the type has no index that fits them.
+JANUS_NEEDS_GRAINS QueryHandle prepare_query(GrainType const& type, QueryCondition const& condition,
                                              QueryArguments const& arguments);
+JANUS_NEEDS_GRAINS Task<Result<std::int64_t, Error>> count_grains(GrainType const& type,
+                                                                  QueryCondition const& condition);
 // Appends the rows to a `List<Row>`.
 JANUS_NEEDS_GRAINS Task<Result<Unit, Error>> run_query(QueryHandle query, void* rows);
-// Panics if there is no such column.
-JANUS_NEEDS_GRAINS std::size_t position_of_column(GrainType const& type, std::string_view name);
 
 template <class Row> Task<Result<List<Row>, Error>> query_as(QueryHandle query)
 {
@@ -111,9 +136,11 @@ template <class Row> Task<Result<List<Row>, Error>> query_as(QueryHandle query)
 } // namespace detail
 
 /// Implements `Account.by_city(…)`. Returns a task that yields one page of the grains of class `T`,
-/// ordered by the value of `column` and then by their encoded keys. `column` is the position of an
-/// indexed field in `actor_traits<T>::view.columns`. `Row::serialize` must pass one member for each
-/// of these columns, in their order.
+/// ordered by the last field of an index and then by their encoded keys. `index` has the fields of
+/// one of `actor_traits<T>::view.indexes`, as in "city" or "author_and_created". `query` selects by
+/// the last field, and `leading` has one value for each other field, of exactly that field's type.
+/// `Row::serialize` must pass one member for each column of the view, in their order. Panics if `T`
+/// has no such index.
 ///
 /// The page reflects every write that was acknowledged before the call, and is shorter than `limit`
 /// only at the end. A grain whose value changes between two pages may be missed or seen twice.
@@ -121,35 +148,45 @@ template <class Row> Task<Result<List<Row>, Error>> query_as(QueryHandle query)
 /// `none` if the field is an option.
 ///
 /// The task fails with one of these errors:
-/// - `NotReady`: after three seconds, some stored grains have still not been indexed by this field.
+/// - `NotReady`: after three seconds, some stored grains have still not been added to this index.
 /// - `InvalidQuery`: `limit` is negative or above `max_query_limit`, a float is not finite, a
 ///   bound is `none`, or `equals` has a bound too.
 /// - `Overloaded`: too many queries of this node are waiting for the store.
 /// - `Timeout`: the store has taken longer than five seconds for the page.
 /// - `StorageFailed`: the store was unavailable for five seconds, or a row has a key or a value
 ///   that only another version of the program can read.
-template <class T, class V, class Row>
-Task<Result<List<Row>, Error>> grain_query(std::size_t column, Query<V, Row> const& query)
+template <class T, class V, class Row, class... Leading>
+Task<Result<List<Row>, Error>> grain_query(std::string_view index, Query<V, Row> const& query,
+                                           Leading const&... leading)
 {
-    detail::QueryArguments const arguments{
-        .value_type = detail::wire_type<V>,
-        .rows_type = detail::wire_type<List<Row>>,
-        .key = detail::RowKeyOf<typename detail::InterfaceOf<T>::key>::table,
-        .equals = query.equals ? &*query.equals : nullptr,
-        .from = query.from ? &*query.from : nullptr,
-        .to = query.to ? &*query.to : nullptr,
-        .after = query.after ? &*query.after : nullptr,
-        .descending = query.descending,
-        .limit = query.limit};
-    return detail::query_as<Row>(detail::prepare_query(detail::grain_type<T>(), column, arguments));
+    return detail::query_as<Row>(detail::prepare_query(
+        detail::grain_type<T>(),
+        {index,
+         {detail::LeadingValue{&leading, detail::wire_type<Leading>}...},
+         detail::wire_type<V>,
+         detail::address_or_null(query.equals),
+         detail::address_or_null(query.from),
+         detail::address_or_null(query.to)},
+        {detail::wire_type<List<Row>>,
+         detail::RowKeyOf<typename detail::InterfaceOf<T>::key>::table,
+         query.after ? &*query.after : nullptr, query.descending, query.limit}));
 }
 
-/// Works like the overload above, for the column with this name. Panics if `T` has no such column.
-template <class T, class V, class Row>
-Task<Result<List<Row>, Error>> grain_query(std::string_view column, Query<V, Row> const& query)
+/// Implements `Account.count_by_city(…)`. Returns a task that yields how many grains `grain_query`
+/// would find in all its pages, plus those that have expired but are not yet erased. The store
+/// reads every match. It fails like `grain_query`, and with `InvalidQuery` if a text is longer than
+/// 252 bytes.
+template <class T, class V, class... Leading>
+Task<Result<std::int64_t, Error>> grain_count(std::string_view index, CountQuery<V> const& query,
+                                              Leading const&... leading)
 {
-    return janus::grain_query<T>(detail::position_of_column(detail::grain_type<T>(), column),
-                                 query);
+    return detail::count_grains(detail::grain_type<T>(),
+                                {index,
+                                 {detail::LeadingValue{&leading, detail::wire_type<Leading>}...},
+                                 detail::wire_type<V>,
+                                 detail::address_or_null(query.equals),
+                                 detail::address_or_null(query.from),
+                                 detail::address_or_null(query.to)});
 }
 
 } // namespace janus

@@ -32,14 +32,14 @@ namespace {
 // A node that begins to stop wakes no actor that waits for the quarantine.
 constexpr Duration stop_poll_interval = milliseconds(50);
 
-StoreColumns give_up_columns(GrainHost& host, GrainType const& type, RowToCompute& one,
-                             std::string_view reason)
+StoreColumns give_up_columns(GrainHost& host, GrainType const& type, std::string const& key,
+                             StoreColumns const& stored, std::string_view reason)
 {
     host.outage().report_permanent(
-        fmt::format("The backfill of {}{}", type.name, type.key_text(one.key)),
+        fmt::format("The backfill of {}{}", type.name, type.key_text(key)),
         {fmt::format("queries fail if they need the columns that cannot be computed: {}.",
                      reason)});
-    return with_failed_backfill(type.exposed->view, std::move(one.row.columns));
+    return with_failed_backfill(type.exposed->view, stored);
 }
 
 StoreColumns compute_row(GrainHost& host, GrainType const& type, RowToCompute& one)
@@ -56,7 +56,8 @@ try {
     merge_columns(columns, one.row.columns);
     return columns;
 } catch (...) {
-    return give_up_columns(host, type, one, describe_failure(std::current_exception()).text);
+    return give_up_columns(host, type, one.key, one.row.columns,
+                           describe_failure(std::current_exception()).text);
 }
 
 // Returns the number that all attempts for this type and this version of its columns have.
@@ -140,7 +141,7 @@ Task<std::vector<std::optional<StoreColumns>>> compute_columns(GrainHost& host,
             if (!rows[i].row.has_fields()) {
                 computed[i] = StoreColumns{std::string(hidden_row)};
             } else if (attempt.verdict() != AttemptVerdict::run) {
-                computed[i] = give_up_columns(host, type, rows[i],
+                computed[i] = give_up_columns(host, type, rows[i].key, rows[i].row.columns,
                                               "this code has ended processes, and is quarantined");
             } else {
                 attempt.begin();
@@ -176,6 +177,11 @@ struct SchemaCheck {
 struct BackfillState {
     explicit BackfillState(GrainType const& exposing) : type(exposing) {}
 
+    bool is_unique_build_due(Duration now) const
+    {
+        return type.exposed->view.has_unique_index() && now >= unique_build_due;
+    }
+
     // Call this after a failure of the store, because a failover may have lost an index.
     void recheck_schema()
     {
@@ -191,6 +197,8 @@ struct BackfillState {
     std::atomic<bool> has_pass{false}; // while it is true, only the pass uses the members below
     Cell* actor = nullptr;             // runs the passes, and is started for the first one
     SchemaCheck schema_check{};
+    Duration unique_build_due;
+    bool is_mixed = false;          // the last result of `has_mixed_unique_indexes`
     bool has_search_failed = false; // in the last pass
     // The position of the retry among the failed rows. It is empty once all have been retried.
     std::optional<FindIncomplete> failed_search = FindIncomplete{.after = {}, .lists_failed = true};
@@ -200,6 +208,27 @@ bool is_responsible_for(GrainHost& host, GrainType const& type)
 {
     return !host.is_stopping() &&
            (host.routes == nullptr || host.routes->is_first_scanner_of(type));
+}
+
+bool has_mixed_unique_indexes(GrainHost& host, GrainType const& type)
+{
+    return host.routes != nullptr && host.routes->has_mixed_unique_indexes(type);
+}
+
+// Names the grains of a refused `BuildUniqueIndex`, as in `User(1) = User(4), User(2) = User(3)`.
+// It omits the values, because they are often personal data.
+std::string describe_duplicates(GrainType const& type, ViewIndex const& index,
+                                std::vector<ViewResult::Row> const& rows)
+{
+    IndexReader const reader(type.exposed->view, index);
+    std::string text;
+    for (std::size_t i = 0; i < rows.size(); ++i) {
+        if (i != 0) {
+            text += reader.read(rows[i].columns) == reader.read(rows[i - 1].columns) ? " = " : ", ";
+        }
+        text += fmt::format("{}{}", type.name, type.key_text(rows[i].key));
+    }
+    return text;
 }
 
 Duration boot_time_of(GrainHost& host)
@@ -235,6 +264,10 @@ public:
                 Task<> retrying = retry_failed(store);
                 co_await retrying;
             }
+            if (state_->is_unique_build_due(now()) && (is_responsible() || state_->is_mixed)) {
+                Task<> building = build_unique_indexes(host_.store());
+                co_await building;
+            }
             state_->has_pass = false;
             auto waiting =
                 until([this] { return state_->has_pass.load(); }, no_deadline, WaitsFor::work);
@@ -250,6 +283,13 @@ private:
     {
         if (now() < schema_check_.due) {
             co_return;
+        }
+        schema_check_.request.keeps_unique_indexes = has_mixed_unique_indexes(host_, type_);
+        state_->is_mixed = schema_check_.request.keeps_unique_indexes;
+        if (view_.has_unique_index()) {
+            state_->unique_build_due = {};
+            // A row that was refused as a duplicate can be filled once the other grain has changed.
+            failed_search_ = FindIncomplete{.after = {}, .lists_failed = true};
         }
         auto updating = call_view(store, {view_, schema_check_.request});
         ViewResult const result = co_await updating;
@@ -267,6 +307,35 @@ private:
                     "the indexes or the SQL view of {} cannot be created; `janusc schema sql` "
                     "prints their statements. {}",
                     type_.name, result.failure.text));
+        }
+    }
+
+    // An index that only waits for the backfill or for the store is tried again in the next pass.
+    Task<> build_unique_indexes(Store& store)
+    {
+        state_->unique_build_due = now() + schema_check_interval;
+        for (std::size_t at = 0; at < view_.indexes.size(); ++at) {
+            ViewIndex const& index = view_.indexes[at];
+            if (!index.is_unique) {
+                continue;
+            }
+            auto building = call_view(store, {view_, BuildUniqueIndex{at}});
+            ViewResult const result = co_await building;
+            std::string const problem =
+                fmt::format("no grain of {} can set `{}`, because its unique index cannot be built",
+                            type_.name, field_list(index));
+            if (!result.rows.empty()) {
+                host_.runtime().log().write(
+                    LogLevel::error,
+                    fmt::format("{}; change or erase the grains that share a value: {}", problem,
+                                describe_duplicates(type_, index, result.rows)));
+            } else if (result.refusal == ViewResult::Refusal::forbidden) {
+                host_.report_once(LogLevel::error,
+                                  fmt::format("{}; `janusc schema sql` prints its statement. {}",
+                                              problem, result.failure.text));
+            } else if (result.status != StoreStatus::done) {
+                state_->unique_build_due = {};
+            }
         }
     }
 
@@ -326,11 +395,13 @@ private:
         std::vector<LoadResult> results = co_await reading;
         FillColumns fill;
         std::vector<RowToCompute> states;
+        std::map<std::string, StoreColumns> stored;
         bool has_all = true;
         for (std::size_t i = 0; i < keys.size(); ++i) {
             StoreRow& row = results[i].row;
             if (results[i].status == StoreStatus::done) {
                 fill.rows.push_back({keys[i], row.etag, row.write_id, {}});
+                stored[keys[i]] = row.columns;
                 states.push_back({keys[i], std::move(row)});
             } else if (results[i].failure.is_row_specific) {
                 host_.outage().report_permanent(std::string(type_.name) + type_.key_text(keys[i]),
@@ -348,9 +419,34 @@ private:
                 fill.rows.emplace_back(std::move(read[i])).columns = *std::move(computed[i]);
             }
         }
-        auto filling = call_view(store, {view_, std::move(fill)});
+        auto filling = call_view(store, {view_, fill});
         ViewResult const filled = co_await filling;
-        co_return filled.status == StoreStatus::done&& has_all;
+        if (filled.refusal == ViewResult::Refusal::duplicate) {
+            Task<> isolating = fill_singly(store, fill.rows, stored);
+            co_await isolating;
+            co_return has_all;
+        }
+        co_return has_all&& filled.status == StoreStatus::done;
+    }
+
+    // Gives the failed mark to the rows that a unique index refuses, and fills the others. `stored`
+    // has their present columns.
+    Task<> fill_singly(Store& store, std::vector<FillColumns::Row> const& rows,
+                       std::map<std::string, StoreColumns> const& stored)
+    {
+        for (FillColumns::Row const& row : rows) {
+            FillColumns fill{{row}};
+            auto filling = call_view(store, {view_, fill});
+            ViewResult const filled = co_await filling;
+            if (filled.refusal == ViewResult::Refusal::duplicate) {
+                fill.rows[0].columns =
+                    give_up_columns(host_, type_, row.key, stored.at(row.key),
+                                    "another grain has its unique value; `janusc state verify` "
+                                    "names both");
+                auto marking = call_view(store, {view_, fill});
+                co_await marking;
+            }
+        }
     }
 
     GrainHost& host_;
@@ -416,13 +512,23 @@ private:
             if (state->has_pass) {
                 continue;
             }
+            // The unique indexes of another version are dropped when its last member has left.
+            bool const is_mixed = has_mixed_unique_indexes(host_, state->type);
+            if (std::exchange(state->is_mixed, is_mixed) && !is_mixed) {
+                state->schema_check = {};
+            }
+            bool const must_build = state->is_unique_build_due(boot_time_of(host_));
             if (!is_responsible_for(host_, state->type)) {
                 state->schema_check = {};
                 state->is_watched = false;
+                if (is_mixed && must_build) { // the responsible member may not know the index
+                    start_pass(state);
+                }
             } else if (state->has_search_failed) {
                 state->is_watched = false; // it would make the search for all types fail
                 start_pass(state);
-            } else if (boot_time_of(host_) >= state->schema_check.due || state->failed_search) {
+            } else if (boot_time_of(host_) >= state->schema_check.due || state->failed_search ||
+                       must_build) {
                 start_pass(state);
             } else {
                 state->is_watched = true;

@@ -13,8 +13,10 @@ struct ViewRow {
     bool is_complete = true; ///< If it is false, some nulls stand for values that are unknown.
 };
 
-/// Runs a query without the types of the key and the fields. Fails as `grain_query` does.
-Task<Result<std::vector<ViewRow>, Error>> query_rows(GrainType const& type, std::size_t column,
-                                                     Query<ColumnValue, ViewRow> query);
+/// Runs a query without the types of the key and the fields. `index` is a position in
+/// `GrainView::indexes`. Fails as `grain_query` does.
+Task<Result<std::vector<ViewRow>, Error>> query_rows(GrainType const& type, std::size_t index,
+                                                     Query<ColumnValue, ViewRow> query,
+                                                     ColumnValues leading = {});
 
 } // namespace janus::detail

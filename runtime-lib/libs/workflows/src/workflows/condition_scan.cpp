@@ -16,6 +16,7 @@
 #include "queries/query.hpp"
 #include "seams/backoff.hpp"
 #include "store/grain_thresholds.hpp"
+#include "store/view/columns.hpp"
 #include "task/until.hpp"
 #include "workflows/workflows.hpp"
 
@@ -158,7 +159,8 @@ private:
         query.equals = std::string("Running");
         query.limit = GrainThresholds::due_batch_size.as_signed();
         query.after = pass.last_row;
-        auto querying = query_rows(type_, column_named("status"), std::move(query));
+        auto querying =
+            query_rows(type_, find_index(type_.exposed->view, "status").value(), std::move(query));
         Result<std::vector<ViewRow>, Error> const page = co_await querying;
         if (page.is_error()) {
             co_return false;

@@ -115,6 +115,22 @@ public:
                            index_name, condition, order, table);
     }
 
+    std::string is_valid(std::string_view index_name) const override
+    {
+        return fmt::format(
+            "EXISTS (SELECT FROM pg_index WHERE indexrelid = to_regclass('{}') AND indisvalid)",
+            index_name);
+    }
+
+    // An entry of an index may have 2,704 bytes. Keys keep their order unless they share this much.
+    std::string short_key(std::string const& key) const override
+    {
+        constexpr std::size_t max_prefix = 1'024;
+        return fmt::format(
+            "CASE WHEN length({0}) <= {1} THEN {0} ELSE substr({0}, 1, {1}) || sha256({0}) END",
+            key, max_prefix);
+    }
+
     std::string create_table(std::string_view grain_type) const override
     {
         return create_type_table_sql(grain_type);
@@ -204,8 +220,11 @@ public:
             result = std::visit([&](auto const& one) { return execute(request.view, one); },
                                 request.operation);
         } catch (PostgresError const& error) {
-            if (session_ && std::holds_alternative<UpdateSchema>(request.operation) &&
-                !error.may_have_committed()) {
+            constexpr std::string_view unique_violation = "23505";
+            if (error.sqlstate() == unique_violation &&
+                !std::holds_alternative<UpdateSchema>(request.operation)) {
+                result.refusal = ViewResult::Refusal::duplicate;
+            } else if (session_ && request.changes_schema() && !error.may_have_committed()) {
                 constexpr std::string_view duplicate_table = "42P07";
                 result.refusal = error.sqlstate() == duplicate_table
                                      ? ViewResult::Refusal::name_taken
@@ -240,6 +259,7 @@ private:
         std::size_t first_range;
         std::size_t end;
         std::size_t limit;
+        SelectPage::Purpose purpose;
     };
 
     void borrow_session(TimeLeft const& time_left)
@@ -365,7 +385,7 @@ private:
         }
     }
 
-    // Consecutive queries by the same field share the check of readiness.
+    // Consecutive queries by the same index share the check of readiness.
     std::vector<QueuedPage> queue_pages(Batch queries, Duration timeout)
     {
         std::vector<QueuedPage> pages;
@@ -375,17 +395,19 @@ private:
         for (ViewRequest const* const query : queries) {
             auto const& page = std::get<SelectPage>(query->operation);
             ViewSql const sql(query->view, dialect());
-            if (std::string field =
-                    fmt::format("{} {}", query->view.type,
-                                indexed_name(query->view, query->view.columns[page.column]));
-                field != checked) {
-                queue(sql.find_unready(page.column));
+            GrainView const& view = query->view;
+            std::string subject = fmt::format("{} {}", view.type, static_cast<int>(page.purpose));
+            for (std::size_t const at : columns_of(view, view.indexes[page.index])) {
+                subject += ' ' + indexed_name(view, view.columns[at]);
+            }
+            if (subject != checked) {
+                queue(sql.find_unready(page));
                 readiness = count++;
-                checked = std::move(field);
+                checked = std::move(subject);
             }
             std::vector<ViewStatement> const ranges = sql.select(page);
             std::ranges::for_each(ranges, [this](ViewStatement const& range) { queue(range); });
-            pages.push_back({readiness, count, count + ranges.size(), page.limit});
+            pages.push_back({readiness, count, count + ranges.size(), page.limit, page.purpose});
             count += ranges.size();
         }
         return pages;
@@ -405,6 +427,10 @@ private:
                 continue;
             }
             results.push_back({StoreStatus::done});
+            if (page.purpose == SelectPage::Purpose::count) {
+                results.back().count = static_cast<std::int64_t>(rows[page.first_range].number(0));
+                continue;
+            }
             for (std::size_t i = page.first_range; i < page.end; ++i) {
                 add_rows(results.back(), rows[i], page.limit);
             }
@@ -510,24 +536,67 @@ private:
 
     // The advisory lock keeps this process from taking an index that another one is still building
     // for the remains of a crash. An error releases the lock, because it closes the session.
-    ViewResult execute(GrainView const& view, UpdateSchema update)
+    ViewResult with_schema_lock(std::function<ViewResult()> const& change)
     {
-        if (find_changes(view, update).empty()) {
-            return {StoreStatus::done};
-        }
         server().queue("SELECT pg_try_advisory_lock(hashtext('janus'), "
                        "'janus_grains'::regclass::oid::int)");
         if (server().run()[0].number(0) == 0) {
             return {.refusal = ViewResult::Refusal::not_ready};
         }
-        for (std::string const& change : find_changes(view, update)) {
-            server().queue(change.c_str());
-            server().run();
+        ViewResult result = change();
+        run_alone(
+            "SELECT pg_advisory_unlock(hashtext('janus'), 'janus_grains'::regclass::oid::int)");
+        return result;
+    }
+
+    Pipeline::Rows run_alone(std::string const& statement)
+    {
+        server().queue(statement.c_str());
+        return std::move(server().run()[0]);
+    }
+
+    ViewResult execute(GrainView const& view, UpdateSchema update)
+    {
+        if (find_changes(view, update).empty()) {
+            return {StoreStatus::done};
         }
-        server().queue("SELECT pg_advisory_unlock(hashtext('janus'), "
-                       "'janus_grains'::regclass::oid::int)");
-        server().run();
-        return {StoreStatus::done};
+        return with_schema_lock([&] {
+            for (std::string const& change : find_changes(view, update)) {
+                run_alone(change);
+            }
+            return ViewResult{StoreStatus::done};
+        });
+    }
+
+    // A failed build leaves an invalid index, which may or may not refuse duplicates.
+    ViewResult execute(GrainView const& view, BuildUniqueIndex build)
+    {
+        ViewSql const sql(view, dialect());
+        SqlIndex const index = sql.unique_index(view.indexes[build.index]);
+        auto const is_built = [&] {
+            return run_alone("SELECT " + dialect().is_valid(index.name)).number(0) != 0;
+        };
+        if (is_built()) {
+            return {StoreStatus::done};
+        }
+        return with_schema_lock([&]() -> ViewResult {
+            if (is_built()) {
+                return {StoreStatus::done};
+            }
+            run_alone(sql.drop_index(index.name));
+            queue(sql.find_unready({.index = build.index}));
+            if (server().run()[0].count() != 0) {
+                return {.refusal = ViewResult::Refusal::not_ready};
+            }
+            ViewResult duplicates{.refusal = ViewResult::Refusal::duplicate};
+            queue(sql.find_duplicates(view.indexes[build.index]));
+            add_rows(duplicates, server().run()[0], build.max_rows);
+            if (!duplicates.rows.empty()) {
+                return duplicates;
+            }
+            run_alone(index.create);
+            return {StoreStatus::done};
+        });
     }
 
     std::vector<std::string> find_changes(GrainView const& view, UpdateSchema update)
@@ -539,7 +608,7 @@ private:
             existing.push_back(
                 {std::string(rows.bytes(0, i)), rows.number(1, i) != 0, rows.number(2, i) != 0});
         }
-        return schema_changes(view, dialect(), existing, update.only_adds);
+        return schema_changes(view, dialect(), existing, update);
     }
 
     std::shared_ptr<SessionGroup> const group_;

@@ -136,6 +136,11 @@ public:
         return fmt::format("{} WHERE {} LIMIT 1", select_rows(table, "NULL, NULL"), condition);
     }
 
+    std::string is_valid(std::string_view index_name) const override
+    {
+        return fmt::format("EXISTS (SELECT 1 FROM sqlite_master WHERE name = '{}')", index_name);
+    }
+
     // The program moves the rows, because the shell of SQLite would continue after an error.
     std::string create_table(std::string_view grain_type) const override
     {
@@ -203,8 +208,9 @@ public:
                           request.operation);
     } catch (SqliteError const& error) {
         ViewResult result = fail(error);
-        if (std::holds_alternative<UpdateSchema>(request.operation) &&
-            error.code() != SQLITE_BUSY) {
+        if (error.code() == SQLITE_CONSTRAINT) {
+            result.refusal = ViewResult::Refusal::duplicate;
+        } else if (request.changes_schema() && error.code() != SQLITE_BUSY) {
             // SQLite has no error code for a name that is taken.
             bool const is_taken = std::string_view(error.what()).ends_with("already exists");
             result.refusal =
@@ -263,10 +269,25 @@ private:
         return statements_.try_emplace(sql, *connection_, sql.c_str()).first->second;
     }
 
+    SqliteStatement& bound(ViewStatement const& query)
+    {
+        return prepared(query.sql).bind(1, std::string_view(query.values)).bind_blob(2, query.key);
+    }
+
+    // Returns the first column of the first row, if there is a row.
+    static std::optional<std::int64_t> first_number(SqliteStatement& statement)
+    {
+        std::optional<std::int64_t> number;
+        if (statement.step()) {
+            number = statement.number(0);
+        }
+        statement.reset();
+        return number;
+    }
+
     void add_rows(ViewResult& result, ViewStatement const& query, std::size_t limit)
     {
-        SqliteStatement& statement = prepared(query.sql);
-        statement.bind(1, std::string_view(query.values)).bind_blob(2, query.key);
+        SqliteStatement& statement = bound(query);
         while (result.rows.size() < limit && statement.step()) {
             result.rows.push_back({statement.bytes(0),
                                    {statement.bytes(1), statement.bytes(2)},
@@ -280,9 +301,10 @@ private:
         ViewSql const sql(view, sqlite_dialect());
         ViewResult result{StoreStatus::done};
         prepared("BEGIN").run();
-        add_rows(result, sql.find_unready(page.column), 1);
-        if (!result.rows.empty()) {
+        if (first_number(bound(sql.find_unready(page)))) {
             result = {.refusal = ViewResult::Refusal::not_ready};
+        } else if (page.purpose == SelectPage::Purpose::count) {
+            result.count = first_number(bound(sql.select(page).front())).value_or(0);
         } else {
             for (ViewStatement const& range : sql.select(page)) {
                 add_rows(result, range, page.limit);
@@ -341,10 +363,29 @@ private:
             existing.push_back({objects.bytes(0), objects.number(1) != 0, objects.number(2) != 0});
         }
         objects.reset();
-        for (std::string const& change :
-             schema_changes(view, sqlite_dialect(), existing, update.only_adds)) {
+        for (std::string const& change : schema_changes(view, sqlite_dialect(), existing, update)) {
             connection_->run(change.c_str());
         }
+        return {StoreStatus::done};
+    }
+
+    // A failed build leaves nothing behind, but blocks all writers, which the search does not.
+    ViewResult execute(GrainView const& view, BuildUniqueIndex build)
+    {
+        ViewSql const sql(view, sqlite_dialect());
+        SqlIndex const index = sql.unique_index(view.indexes[build.index]);
+        if (first_number(prepared("SELECT 1 WHERE " + sqlite_dialect().is_valid(index.name)))) {
+            return {StoreStatus::done};
+        }
+        if (first_number(bound(sql.find_unready({.index = build.index})))) {
+            return {.refusal = ViewResult::Refusal::not_ready};
+        }
+        ViewResult duplicates{.refusal = ViewResult::Refusal::duplicate};
+        add_rows(duplicates, sql.find_duplicates(view.indexes[build.index]), build.max_rows);
+        if (!duplicates.rows.empty()) {
+            return duplicates;
+        }
+        connection_->run(index.create.c_str());
         return {StoreStatus::done};
     }
 

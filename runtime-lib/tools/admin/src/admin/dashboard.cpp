@@ -62,9 +62,9 @@ json::array grain_types_json(GrainHost const& host)
         }
         if (type->exposed != nullptr) {
             json::array& indexes = described["indexes"].emplace_array();
-            for (ViewColumn const& column : type->exposed->view.columns) {
-                if (column.role == ColumnRole::indexed) {
-                    indexes.emplace_back(column.name);
+            for (ViewIndex const& index : type->exposed->view.indexes) {
+                if (index.fields[1].empty()) { // the search takes only one value
+                    indexes.emplace_back(index.fields[0]);
                 }
             }
         }

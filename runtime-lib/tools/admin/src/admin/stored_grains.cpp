@@ -15,6 +15,7 @@
 #include "message/runtime.hpp"
 #include "queries/column_fields.hpp"
 #include "schema/state_json.hpp"
+#include "store/view/columns.hpp"
 #include "task/until.hpp"
 
 namespace janus::detail {
@@ -141,12 +142,9 @@ using SearchResult = Result<std::vector<ViewRow>, Error>;
 
 std::size_t position_of_index(GrainType const& type, std::string const& name)
 {
-    for (std::size_t at = 0; type.exposed != nullptr && at < type.exposed->view.columns.size();
-         ++at) {
-        ViewColumn const& column = type.exposed->view.columns[at];
-        if (column.role == ColumnRole::indexed && column.name == name) {
-            return at;
-        }
+    auto const found = type.exposed ? find_index(type.exposed->view, name) : std::nullopt;
+    if (found && type.exposed->view.indexes[*found].fields[1].empty()) {
+        return *found;
     }
     throw ApiError(ApiError::not_found,
                    fmt::format("{} has no field '{}' with `@index`", type.name, name));
@@ -243,10 +241,10 @@ json::array found_grains_json(GrainHost const& host, GrainType const& type,
 }
 
 // This runs as an actor of the observed node, because a query may run code of the program.
-Behaviour run_search(GrainType const& type, std::size_t column, Query<ColumnValue, ViewRow> query,
+Behaviour run_search(GrainType const& type, std::size_t index, Query<ColumnValue, ViewRow> query,
                      std::function<void(SearchResult)> report)
 {
-    auto querying = query_rows(type, column, std::move(query));
+    auto querying = query_rows(type, index, std::move(query));
     SearchResult result = co_await querying;
     report(std::move(result));
 }
@@ -279,13 +277,15 @@ Task<json::value> IndexSearch::search(GrainType const& type, ApiParameters param
 {
     constexpr Duration search_timeout =
         seconds(15); // a query ends sooner, unless no worker is free
-    std::size_t const column = position_of_index(type, parameters.text("index"));
-    auto const query = query_of(type, type.exposed->view.columns[column], parameters);
+    std::size_t const index = position_of_index(type, parameters.text("index"));
+    GrainView const& view = type.exposed->view;
+    auto const query =
+        query_of(type, view.columns[columns_of(view, view.indexes[index])[0]], parameters);
     if (node_.runtime.is_stopping()) {
         throw ApiError(ApiError::unavailable, "this node is stopping; use another one");
     }
     Completion<SearchResult> const outcome;
-    start_function(node_.runtime, run_search(type, column, query, outcome.callback()), true);
+    start_function(node_.runtime, run_search(type, index, query, outcome.callback()), true);
     auto waiting = outcome.wait(deadline_in(search_timeout.millis()));
     if (bool const is_done = co_await waiting; !is_done) {
         throw ApiError(ApiError::unavailable, "this node is too busy to search; use another one");

@@ -81,9 +81,11 @@ struct WorkflowTraits {
     static constexpr bool hibernates = true;
     static constexpr bool posts = true;
 
-    static constexpr ViewColumn status_column{"status", ColumnType::text, ColumnRole::indexed};
-    static constexpr ViewColumn step_column{"step", ColumnType::text, ColumnRole::plain};
-    static constexpr ViewColumn error_column{"error", ColumnType::text, ColumnRole::plain};
+    static constexpr ViewColumn status_column{"status", ColumnType::text, ColumnRole::field};
+    static constexpr ViewColumn step_column{"step", ColumnType::text, ColumnRole::field};
+    static constexpr ViewColumn error_column{"error", ColumnType::text, ColumnRole::field};
+    /// A workflow with further indexes hides this member, and repeats its element.
+    static constexpr ViewIndex indexes[]{{.fields = {"status"}}};
     static constexpr std::uint32_t revision = 1; ///< A later revision hides this member.
 };
 
