@@ -3,7 +3,7 @@
 
 foreach(name certificates managed_postgresql
     upgrade joint_stop failover reach failing_node hanging_node refusals pooler deployment
-    examples rehearsed_store remote_actors posts queries repair inspection
+    examples rehearsed_store remote_actors posts queries unique_values repair inspection
     replaced_store restored_database restore_drill former_primary frozen_store
     clients keyed_upgrade new_fields wrong_clock round_trips life_cycle rolling_start)
   set(test "${JANUS_TEST_PREFIX}cluster/${name}")

@@ -16,13 +16,6 @@ namespace {
 
 using Visitor = std::function<void(StoreKey const&, StoreRow const&)>;
 
-json::value json_of_damaged_key(Command const& command, StoreKey const& key)
-try {
-    return json_of_row_key(command, command.store.schema_of(key.type), key);
-} catch (Problem const&) {
-    return "(a key that cannot be decoded)";
-}
-
 std::size_t visit_listed_rows(Command const& command, std::ostream& report, Visitor const& visit)
 {
     std::size_t damaged = 0;
@@ -118,6 +111,13 @@ private:
 };
 
 } // namespace
+
+json::value json_of_damaged_key(Command const& command, StoreKey const& key)
+try {
+    return json_of_row_key(command, command.store.schema_of(key.type), key);
+} catch (Problem const&) {
+    return "(a key that cannot be decoded)";
+}
 
 void report_damage(Command const& command, std::ostream& report, StoreKey const& key,
                    std::string const& problem)

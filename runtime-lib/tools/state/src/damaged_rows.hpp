@@ -13,6 +13,9 @@
 
 namespace janus::tool {
 
+/// Returns the parts of a key, even if the row or its schema is damaged.
+json::value json_of_damaged_key(Command const& command, StoreKey const& key);
+
 /// Prints one line about a damaged row.
 void report_damage(Command const& command, std::ostream& report, StoreKey const& key,
                    std::string const& problem);

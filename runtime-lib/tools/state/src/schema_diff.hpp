@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include <janus/detail/store/column_value.hpp>
 #include <janus/grain_view.hpp>
 #include <janus/store.hpp>
 
@@ -102,10 +103,17 @@ public:
                                                      StoreRow const& row) const;
     /// Returns the columns that the backfill has failed to compute for the row.
     std::vector<std::string_view> find_unknown_columns(StoreRow const& row) const;
+    /// Returns the columns that follow from the state of a folded row. A value that only the
+    /// program can compute is null, and its name is added to `skipped` if that is given.
+    detail::ColumnValues values_of(StoreKey const& key, StoreRow const& row,
+                                   std::vector<std::string_view>* skipped = nullptr) const;
 
 private:
+    void read_indexes(json::value const& view);
+
     Schema schema_;
     std::vector<ViewColumn> columns_;
+    std::vector<ViewIndex> indexes_;
     GrainView view_{};
 };
 

@@ -20,10 +20,9 @@ namespace {
 
 using detail::ColumnValue;
 
-// These are in the order of `ColumnType` and `ColumnRole`.
+// These are in the order of `ColumnType`.
 constexpr std::string_view column_types[] = {"boolean", "integer",   "u64",   "real",
                                              "text",    "timestamp", "opaque"};
-constexpr std::string_view column_roles[] = {"key", "plain", "indexed"};
 
 template <class Enum>
 Enum enum_named(std::span<std::string_view const> names, json::value const& name)
@@ -79,6 +78,88 @@ ViewColumn const* column_named(GrainView const& view, std::string_view name)
     return found == view.columns.end() ? nullptr : &*found;
 }
 
+ViewIndex const* counterpart_in(GrainView const& view, ViewIndex const& index)
+{
+    auto const found = detail::find_index(view, detail::query_name(index));
+    return found ? &view.indexes[*found] : nullptr;
+}
+
+// Returns whether the rows that old nodes write have the column where an index of `newer` reads it.
+bool is_written_by(GrainView const& older, GrainView const& newer, ViewColumn const& column)
+{
+    ViewColumn const* const earlier = column_named(older, column.name);
+    return earlier != nullptr &&
+           (earlier->role == ColumnRole::key || detail::is_indexed(older, *earlier)) &&
+           detail::indexed_name(older, *earlier) == detail::indexed_name(newer, column);
+}
+
+// Returns what it means that `index` is new or has changed, or nothing if it is unchanged.
+std::optional<Difference> change_of_index(Schema const& before, GrainView const& older,
+                                          GrainView const& newer, ViewIndex const& index)
+{
+    Layout const old_state = before.state();
+    bool is_written = true;
+    bool has_same_origins = true;
+    bool has_new_field = false;
+    for (std::size_t const at : detail::columns_of(newer, index)) {
+        ViewColumn const& column = newer.columns[at];
+        is_written = is_written && is_written_by(older, newer, column);
+        has_same_origins = has_same_origins && is_written &&
+                           column_named(older, column.name)->origin == column.origin;
+        has_new_field =
+            has_new_field || (column.role == ColumnRole::field && column.stored_as == 0 &&
+                              Type(old_state).find_named(column.name) == nullptr);
+    }
+    std::string const name = detail::query_name(index);
+    std::string const place = fmt::format("{}.{}", newer.type, name);
+    ViewIndex const* const earlier = counterpart_in(older, index);
+    if (index.is_unique && !is_written && !has_new_field) {
+        return Difference{true, place,
+                          "is unique, but old nodes do not index its values, so no new node could "
+                          "set one until the last old node has left; release this version with "
+                          "`@index` in place of `@unique` first"};
+    }
+    if (earlier == nullptr || !has_same_origins) {
+        return Difference{false, place,
+                          fmt::format("gets a new index; `by_{}` fails with NotReady until all "
+                                      "stored grains are in it{}",
+                                      name,
+                                      index.is_unique ? ", as do turns that set a value" : "")};
+    }
+    if (index.is_unique && !earlier->is_unique) {
+        return Difference{
+            false, place,
+            "becomes unique; turns that set a value fail with NotReady while stored "
+            "grains share one, and afterwards a duplicate fails with StorageFailed on "
+            "an old node"};
+    }
+    return std::nullopt;
+}
+
+void compare_indexes(Schema const& before, GrainView const& older, GrainView const& newer,
+                     std::string const& type, std::vector<Difference>& all)
+{
+    for (ViewIndex const& index : newer.indexes) {
+        if (std::optional<Difference> change = change_of_index(before, older, newer, index)) {
+            all.push_back(*std::move(change));
+        }
+    }
+    for (ViewIndex const& index : older.indexes) {
+        std::string const name = detail::query_name(index);
+        ViewIndex const* const later = counterpart_in(newer, index);
+        if (later == nullptr) {
+            all.push_back(
+                {false, type + '.' + name,
+                 fmt::format("loses its index; `by_{}` may fail on old nodes during the upgrade",
+                             name)});
+        } else if (index.is_unique && !later->is_unique) {
+            all.push_back({false, type + '.' + name,
+                           "is no longer unique; a duplicate fails with StorageFailed until the "
+                           "last old node has left"});
+        }
+    }
+}
+
 } // namespace
 
 SchemaView::SchemaView(Schema schema) : schema_(std::move(schema))
@@ -94,11 +175,34 @@ SchemaView::SchemaView(Schema schema) : schema_(std::move(schema))
         };
         columns_.push_back({column.at(0).as_string(),
                             enum_named<ColumnType>(column_types, column.at(1)),
-                            enum_named<ColumnRole>(column_roles, column.at(2)), number_at(3),
-                            number_at(4), number_at(5)});
+                            column.at(2) == "key" ? ColumnRole::key : ColumnRole::field,
+                            number_at(3), number_at(4), number_at(5)});
     }
+    read_indexes(*view);
     view_ = {schema_.facts.at("name").as_string(), view->at("name").as_string(),
-             static_cast<std::uint32_t>(schema_.revision()), columns_};
+             static_cast<std::uint32_t>(schema_.revision()), columns_, indexes_};
+}
+
+// An index is written as ["unique", "author", "slug"]. The list is omitted if it has just one
+// ordinary index for each column with the role "indexed".
+void SchemaView::read_indexes(json::value const& view)
+{
+    json::value const* const listed = view.as_object().if_contains("indexes");
+    if (listed == nullptr) {
+        for (json::value const& column : view.at("columns").as_array()) {
+            if (column.at(2) == "indexed") {
+                indexes_.push_back({.fields = {column.at(0).as_string()}});
+            }
+        }
+        return;
+    }
+    for (json::value const& words : listed->as_array()) {
+        ViewIndex& index = indexes_.emplace_back();
+        index.is_unique = words.at(0) == "unique";
+        for (std::size_t at = 1; at < words.as_array().size() && at <= max_index_fields; ++at) {
+            index.fields[at - 1] = words.at(at).as_string();
+        }
+    }
 }
 
 std::vector<std::string_view> SchemaView::find_unknown_columns(StoreRow const& row) const
@@ -115,10 +219,10 @@ std::vector<std::string_view> SchemaView::find_unknown_columns(StoreRow const& r
     return names;
 }
 
-std::vector<std::string_view> SchemaView::find_stale_columns(StoreKey const& key,
-                                                             StoreRow const& row) const
+detail::ColumnValues SchemaView::values_of(StoreKey const& key, StoreRow const& row,
+                                           std::vector<std::string_view>* skipped) const
 {
-    if (columns_.empty() || row.revision != view_.revision) {
+    if (columns_.empty()) {
         return {};
     }
     Layout const key_layout = schema_.key();
@@ -126,15 +230,16 @@ std::vector<std::string_view> SchemaView::find_stale_columns(StoreKey const& key
     Type const key_type = key_layout;
     Type const state_type = state_layout;
     json::value const parts = json_of_key(schema_, key.key, Secrets::revealed);
-    json::value state;
+    json::value state = json::object();
     try {
-        state = json_of_record(state_type, row.bytes, schema_.lookup, Secrets::revealed);
+        if (row.revision == view_.revision && row.has_fields()) {
+            state = json_of_record(state_type, row.bytes, schema_.lookup, Secrets::revealed);
+        }
     } catch (Problem const&) {
-        return {}; // A version with another schema has written the row.
+        // A version with another schema has written the row, so all fields are skipped.
     }
     bool const has_key = parts.is_array() && parts.get_array().size() == key_type.members().size();
     detail::ColumnValues values;
-    std::vector<std::string_view> skipped;
     for (ViewColumn const& column : columns_) {
         std::size_t const at = values.size();
         json::value const* const field = state.as_object().if_contains(column.name);
@@ -146,11 +251,22 @@ std::vector<std::string_view> SchemaView::find_stale_columns(StoreKey const& key
             value = column_value_of(
                 column.type, state_type.type_of(*state_type.find_named(column.name)), *field);
         }
-        if (!value) {
-            skipped.push_back(column.name);
+        if (!value && skipped != nullptr) {
+            skipped->push_back(column.name);
         }
         values.push_back(value.value_or(ColumnValue()));
     }
+    return values;
+}
+
+std::vector<std::string_view> SchemaView::find_stale_columns(StoreKey const& key,
+                                                             StoreRow const& row) const
+{
+    if (columns_.empty() || row.revision != view_.revision) {
+        return {};
+    }
+    std::vector<std::string_view> skipped;
+    detail::ColumnValues const values = values_of(key, row, &skipped);
     std::vector<std::string_view> stale = detail::find_stale_columns(view_, values, row.columns);
     std::erase_if(stale,
                   [&](std::string_view name) { return std::ranges::count(skipped, name) != 0; });
@@ -177,24 +293,11 @@ void compare_views(Schema const& before, Schema const& now, std::vector<Differen
                                  ? "the revision"
                                  : "its type, stored name or `migrate` steps"));
         }
-        bool const is_kept = earlier != nullptr && earlier->role == column.role &&
-                             earlier->type == column.type && earlier->origin == column.origin &&
-                             !is_migrated;
-        if (column.role == ColumnRole::indexed && !is_kept) {
-            note(column, fmt::format("gets a new index; `by_{}` fails with NotReady until all "
-                                     "stored grains are in it",
-                                     column.name));
-        }
     }
+    compare_indexes(before, older.view(), newer.view(), now.name(), all);
     bool const keeps_view = older.view().name == newer.view().name;
     for (ViewColumn const& column : older.view().columns) {
         ViewColumn const* const later = column_named(newer.view(), column.name);
-        if (column.role == ColumnRole::indexed &&
-            (later == nullptr || later->role != column.role)) {
-            note(column,
-                 fmt::format("loses its index; `by_{}` may fail on old nodes during the upgrade",
-                             column.name));
-        }
         if (later == nullptr && keeps_view && !older.view().name.empty()) {
             note(column, fmt::format("is no longer in the SQL view `{}`", older.view().name));
         }
@@ -220,10 +323,17 @@ void print_view_scripts(json::array const& schemas, std::string_view engine, boo
         if (view.columns.empty()) {
             continue;
         }
+        std::vector<std::string> script = detail::view_script(view, found->dialect());
+        for (ViewIndex const& index : view.indexes) {
+            if (index.is_unique) {
+                script.push_back(
+                    detail::ViewSql(view, found->dialect()).unique_index(index).create);
+            }
+        }
         if (!as_json) {
             std::cout << "-- " << view.type << '\n';
         }
-        for (std::string const& statement : detail::view_script(view, found->dialect())) {
+        for (std::string const& statement : script) {
             std::cout << (as_json ? text_of({{"type", view.type}, {"sql", statement}})
                                   : statement + ';')
                       << '\n';

@@ -28,6 +28,7 @@
 #include "store/purging.hpp"
 #include "store/runtime_rows.hpp"
 #include "store/store_engine.hpp"
+#include "store/view/unique_values.hpp"
 #include "store_census.hpp"
 
 namespace janus::tool {
@@ -246,6 +247,7 @@ int verify(Command const& command)
     std::size_t unverified = 0; // written without a checksum
     std::size_t stale = 0;
     std::map<std::string, SchemaView> views;
+    std::map<std::string, detail::DuplicateFinder> duplicates;
     auto const check = [&](StoreKey const& key, StoreRow const& row) {
         if (detail::is_runtime_row_type(key.type)) {
             return;
@@ -253,7 +255,22 @@ int verify(Command const& command)
         if (!views.contains(key.type)) {
             views.try_emplace(key.type, command.store.schema_of(key.type));
         }
-        if (auto const unknown = views.at(key.type).find_unknown_columns(row); !unknown.empty()) {
+        SchemaView const& exposed = views.at(key.type);
+        if (auto const duplicate =
+                exposed.view().has_unique_index()
+                    ? duplicates[key.type].add(exposed.view(), key.key, exposed.values_of(key, row))
+                    : std::nullopt) {
+            ++stale;
+            report_damage(
+                command, std::cout, key,
+                fmt::format(
+                    "has the same `{}` as {}, although that must be unique; `set` "
+                    "another value in one of them, or `rm` it",
+                    duplicate->fields,
+                    text_of(json_of_damaged_key(command, {key.type, duplicate->earlier_key}))));
+            return;
+        }
+        if (auto const unknown = exposed.find_unknown_columns(row); !unknown.empty()) {
             ++stale;
             report_damage(command, std::cout, key,
                           fmt::format("the program cannot compute `{}`, and its log says why; "
@@ -261,7 +278,7 @@ int verify(Command const& command)
                                       fmt::join(unknown, "`, `")));
             return;
         }
-        auto const columns = views.at(key.type).find_stale_columns(key, row);
+        auto const columns = exposed.find_stale_columns(key, row);
         if (columns.empty()) {
             ++(row.checksum != 0 ? intact : unverified);
             return;

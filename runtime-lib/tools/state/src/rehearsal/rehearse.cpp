@@ -215,6 +215,8 @@ std::string_view advice_for_upgrade(DefectKind kind)
         return "the code after each step must cope with the variables that the old version has set";
     case DefectKind::changed_outcome:
         return "change the code before a step and the code after it in separate releases";
+    case DefectKind::duplicate_value:
+        return "no grain can set the field until you have changed or erased the duplicates";
     case DefectKind::forgotten_key:
         return "a client's retry must be the same message; add a case instead of changing this one";
     }
@@ -232,6 +234,7 @@ std::string_view advice_for_rollback(DefectKind kind)
         return "give a field a new name when its meaning changes; keep a renamed grain's @name";
     case DefectKind::ended_process:
     case DefectKind::changed_outcome:
+    case DefectKind::duplicate_value:
         return advice_for_upgrade(kind);
     case DefectKind::refused_change:
         return "keep the new data in a new variable, or roll back to a version that declares it";
@@ -455,6 +458,7 @@ std::vector<std::string> with_full_names(std::vector<std::string> places, json::
     return places;
 }
 
+// One rehearsal, which compares the schemas and hands over a store and the tests.
 class Rehearsal {
 public:
     explicit Rehearsal(std::span<std::string const> words)

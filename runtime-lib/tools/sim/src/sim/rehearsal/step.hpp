@@ -161,6 +161,7 @@ enum class DefectKind : std::uint8_t {
     stranded_workflow, ///< The version lacks its step or deferred block, or needs a new variable.
     stuck_workflow,    ///< It is stuck for any other reason, such as a panic.
     changed_outcome,   ///< After a handover, a workflow does what neither version does alone.
+    duplicate_value,   ///< Two grains have the same value in a unique index.
 };
 
 /// Something that went wrong in one grain.
