@@ -17,6 +17,8 @@ constexpr auto codes = std::to_array<CodeInfo>({
 
 // More diagnostics are kept than shown, because a later phase may report one earlier in the file.
 constexpr std::size_t max_kept_per_file = 1000;
+// Bounds the memory for finding duplicates. A program with more diagnostics may show some twice.
+constexpr std::size_t max_remembered = 64 * max_kept_per_file;
 
 // Removes the middle of a very long message, which may quote a name that is a megabyte long. The
 // cuts never split a UTF-8 sequence.
@@ -154,7 +156,7 @@ void Diagnostics::add(Diagnostic diagnostic)
     std::uint64_t const place =
         (static_cast<std::uint64_t>(diagnostic.span.file) << 32U) | diagnostic.span.begin;
     auto const key = std::pair(place, static_cast<std::uint32_t>(diagnostic.code));
-    if (seen_.size() < max_kept_per_file * 64 && !seen_.insert(key).second) {
+    if (seen_.size() < max_remembered && !seen_.insert(key).second) {
         return;
     }
     bool const is_error = diagnostic.severity == Severity::error;

@@ -71,6 +71,7 @@ std::uint64_t letters_of(std::string_view name)
 {
     std::uint64_t letters = 0;
     for (char const letter : name) {
+        // In ASCII, the two cases of a letter have the same five lowest bits.
         int const bit = letter >= 'A' ? letter & 31 : letter & 63;
         letters |= letter == '_' ? 0 : std::uint64_t{1} << bit;
     }

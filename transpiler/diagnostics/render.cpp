@@ -6,6 +6,8 @@
 
 #include <fmt/format.h>
 
+#include "source/utf8.hpp"
+
 namespace janus::diagnostics {
 
 // -- Display width
@@ -38,25 +40,14 @@ struct Decoded {
     bool valid;
 };
 
+/// Decodes the first character. A byte that begins no valid sequence counts as one character.
 Decoded decode(std::string_view text) noexcept
 {
-    auto const byte = [&](std::size_t at) { return static_cast<unsigned char>(text[at]); };
-    unsigned const lead = byte(0);
-    if (lead < 0x80) {
-        return {lead, 1, true};
+    std::size_t const size = source::code_point_size(text.front());
+    if (source::find_invalid_utf8(text.substr(0, size))) {
+        return {U'\uFFFD', 1, false};
     }
-    std::size_t const size = lead >= 0xF0 ? 4 : lead >= 0xE0 ? 3 : 2;
-    if (lead < 0xC2 || lead > 0xF4 || text.size() < size) {
-        return {0xFFFD, 1, false};
-    }
-    char32_t character = lead & (0x7FU >> size);
-    for (std::size_t at = 1; at < size; ++at) {
-        if ((byte(at) & 0xC0U) != 0x80U) {
-            return {0xFFFD, 1, false};
-        }
-        character = (character << 6U) | (byte(at) & 0x3FU);
-    }
-    return {character, size, true};
+    return {source::first_code_point(text), size, true};
 }
 
 } // namespace
@@ -82,7 +73,7 @@ std::string printable(std::string_view text)
         auto const [character, size, valid] = decode(text);
         if (character == '\t') {
             result += "    ";
-        } else if (!valid || character < 0x20 || character == 0x7F) {
+        } else if (!valid || character < U' ' || character == U'\x7F') {
             result += '?';
         } else {
             result += text.substr(0, size);

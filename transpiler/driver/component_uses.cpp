@@ -23,6 +23,7 @@ constexpr std::pair<std::string_view, std::string_view> component_headers[] = {
     {"janus/sql.hpp", "sql"},          {"janus/api.hpp", "api"},
 };
 
+/// Walks the declarations and the code of a program, and records each use of a component.
 class ComponentSearch final : public semantics::Visitor {
 public:
     explicit ComponentSearch(semantics::Program const& program)

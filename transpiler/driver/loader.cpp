@@ -115,6 +115,7 @@ std::string normal(std::string const& path)
     return fs::path{path}.lexically_normal().string();
 }
 
+/// Loads the named files, and follows their imports until every module is known.
 class Loader {
 public:
     Loader(source::FileSystem const& files, LoadOptions const& options, Loaded& loaded,

@@ -93,7 +93,7 @@ int main(int argc, char** argv)
         }
         return run(std::get<CommandLine>(parsed));
     } catch (Interrupted const&) {
-        return 130;
+        return exit_by_signal(SIGINT);
     } catch (ProjectError const& error) {
         return fail(error.what());
     } catch (std::exception const& error) {

@@ -40,7 +40,7 @@ std::string output_of_git(Words const& command, fs::path const& folder, std::str
     int const code = git.finish();
     std::string const output = git.output().substr(0, git.output().find_last_not_of('\n') + 1);
     if (code != 0) {
-        std::string const cause = code == 127 ? "git is not installed" : output;
+        std::string const cause = code == exit_not_started ? "git is not installed" : output;
         throw std::runtime_error(cause.empty() ? failure : fmt::format("{}: {}", failure, cause));
     }
     return output;
@@ -182,7 +182,7 @@ try {
 } catch (std::exception const& error) {
     return fail(error.what());
 } catch (Interrupted const&) {
-    return 128 + SIGINT;
+    return exit_by_signal(SIGINT);
 }
 
 /// Waits for the child, or for a signal that ends it and its process group. Returns the exit code.
@@ -199,7 +199,7 @@ int wait_for_rehearsal(pid_t child, sigset_t const& signals)
     ::kill(-child, SIGKILL);
     ::waitpid(child, nullptr, 0);
     fail("the rehearsal was interrupted, so it has no result; nothing was changed");
-    return 128 + (signal == SIGCHLD ? WTERMSIG(status) : signal);
+    return exit_by_signal(signal == SIGCHLD ? WTERMSIG(status) : signal);
 }
 
 } // namespace

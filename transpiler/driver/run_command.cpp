@@ -136,6 +136,7 @@ void print_status(std::string const& text)
     std::cerr << fmt::format("janusc: {}\n", text) << std::flush;
 }
 
+/// The process that `--watch` has started. The destructor stops it.
 class WatchedProgram {
 public:
     WatchedProgram() = default;
@@ -337,7 +338,7 @@ std::string debug_adapter_problem()
         {gdb, "-nx", "-batch", "-ex", fmt::format("python print('{}' + gdb.VERSION)", label)}, "."};
     int const code = query.finish();
     std::size_t const at = query.output().find(label);
-    std::string problem = code == 127 ? "cannot be started" : "has no working Python";
+    std::string problem = code == exit_not_started ? "cannot be started" : "has no working Python";
     if (code == 0 && at != std::string::npos) {
         // Some distributions put their name before the number.
         std::string const text = query.output().substr(at) + "0";

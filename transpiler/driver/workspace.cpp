@@ -52,6 +52,7 @@ struct ParsedFile {
 
 } // namespace
 
+/// The edited files, and what the workspace keeps of them between two checks.
 struct Workspace::State {
     State(source::FileSystem const& disk, Options options_)
         : options(std::move(options_)), files(disk, options.load)

@@ -15,6 +15,11 @@ namespace cpp = lowering::cpp;
 
 namespace {
 
+// -- Members of a class
+
+// Members are printed without their indentation, which the class adds.
+constexpr std::size_t member_width = line_width - 4;
+
 std::string constructor_text(std::string const& name, std::vector<cpp::Parameter> const& parameters,
                              std::vector<cpp::Field> const& members)
 {
@@ -32,14 +37,16 @@ std::string constructor_text(std::string const& name, std::vector<cpp::Parameter
     }
     std::string const head = fmt::format("{}{}(", parameters.size() == 1 ? "explicit " : "", name);
     std::string text = list_text(head, items, ")", 4);
-    bool const fits =
-        text.find('\n') + initials.size() + 10 < 96 && text.find('\n') + 1 == text.size();
+    bool const is_one_line = text.find('\n') + 1 == text.size();
+    constexpr std::size_t padding = 10; // for " : " and " {}", with some columns to spare
+    bool const fits = is_one_line && text.find('\n') + initials.size() + padding < member_width;
     if (fits) {
         text.pop_back();
         return text + " : " + initials + " {}\n";
     }
     std::string const line = "    : " + initials;
-    return text + line + (line.size() + 3 <= 96 ? " {}\n" : "\n{\n}\n");
+    std::string const whole = line + " {}";
+    return text + (whole.size() <= member_width ? whole + "\n" : line + "\n{\n}\n");
 }
 
 std::string members_text(std::vector<cpp::Field> const& constants,
@@ -83,6 +90,8 @@ std::string joined_groups(std::string const& first, std::string const& second)
     return first + (first.empty() || second.empty() ? "" : "\n") + second;
 }
 
+// -- Members of `actor_traits`
+
 /// Declares a constant of a traits class, unless `value` is empty.
 std::string constant_text(std::string_view type, std::string_view name, std::string const& value)
 {
@@ -114,12 +123,11 @@ std::string names_text(std::string const& name, std::vector<std::string> const& 
 /// Returns the declaration of an alias in a class.
 std::string alias_text(std::string const& name, std::string const& type)
 {
-    constexpr std::size_t max_columns = 96;
-    if (fmt::formatted_size("using {} = {};", name, type) <= max_columns) {
+    if (fmt::formatted_size("using {} = {};", name, type) <= member_width) {
         return fmt::format("using {} = {};\n", name, type);
     }
     std::size_t const opening = type.find('<');
-    if (fmt::formatted_size("    {};", type) <= max_columns || !type.ends_with('>')) {
+    if (fmt::formatted_size("    {};", type) <= member_width || !type.ends_with('>')) {
         return fmt::format("using {} =\n    {};\n", name, type);
     }
     std::vector<std::string> arguments(1);
@@ -241,6 +249,8 @@ std::string api_traits(cpp::Actor const& actor)
            flag_text("authorizes_after_activation", api.authorizes_after_activation);
 }
 
+// -- Parts of an actor's class
+
 std::string inbox_parameter(cpp::Actor const& actor)
 {
     return fmt::format("janus::Mailbox<{}>& {}", actor.message, actor.inbox);
@@ -268,7 +278,7 @@ std::string session_fields(std::vector<cpp::Field> state)
 /// breaks between initialisers, and inside one only if that is too long by itself.
 std::string table_row_text(cpp::StepTable::Initialisers const& row)
 {
-    constexpr std::size_t max_columns = 96; // leaves room for the braces that close the table
+    constexpr std::size_t max_columns = 96; // leaves space for the braces that close the table
     std::string const next_line = "\n         ";
     std::string text = "\n        {";
     auto const fits = [&](std::size_t size) {
@@ -309,7 +319,7 @@ std::string base_text(std::string const& head, std::string const& base)
     if (base.empty()) {
         return {};
     }
-    bool const fits = fmt::formatted_size("{} : {} {{", head, base) <= 100;
+    bool const fits = fmt::formatted_size("{} : {} {{", head, base) <= line_width;
     return (fits ? " : " : "\n    : ") + base;
 }
 
@@ -334,6 +344,8 @@ std::string traits_text(cpp::Actor const& actor, std::string const& facts)
 }
 
 } // namespace
+
+// -- Actors and grains
 
 std::string actor_class_text(cpp::Actor const& actor)
 {
@@ -384,14 +396,15 @@ std::string step_table_text(cpp::Actor const& actor)
         }
         std::string const line = fmt::format("    .{} = {{{}}}", member, fmt::join(flat, ", "));
         if (!rows->empty()) {
-            text += line.size() <= 98 ? ",\n" + line
-                                      : fmt::format(",\n    .{} = {{{}}}", member, lines);
+            text += (line + "};").size() <= line_width
+                        ? ",\n" + line
+                        : fmt::format(",\n    .{} = {{{}}}", member, lines);
         }
     }
     std::string const head = fmt::format("enum class {} {{", table.position_type);
-    std::string const line = fmt::format("{} {} }};\n", head, fmt::join(table.positions, ", "));
-    return text + "};\n" +
-           (line.size() <= 101 ? line : filled_list_text(head, table.positions, "};", 0));
+    std::string const line = fmt::format("{} {} }};", head, fmt::join(table.positions, ", "));
+    bool const fits = line.size() <= line_width;
+    return text + "};\n" + (fits ? line + "\n" : filled_list_text(head, table.positions, "};", 0));
 }
 
 std::string actor_table_text(cpp::Actor const& actor)
@@ -450,6 +463,8 @@ std::string actor_run_text(cpp::Actor const& actor)
                    {"loop", body_text(actor.loop)}});
 }
 
+// -- Supervisors
+
 std::string supervisor_class_text(cpp::Supervisor const& supervisor)
 {
     std::string open = optional_line(
@@ -458,8 +473,9 @@ std::string supervisor_class_text(cpp::Supervisor const& supervisor)
         std::string signature = signature_text(function, false, "", 4);
         signature.pop_back();
         Lines const body = body_lines(function.body);
-        bool const fits =
-            body.count() == 1 && !body.has_comment(0) && signature.size() + body.size(0) + 5 <= 96;
+        std::size_t const braces = std::string_view(" {  }").size();
+        bool const fits = body.count() == 1 && !body.has_comment(0) &&
+                          signature.size() + body.size(0) + braces <= member_width;
         open += signature + (fits ? " { " : "\n{\n");
         for (std::size_t line = 0; line < body.count(); ++line) {
             open += fits ? "" : "    ";

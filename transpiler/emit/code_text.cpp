@@ -19,8 +19,16 @@ using cpp::Expr;
 using cpp::ExprKind;
 using cpp::Lambda;
 
+// The precedence of C++'s operators. A higher level binds more tightly.
 constexpr int postfix_level = 15;
 constexpr int prefix_level = 14;
+constexpr int shift_level = 10;
+constexpr int relation_level = 9;
+constexpr int equality_level = 8;
+constexpr int bit_and_level = 7;
+constexpr int bit_or_level = 5;
+constexpr int and_level = 4;
+constexpr int or_level = 3;
 constexpr int conditional_level = 2;
 constexpr int assignment_level = 1;
 
@@ -79,7 +87,7 @@ int level_of(Expr const& expression)
 
 bool is_comparison(int level)
 {
-    return level == 8 || level == 9;
+    return level == equality_level || level == relation_level;
 }
 
 bool needs_parentheses_for_clarity(Expr const& outer, Expr const& inner)
@@ -89,8 +97,8 @@ bool needs_parentheses_for_clarity(Expr const& outer, Expr const& inner)
         return false;
     }
     int const level = level_of(outer);
-    bool const bits = (level >= 5 && level <= 7) || level == 10;
-    bool const or_over_and = level == 3 && level_of(inner) == 4;
+    bool const bits = (level >= bit_or_level && level <= bit_and_level) || level == shift_level;
+    bool const or_over_and = level == or_level && level_of(inner) == and_level;
     bool const comparisons = is_comparison(level) && is_comparison(level_of(inner));
     return (bits && inner.text != outer.text) || or_over_and || comparisons;
 }
@@ -276,9 +284,10 @@ void add_lambda(Layout& layout, Lambda const& lambda)
     if (count == 0) {
         return layout.text(head_text(lambda) + " {}");
     }
-    if (count == 1 && !body.has_comment(0) && body.size(0) < 70) {
+    constexpr std::size_t max_inline_size = 70; // leaves space for the call around the lambda
+    if (count == 1 && !body.has_comment(0) && body.size(0) < max_inline_size) {
         std::string line = head_text(lambda);
-        if (body.size(0) + line.size() < 70) {
+        if (body.size(0) + line.size() < max_inline_size) {
             line += " { ";
             body.copy(0, line);
             return layout.text(line + " }");
@@ -375,6 +384,7 @@ using cpp::Stmt;
 using cpp::StmtKind;
 using cpp::SwitchCase;
 
+/// Prints statements into `Lines`, and indents the blocks inside them.
 class StatementPrinter {
 public:
     StatementPrinter(Lines& lines, std::size_t indent) : lines_(lines), indent_(indent) {}
@@ -417,7 +427,7 @@ private:
             return false;
         }
         trial.set_trailing(0, statement.trailing);
-        return indent_ + spaces() + trial.size(0) <= 100;
+        return indent_ + spaces() + trial.size(0) <= line_width;
     }
 
     template <class... Parts> void line(Parts const&... parts)
@@ -574,7 +584,7 @@ private:
         // The head of a strip-mined loop breaks before its condition, "strips.remain();) {".
         std::size_t const columns = indent_ + spaces() + 2 * first.name.size() + initial.size();
         if (first.type == "auto" &&
-            columns + std::string_view("for (auto  = ; .remain();) {").size() > 100) {
+            columns + std::string_view("for (auto  = ; .remain();) {").size() > line_width) {
             print_layout();
             add_texts("    ");
         }

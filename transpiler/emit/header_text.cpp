@@ -38,6 +38,7 @@ std::string guard_text(cpp::Unit const& unit)
 /// The line of the first body in an incremental build. No header has that many other lines.
 constexpr std::uint32_t first_body_line = 1'000'001;
 
+/// Assembles the text of a header from the types, declarations and traits of a unit.
 class HeaderPrinter {
 public:
     HeaderPrinter(cpp::Unit const& unit, source::SourceSet const& sources, LineNames lines,

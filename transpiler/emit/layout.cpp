@@ -7,7 +7,6 @@ namespace janus::emit {
 
 namespace {
 
-constexpr std::size_t width = 100;
 constexpr std::string_view before_comment = "  ";
 
 } // namespace
@@ -114,14 +113,14 @@ private:
                 break;
             }
         }
-        return column() + end - layout_.items_[at].begin <= width;
+        return column() + end - layout_.items_[at].begin <= line_width;
     }
 
     /// Returns whether a hanging group, which takes `columns`, should begin on this line.
     [[nodiscard]] bool hangs(Part const& part, int depth, std::size_t columns) const
     {
         std::size_t const next_line = indent_ + spaces_ + 4 * static_cast<std::size_t>(depth + 1);
-        if (next_line + columns - 1 <= width) {
+        if (next_line + columns - 1 <= line_width) {
             return false;
         }
         std::size_t arguments = part.first;
@@ -129,7 +128,7 @@ private:
             arguments = layout_.items_[arguments].next;
         }
         return arguments + 1 < part.last &&
-               column() + layout_.items_[arguments + 1].begin - part.begin <= width;
+               column() + layout_.items_[arguments + 1].begin - part.begin <= line_width;
     }
 
     void print_parts(Part const& part, Mode const& mode)
@@ -174,7 +173,7 @@ private:
         bool const one_line = group.first_line == Layout::never;
         std::size_t const columns =
             one_line ? group.end - group.begin + rest : group.first_line - group.begin;
-        bool const fits = column() + columns <= width;
+        bool const fits = column() + columns <= line_width;
         if (fits && one_line) {
             return copy(group.begin, group.end);
         }
@@ -261,7 +260,7 @@ std::string Layout::flat() const
 
 void Layout::print(Lines& lines, std::size_t spaces, std::size_t indent) const
 {
-    if (forced_ || indent + spaces + text_.size() > width) {
+    if (forced_ || indent + spaces + text_.size() > line_width) {
         return LayoutPrinter(*this, lines, spaces, indent).run();
     }
     lines.begin(spaces);

@@ -14,6 +14,9 @@
 
 namespace janus::emit {
 
+/// The number of columns that a line of generated code should not exceed.
+inline constexpr std::size_t line_width = 100;
+
 /// A sequence of output lines, stored in one string without line ends.
 class Lines {
 public:

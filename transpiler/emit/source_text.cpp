@@ -318,11 +318,12 @@ std::string source_head(std::string includes, cpp::Unit const& unit, std::string
 std::string header_lines_text(cpp::Unit const& unit, std::string const& source_name,
                               std::vector<MarkedLine> const& lines)
 {
+    constexpr std::size_t max_columns = 90; // leaves space for the indentation
     std::string pairs;
     std::size_t columns = 0;
     for (MarkedLine const& line : lines) {
         std::string const one = fmt::format("{{{}, {}}},", line.header, line.source);
-        bool const fits = columns + one.size() < 90;
+        bool const fits = columns + one.size() < max_columns;
         if (!pairs.empty()) {
             pairs += fits ? " " : "\n";
         }

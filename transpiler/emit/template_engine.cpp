@@ -9,6 +9,7 @@
 namespace janus::emit {
 namespace {
 
+/// Fills in one template, line by line.
 class Renderer {
 public:
     explicit Renderer(Fields const& fields) : fields_(fields), used_(fields.size(), false) {}

@@ -262,6 +262,7 @@ private:
 
 // -- Modules
 
+/// Lowers each declaration of one module, and collects the results in a unit.
 class ModuleLowering {
 public:
     ModuleLowering(Program const& program, Module const& module, EntityNames const& names,

@@ -50,6 +50,7 @@ bool is_within(Path const& part, Path const& whole)
                       });
 }
 
+/// Finds the copies that still share their storage with a value when that value is changed.
 class SharedCopyFinder final : public Visitor {
 public:
     using Visitor::visit;
@@ -194,6 +195,7 @@ SharedCopies find_shared_copies(Expr& body)
 
 // -- Consumed values
 
+/// Walks one body, and records its changes in place and the transfers of values between variables.
 class Consumption::Reader final : public Visitor {
 public:
     Reader(Consumption& results, std::vector<Transfer>& transfers)

@@ -147,6 +147,7 @@ private:
     std::vector<Local const*> deferred_;
 };
 
+/// Walks one body, and adds the paths that appear in it.
 class MovePaths::Collector final : public Visitor {
 public:
     explicit Collector(MovePaths& paths) : paths_(paths) {}

@@ -32,6 +32,7 @@ std::string_view why_not_moved(Expr const& read)
            "Change it in place, or assign the result to it.";
 }
 
+/// Searches bodies for the copies that each iteration of a loop repeats.
 class LoopCopyFinder final : public Visitor {
 public:
     LoopCopyFinder(Program const& program, Consumption& consumption, std::vector<LoopCopy>& found)

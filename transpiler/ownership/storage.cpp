@@ -258,6 +258,7 @@ bool is_library_value(TypeRef type)
                "SqlValue",  "String",    "Timestamp",  "Url"});
 }
 
+/// Finds the resources that a value of a type may hold.
 class ResourceSearch {
 public:
     Resources of(TypeRef type)

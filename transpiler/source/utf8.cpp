@@ -1,3 +1,4 @@
+// The bit patterns in this file are those of RFC 3629, section 3.
 #include "source/utf8.hpp"
 
 #include <cstring>
@@ -17,7 +18,8 @@ bool continues(std::string_view text, std::size_t at, unsigned low = 0x80, unsig
     return at < text.size() && low <= byte && byte <= high;
 }
 
-// Returns the size of the valid multi-byte sequence at `at`, or 0 if there is none.
+// Returns the size of the valid multi-byte sequence at `at`, or 0 if there is none. The narrower
+// ranges of the second byte exclude overlong forms, surrogates and values above U+10FFFF.
 std::size_t valid_sequence(std::string_view text, std::size_t at) noexcept
 {
     unsigned const lead = byte_at(text, at);

@@ -10,6 +10,7 @@ namespace {
 
 using source::Span;
 
+/// Walks the declarations of a file, and records each body.
 class BodyFinder {
 public:
     explicit BodyFinder(std::vector<ast::Body>& bodies) : bodies_(bodies) {}

@@ -33,7 +33,7 @@ Words ask_pkg_config(ManifestValue const& wanted, Words const& options)
     if (code == 0) {
         return with_absolute_folders(split_shell_words(query.output()));
     }
-    if (code == 127) {
+    if (code == exit_not_started) {
         throw ProjectError(
             fmt::format("{}: cannot run '{}'; install it (Debian and Ubuntu: pkgconf)",
                         wanted.place, command.front()));
@@ -248,6 +248,7 @@ Words library_folders_of(Package const& package)
     return folders;
 }
 
+/// Builds the linker's arguments for native code, and finds the file of each library.
 class LibrarySearch {
 public:
     LibrarySearch(Toolchain const& toolchain, Words shared_folders, Inputs& inputs)

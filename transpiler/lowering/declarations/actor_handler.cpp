@@ -569,6 +569,7 @@ private:
 
 // -- The member functions
 
+/// Adds the member functions that receive messages to the class of one actor.
 class Handler {
 public:
     Handler(ModuleContext& module, Actor& actor, cpp::Actor& made)

@@ -143,6 +143,7 @@ template <class Number> std::string optional_number(std::optional<Number> const&
     return option ? std::to_string(*option) : "";
 }
 
+/// Builds the class and the traits of one actor or grain.
 class ActorLowering {
 public:
     ActorLowering(ModuleContext& module, Actor& actor) : module_(module), actor_(actor) {}
@@ -616,6 +617,7 @@ std::string_view strategy_name(semantics::Strategy strategy)
     return {};
 }
 
+/// Builds the class of one supervisor, whose options become overrides of virtual functions.
 class SupervisorLowering {
 public:
     SupervisorLowering(ModuleContext& module, Supervisor& supervisor)

@@ -41,6 +41,7 @@ struct OrderedType {
     bool defers_equality = false;
 };
 
+/// Sorts types so that each comes after the types that it contains.
 class TypeOrder {
 public:
     explicit TypeOrder(std::vector<Module const*> const& modules)
@@ -569,6 +570,7 @@ std::vector<cpp::Function> default_functions(ModuleContext& module, Variants con
 
 namespace {
 
+/// Builds the C++ definition or the forward declaration of each type.
 class TypeLowering {
 public:
     TypeLowering(ModuleContext& module, cpp::Unit& unit) : module_(module), unit_(unit) {}

@@ -17,6 +17,8 @@ namespace {
 
 using namespace semantics;
 
+// -- The graph of imports
+
 /// Returns the modules that `from` imports, directly or not, in depth-first order.
 std::vector<Module const*> imported_by(Module const& from)
 {
@@ -54,6 +56,8 @@ std::set<Module const*> importers_of(Module const& target,
     return found;
 }
 
+// -- What a header names
+
 /// Collects the types of other modules that the declarations of one module name.
 class ForeignTypeCollector final : public Visitor {
 public:
@@ -88,9 +92,9 @@ public:
     }
     void bind(Local& local) override { type(local.type, false); }
 
-    std::set<Module const*> held;
+    std::set<Module const*> held; // the header needs their definitions
     std::set<Module const*> used; // code in the header names their functions, variables or actors
-    std::vector<Entity const*> named;
+    std::vector<Entity const*> named; // structs and variants, in the order of their first use
 
 private:
     void type(TypeRef type, bool by_value)
@@ -277,6 +281,8 @@ private:
     Module const& module_;
     EntityNames const& names_;
 };
+
+// -- Forward declarations and includes
 
 std::string declaration_of(Entity const& entity, std::vector<TypeParameter> const& generics,
                            EntityNames const& names)

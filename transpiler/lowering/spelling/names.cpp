@@ -187,6 +187,7 @@ public:
 private:
     static constexpr std::size_t bucket_count = std::size_t{1} << 16;
 
+    /// Hashes only the length and both ends of a name, so that a lookup takes constant time.
     static std::size_t bucket_of(std::string_view name)
     {
         if (name.empty()) {

@@ -84,6 +84,7 @@ bool computes(Expr const& node)
     }
 }
 
+/// Walks code and the functions that it calls. The result is empty unless all of it only computes.
 class ComputationAnalysis final : public Visitor {
 public:
     explicit ComputationAnalysis(Stmt const* loop) : loop_(loop) {}

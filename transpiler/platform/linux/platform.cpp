@@ -1,3 +1,4 @@
+// Implements platform.hpp with the calls of Linux and glibc.
 #include "platform/platform.hpp"
 
 #include <cstdint>
@@ -52,9 +53,11 @@ bool is_from_terminal(siginfo_t const& signal)
 
 void grow_heap_in_large_steps()
 {
-    ::mallopt(M_TOP_PAD, 16 << 20);
-    ::mallopt(M_TRIM_THRESHOLD, 64 << 20);
-    ::mallopt(M_MMAP_THRESHOLD, 16 << 20);
+    constexpr int step = 16 << 20;
+    ::mallopt(M_TOP_PAD, step);
+    // Both thresholds keep freed memory in the heap, so that using it again needs no system call.
+    ::mallopt(M_TRIM_THRESHOLD, 4 * step);
+    ::mallopt(M_MMAP_THRESHOLD, step);
 }
 
 // A page of 2 MiB costs one page fault and one entry of the translation buffer instead of 512.

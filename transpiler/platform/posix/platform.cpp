@@ -1,3 +1,4 @@
+// Implements platform.hpp for systems other than Linux, as well as they allow.
 #include "platform/platform.hpp"
 
 #include <algorithm>

@@ -10,6 +10,7 @@ namespace janus::semantics {
 
 namespace {
 
+/// Checks the parameters and the result of one C function.
 class CSignatureCheck {
 public:
     CSignatureCheck(Function const& function, Diagnostics& diagnostics)

@@ -28,6 +28,7 @@ struct TypeNode {
     bool contains_itself = false;
 };
 
+/// Builds the graph of the types that contain each other, and finds its cycles.
 class Containment {
 public:
     Containment(Program& program, Diagnostics& diagnostics) : diagnostics_(diagnostics)

@@ -195,6 +195,7 @@ ResultStore result_stored_by(Stmt const& statement)
     return is_result_variable(store.local) && store.value ? store : ResultStore{};
 }
 
+/// Warns of the results that a body keeps in a variable and never reads.
 class UnreadResults final : public Visitor {
 public:
     UnreadResults(Environment& environment, std::span<DroppedValue const> all)

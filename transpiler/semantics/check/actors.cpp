@@ -107,6 +107,7 @@ static void add_state_parts(Environment& environment, Actor& actor, Pattern& pat
 
 namespace {
 
+/// Checks the members of one actor or grain, with a function for each kind of member.
 class ActorChecker {
 public:
     ActorChecker(Environment& environment, Actor& actor, ModuleScope& scope)

@@ -24,6 +24,7 @@ ast::Option const* node_option(ast::Child const& syntax)
     return found != syntax.options.end() ? &*found : nullptr;
 }
 
+/// Reads the functions, the children and the options of one supervisor, and checks their code.
 class SupervisorReader {
 public:
     SupervisorReader(Environment& environment, Supervisor& supervisor,
@@ -452,6 +453,7 @@ void check_supervisor(Environment& environment, Supervisor& supervisor,
 
 namespace {
 
+/// Reports a supervisor that is among its own descendants.
 class CycleFinder {
 public:
     explicit CycleFinder(Environment& environment) : environment_(environment) {}

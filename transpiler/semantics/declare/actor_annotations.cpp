@@ -38,8 +38,7 @@ Diagnostic removed_persist_policy(std::string_view word, Span span)
 constexpr std::uint64_t max_annotation_count = 0xffff'ffff;
 
 std::optional<std::int64_t> positive_number(Environment& environment, ast::Expr const* value,
-                                            Span span,
-                                            std::uint64_t max_value = 0x7fff'ffff'ffff'ffff)
+                                            Span span, std::uint64_t max_value = INT64_MAX)
 {
     auto const* number = ast::get_if<ast::IntLiteral>(value);
     if (number && !number->high && number->low > 0 && number->low <= max_value) {
@@ -68,6 +67,7 @@ MemoryTag read_memory_tag(Environment& environment, ast::Annotation const& annot
     return tag;
 }
 
+/// Reads the annotations on the declaration of one actor or grain into its options.
 class AnnotationReader {
 public:
     AnnotationReader(Environment& environment, Actor& actor)

@@ -216,6 +216,7 @@ struct Inherited {
     TypeRef trait = nullptr; // of kind dyn
 };
 
+/// Resolves the protocols, the traits and the parameters of one actor.
 class ActorSignature {
 public:
     ActorSignature(Environment& environment, Actor& actor, ast::Actor const& syntax,

@@ -44,6 +44,7 @@ bool is_closure(ast::Decl const& syntax)
     return function && function->generics.empty() && function->owner.empty();
 }
 
+/// Walks declarations, and reports each annotation that is not allowed where it is written.
 class AnnotationPlaces {
 public:
     explicit AnnotationPlaces(Environment& environment) : environment_(environment) {}

@@ -243,6 +243,7 @@ constexpr char const* expose_form = "write `@expose(calls: [.Add, .Remove], view
 // The generated client repeats a call for at most this long.
 constexpr std::int64_t max_client_retry_ms = 10 * 60 * 1000;
 
+/// Reads the arguments of `@expose` on one grain, and reports the cases that cannot be exposed.
 class ExposeReader {
 public:
     ExposeReader(Environment& environment, Actor& grain) : environment_(environment), grain_(grain)

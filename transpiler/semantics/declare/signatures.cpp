@@ -19,8 +19,9 @@ namespace janus::semantics {
 static void number_cases(Environment& environment, Variants& variants, ast::Variants const& syntax)
 {
     bool const flags = variants.kind == VariantsKind::flags;
+    constexpr std::size_t max_flags = 62; // so that doubling `next` never overflows
     std::int64_t next = flags ? 1 : 0;
-    if (flags && variants.cases.size() > 62) {
+    if (flags && variants.cases.size() > max_flags) {
         environment.report(Code::S2001, variants.span, "a `flags` type has at most 62 cases");
     }
     for (std::size_t at = 0; at < variants.cases.size(); ++at) {
@@ -32,7 +33,7 @@ static void number_cases(Environment& environment, Variants& variants, ast::Vari
                 value = unary->operand;
             }
             auto const* number = ast::get_if<ast::IntLiteral>(value);
-            if (!number || number->high || number->low > 0x7fffffff) {
+            if (!number || number->high || number->low > INT32_MAX) {
                 environment.report(
                     Code::S2001, value->span,
                     "the value of an enum case must be an integer literal that fits i32");
@@ -51,7 +52,7 @@ static void number_cases(Environment& environment, Variants& variants, ast::Vari
         variants.cases[at].number = next;
         if (!flags) {
             ++next;
-        } else if (at < 62) {
+        } else if (at < max_flags) {
             next = next > 0 ? next * 2 : 1;
         }
     }
@@ -345,6 +346,7 @@ std::string_view meant_method(Trait const& trait, ast::Function const& written)
     return known ? std::string_view{} : nearest_name(written.name.text, names);
 }
 
+/// Resolves the fields and cases of types, and the methods of traits and impls.
 class SignatureResolver {
 public:
     SignatureResolver(Environment& environment, Declarations& declarations)

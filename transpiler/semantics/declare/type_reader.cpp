@@ -784,6 +784,7 @@ Number combine(ast::BinaryOp op, std::int64_t left, std::int64_t right)
     }
 }
 
+/// Evaluates the constant expression that is the size of an array.
 class SizeReader {
 public:
     SizeReader(Environment& environment, TypeContext const& context)

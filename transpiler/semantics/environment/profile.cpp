@@ -32,6 +32,7 @@ bool includes(Profile active, Profile wanted)
     return wanted <= active;
 }
 
+/// Walks the syntax of one module, and compares each feature with the module's profile.
 class ProfileCheck {
 public:
     ProfileCheck(Environment& environment, ModuleScope& scope)

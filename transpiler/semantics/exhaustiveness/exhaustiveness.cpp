@@ -632,6 +632,7 @@ void add(std::vector<Witness>& found, std::vector<Witness> more, std::size_t lim
     }
 }
 
+/// Searches for witnesses, which are example values that no row of patterns matches.
 class WitnessSearch {
 public:
     explicit WitnessSearch(TypeRef scrutinee) : scrutinee_(scrutinee) {}

@@ -117,6 +117,7 @@ private:
 
 } // namespace
 
+/// Rewrites the calls in one definition.
 class ChangingCalls::Rewriter final : public MethodCallVisitor {
 public:
     Rewriter(ChangingCalls& calls, Entity const& definition)

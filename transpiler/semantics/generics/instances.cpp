@@ -432,6 +432,7 @@ private:
     std::set<std::tuple<std::uint32_t, std::uint32_t, diagnostics::Severity>> places_;
 };
 
+/// Follows the instances that the roots need, and reports each requirement that one does not meet.
 class InstanceCheck {
 public:
     InstanceCheck(Environment& environment, ChangingCalls const& changing,

@@ -32,6 +32,7 @@ bool is_or_holds_error(TypeRef type)
            std::ranges::any_of(type->arguments, is_or_holds_error);
 }
 
+/// Removes the statements that have errors from a body, so that later passes can run on the rest.
 class Pruner final : public Visitor {
 public:
     Pruner(Environment& environment, ErrorPlaces errors)

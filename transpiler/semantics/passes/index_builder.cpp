@@ -35,6 +35,7 @@ template <class Record, class Key> void keep_last(std::vector<Record>& records, 
     records.erase(records.begin(), first.base());
 }
 
+/// Builds the index of one file.
 class IndexBuilder {
 public:
     IndexBuilder(ModuleScope const& scope, source::SourceFile const& file) : file_(file)

@@ -126,6 +126,7 @@ bool is_foreign(ast::Import const& import)
     return import.kind == ast::Import::Kind::use_foreign || import.kind == ast::Import::Kind::graft;
 }
 
+/// Makes a module of each file, resolves the imports, and puts the modules in order.
 class Linker {
 public:
     Linker(Environment& environment, std::vector<ModuleInput> const& inputs)

@@ -12,6 +12,7 @@ namespace {
 
 constexpr std::size_t unnumbered = std::numeric_limits<std::size_t>::max();
 
+/// Assigns each node that a start reaches to its strongly connected component.
 class ComponentSearch {
 public:
     explicit ComponentSearch(Edges const& edges)

@@ -9,6 +9,7 @@ namespace janus::semantics {
 
 namespace {
 
+/// Collects the posts in the functions that code calls.
 class HelperPostFinder final : public Visitor {
 public:
     explicit HelperPostFinder(TypeTable& types) : types_(types) {}

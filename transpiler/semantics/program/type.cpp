@@ -210,6 +210,7 @@ std::string trait_name(TypeRef trait)
 
 namespace {
 
+/// Adds a value to a hash. The factor is 2^64 divided by the golden ratio, as in Fibonacci hashing.
 void mix(std::size_t& hash, std::size_t value)
 {
     hash = (hash ^ value) * 0x9E3779B97F4A7C15;

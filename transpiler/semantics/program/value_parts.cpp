@@ -131,6 +131,7 @@ bool can_be_viewed(TypeRef type)
     return type->kind == TypeKind::slice || is_library_type(type, {"List"});
 }
 
+/// Searches a type and the types of its parts, recursively.
 class ContainmentSearch {
 public:
     /// With `skips_protocols`, the messages that an `ActorRef` accepts are not among its parts.

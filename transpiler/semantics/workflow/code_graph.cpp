@@ -26,6 +26,7 @@ bool is_transparent(Convert const& node)
            node.conversion == Conversion::one_of || node.conversion == Conversion::forget;
 }
 
+/// Builds one code graph, by following the values and the control flow of the code.
 class GraphBuilder {
 public:
     GraphBuilder(GraphContext& context, GraphContext::Summarise const& summarise)

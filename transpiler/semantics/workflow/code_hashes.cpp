@@ -342,6 +342,7 @@ private:
     std::unordered_map<Expr const*, CalledCodeSummary> summaries_;
 };
 
+/// Computes the hashes of the steps of one workflow.
 class StepHasher {
 public:
     StepHasher(CodeGraph const& graph, Step const& step, WorkflowStep& described)

@@ -60,6 +60,7 @@ bool is_transition(Stmt const& statement)
            !as<Block>(*value).value;
 }
 
+/// The struct that holds the stored variables of one workflow.
 class StoredFrame final : private Visitor {
 public:
     /// Declares the struct, and adds the fields of a workflow to the grain.
@@ -243,6 +244,7 @@ private:
 
 // -- the grain
 
+/// Chooses the positions of a machine, and turns its states into code of the grain.
 class Installer {
 public:
     Installer(Machine& machine, Nodes& nodes, Actor& grain)

@@ -24,6 +24,7 @@ bool is_run_hook(CheckedBody const& body)
            body.handler->actor->hooks[body.handler->position].kind == ast::HookKind::on_run;
 }
 
+/// Reports the calls that are not allowed in their place: a workflow, a closure, or other code.
 class PlaceChecker final : public Visitor {
 public:
     enum class Place : std::uint8_t { workflow, closure, outside };

@@ -551,6 +551,7 @@ void Splitter::split_for(For& loop)
 
 namespace {
 
+/// Turns the jumps that leave a piece of code without steps into transitions of the machine.
 class JumpRewriter final : public Visitor {
 public:
     explicit JumpRewriter(Flow& flow) : flow_(flow), nodes_(flow.nodes) {}

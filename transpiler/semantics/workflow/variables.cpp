@@ -244,6 +244,7 @@ std::vector<Variable*> all_variables(Scope const& scope)
     return all;
 }
 
+/// Computes in which states each variable is live, and from that which variables must be stored.
 class VariableChooser final : private Visitor {
 public:
     explicit VariableChooser(Machine& machine) : machine_(machine)

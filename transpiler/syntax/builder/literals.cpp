@@ -30,7 +30,7 @@ unsigned digit_value(char character)
     if (character >= 'A' && character <= 'F') {
         return static_cast<unsigned>(character - 'A') + 10;
     }
-    return 99;
+    return UINT8_MAX;
 }
 
 /// Computes `literal = literal * base + digit` in 128 bits. Returns false on overflow.
@@ -106,7 +106,7 @@ ast::Expr* Builder::integer(std::uint32_t token)
     auto rest = text(token);
     unsigned base = 10;
     if (rest.size() > 1 && rest[0] == '0') {
-        char const mark = static_cast<char>(rest[1] | 0x20);
+        char const mark = static_cast<char>(rest[1] | ('a' - 'A')); // in lower case
         base = mark == 'x' ? 16 : mark == 'b' ? 2 : mark == 'o' ? 8 : 10;
         rest.remove_prefix(base == 10 ? 0 : 2);
     }
@@ -313,13 +313,15 @@ Escape byte_escape(std::string_view text)
 
 Escape unicode_escape(std::string_view text)
 {
+    constexpr std::size_t max_close = std::string_view("\\u{00000000").size();
     auto const close = text.find('}');
     std::uint32_t value = 0;
-    if (text.size() < 4 || text[2] != '{' || close == std::string_view::npos || close > 11 ||
+    if (text.size() < 4 || text[2] != '{' || close == std::string_view::npos || close > max_close ||
         !parse_hex(text.substr(3, close - 3), value)) {
         return {2, {}, "`\\u` needs hexadecimal digits in braces, as in `\\u{41}`"};
     }
-    if (value > 0x10FFFF || (value >= 0xD800 && value <= 0xDFFF)) {
+    bool const is_surrogate = value >= 0xD800 && value <= 0xDFFF;
+    if (value > U'\U0010FFFF' || is_surrogate) {
         return {close + 1, {}, "this is not a Unicode character"};
     }
     Escape result{close + 1, {}};

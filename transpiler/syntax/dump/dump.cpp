@@ -50,6 +50,7 @@ constexpr auto import_names =
     std::to_array<std::string_view>({"import", "use", "use-foreign", "graft"});
 constexpr auto extern_names = std::to_array<std::string_view>({"func", "type", "enum"});
 
+/// Prints nodes of the syntax tree, with one overload for each kind of node.
 class Dumper {
 public:
     std::string take() { return std::move(out_); }

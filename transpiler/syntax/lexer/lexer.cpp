@@ -26,6 +26,7 @@ constexpr auto spellings = std::to_array<std::string_view>({
 
 constexpr std::size_t table_size = 512;
 
+/// Reads only three letters and the length, because every identifier is looked up.
 constexpr std::size_t hash(std::string_view word)
 {
     auto const byte = [&](std::size_t at) { return static_cast<std::size_t>(word[at]); };

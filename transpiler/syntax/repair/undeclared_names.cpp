@@ -60,6 +60,7 @@ bool declares_members(TokenKind kind)
            kind == T::word_grain;
 }
 
+/// Collects the names that the tokens which the parser has skipped may have declared.
 class LostNames {
 public:
     LostNames(TokenList const& list, std::string_view text) : list_(list), text_(text) {}

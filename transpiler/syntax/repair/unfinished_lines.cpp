@@ -74,6 +74,7 @@ bool needs_operand(T kind)
     // clang-format on
 }
 
+/// Copies the tokens of a file, and inserts those that an unfinished line lacks.
 class LineCompleter {
 public:
     LineCompleter(source::SourceFile const& file, TokenList const& list,

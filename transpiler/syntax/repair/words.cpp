@@ -47,6 +47,7 @@ constexpr auto first_keywords = std::to_array<TokenKind>(
      T::keyword_using,  T::keyword_nursery, T::keyword_else,   T::keyword_async, T::keyword_pub,
      T::keyword_with});
 
+/// Tries to repair the words on each line that has a syntax error.
 class WordRepair {
 public:
     WordRepair(Repaired before, std::string_view text) : text_(text), result_(std::move(before))

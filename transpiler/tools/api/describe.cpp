@@ -96,6 +96,7 @@ public:
     std::map<Actor const*, std::string> prefixes;
 };
 
+/// Adds grains to a description, together with the types that their calls and views use.
 class Describer {
 public:
     Describer(TypeTable& types, source::SourceSet const& sources, Description& made)

@@ -215,6 +215,7 @@ json::object json_content(json::object schema)
     return {{"application/json", json::object{{"schema", std::move(schema)}}}};
 }
 
+/// Builds the OpenAPI document, with a path for each operation.
 class OpenApiWriter {
 public:
     explicit OpenApiWriter(Description const& description)

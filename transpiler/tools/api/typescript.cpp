@@ -85,6 +85,7 @@ std::string remark_on(Shape const& shape)
                                     : "";
 }
 
+/// Writes the types of an API, and the methods that call its grains.
 class ClientWriter {
 public:
     explicit ClientWriter(Description const& description) : description_(description) {}

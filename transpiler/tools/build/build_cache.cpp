@@ -52,10 +52,12 @@ std::uintmax_t size_of(fs::path const& path)
 /// other files, which must not be deleted.
 bool is_ours(std::string const& name)
 {
+    constexpr std::size_t hash_digits = 32;   // a hash of 128 bits
+    constexpr std::size_t random_letters = 6; // what mkdtemp appends to a work folder
     std::size_t const dash = name.find('-');
-    bool const has_hash = dash != name.npos && name.size() == dash + 33 &&
+    bool const has_hash = dash != name.npos && name.size() == dash + 1 + hash_digits &&
                           name.find_first_not_of("0123456789abcdef", dash + 1) == name.npos;
-    return has_hash || (name.starts_with("janusc-") && name.size() == dash + 7);
+    return has_hash || (name.starts_with("janusc-") && name.size() == dash + 1 + random_letters);
 }
 
 std::vector<Entry> entries_of(fs::path const& folder)
@@ -205,8 +207,10 @@ fs::path BuildCache::lock_file(std::string const& name) const
 {
     // Entries share a few hundred permanent lock files, so that lock files need no cleanup. Each
     // kind of entry has its own set, because building a program may also build the header.
+    constexpr std::size_t locks_per_kind = 251;
     std::string const kind = name.substr(0, name.find('-') + 1);
-    return folder_ / "lock" / (kind + std::to_string(std::hash<std::string>{}(name) % 251));
+    std::size_t const number = std::hash<std::string>{}(name) % locks_per_kind;
+    return folder_ / "lock" / (kind + std::to_string(number));
 }
 
 void BuildCache::trim() const

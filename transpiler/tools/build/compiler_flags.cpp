@@ -86,6 +86,8 @@ void add_once(Words& words, std::string const& word)
 
 namespace {
 
+/// Follows `#include` lines without a preprocessor, so it may find more files than a compiler
+/// reads.
 class IncludeScan {
 public:
     explicit IncludeScan(HeaderSearch const& search) : search_(search) {}

@@ -96,7 +96,7 @@ std::optional<std::string> read_whole(std::filesystem::path const& path)
     std::size_t filled = 0;
     for (;;) {
         if (filled == content.size()) {
-            content.resize(filled + 4096);
+            content.resize(filled + 4096); // The file may have grown since its size was read.
         }
         ssize_t const count = ::read(file.fd(), content.data() + filled, content.size() - filled);
         if (count < 0 && errno == EINTR) {

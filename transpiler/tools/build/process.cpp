@@ -117,7 +117,7 @@ int ChildProcess::wait()
     while (::waitpid(pid_, &status, 0) < 0 && errno == EINTR) {
     }
     pid_ = -1;
-    exit_code_ = WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
+    exit_code_ = WIFEXITED(status) ? WEXITSTATUS(status) : exit_by_signal(WTERMSIG(status));
     return exit_code_;
 }
 
@@ -171,7 +171,8 @@ public:
     void show(std::string const& title, std::size_t others) const
     {
         // The title is truncated, because a line that wraps could not be erased.
-        write(fmt::format("janusc: {}{}", title.substr(0, 56),
+        constexpr std::size_t max_title_size = 56; // leaves space for the rest in 80 columns
+        write(fmt::format("janusc: {}{}", title.substr(0, max_title_size),
                           others == 0 ? "" : fmt::format(", {} more", others)));
     }
 
@@ -228,7 +229,7 @@ std::string run_jobs(std::span<Job> jobs, std::filesystem::path const& folder)
         progress.show(running.front().job.title, running.size() - 1 + jobs.size());
         auto const ended = wait_for_first_exit(running);
         int const code = ended->process.wait();
-        if (code == 128 + SIGINT) {
+        if (code == exit_by_signal(SIGINT)) {
             throw Interrupted{};
         }
         ended->job.succeeded = code == 0;

@@ -22,11 +22,20 @@ using Words = std::vector<std::string>;
 /// Returns the value of an environment variable, or `fallback` if it is unset or empty.
 [[nodiscard]] std::string environment_variable(char const* name, std::string const& fallback = {});
 
+/// The exit code of a program that cannot be started, as in a shell.
+inline constexpr int exit_not_started = 127;
+
+/// Returns the exit code of a program that `signal` has killed, as in a shell.
+[[nodiscard]] constexpr int exit_by_signal(int signal)
+{
+    return 128 + signal;
+}
+
 /// A child process whose standard output and standard error are collected. Its standard input is
 /// empty. The destructor waits for the process to exit.
 class ChildProcess {
 public:
-    /// Starts `command` in `folder`. A program that cannot be started counts as exiting with 127.
+    /// Starts `command` in `folder`. If that is not possible, `wait` returns `exit_not_started`.
     /// Throws std::system_error if there are no file descriptors left.
     ChildProcess(Words const& command, std::filesystem::path const& folder);
     ChildProcess(ChildProcess const&) = delete;
@@ -38,7 +47,7 @@ public:
     /// Appends the next chunk to `output()`. Returns false at the end of the output.
     bool read_output();
     [[nodiscard]] std::string const& output() const { return output_; }
-    /// Waits for the process. Returns its exit code, or 128 plus the signal that killed it.
+    /// Waits for the process. Returns its exit code, or that of `exit_by_signal`.
     int wait();
     /// Reads all of the output, and then returns what `wait` does.
     int finish();
@@ -46,7 +55,7 @@ public:
 private:
     pid_t pid_ = -1;
     int pipe_ = -1;
-    int exit_code_ = 127;
+    int exit_code_ = exit_not_started;
     std::string output_;
 };
 

@@ -23,6 +23,7 @@ std::vector<std::string_view> lines_of(std::string_view text)
     return lines;
 }
 
+/// The two columns of text, which grow by one line of C++ at a time.
 class Page {
 public:
     explicit Page(std::string_view source) : source_(lines_of(source))

@@ -357,15 +357,18 @@ private:
         return entry;
     }
 
-    /// Adds the arms that have a comment. An actor without message types gets all of its arms,
-    /// because nothing else shows what it accepts.
+    /// Adds the arms that have a comment, and the `@atomic` ones, which take no `send`. An actor
+    /// without message types gets all of its arms, because nothing else shows what it accepts.
     void add_handlers(Entry& actor, ast::Receive const& receive) const
     {
         for (ast::ReceiveArm const& arm : receive.arms) {
             std::uint32_t const end = arm.guard ? arm.guard->span.end : arm.pattern->span.end;
             Entry handler = make(EntryKind::handler, {arm.span, arm.annotations, {}, end},
                                  actor.name + ".receive");
-            if (!handler.comment.empty() || actor.protocols.empty()) {
+            bool const is_atomic = std::ranges::any_of(arm.annotations, [](auto const& annotation) {
+                return annotation.name.text == "atomic";
+            });
+            if (!handler.comment.empty() || is_atomic || actor.protocols.empty()) {
                 actor.members.push_back(std::move(handler));
             }
         }

@@ -393,6 +393,7 @@ std::string grouped(std::vector<Entry> const& entries, std::string_view tag, aut
     return html;
 }
 
+/// Writes the HTML of the index and of each module's page, with the links between them.
 class Site {
 public:
     Site(std::string const& title, std::span<Outline const> outlines)

@@ -473,6 +473,7 @@ private:
 
 // -- The formatter
 
+/// Prints the tokens and the comments of one file with their new spacing and indentation.
 class Formatter {
 public:
     explicit Formatter(ConcreteTree const& tree)

@@ -341,6 +341,7 @@ std::string documentation_of(driver::Workspace& program, Target const& target)
 
 namespace {
 
+/// Writes the signature of a declaration, with an overload for each kind of target.
 class SignatureWriter {
 public:
     SignatureWriter(driver::Workspace& program, TypeRef owner) : program_(program), owner_(owner)

@@ -148,10 +148,10 @@ private:
     {
         ChildProcess git{joined(command_, words), folder_};
         int const code = git.finish();
-        if (code == 128 + SIGINT) {
+        if (code == exit_by_signal(SIGINT)) {
             throw Interrupted{};
         }
-        if (code == 127) {
+        if (code == exit_not_started) {
             throw FetchError("git is not installed");
         }
         output_ = git.output();

@@ -40,6 +40,7 @@ struct PackageSource {
     }
 };
 
+/// Visits each dependency, fetches it if necessary, and continues with its own dependencies.
 class PackageWalk {
 public:
     PackageWalk(Project const& root, fs::path const& folder, PackageSearch const& search)

@@ -187,6 +187,7 @@ bool is_lost_with(Expr const& place, Expr const& whole)
     return false;
 }
 
+/// Reports a name that a pattern has borrowed, if it is used after its subject has been replaced.
 class ReplacedSubjects final : public Visitor {
 public:
     explicit ReplacedSubjects(Diagnostics& diagnostics) : diagnostics_(diagnostics) {}

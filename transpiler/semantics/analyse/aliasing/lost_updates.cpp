@@ -405,6 +405,7 @@ Diagnostic lost_update(WaitingUpdate const& update, std::string_view others)
     return problem;
 }
 
+/// Compares the changes of code that may run concurrently, and warns of each conflict.
 class LostUpdates final : public Visitor {
 public:
     LostUpdates(FunctionChanges const& functions, Diagnostics& diagnostics)

@@ -196,6 +196,7 @@ std::string_view help_for_copy(Local const& copy)
     return copy.copied_from.empty() ? help_for_binding : help_for_copied_part;
 }
 
+/// Reports each write that would reach only a copy of the intended value.
 class LostWriteFinder final : public Visitor {
 public:
     LostWriteFinder(Diagnostics& diagnostics, Actor const* actor)

@@ -21,6 +21,8 @@ namespace janus::semantics {
 
 namespace {
 
+// -- Which module-level variables are shared
+
 /// Returns whether a value of this type may refer to variables of the code that created it.
 bool may_alias_variables(Program& program, TypeRef type)
 {
@@ -76,6 +78,8 @@ private:
     Program& program_;
     std::set<Global const*> seen_;
 };
+
+// -- Which code uses them
 
 /// Builds the call graph and finds the users of shared variables. A `Node` of the graph is the
 /// address of a function or an actor. The address of a module stands for the impls of `Eq`, `Ord`,
@@ -275,6 +279,7 @@ private:
         }
     }
 
+    /// Records that the code being visited calls `callee`.
     void link(Node callee) { calls_.emplace_back(callee, here_); }
 
     void link_generic_operands(Expr& node)
@@ -369,6 +374,7 @@ private:
                uses_actor(closure);
     }
 
+    /// Returns whether the function value shares nothing, so that any thread may call it.
     bool may_run_anywhere(Expr const& function) const
     {
         if (function.kind == ExprKind::convert) {

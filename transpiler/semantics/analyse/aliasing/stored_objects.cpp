@@ -20,6 +20,7 @@ bool is_literal_of_parts(Expr const& value)
             as<Call>(value).arguments.empty());
 }
 
+/// Visits the places in which code stores a value, and sets `copies_objects` where needed.
 class StoreFinder final : public Visitor {
 public:
     explicit StoreFinder(Program const& program) : program_(program) {}

@@ -67,6 +67,7 @@ private:
     std::set<Function const*> seen_;
 };
 
+/// Checks what each message carries and what each task captures.
 class SharingCheck : public Visitor {
 public:
     SharingCheck(Program& program, Diagnostics& diagnostics)

@@ -176,6 +176,7 @@ private:
     }
 };
 
+/// Walks code, and passes each of its accesses to `recorder`.
 class AccessCollector final : public Visitor {
 public:
     using Visitor::visit;

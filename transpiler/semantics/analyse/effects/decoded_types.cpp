@@ -17,6 +17,7 @@ namespace janus::semantics {
 
 namespace {
 
+/// Checks the defaults and the keys in each type that is added, and in the types inside it.
 class DecodedTypeCheck {
 public:
     DecodedTypeCheck(Program& program, Diagnostics& diagnostics)

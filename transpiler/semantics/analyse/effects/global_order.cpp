@@ -47,6 +47,7 @@ GlobalList globals_used_by(Accesses const& code)
     return used;
 }
 
+/// Places each variable of a module after the variables that its initial value uses.
 class GlobalOrder {
 public:
     GlobalOrder(Program const& program, Diagnostics& diagnostics)

@@ -37,6 +37,7 @@ Local const* error_bound_by(Pattern const& pattern)
     return inner->kind == PatternKind::binding ? as<BindingPattern>(*inner).local : nullptr;
 }
 
+/// Follows the control flow of an arm from its start, and finds the replies that are refusals.
 class RefusalFinder {
 public:
     /// Describes the control flow from the start of an arm to a piece of its code.

@@ -654,6 +654,7 @@ bool waits_unexpectedly(Call const& call, std::size_t at)
                     : given.type && given.type->kind == TypeKind::function && given.type->flag;
 }
 
+/// Computes the fixed point: which units suspend, and which loops yield.
 class SuspensionSolver {
 public:
     SuspensionSolver(Program& program, WaitSites& sites, Diagnostics& diagnostics)

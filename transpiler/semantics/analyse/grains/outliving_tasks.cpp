@@ -242,6 +242,7 @@ bool may_keep_nursery(Expr const* node)
 /// The variables of a workflow are members of the field `frame` once it has been translated.
 enum class GuardedState : std::uint8_t { fields, workflow_variables };
 
+/// Follows the code that such tasks may run, and reports its uses of the guarded fields.
 class OutlivingTaskCheck {
 public:
     OutlivingTaskCheck(Program& program, Actor& grain, GuardedState guarded,

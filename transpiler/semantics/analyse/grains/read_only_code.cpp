@@ -14,6 +14,8 @@ namespace janus::semantics {
 
 namespace {
 
+// -- Searching one node for what such code may not do
+
 /// Something that code does, as a phrase that follows its subject.
 struct Violation {
     Span span;
@@ -222,6 +224,8 @@ bool touches_field(Accesses const& code, Local const* field, bool only_writes)
     });
 }
 
+// -- What runs before `on_authorize`
+
 /// Finds out what a grain must run before `on_authorize` can decide. A denied caller causes all of
 /// that, so the runtime runs the hook first wherever this class finds no reason against it.
 class ActivationNeeds {
@@ -355,7 +359,7 @@ private:
     }
 
     /// Returns the hooks of an activation, their tasks, and the arms of the messages that all these
-    /// send to the grain itself. A message from another actor is no part of the activation.
+    /// send to the grain itself. A message from another actor is not part of the activation.
     [[nodiscard]] std::vector<Expr*> code_of_activation() const
     {
         std::vector<Expr*> code = activation_;
@@ -434,6 +438,9 @@ private:
     std::vector<Expr*> activation_;
 };
 
+// -- The diagnostics
+
+/// Reports the violations in one exposed grain.
 class ReadOnlyChecker {
 public:
     ReadOnlyChecker(Program const& program, Actor const& grain, Diagnostics& diagnostics)

@@ -60,6 +60,8 @@ public:
     }
 
 private:
+    // -- The code of modules and actors
+
     void run_module_level()
     {
         for (Global const& global : flow_.program.globals) {
@@ -181,6 +183,8 @@ private:
         }
     }
 
+    // -- Variables, fields and patterns
+
     Value read(Cell& cell) { return activation_.read(cell); }
 
     Cell& cell_of(Local const& local)
@@ -293,6 +297,8 @@ private:
 
     void visit(Pattern*& slot) override { match(slot, Value(matched_)); }
     void bind(Local& local) override { assign(&local, matched_); }
+    // -- Statements and expressions
+
     void visit(Expr*& slot) override
     {
         Value const value = evaluate(slot);
@@ -523,6 +529,8 @@ private:
         }
         return result;
     }
+
+    // -- Messages and intrinsics
 
     /// Passes the arguments to the parameters of an actor, and returns the reference to it.
     Value start(std::vector<Local*> const& parameters, std::span<Expr* const> arguments)

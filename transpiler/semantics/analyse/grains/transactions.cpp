@@ -41,6 +41,16 @@ std::optional<Diagnostic> find_unfit_grain(Actor const& actor, Span span)
     return std::nullopt;
 }
 
+std::optional<Diagnostic> find_unfit_participant(Actor const& actor, Span span)
+{
+    if (actor.workflow) {
+        return diagnostic(Code::S3003, span, "`{}` cannot be enlisted, because it is a workflow",
+                          actor.name)
+            .suggest("write `post`; the transaction commits its posts too");
+    }
+    return find_unfit_grain(actor, span);
+}
+
 std::optional<Diagnostic> find_unfit_message(ConstructCase const& message)
 {
     if (message.case_->reply_field >= 0) {
@@ -278,10 +288,10 @@ private:
             }
         }
         auto const is_unfit = [&](Actor const* receiver) {
-            return find_unfit_grain(*receiver, target.span).has_value();
+            return find_unfit_participant(*receiver, target.span).has_value();
         };
         if (!all.empty() && std::ranges::all_of(all, is_unfit)) {
-            report(find_unfit_grain(*all.front(), target.span));
+            report(find_unfit_participant(*all.front(), target.span));
         }
     }
 

@@ -650,6 +650,7 @@ std::string waiting(bool suspends)
     return suspends ? "async " : "";
 }
 
+/// Prints the declarations of modules into `output`.
 class ProgramDump {
 public:
     std::string output;

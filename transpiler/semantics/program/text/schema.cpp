@@ -265,6 +265,7 @@ std::string stored_member(std::string_view name, std::string const& type,
                         stored_as.empty() ? Texts{type} : Texts{type, json_string(stored_as)});
 }
 
+/// Writes the schema of a type, and collects the named types that it refers to in `declared`.
 class SchemaWriter {
 public:
     /// Maps the type parameters in scope to the schemas of their arguments.
@@ -467,7 +468,8 @@ private:
         }
         std::string const name = instance_name(base, arguments);
         // The arguments of a type that holds itself may grow without end.
-        if (name.size() < 500 && declared.try_emplace(name).second) {
+        constexpr std::size_t max_name_size = 500;
+        if (name.size() < max_name_size && declared.try_emplace(name).second) {
             Bound bound;
             for (std::size_t i = 0; i < arguments.size(); ++i) {
                 bound[entity.generics[i].type] = arguments[i];

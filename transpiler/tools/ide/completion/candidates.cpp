@@ -408,6 +408,7 @@ std::string_view memory_tag_after(std::string_view word)
                                 : "";
 }
 
+/// Collects the members and the cases that may follow a dot.
 class MemberList {
 public:
     MemberList(Cursor const& at, Tokens const& tokens, std::uint32_t dot)

@@ -10,6 +10,7 @@ namespace {
 using Entries = std::vector<OutlineEntry>;
 using Annotations = ast::List<ast::Annotation>;
 
+/// Turns declarations into the entries of an outline, with their members as children.
 class Outliner {
 public:
     explicit Outliner(source::SourceFile const& file) : file_(file) {}
