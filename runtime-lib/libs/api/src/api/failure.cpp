@@ -19,9 +19,22 @@ namespace {
 // An error explains a refusal, and is not a way to return data.
 constexpr std::size_t max_error_fields_bytes = 16 * 1024;
 
+// Returns the names of the fields whose value a unique index has refused, or null.
+String const* refused_field(AskError const& error)
+{
+    if (auto const* const taken = get_if<AskError::UniqueViolation>(&error.value)) {
+        return &taken->field;
+    }
+    auto const* const invalid = get_if<AskError::InvalidValue>(&error.value);
+    return invalid != nullptr ? &invalid->field : nullptr;
+}
+
 // Leaves out a field that has no exact JSON or does not fit, so that the error keeps its name.
 String fields_of_error(AskError const& error, ApiCase const& api_case)
 {
+    if (String const* const field = refused_field(error)) {
+        return String(fmt::format(R"({{"field":{}}})", json_stringify(*field).view()));
+    }
     if (!holds<AskError::Failed>(error)) {
         return {};
     }
@@ -46,7 +59,8 @@ String fields_of_error(AskError const& error, ApiCase const& api_case)
 ApiFailure failure_of_handler(AskError const& error, ApiCase const& api_case)
 {
     bool const is_view = api_case.read != nullptr;
-    if (holds<AskError::Failed>(error) || holds<AskError::Unhandled>(error)) {
+    if (holds<AskError::Failed>(error) || holds<AskError::Unhandled>(error) ||
+        refused_field(error) != nullptr) {
         return {409, error.name(), "the grain has refused the message",
                 error.maybe_executed() && !is_view, fields_of_error(error, api_case)};
     }
@@ -117,6 +131,10 @@ ApiFailure ApiFailure::of_ask(AskError const& error)
     }
     if (holds<AskError::ActorCrashed>(error) || holds<AskError::Failed>(error)) {
         return internal(true);
+    }
+    if (holds<AskError::TransactionTooLarge>(error) ||
+        holds<AskError::TransactionNotSupported>(error)) {
+        return {500, error.name(), "the grains cannot run this transaction"};
     }
     if (Option<ApiFailure> outage = holds<AskError::Timeout>(error) ? of_store_outage() : none) {
         outage->maybe_executed = error.maybe_executed();
