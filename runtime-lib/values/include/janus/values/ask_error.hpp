@@ -90,6 +90,12 @@ struct AskError {
     /// The message was refused, because a mailbox, the store or a link was too far behind to
     /// complete it by its deadline.
     JANUS_REFUSAL_CASE(Overloaded);
+    /// A transaction has more than 64 grains, or its writes do not fit into one message.
+    JANUS_PLAIN_CASE(TransactionTooLarge);
+    /// A grain cannot take part in a transaction, or cannot read the message that enlists it.
+    JANUS_PLAIN_CASE(TransactionNotSupported);
+    /// The turn has set a `@unique` field whose index is still being built, and was undone.
+    JANUS_REFUSAL_CASE(NotReady);
 #undef JANUS_PLAIN_CASE
 #undef JANUS_REFUSAL_CASE
     /// The actor is waiting for its restart, which is due in `after_ms` milliseconds.
@@ -148,6 +154,24 @@ struct AskError {
                                  [&] { archive& boost::serialization::make_nvp("name", name); });
         }
     };
+    /// The turn was undone, because another grain has the value that it gave to a `@unique` field.
+    struct UniqueViolation {
+        String field; ///< The fields of the index, as in "author, slug".
+        friend bool operator==(UniqueViolation const&, UniqueViolation const&) = default;
+        template <class Archive> void serialize(Archive& archive, unsigned)
+        {
+            archive& boost::serialization::make_nvp("field", field);
+        }
+    };
+    /// The turn was undone, because it gave a `@unique` field a string that the index cannot hold.
+    struct InvalidValue {
+        String field; ///< The name of the field.
+        friend bool operator==(InvalidValue const&, InvalidValue const&) = default;
+        template <class Archive> void serialize(Archive& archive, unsigned)
+        {
+            archive& boost::serialization::make_nvp("field", field);
+        }
+    };
 
     /// Names the cases, in the order of the alternatives of `value`.
     enum class Case : std::uint8_t {
@@ -165,12 +189,18 @@ struct AskError {
         NodeLost,
         StorageFailed,
         Failed,
-        Overloaded
+        Overloaded,
+        TransactionTooLarge,
+        TransactionNotSupported,
+        UniqueViolation,
+        InvalidValue,
+        NotReady
     };
 
     /// Holds the current case.
     Variant<Timeout, ActorDead, ActorCrashed, Restarting, Unhandled, NoReply, MailboxFull, Deadlock,
-            Cancelled, NoCapableNode, ActiveElsewhere, NodeLost, StorageFailed, Failed, Overloaded>
+            Cancelled, NoCapableNode, ActiveElsewhere, NodeLost, StorageFailed, Failed, Overloaded,
+            TransactionTooLarge, TransactionNotSupported, UniqueViolation, InvalidValue, NotReady>
         value;
 
     friend bool operator==(AskError const&, AskError const&) = default;
@@ -192,10 +222,26 @@ template <> struct type_info<AskError> {
     static constexpr bool may_skip_defaults = true;
     static constexpr bool is_error = true;
     static ErrorCodec const codec;
-    static constexpr std::array<std::string_view, 15> cases{
-        "Timeout",         "ActorDead",   "ActorCrashed",  "Restarting", "Unhandled",
-        "NoReply",         "MailboxFull", "Deadlock",      "Cancelled",  "NoCapableNode",
-        "ActiveElsewhere", "NodeLost",    "StorageFailed", "Failed",     "Overloaded"};
+    static constexpr std::array<std::string_view, 20> cases{"Timeout",
+                                                            "ActorDead",
+                                                            "ActorCrashed",
+                                                            "Restarting",
+                                                            "Unhandled",
+                                                            "NoReply",
+                                                            "MailboxFull",
+                                                            "Deadlock",
+                                                            "Cancelled",
+                                                            "NoCapableNode",
+                                                            "ActiveElsewhere",
+                                                            "NodeLost",
+                                                            "StorageFailed",
+                                                            "Failed",
+                                                            "Overloaded",
+                                                            "TransactionTooLarge",
+                                                            "TransactionNotSupported",
+                                                            "UniqueViolation",
+                                                            "InvalidValue",
+                                                            "NotReady"};
 };
 
 } // namespace janus
