@@ -1,6 +1,6 @@
 #pragma once
 // GrainRef, a reference to a grain that can be stored, and through which durable messages are
-// posted.
+// posted and transactions are made.
 
 #include <type_traits>
 #include <utility>
@@ -37,6 +37,8 @@ JANUS_NEEDS_GRAINS Address address_of_grain(GrainId const& grain, Protocols cons
 JANUS_NEEDS_GRAINS String text_of_grain(GrainId const& grain);
 // Encodes the message into the outbox of the running grain, and frees the envelope.
 JANUS_NEEDS_GRAINS void add_to_outbox(GrainId const& receiver, Envelope* message);
+// Encodes the message into the transaction of the running turn, and frees the envelope.
+JANUS_NEEDS_GRAINS void add_to_transaction(GrainId const& receiver, Envelope* message);
 
 } // namespace detail
 
@@ -91,6 +93,26 @@ public:
         } else {
             using Protocol = typename detail::ProtocolFor<M, P>::type;
             detail::add_to_outbox(id_, detail::make_envelope<Protocol>(std::forward<P>(payload)));
+        }
+    }
+
+    /// Makes the grain's turn for this message a part of the running turn's transaction, and
+    /// returns at once. The message runs after the handler has returned. All turns are stored in
+    /// one commit, or all are undone. The first grain's caller gets the error of any participant.
+    ///
+    /// Call it from the handler of a message that `actor_traits::atomic` lists, or of one that was
+    /// itself enlisted. Such a handler may run several times. Panics anywhere else, if this is a
+    /// reference to no grain, or if the message holds a `Reply` or an `ActorRef`.
+    template <class P>
+        requires detail::ProtocolFor<M, P>::accepts
+    void enlist(P&& payload) const
+    {
+        if constexpr (detail::is_one_of<std::remove_cvref_t<P>>::value) {
+            detail::visit_case(payload, [this](auto const& one) { enlist(one); });
+        } else {
+            using Protocol = typename detail::ProtocolFor<M, P>::type;
+            detail::add_to_transaction(id_,
+                                       detail::make_envelope<Protocol>(std::forward<P>(payload)));
         }
     }
 

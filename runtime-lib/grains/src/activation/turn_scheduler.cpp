@@ -15,6 +15,7 @@
 #include "activation/part_kind.hpp"
 #include "actor/cold_state.hpp"
 #include "actor/turn.hpp"
+#include "commit/grain_bugs.hpp"
 #include "message/mailbox/backpressure.hpp"
 #include "message/observation/observer.hpp"
 #include "message/runtime.hpp"
@@ -90,6 +91,9 @@ TurnScheduler::Step TurnScheduler::between_messages()
         is_between_handlers() && !is_in_nursery() ? Moment::at_rest : Moment::mid_turn;
     // 1. The parts add to the turn that has just ended, and one may continue it.
     if (!grain_.parts.empty()) [[unlikely]] {
+        if (!try_finish_turn()) {
+            return step_while_held();
+        }
         poll_parts(moment);
         if (GrainPart* const part = grain_.parts.first(&GrainPart::extends_commit)) {
             return start_turn_of(*part);
@@ -160,15 +164,45 @@ void TurnScheduler::finish_after_handler(Behaviour turn)
     unfinished_turn_ = std::move(turn);
 }
 
+// Returns false while the turn of a part holds the grain.
+bool TurnScheduler::try_finish_turn()
+{
+    if (!unfinished_turn_ || !is_between_handlers()) {
+        return true;
+    }
+    Behaviour::Handle const turn = unfinished_turn_.release();
+    Behaviour owner(turn);
+    turn.resume();
+    if (!turn.done()) {
+        unfinished_turn_ = std::move(owner);
+        return false;
+    }
+    if (turn.promise().failure) {
+        std::rethrow_exception(turn.promise().failure);
+    }
+    return true;
+}
+
+// A new message can wake the cell only while no other waits in its queue.
+TurnScheduler::Step TurnScheduler::step_while_held()
+{
+    Cell& cell = grain_.cell();
+    if (cell.queue != nullptr && grain_.runtime().should_inject(bugs::read_passes_held_grain) &&
+        is_read(grain_.type(), *cell.queue)) {
+        cell.messages_left.store(1, std::memory_order_relaxed);
+        return Step::proceed;
+    }
+    return cell.queue == nullptr ? Step::wait_for_message : Step::wait;
+}
+
 void TurnScheduler::poll_parts(Moment moment)
 {
-    if (unfinished_turn_ && is_between_handlers()) {
-        run_to_end(std::move(unfinished_turn_));
-    } else if (committer_.is_atomic()) {
+    if (committer_.is_atomic()) {
         panic("P004", "the handler of a post or of a call with a key cannot `receive`, because "
                       "undoing its turn would also undo the other message; handle that message in "
                       "an arm of its own");
-    } else if (!committer_.is_handling_message() && may_leave() && committer_.expiry().is_due()) {
+    }
+    if (!committer_.is_handling_message() && may_leave() && committer_.expiry().is_due()) {
         return; // the waiting requests belong to the next incarnation
     }
     committer_.begin_upkeep(moment);
@@ -291,7 +325,7 @@ TurnScheduler::Step TurnScheduler::step_to_next_message(bool may_hibernate)
     if (grain_.phase() == Phase::draining && has_drained()) [[unlikely]] {
         return Step::sleep;
     }
-    if (cell.queue->operations->is_for_runtime) [[unlikely]] {
+    if (is_for_part(*cell.queue)) [[unlikely]] {
         return step_to_request(); // it may be denied, so only its turn ends the idle time
     }
     idle_.begin_message();
@@ -316,11 +350,22 @@ bool TurnScheduler::has_drained()
     return static_cast<std::int32_t>(taken_messages_ - *taken_at_stop_) >= 0;
 }
 
+// An `@atomic` message runs as a call, because its turn may have to be repeated.
+bool TurnScheduler::is_for_part(Envelope& message) const
+{
+    GrainType const& type = grain_.type();
+    return message.operations->is_for_runtime ||
+           (type.is_atomic != nullptr && is_between_handlers() && type.is_atomic(type, message));
+}
+
 // The first message is a request that its part has left in the mailbox. The part takes it at the
 // next step, unless the grain must pause as it would before any other message.
 TurnScheduler::Step TurnScheduler::step_to_request()
 {
     ColdState& cold_state = *grain_.cell().cold_state;
+    if (grain_.phase() != Phase::running) {
+        return Step::sleep; // the parts run no further turn, so the next incarnation takes it
+    }
     if (!cold_state.postponed.empty()) {
         return Step::proceed;
     }

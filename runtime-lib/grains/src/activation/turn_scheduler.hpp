@@ -106,7 +106,8 @@ public:
     Step step_for_maintenance(bool is_wanted);
     /// Implements `Activation::begin_turn`.
     Behaviour begin_turn() { return turn_owner_->begin_turn(); }
-    /// Runs the rest of a turn once the handler of the next message has returned.
+    /// Runs the rest of a turn once the handler of the next message has returned. While that rest
+    /// is suspended, the grain is *held*: it does nothing else, and resumes the turn when woken.
     void finish_after_handler(Behaviour turn);
 
     /// Returns true while the grain has an open nursery, whose tasks may use its state.
@@ -131,12 +132,15 @@ private:
     // A stage that returns no step leaves the decision to the next stage.
     using Decision = std::optional<Step>;
 
+    bool try_finish_turn();
+    Step step_while_held();
     void poll_parts(Moment moment);
     void commit_turn(Moment moment);
     Decision decide_before_messages();
     Decision decide_for_parts(Moment moment, bool is_committing);
     Decision decide_during_commit(Moment moment);
     Step step_to_next_message(bool may_hibernate);
+    bool is_for_part(Envelope& message) const;
     Step step_to_request();
     bool has_drained();
     Step step_when_idle(bool may_hibernate);

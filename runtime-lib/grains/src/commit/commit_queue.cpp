@@ -9,6 +9,7 @@
 #include "commit/commit_queue.hpp"
 
 #include <algorithm>
+#include <iterator>
 
 #include "actor/signals.hpp"
 #include "commit/grain_bugs.hpp"
@@ -44,9 +45,20 @@ template <class Write> void merge_write(Write& earlier, Write&& later)
     earlier = std::move(later);
 }
 
+void merge_guests(StoreWrite& earlier, StoreWrite& later)
+{
+    if (later.guests) {
+        std::ranges::move(*later.guests, std::back_inserter(*earlier.guests));
+    }
+    later.guests = std::move(earlier.guests);
+}
+
 void merge_commit(Commit& earlier, Commit&& later)
 {
     if (earlier.row && later.row) {
+        if (earlier.row->guests) {
+            merge_guests(*earlier.row, *later.row);
+        }
         later.row->purge_at = later.row->purge_at.or_earlier(earlier.row->purge_at);
         merge_write(*earlier.row, *std::move(later.row));
     } else if (later.row) {
@@ -142,6 +154,9 @@ void CommitQueue::add(Commit&& commit, EffectBuffer& effects)
             if (next_ == nullptr) {
                 next_ = std::make_unique<Waiting>();
             }
+            if (next_->commit.row && grain_.runtime().should_inject(bugs::merge_drops_guests)) {
+                next_->commit.row->guests.reset();
+            }
             merge_commit(next_->commit, std::move(commit));
             ++turns_;
             return next_->effects.append(effects);
@@ -170,6 +185,17 @@ void CommitQueue::add(EffectBuffer& effects)
     if (found == State::stored) {
         effects.release();
     }
+}
+
+void CommitQueue::await(PolledTask<CommitResult> write)
+{
+    JANUS_ASSERT(state() == State::stored && !in_flight_.row);
+    state_.store(State::open, std::memory_order_release);
+    grain_.runtime().begin_pending();
+    ++grain_.storage().committing_grains;
+    retry_ = std::move(write);
+    is_retrying_.store(true, std::memory_order_release);
+    poll();
 }
 
 // During an outage, an ask that stays in the mailbox can still expire without having run.
@@ -285,6 +311,10 @@ void CommitQueue::poll()
     CommitResult result = retry_->take();
     retry_.reset();
     is_retrying_.store(false, std::memory_order_relaxed);
+    if (result.status == StoreStatus::done && !in_flight_.row) { // see `await`
+        etag_ = result.etag;
+        return finish();
+    }
     if (result.status == StoreStatus::done) {
         return on_row_written();
     }
@@ -292,7 +322,7 @@ void CommitQueue::poll()
     bool const maybe_committed = result.status == StoreStatus::unknown || in_flight_.continues_turn;
     AskError const error{AskError::StorageFailed{.maybe_committed = maybe_committed,
                                                  .is_permanent = {result.failure.is_row_specific}}};
-    fail({error, std::move(result.failure), in_flight_.row->write_id});
+    fail({error, std::move(result.failure), in_flight_.row ? in_flight_.row->write_id : 0});
 }
 
 void CommitQueue::stop_retrying(AskError const& error)

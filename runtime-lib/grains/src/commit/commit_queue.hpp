@@ -70,6 +70,8 @@ struct Commit {
     std::uint8_t send = 0;
     /// One span for each sampled turn whose changes the commit holds.
     std::vector<Span> spans = {};
+    /// True if the row may never be written, so that a part must not assume that it is stored.
+    bool is_preview = false;
 
     /// Returns true if the commit writes a row that holds the user's state.
     bool stores_fields() const { return row && !row->erase && row->revision != no_fields_revision; }
@@ -106,6 +108,9 @@ public:
     /// The grain's tasks may call the second overload too.
     void add(Commit&& commit, EffectBuffer& effects);
     void add(EffectBuffer& effects);
+    /// Keeps a new queue open until `write` has finished, which is polled like a repeated write
+    /// and so outlives the incarnation. It yields `done` with the row's etag, or else a failure.
+    void await(PolledTask<CommitResult> write);
 
     State state() const noexcept { return state_.load(std::memory_order_acquire); }
     /// Returns true if the store has failed the write in flight, which is now being repeated.

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <optional>
 #include <string>
+#include <tuple>
 #include <utility>
 
 #include <janus/detail/grain/grain_traits.hpp>
@@ -111,7 +112,8 @@ namespace {
 {
     panic("P004", "the handler of a post or of a call with a key cannot `ask`, `save()`, or "
                   "wait for an actor or a task after a `send`, once it has changed the state or "
-                  "posted, because a retry would repeat that change; do the waiting first");
+                  "posted, because a retry would repeat that change; do the waiting first. The "
+                  "same holds for an `@atomic` or enlisted arm");
 }
 
 // A state that cannot be encoded differs from every write.
@@ -141,7 +143,7 @@ void schedule_cleanup(GrainContext const& grain, GrainState& state, StoreWrite& 
     if (!write.appends && !contents.is_small()) {
         state.row.snapshot_at = grain.now();
     }
-    bool const needs_cleanup = !write.erase && (contents.has_written_change() ||
+    bool const needs_cleanup = !write.erase && (write.appends || contents.has_written_change() ||
                                                 state.hidden.any(&HiddenField::needs_cleanup));
     if (!std::exchange(state.row.needs_cleanup, needs_cleanup) && needs_cleanup) {
         PurgePeriod const& period = grain.runtime().get<PurgePeriod>();
@@ -386,6 +388,53 @@ bool Committer::take_task_effects_at_wait()
     return false;
 }
 
+// -- The atomic turn is stored together with other rows
+
+void Committer::add_guests(std::shared_ptr<std::vector<GuestWrite>> guests)
+{
+    JANUS_ASSERT(is_atomic() && !guests_);
+    guests_ = std::move(guests);
+}
+
+// This follows `build_commit`, but leaves no trace.
+StoreWrite Committer::preview_write()
+{
+    JANUS_ASSERT(std::holds_alternative<turn_state::Atomic>(turn_) && session_ == nullptr);
+    note_values_seen();
+    Commit commit{.row = state_.preview_write(grain_.type().revision), .is_preview = true};
+    std::uint32_t const revision = commit.row->revision;
+    complete_row_write(grain_, state_, *commit.row);
+    commit.row->revision = revision;
+    commit.row->expect_etag = state_.row.etag;
+    if (expiry_.is_enabled()) {
+        expiry_.add_to_commit(commit);
+    }
+    for (auto const& part : parts_) {
+        part->add_to_commit(commit);
+    }
+    auto const before = std::pair(state_.row.snapshot_at, state_.row.needs_cleanup);
+    schedule_cleanup(grain_, state_, *commit.row);
+    std::tie(state_.row.snapshot_at, state_.row.needs_cleanup) = before;
+    return *std::move(commit.row);
+}
+
+void Committer::await_write(PolledTask<CommitResult> write)
+{
+    open_queue(&grain_.storage().store());
+    queue_->await(std::move(write));
+}
+
+// Building the same write again brings the state and the parts up to date. If its bytes differ, as
+// after the purge has asked for a snapshot, no later change could be appended to the row.
+void Committer::confirm_write(StoreWrite const& stored, Moment moment)
+{
+    JANUS_ASSERT(std::holds_alternative<turn_state::Atomic>(turn_) && !is_committing());
+    if (build_commit(moment, Save::all_changes, &stored).row->checksum != stored.checksum) {
+        state_.row.contents.require_snapshot();
+        state_.require_write();
+    }
+}
+
 // -- The turn ends
 
 void Committer::undo_turn(AskError const& reason)
@@ -570,8 +619,8 @@ bool Committer::try_commit(Moment moment, Save save)
 }
 
 // Gathers the changes of the state, the expiry, the session and the parts. All of them assume from
-// now on that the commit will succeed.
-Commit Committer::build_commit(Moment moment, Save save)
+// now on that the commit will succeed. `stored` is a preview of the write that has succeeded.
+Commit Committer::build_commit(Moment moment, Save save, StoreWrite const* stored)
 {
     bool const is_durable = grain_.type().persist != Persist::never;
     bool const includes_changes = save == Save::all_changes;
@@ -579,9 +628,18 @@ Commit Committer::build_commit(Moment moment, Save save)
     if (observer != nullptr && state_.is_erased()) [[unlikely]] {
         observer->on_erase(grain_, state_.erased_fields());
     }
-    Commit commit{is_durable ? state_.take_write(moment, includes_changes) : std::nullopt};
+    bool const is_in_group = guests_ || stored != nullptr;
+    Commit commit{is_in_group  ? state_.take_forced_write(moment)
+                  : is_durable ? state_.take_write(moment, includes_changes)
+                               : std::nullopt};
     if (commit.row) {
         complete_row_write(grain_, state_, *commit.row);
+    }
+    if (stored != nullptr) {
+        commit.row->write_id = stored->write_id;
+        commit.row->stored_at = stored->stored_at;
+    } else if (guests_) {
+        commit.row->guests = std::move(guests_);
     }
     if (expiry_.is_enabled()) {
         expiry_.add_to_commit(commit);

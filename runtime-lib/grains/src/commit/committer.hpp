@@ -101,6 +101,18 @@ public:
     /// state has changed.
     void settle_wait(bool is_independent);
 
+    // -- The atomic turn, whose handler has returned, is stored together with other rows
+
+    /// Adds the writes of other grains to the turn's commit, which then writes the row in any case.
+    void add_guests(std::shared_ptr<std::vector<GuestWrite>> guests);
+    /// Returns a complete write that would store the turn. The turn can still be undone.
+    StoreWrite preview_write();
+    /// Counts as committing until `write` has finished; see `CommitQueue::await`. No commit may be
+    /// in flight.
+    void await_write(PolledTask<CommitResult> write);
+    /// Reports that the result of `preview_write` is stored. The turn must then be kept.
+    void confirm_write(StoreWrite const& stored, Moment moment);
+
     // -- The turn ends
 
     /// Undoes the atomic turn, whose handler has returned. Held replies fail with `reason`.
@@ -178,7 +190,7 @@ private:
     Save take_due_save(Moment moment);
     void reset_turn(Moment moment);
     bool try_commit(Moment moment, Save save);
-    Commit build_commit(Moment moment, Save save);
+    Commit build_commit(Moment moment, Save save, StoreWrite const* stored = nullptr);
     void open_queue(Store* store);
 
     GrainContext const& grain_;
@@ -191,6 +203,7 @@ private:
     std::unique_ptr<AtomicEffects> atomic_effects_; // null until the first atomic turn
     std::unique_ptr<UndoCheck> undo_check_;
     std::shared_ptr<CommitQueue> queue_;
+    std::shared_ptr<std::vector<GuestWrite>> guests_; // of the next commit, or null
     // With `@persist(.interval(…))`, this exists from the first message or change after a save.
     std::unique_ptr<PooledTimer> interval_;
     TurnState turn_;

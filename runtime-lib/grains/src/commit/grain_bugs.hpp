@@ -29,6 +29,11 @@ inline constexpr PlantedBug reports_outbox_early{"reports_outbox_early"};
 inline constexpr PlantedBug keeps_refused_turn{"keeps_refused_turn"};
 inline constexpr PlantedBug ignores_call_key{"ignores_call_key"};
 
+// -- atomic turns that hold their grain
+inline constexpr PlantedBug read_passes_held_grain{"read_passes_held_grain", PlantedBug::always};
+inline constexpr PlantedBug keeps_aborted_turn{"keeps_aborted_turn", PlantedBug::always};
+inline constexpr PlantedBug merge_drops_guests{"merge_drops_guests", PlantedBug::always};
+
 // -- purge
 inline constexpr PlantedBug purges_needed_mark{"purges_needed_mark", PlantedBug::always};
 inline constexpr PlantedBug purges_active_grain{"purges_active_grain", PlantedBug::always};

@@ -148,6 +148,20 @@ void StoredState::write(LiveState& state, Moment moment, StoreWrite& write,
     advance_baseline(state, moment);
 }
 
+bool StoredState::try_preview_change(LiveState& state, StoreWrite& write,
+                                     std::size_t min_state_bytes)
+{
+    if (log_ != nullptr) {
+        has_changed(state, Moment::mid_turn); // which leaves the baseline alone
+    }
+    write.appends = may_append(next_.size(), min_state_bytes) && !(next_.empty() && log_->is_open);
+    if (write.appends) {
+        write.bytes = change_of(next_, log_->is_open);
+        write.checksum = checksum_of(write.bytes.str(), checksum_);
+    }
+    return write.appends;
+}
+
 void StoredState::write_snapshot(LiveState& state, Moment moment, std::string& bytes)
 {
     if (log_ != nullptr || next_.empty()) {
@@ -380,6 +394,21 @@ RowTime GrainState::due_time() const
     return time;
 }
 
+bool GrainState::has_nonempty_bookkeeping() const
+{
+    return hidden.any(
+        [](HiddenField const& field) { return field.is_bookkeeping() && !field.is_empty(); });
+}
+
+std::size_t GrainState::min_bytes() const
+{
+    std::size_t bytes = 0;
+    for (auto const& field : hidden) {
+        bytes += field->min_bytes();
+    }
+    return bytes;
+}
+
 // The changes that followed an `erase` replace the row instead of leaving it erased.
 std::optional<StoreWrite> GrainState::take_write(Moment moment, bool includes_changes)
 {
@@ -390,8 +419,7 @@ std::optional<StoreWrite> GrainState::take_write(Moment moment, bool includes_ch
         }
         row.contents.restart(std::move(erased->fields));
         newer_revision = 0;
-        includes_changes |= hidden.any(
-            [](HiddenField const& field) { return field.is_bookkeeping() && !field.is_empty(); });
+        includes_changes |= has_nonempty_bookkeeping();
     }
     if (!includes_changes && unknown.limits_changes()) [[unlikely]] {
         encode(Bookkeeping::omitted); // refuses a change now, before the grain acknowledges it
@@ -402,11 +430,7 @@ std::optional<StoreWrite> GrainState::take_write(Moment moment, bool includes_ch
         if (has_seen_values) {
             row.contents.restart({}); // only a snapshot includes values that have not changed
         }
-        std::size_t min_bytes = 0;
-        for (auto const& field : hidden) {
-            min_bytes += field->min_bytes();
-        }
-        row.contents.write(*this, moment, write.emplace(), min_bytes);
+        row.contents.write(*this, moment, write.emplace(), min_bytes());
         if (types != nullptr && !write->appends) {
             if (keeps_layout()) {
                 row.contents.add_trailer(*write, layout_trailer(kept_layout));
@@ -428,6 +452,43 @@ std::optional<StoreWrite> GrainState::take_write(Moment moment, bool includes_ch
         }
     } else if (erased) {
         write.emplace().erase = true;
+    }
+    return write;
+}
+
+// A grain that stores nothing is erased again, which raises its etag without bringing it to life.
+StoreWrite GrainState::take_forced_write(Moment moment)
+{
+    std::optional<StoreWrite> write = take_write(moment, true);
+    if (!write && (row.stored_at.is_some() || has_nonempty_bookkeeping())) {
+        require_write();
+        write = take_write(moment, true);
+    }
+    return write ? *std::move(write) : StoreWrite{.key = {}, .erase = true};
+}
+
+StoreWrite GrainState::preview_write(std::uint32_t own_revision)
+{
+    bool const has_seen_values = unstored_values == UnstoredValues::seen;
+    std::string const* const initial = erased_ ? &erased_->fields : unstored_fields.get();
+    bool const lacks_fields =
+        !has_seen_values &&
+        (initial != nullptr ? *initial == encode(Bookkeeping::omitted)
+                            : row.stored_at.is_none() && !has_changed(Moment::mid_turn));
+    StoreWrite write;
+    write.erase = lacks_fields && !has_nonempty_bookkeeping();
+    if (write.erase) {
+        return write;
+    }
+    write.revision =
+        lacks_fields ? no_fields_revision : std::max(own_revision, erased_ ? 0 : newer_revision);
+    write.next_reminder = due_time();
+    if (erased_ || has_seen_values || !row.contents.try_preview_change(*this, write, min_bytes())) {
+        std::string& bytes = write.bytes.edit() = encoded();
+        if (types != nullptr) {
+            bytes += keeps_layout() && !erased_ ? layout_trailer(kept_layout) : types->row_trailer;
+        }
+        write.checksum = checksum_of(bytes);
     }
     return write;
 }

@@ -169,6 +169,9 @@ public:
     /// Fills in the bytes to store. Call it right after `has_changed` has returned true, or
     /// after `restart`. `min_state_bytes` is a lower bound for the size of a new snapshot.
     void write(LiveState& state, Moment moment, StoreWrite& write, std::size_t min_state_bytes = 0);
+    /// Fills in the change that `write` would append, without assuming that it will be stored.
+    /// Returns false if the next write would be a snapshot.
+    bool try_preview_change(LiveState& state, StoreWrite& write, std::size_t min_state_bytes);
     /// Appends a `layout_trailer` to the snapshot that `write` has just filled in.
     void add_trailer(StoreWrite& write, std::string_view trailer);
     /// Makes the next write a snapshot.
@@ -280,6 +283,11 @@ public:
     /// Returns the write that brings the row up to date, if one is needed, and assumes that it will
     /// succeed. Without `includes_changes`, only an `erase` is written.
     std::optional<StoreWrite> take_write(Moment moment, bool includes_changes);
+    /// Works like `take_write` with changes, but always returns a write.
+    StoreWrite take_forced_write(Moment moment);
+    /// Returns a write with its revision, which stores what `take_forced_write` would. The state
+    /// assumes nothing about it, and so can still be rolled back.
+    StoreWrite preview_write(std::uint32_t own_revision);
     /// Discards all changes since the last write.
     void roll_back();
     /// Resets the user's state. If `is_durable`, the next write removes the row, unless the state
@@ -358,6 +366,8 @@ private:
 
     std::string encode(Bookkeeping bookkeeping);
     bool keeps_layout() const;
+    bool has_nonempty_bookkeeping() const;
+    std::size_t min_bytes() const;
 
     bool must_write_ = false;
     bool is_untouched_ = false;

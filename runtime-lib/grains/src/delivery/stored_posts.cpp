@@ -312,6 +312,15 @@ void PostState::set_mark(GrainId const& sender, PostMark mark)
     is_changed_ = true;
 }
 
+void PostState::restore_mark(GrainId const& sender, Option<PostMark> former)
+{
+    if (former.is_some()) {
+        stored_.marks.set(sender, *std::move(former));
+    } else {
+        stored_.marks.remove(sender);
+    }
+}
+
 void PostState::prune_mark(GrainId const& sender, PostNumber clock)
 {
     stored_.marks.remove(sender);

@@ -356,6 +356,8 @@ public:
 
     /// Records the last committed post of a sender, and raises the clock to its number.
     void set_mark(GrainId const& sender, PostMark mark);
+    /// Takes back a `set_mark` that was never written. `former` is the mark before it, if any.
+    void restore_mark(GrainId const& sender, Option<PostMark> former);
     /// Forgets a sender that had no pending post for this grain at the time `clock`.
     void prune_mark(GrainId const& sender, PostNumber clock);
 

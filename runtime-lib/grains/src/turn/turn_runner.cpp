@@ -7,7 +7,6 @@
 
 #include <janus/detail/message/timer.hpp>
 #include <janus/detail/wire/wire_message.hpp>
-#include <janus/detail/wire/wire_type.hpp>
 
 #include "activation/incarnation.hpp"
 #include "actor/cancellation.hpp"
@@ -23,21 +22,6 @@
 namespace janus::detail {
 
 namespace {
-
-// Finds the `Reply` field of a message whose type is known only at run time.
-struct ReplyFieldFinder final : PartVisitor {
-    void field(std::string_view, void* value, WireType const& type) override
-    {
-        if (type.form == WireForm::reply) {
-            reply = value;
-            reply_type = type.reply;
-        }
-    }
-    bool element(void*, WireType const&) override { return true; }
-
-    void* reply = nullptr;
-    ReplyWireType const* reply_type = nullptr;
-};
 
 // InjectedAsk puts a message at the front of a grain's mailbox, as a request whose reply the
 // runtime itself awaits. The grain then handles it like any other message.
@@ -98,7 +82,8 @@ public:
                   fmt::format("the handler of {} must reply before it returns, because the "
                               "reply is stored with its changes; do not keep or forward the "
                               "`Reply`",
-                              slot_->is_post ? "a `step.ask`" : "a call with a key"));
+                              slot_->is_post ? "a `step.ask`"
+                                             : "a call with a key or an `@atomic` arm"));
         }
         if (!slot_->is_post) {
             return TurnOutcome::replied(store_reply(value, *type_->content));
@@ -174,6 +159,15 @@ Option<AskError> reason_to_undo(Runtime& runtime, TurnRules const& rules, TurnRe
     return undoes ? Option<AskError>(*error) : none;
 }
 
+// Returns the part that decides the turn of this message, or null if the handler alone does.
+TurnHolder* holder_of(GrainActivation& grain, GrainTurn const& turn, Envelope& message)
+{
+    GrainType const& type = grain.type();
+    bool const is_held =
+        turn.is_enlisted || (type.is_atomic != nullptr && type.is_atomic(type, message));
+    return is_held ? grain.parts.find<TurnHolder>() : nullptr;
+}
+
 // An attempt includes the commit of its turn, and continues if it also covers the next post.
 void end_attempt_of(GrainActivation& grain, GrainTurn const& turn)
 {
@@ -187,6 +181,32 @@ void end_attempt_of(GrainActivation& grain, GrainTurn const& turn)
     }
 }
 
+// Keeps or undoes the turn, and lets the part record the outcome.
+void leave_turn(GrainActivation& grain, GrainTurn const& turn, TurnResult result,
+                TurnHolder* holder)
+{
+    TurnRules const& rules = rules_of(turn.cause);
+    Committer& committer = grain.incarnation().committer();
+    JANUS_ASSERT(committer.is_atomic() == (rules.commit == TurnCommit::atomic));
+    if (AskError const* const error = result.outcome.refusal(); holder && error) {
+        if (!grain.runtime().should_inject(bugs::keeps_aborted_turn)) {
+            committer.undo_turn(*error);
+        }
+    } else if (Option<AskError> const reason = reason_to_undo(grain.runtime(), rules, result)) {
+        committer.undo_turn(*reason);
+    }
+    end_attempt_of(grain, turn);
+    turn.record(std::move(result));
+    if (holder != nullptr) {
+        holder->end_turn();
+    }
+    if (rules.commit == TurnCommit::atomic) {
+        committer.end_atomic_turn();
+    } else if (rules.commit == TurnCommit::read_only) {
+        committer.note_read(turn.cause);
+    }
+}
+
 // Suspends `follow_turn` until the grain resumes it.
 struct NextPhase : std::suspend_always, OwnAwaiter {};
 
@@ -194,7 +214,6 @@ struct NextPhase : std::suspend_always, OwnAwaiter {};
 Behaviour follow_turn(GrainActivation& grain, GrainTurn turn)
 {
     TurnRules const& rules = rules_of(turn.cause);
-    Committer& committer = grain.incarnation().committer();
     // A reminder can fire inside another handler, while that waits in a `receive` of its own.
     bool& is_crash_uncounted = grain.incarnation().scheduler().is_crash_uncounted;
     bool const was_crash_uncounted = is_crash_uncounted;
@@ -202,11 +221,20 @@ Behaviour follow_turn(GrainActivation& grain, GrainTurn turn)
     enter_turn(grain, turn);
 
     TurnResult result;
+    TurnHolder* holder = nullptr;
     if (TurnMessage* const message = std::get_if<TurnMessage>(&turn.code)) {
         JANUS_ASSERT(rules.on_panic != OnTurnPanic::contain); // a panic would end the `receive`
+        bool const wants_reply = message->wants_reply;
+        if ((holder = holder_of(grain, turn, *message->envelope)) != nullptr) {
+            message->wants_reply = true; // an error in it undoes the turn
+            holder->begin_handler(turn);
+        }
         InjectedAsk const ask(grain.cell(), std::move(*message));
         co_await NextPhase{}; // until the handler has returned
         result.outcome = ask.outcome();
+        if (!wants_reply && result.outcome.reply() != nullptr) {
+            result.outcome = {};
+        }
     } else {
         co_await NextPhase{}; // until the grain runs this coroutine
         try {
@@ -221,17 +249,13 @@ Behaviour follow_turn(GrainActivation& grain, GrainTurn turn)
         std::rethrow_exception(result.panic);
     }
 
-    JANUS_ASSERT(committer.is_atomic() == (rules.commit == TurnCommit::atomic));
-    if (Option<AskError> const reason = reason_to_undo(grain.runtime(), rules, result)) {
-        committer.undo_turn(*reason);
+    if (holder != nullptr) {
+        PolledTask<> deciding = holder->decide(turn, result);
+        while (!deciding.poll()) {
+            co_await NextPhase{}; // until the held grain is woken
+        }
     }
-    end_attempt_of(grain, turn);
-    turn.record(std::move(result));
-    if (rules.commit == TurnCommit::atomic) {
-        committer.end_atomic_turn();
-    } else if (rules.commit == TurnCommit::read_only) {
-        committer.note_read(turn.cause);
-    }
+    leave_turn(grain, turn, std::move(result), holder);
     is_crash_uncounted = was_crash_uncounted;
 }
 

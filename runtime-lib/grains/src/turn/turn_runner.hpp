@@ -4,14 +4,19 @@
 
 #include <exception>
 #include <functional>
+#include <memory>
+#include <optional>
 #include <variant>
 
 #include <janus/detail/message/reply_slot.hpp>
+#include <janus/detail/wire/wire_type.hpp>
 #include <janus/task.hpp>
 
+#include "commit/grain_part.hpp"
 #include "commit/turn_rules.hpp"
 #include "delivery/stored_posts.hpp"
 #include "message/dead_letter.hpp"
+#include "message/timer.hpp"
 #include "quarantine/quarantine.hpp"
 
 namespace janus::detail {
@@ -25,10 +30,52 @@ struct TurnMessage {
     bool is_sender_stalled = false; ///< See `PostDelivery`.
 };
 
+/// Finds the `Reply` field of a message whose type is known only at run time.
+struct ReplyFieldFinder final : PartVisitor {
+    void field(std::string_view, void* value, WireType const& type) override
+    {
+        if (type.form == WireForm::reply) {
+            reply = value;
+            reply_type = type.reply;
+        }
+    }
+    bool element(void*, WireType const&) override { return true; }
+
+    void* reply = nullptr;
+    ReplyWireType const* reply_type = nullptr;
+};
+
+/// What a TurnHolder remembers of a message between the runs of its turn.
+struct TurnRepetition {
+    Timestamp first_run;
+    std::uint64_t tie_breaker = 0;
+    std::uint32_t count = 0;
+    std::uint32_t timeouts = 0;
+    std::uint32_t refused_writes = 0;
+    bool has_lost_node = false;
+    std::optional<Countdown> pause = {}; ///< Wakes the grain's cell.
+};
+
+/// Returns true while a message must wait for its next run. Other messages may pass it meanwhile.
+inline bool is_pausing(std::unique_ptr<TurnRepetition> const& repetition)
+{
+    return repetition && repetition->pause && !repetition->pause->has_ended();
+}
+
 /// How the code of a turn has ended.
 struct TurnResult {
+    /// Only the turn of a TurnHolder can end in another way than `decided`.
+    enum class Ending : std::uint8_t {
+        decided, ///< The part records the outcome.
+        stored,  ///< The outcome that `GrainTurn::stage` has recorded is in the store.
+        failed,  ///< The turn is undone by an error that a repetition must not get from a record.
+        repeated ///< The turn is undone, and the part must run it again with `repetition`.
+    };
+
     TurnOutcome outcome;
     std::exception_ptr panic; ///< Is set only with `OnTurnPanic::contain`.
+    Ending ending = Ending::decided;
+    std::unique_ptr<TurnRepetition> repetition = {};
 };
 
 /// A turn that a part wants to run.
@@ -42,6 +89,27 @@ struct GrainTurn {
     Attempt* attempt = nullptr;  ///< It has its final verdict, and lives until `record` is called.
     std::int64_t number = 0;     ///< Of the post, if the attempt is for posts.
     bool is_from_client = false; ///< A supervisor must not count a crash that any client can cause.
+    /// Records a successful outcome before the turn is decided, so that a write which the grain
+    /// hands over includes it. A call with null takes that record back.
+    std::function<void(TurnOutcome const*)> stage = {};
+    std::unique_ptr<TurnRepetition> repetition = {}; ///< From the last `TurnResult`, if any.
+    bool is_enlisted = false;                        ///< Another grain's turn has asked for it.
+};
+
+/// The part that decides the turns of `@atomic` and enlisted messages. Any error undoes such a
+/// turn.
+class TurnHolder : public GrainPart {
+public:
+    /// It passes `@atomic` asks to the queue of calls, which therefore follows it.
+    static constexpr int rank = 35;
+
+    /// Called before the handler runs.
+    virtual void begin_handler(GrainTurn const& turn) = 0;
+    /// Called when the handler has returned. The grain is held until the task has finished, which
+    /// may change the result. The task may be destroyed after this part.
+    virtual PolledTask<> decide(GrainTurn& turn, TurnResult& result) = 0;
+    /// Called after `GrainTurn::record`.
+    virtual void end_turn() = 0;
 };
 
 /// Begins the turn, and returns the result for `GrainPart::begin_turn`.

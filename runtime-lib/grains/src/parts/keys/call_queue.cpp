@@ -3,6 +3,7 @@
 
 #include "parts/keys/call_queue.hpp"
 
+#include <algorithm>
 #include <list>
 
 #include <fmt/format.h>
@@ -38,6 +39,8 @@ struct QueuedCall : CallTerms {
     std::unique_ptr<PendingCall> pending;
     Bytes record = {}; // of the request, once it is known to have a new key
     Attempt attempt = {};
+    std::unique_ptr<TurnRepetition> repetition = {};
+    std::function<void()> take_back_reply = {};
 };
 
 // Examines the first call before each commit, and offers a turn once that call is ready to run.
@@ -53,8 +56,12 @@ public:
         if (!std::exchange(wants_call_, false) && may_stay) {
             return false;
         }
-        auto call =
-            static_cast<CallKind const*>(kind_for_request(request))->take_call(grain_, request);
+        add(static_cast<CallKind const*>(kind_for_request(request))->take_call(grain_, request));
+        return true;
+    }
+
+    void add(std::unique_ptr<PendingCall> call)
+    {
         // Calls that have timed out must not keep others out. The first call may be running.
         while (calls_.size() + parked_.size() >= max_waiting_calls && calls_.size() > 1 &&
                std::next(calls_.begin())->request->is_abandoned()) {
@@ -65,7 +72,6 @@ public:
         } else if (CallTerms terms = call->terms(); terms.request != nullptr) {
             calls_.push_back({std::move(terms), std::move(call)});
         }
-        return true;
     }
 
     // Replies to calls until it finds one that the grain must handle. A call that was ready before
@@ -80,9 +86,11 @@ public:
             !grain_.incarnation().scheduler().is_between_handlers()) {
             return;
         }
-        for (auto next = parked_.begin(); next != parked_.end();) {
-            if (auto const call = next++; !call->attempt.is_waiting()) {
-                calls_.splice(calls_.end(), parked_, call);
+        for (auto next = parked_.begin(), later = calls_.begin(); next != parked_.end();) {
+            if (auto const call = next++; !call->attempt.is_waiting() &&
+                                          !is_pausing(call->repetition) &&
+                                          !follows_repeated_call(*call)) {
+                calls_.splice(later, parked_, call);
             }
         }
         take_from_mailbox();
@@ -117,9 +125,11 @@ public:
         return start_turn(grain_,
                           {.cause = stores_each_turn() ? TurnCause::call : TurnCause::message,
                            .code = TurnMessage{call.pending->take_message(), call.request},
-                           .record = [this](TurnResult end) { record(std::move(end.outcome)); },
+                           .record = [this](TurnResult end) { record(std::move(end)); },
                            .attempt = &call.attempt,
-                           .is_from_client = call.is_exposed});
+                           .is_from_client = call.is_exposed,
+                           .stage = [this](TurnOutcome const* outcome) { stage(outcome); },
+                           .repetition = std::move(call.repetition)});
     }
 
     // Setting the time costs the store a statement, which can only lower it. The purge does not
@@ -131,7 +141,10 @@ public:
         }
         auto const* const field = state().hidden.find<ReplyState>();
         RowTime const time(field != nullptr ? field->next_expiry() : 0);
-        if (!time.is_set()) {
+        if (commit.is_preview) {
+            commit.row->purge_at = commit.row->purge_at.or_earlier(
+                !written_purge_at_.is_set() || time < written_purge_at_ ? time : RowTime());
+        } else if (!time.is_set()) {
             written_purge_at_ = {}; // the row may be erased
         } else if (!written_purge_at_.is_set() || time < written_purge_at_) {
             written_purge_at_ = time;
@@ -216,6 +229,15 @@ private:
         }
     }
 
+    // The calls of one client keep their order, because a later number would make an earlier stale.
+    bool follows_repeated_call(QueuedCall const& call) const
+    {
+        return call.sequence != 0 && std::ranges::any_of(parked_, [&](QueuedCall const& other) {
+                   return other.repetition && other.sequence < call.sequence &&
+                          other.key == call.key;
+               });
+    }
+
     // A stored reply precedes the admission, so that a repeated "leave" does not become a denial.
     Progress examine(QueuedCall& call)
     {
@@ -223,6 +245,9 @@ private:
             call.pending->refuse(reason);
             return Progress::ended;
         };
+        if (follows_repeated_call(call)) {
+            return Progress::parked;
+        }
         if (call.key.is_some() && !stores_each_turn()) {
             return refuse(CallRefusal::key_not_supported);
         }
@@ -292,28 +317,48 @@ private:
         });
     }
 
-    // An error of the handler is stored too, because a late duplicate could otherwise succeed after
-    // the caller was refused.
-    void record(TurnOutcome outcome)
+    StoredReply entry_for(QueuedCall const& call, TurnOutcome const& outcome) const
+    {
+        auto const expiry =
+            Timestamp::from_milliseconds((wall_time(grain_) + call.retention).millis());
+        return {call.record, call.sequence, expiry, outcome, call.client_digest};
+    }
+
+    // The eviction comes first, because a tombstone of the new reply could not be taken back.
+    void stage(TurnOutcome const* outcome)
     {
         QueuedCall& call = calls_.front();
-        if (call.key.is_some()) {
+        if (call.key.is_some() && outcome != nullptr) {
+            replies().evict_overflow(wall_now());
+            call.take_back_reply = replies().set_tentatively(*call.key, entry_for(call, *outcome));
+            warn_if_half_full();
+        } else if (call.key.is_some()) {
+            call.take_back_reply();
+        }
+    }
+
+    // An error of the handler is stored too, because a late duplicate could otherwise succeed after
+    // the caller was refused.
+    void record(TurnResult result)
+    {
+        QueuedCall& call = calls_.front();
+        first_ = Progress::unexamined;
+        if (result.ending == TurnResult::Ending::repeated) {
+            call.repetition = std::move(result.repetition);
+            return parked_.splice(parked_.end(), calls_, calls_.begin());
+        }
+        if (call.key.is_some() && result.ending == TurnResult::Ending::decided) {
             // A key commits one turn, and its reply is a part of that commit.
             JANUS_ASSERT(grain_.incarnation().committer().is_atomic());
             JANUS_DEBUG_ASSERT(!replies().replies().contains(*call.key) ||
                                replies().replies().at(*call.key).sequence < call.sequence ||
                                grain_.runtime().has_planted_bug());
-            auto const expiry =
-                Timestamp::from_milliseconds((wall_time(grain_) + call.retention).millis());
-            call.pending->store(
-                replies(), *call.key,
-                {std::move(call.record), call.sequence, expiry, outcome, call.client_digest});
+            call.pending->store(replies(), *call.key, entry_for(call, result.outcome));
             replies().evict_overflow(wall_now());
             warn_if_half_full();
         }
-        call.pending->reply(std::move(outcome));
+        call.pending->reply(std::move(result.outcome));
         has_just_run_ = call.is_exposed;
-        first_ = Progress::unexamined;
         calls_.pop_front();
     }
 
@@ -333,7 +378,7 @@ private:
 
     GrainActivation& grain_;
     std::list<QueuedCall> calls_;
-    std::list<QueuedCall> parked_; // these wait for their Attempt, and hold up no others
+    std::list<QueuedCall> parked_; // these wait for their Attempt or pause, and hold up no others
     Duration next_expiry_;         // a time of `GrainContext::now`
     RowTime written_purge_at_;
     Progress first_ = Progress::unexamined; // of the first call
@@ -389,6 +434,11 @@ std::optional<RecalledOutcome> recall_outcome(GrainContext const& grain, ReplySt
     }
     return known->outcome.is_some() ? RecalledOutcome(*known->outcome)
                                     : RecalledOutcome(CallRefusal::reply_not_stored);
+}
+
+void add_call(GrainActivation& grain, std::unique_ptr<PendingCall> call)
+{
+    grain.parts.ensure<CallQueue>(grain).add(std::move(call));
 }
 
 GrainPart& CallKind::ensure(GrainActivation& grain) const

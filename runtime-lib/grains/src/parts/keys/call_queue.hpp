@@ -55,7 +55,7 @@ public:
     /// Returns true if the loaded message may run in the grain's present state. Otherwise it
     /// replies to the call.
     virtual bool try_admit() = 0;
-    /// Returns the admitted message for its handler.
+    /// Returns the admitted message for its handler. A repeated turn calls `load` again.
     virtual OwnedEnvelope take_message() = 0;
     /// Stores the entry, unless its outcome invites the caller to try again.
     virtual void store(ReplyState& replies, CallKey const& key, StoredReply entry) = 0;
@@ -72,7 +72,10 @@ public:
 std::optional<RecalledOutcome> recall_outcome(GrainContext const& grain, ReplyState const& stored,
                                               CallTerms const& call, Envelope* message);
 
-/// The kind of all requests with the role `call`.
+/// Queues a call that a part has taken from the grain's mailbox.
+void add_call(GrainActivation& grain, std::unique_ptr<PendingCall> call);
+
+/// The kind of the requests that the queue itself takes from the mailbox.
 class CallKind : public PartKind {
 public:
     GrainPart& ensure(GrainActivation& grain) const final;

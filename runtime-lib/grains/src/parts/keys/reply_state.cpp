@@ -304,6 +304,20 @@ void ReplyState::set(CallKey const& key, StoredReply reply)
     is_changed_ = true;
 }
 
+// A restored reply has moved to the end, which is a change.
+std::function<void()> ReplyState::set_tentatively(CallKey const& key, StoredReply reply)
+{
+    auto take_back = [this, key, former = replies().get(key), was_changed = is_changed_] {
+        (void)remove(key);
+        is_changed_ = was_changed;
+        if (former.is_some()) {
+            set(key, *former);
+        }
+    };
+    set(key, std::move(reply));
+    return take_back;
+}
+
 void ReplyState::evict_overflow(Timestamp now)
 {
     StoredTombstones& table = stored_.tombstones;

@@ -1,6 +1,7 @@
 #pragma once
 // The replies that an active grain remembers, and the tombstones of those that it has evicted.
 
+#include <functional>
 #include <map>
 
 #include "commit/grain_state.hpp"
@@ -108,6 +109,8 @@ public:
     bool has_calls() const { return !stored_.is_empty(); }
     /// Stores the reply, in place of any earlier one for the key.
     void set(CallKey const& key, StoredReply reply);
+    /// Works like `set`, and returns a function that takes the change back before the next write.
+    std::function<void()> set_tentatively(CallKey const& key, StoredReply reply);
     /// Replaces replies of exposed calls with tombstones until the others fit into their budget.
     void evict_overflow(Timestamp now);
     /// Removes the replies and the tombstones that have expired.

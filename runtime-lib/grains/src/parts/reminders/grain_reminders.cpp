@@ -272,6 +272,9 @@ public:
 
     void add_to_commit(Commit& commit) override
     {
+        if (commit.is_preview) {
+            return;
+        }
         if (commit.row && commit.row->erase) {
             reminders().note_erased();
         } else if (commit.row) {

@@ -49,6 +49,7 @@ void PostReceiver::accept(PostDelivery delivery)
     deliveries_.push_back({std::move(delivery)});
     if (earlier.is_some()) {
         deliveries_.back().attempt = std::move((*earlier)->attempt);
+        deliveries_.back().repetition = std::move((*earlier)->repetition);
         parked_.erase(*earlier);
     }
 }
@@ -61,7 +62,8 @@ void PostReceiver::prepare_turn()
     if (has_parked() && (!has_turn() || ++turns_since_unparking_ >= parked_.size())) {
         turns_since_unparking_ = 0;
         for (auto next = parked_.begin(); next != parked_.end();) {
-            if (auto const delivery = next++; !delivery->attempt.is_waiting()) {
+            if (auto const delivery = next++;
+                !delivery->attempt.is_waiting() && !is_pausing(delivery->repetition)) {
                 parked_by_sender_.remove(delivery->sender);
                 deliveries_.splice(deliveries_.end(), parked_, delivery);
             }
@@ -76,11 +78,20 @@ void PostReceiver::examine_deliveries()
         if (std::optional<PostReceipt> receipt = examine(deliveries_.front())) {
             send_receipt(*std::move(receipt));
         } else if (!has_turn()) {
-            parked_by_sender_.set(deliveries_.front().sender, deliveries_.begin());
-            parked_.splice(parked_.end(), deliveries_, deliveries_.begin());
-            forget_first_delivery();
+            park_first_delivery();
         }
     }
+}
+
+// A copy of the delivery may have arrived while its turn held the grain.
+void PostReceiver::park_first_delivery()
+{
+    if (auto const earlier = parked_by_sender_.remove(deliveries_.front().sender)) {
+        parked_.erase(*earlier);
+    }
+    parked_by_sender_.set(deliveries_.front().sender, deliveries_.begin());
+    parked_.splice(parked_.end(), deliveries_, deliveries_.begin());
+    forget_first_delivery();
 }
 
 // Returns the receipt, or nothing if a post has been chosen for the next turn or must wait for its
@@ -252,9 +263,39 @@ GrainTurn PostReceiver::take_turn()
             .code = TurnMessage{.envelope = std::move(message_),
                                 .wants_reply = chosen_->kind == PostKind::call,
                                 .is_sender_stalled = delivery.is_sender_stalled},
-            .record = [this](TurnResult result) { finish_turn(std::move(result.outcome)); },
+            .record = [this](TurnResult result) { record(std::move(result)); },
             .attempt = &delivery.attempt,
-            .number = digits_of(chosen_->number)};
+            .number = digits_of(chosen_->number),
+            .stage = [this](TurnOutcome const* outcome) { stage(outcome); },
+            .repetition = std::move(delivery.repetition)};
+}
+
+void PostReceiver::stage(TurnOutcome const* outcome)
+{
+    Accepted& delivery = deliveries_.front();
+    if (outcome != nullptr) {
+        delivery.former_mark = state_.stored().marks.get(delivery.sender);
+        set_mark(*outcome);
+    } else {
+        state_.restore_mark(delivery.sender, std::move(delivery.former_mark));
+    }
+}
+
+// The panic of another grain in the post's transaction counts as a crash of the post.
+void PostReceiver::record(TurnResult result)
+{
+    using Ending = TurnResult::Ending;
+    if (result.ending == Ending::repeated) {
+        deliveries_.front().repetition = std::move(result.repetition);
+        park_first_delivery();
+    } else if (result.ending == Ending::failed &&
+               holds<AskError::ActorCrashed>(*result.outcome.refusal())) {
+        report_crash();
+    } else {
+        return finish_turn(std::move(result.outcome), result.ending == Ending::stored);
+    }
+    unencoded_.reset();
+    is_in_turn_ = false;
 }
 
 void PostReceiver::send_receipt(PostReceipt receipt)
@@ -282,10 +323,19 @@ String PostReceiver::id_of_turn() const
     return String(fmt::format("{:x}-{}", hash ^ time, digits_of(chosen_->number)));
 }
 
-void PostReceiver::finish_turn(TurnOutcome outcome)
+void PostReceiver::finish_turn(TurnOutcome outcome, bool is_marked)
 {
     bool const is_refused = outcome.refusal() != nullptr;
     grain_.runtime().get<GrainMetrics>().posts.increment(is_refused ? "returned" : "handled");
+    if (!is_marked) {
+        set_mark(std::move(outcome));
+    }
+    crashed_.remove(deliveries_.front().sender);
+    is_in_turn_ = false;
+}
+
+void PostReceiver::set_mark(TurnOutcome outcome)
+{
     Accepted& delivery = deliveries_.front();
     // Each post takes effect once, and in the order of its sequence.
     JANUS_DEBUG_ASSERT(!state_.stored().marks.contains(delivery.sender) ||
@@ -294,8 +344,6 @@ void PostReceiver::finish_turn(TurnOutcome outcome)
     std::int64_t const marks_before = state_.stored().marks.len();
     state_.set_mark(delivery.sender, {chosen_->number, std::move(outcome)});
     delivery.has_added_mark |= state_.stored().marks.len() > marks_before;
-    crashed_.remove(delivery.sender);
-    is_in_turn_ = false;
 }
 
 PostReceipt PostReceiver::crash_receipt() const

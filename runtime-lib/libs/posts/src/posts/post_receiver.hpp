@@ -43,7 +43,7 @@ public:
     /// a commit, which releases the receipts.
     void prepare_turn();
     bool is_idle() const { return deliveries_.empty(); }
-    /// Returns true if a recovered delivery waits for its Attempt. It holds up no other request.
+    /// Returns true if a delivery waits for its Attempt or pauses. It holds up no other request.
     bool has_parked() const { return !parked_.empty(); }
     /// Returns true if a higher floor could make a delivery stale that is waiting or expected.
     bool needs_present_floor() const
@@ -71,6 +71,8 @@ private:
     struct Accepted : PostDelivery {
         Attempt attempt = {};
         bool has_added_mark = false;
+        std::unique_ptr<TurnRepetition> repetition = {}; // of its next post
+        Option<PostMark> former_mark = {};               // see `stage`
     };
     struct BegunPost {
         GrainId sender;
@@ -87,7 +89,11 @@ private:
     std::optional<PostReceipt> examine_new_post(DeliveredPost const& post, PostNumber mark);
     std::optional<PostReceipt> pass_notice_on(PostNumber mark);
     AttemptVerdict request_attempt();
-    void finish_turn(TurnOutcome outcome);
+    void stage(TurnOutcome const* outcome);
+    void record(TurnResult result);
+    void set_mark(TurnOutcome outcome);
+    void finish_turn(TurnOutcome outcome, bool is_marked = false);
+    void park_first_delivery();
     PostReceipt give_up();
     void examine_deliveries();
     bool expects_stale_sender() const;

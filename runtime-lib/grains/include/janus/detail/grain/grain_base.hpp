@@ -108,7 +108,14 @@ struct GrainType {
     bool has_deactivation_hook = false; // `on_deactivate` or `on_stop`
     PartCode const* part_code = nullptr;
     bool is_durable = false; // it has fields that are stored, or would be without `Persist::never`
+    /// The messages whose turns are atomic for every caller, named as in `writing_messages`.
+    std::span<std::string_view const> atomic_messages = {};
+    /// Is `is_atomic_message` if there are any, so that only such a program links their code.
+    bool (*is_atomic)(GrainType const& type, Envelope& message) = nullptr;
 };
+
+/// Returns whether the type's `atomic_messages` include this one.
+bool is_atomic_message(GrainType const& type, Envelope& message);
 
 /// A part that needs code of the grain class `T` specialises this template in its own header.
 template <class T> struct PartCodeOf {

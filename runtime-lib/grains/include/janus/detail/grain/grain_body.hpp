@@ -333,7 +333,10 @@ inline constexpr GrainType grain_type_of{grain_name_of<T>(),
                                          HasMigrationHook<T>,
                                          HasDeactivationHook<T>,
                                          PartCodeOf<T>::table,
-                                         is_durable<T>()};
+                                         is_durable<T>(),
+                                         atomic_messages_of<T>(),
+                                         atomic_messages_of<T>().empty() ? nullptr
+                                                                         : &is_atomic_message};
 
 // Registers a grain type before `main` runs. If any registered type is durable, the program opens
 // the store at startup.

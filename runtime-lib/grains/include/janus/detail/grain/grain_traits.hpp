@@ -144,6 +144,17 @@ template <class T> constexpr std::span<std::string_view const> writing_messages_
     }
 }
 
+template <class T> constexpr std::span<std::string_view const> atomic_messages_of()
+{
+    if constexpr (requires { actor_traits<T>::atomic; }) {
+        static_assert(persist_of<T>() == Persist::turn && !HasSession<T>,
+                      "a grain with `atomic` messages needs `Persist::turn` and no session fields");
+        return detail::span_of(actor_traits<T>::atomic);
+    } else {
+        return {};
+    }
+}
+
 // Only tests lower this limit, so that their outboxes fill up.
 template <class T> constexpr std::uint32_t max_outbox_posts_of()
 {

@@ -333,7 +333,7 @@ public:
         return is_allowed;
     }
 
-    OwnedEnvelope take_message() override { return loaded_->release(); }
+    OwnedEnvelope take_message() override { return std::exchange(loaded_, {})->release(); }
 
     // After an error that is not stored, the client gets status 503 and repeats the call.
     void store(ReplyState& replies, CallKey const& key, StoredReply entry) override
