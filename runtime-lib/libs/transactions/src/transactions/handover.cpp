@@ -1,0 +1,216 @@
+// Converts a write for its journey, waits for its verdict, and settles the row after any doubt.
+
+#include "transactions/handover.hpp"
+
+#include <optional>
+
+#include "commit/commit_queue.hpp"
+#include "commit/store_gate.hpp"
+#include "delivery/grain_ids.hpp"
+#include "message/runtime.hpp"
+#include "seams/backoff.hpp"
+#include "task/until.hpp"
+#include "transactions/transaction_bugs.hpp"
+
+namespace janus::detail {
+
+TransactionMetrics::TransactionMetrics(MetricFamily::Registry& registry)
+    : attempts(registry, "janus_transactions_total",
+               "Attempts at transactions that grains on this node have initiated.",
+               {MetricLabel{"outcome", {"committed", "refused", "failed", "repeated"}}}),
+      events(registry, "janus_transaction_events_total",
+             "What has happened to the grains on this node in transactions.",
+             {MetricLabel{"event", {"conflict", "write_kept", "settled"}}}),
+      held_grains(registry, "janus_held_grains",
+                  "Grains that run nothing else until their transaction has ended.")
+{}
+
+// -- The write travels
+
+HandedWrite to_handed_write(GrainContext const& grain, StoreWrite const& write)
+{
+    return {.grain = id_of(grain),
+            .owner = grain.storage().store().owner(),
+            .epoch = write.epoch,
+            .expect_etag = write.expect_etag,
+            .write_id = write.write_id,
+            .checksum = write.checksum,
+            .stored_at = write.stored_at.millis(),
+            .next_reminder = write.next_reminder.millis(),
+            .purge_at = write.purge_at.millis(),
+            .revision = write.revision,
+            .erase = write.erase,
+            .appends = write.appends,
+            .bytes = Bytes(std::string_view(write.bytes.str())),
+            .indexed_columns = Bytes(std::string_view(write.columns.indexed)),
+            .plain_columns = Bytes(std::string_view(write.columns.plain))};
+}
+
+std::shared_ptr<std::vector<GuestWrite>> to_guests(List<HandedWrite> const& writes)
+{
+    if (writes.is_empty()) {
+        return nullptr;
+    }
+    auto guests = std::make_shared<std::vector<GuestWrite>>();
+    for (HandedWrite const& one : writes) {
+        StoreWrite write{.key = {one.grain.type.to_std(), std::string(one.grain.key.view())},
+                         .expect_etag = one.expect_etag,
+                         .epoch = one.epoch,
+                         .write_id = one.write_id,
+                         .stored_at = RowTime(one.stored_at),
+                         .revision = one.revision,
+                         .next_reminder = RowTime(one.next_reminder),
+                         .erase = one.erase,
+                         .appends = one.appends,
+                         .checksum = one.checksum,
+                         .bytes = std::string(one.bytes.view()),
+                         .columns = {std::string(one.indexed_columns.view()),
+                                     std::string(one.plain_columns.view())},
+                         .purge_at = RowTime(one.purge_at)};
+        guests->push_back({std::move(write), one.owner});
+    }
+    return guests;
+}
+
+// -- The verdict arrives, or does not
+
+// The limit doubles so that a slow transaction ends too. Conflicts do not count, because many of
+// them can pass in a short time.
+Duration hold_limit_of(TransactionRequest const& request)
+{
+    return is_hold_limit_off ? days(1)
+                             : exponential_delay(seconds(1), minutes(1), request.timeouts);
+}
+
+// The next grain marks the request as executed before its handler runs.
+HeardVerdict interpret_reply(Result<TransactionVerdict> const* reply)
+{
+    if (reply != nullptr && reply->is_ok()) {
+        return {**reply};
+    }
+    AskError const error = reply != nullptr ? reply->error() : AskError{AskError::Timeout{}};
+    bool const has_crashed = holds<AskError::ActorCrashed>(error);
+    return {{has_crashed ? TransactionVerdict::failed : TransactionVerdict::again, error,
+             is_unstorable(error)},
+            error.maybe_executed()};
+}
+
+PolledTask<HeardVerdict> await_verdict(GrainContext const& grain,
+                                       AwaitedReply<TransactionVerdict> reply, Duration limit)
+{
+    Countdown const deadline(grain.cell(), limit);
+    bool const has_reply = co_await until([&] { return reply.result() != nullptr; }, deadline);
+    HeardVerdict heard = interpret_reply(reply.result());
+    if (!has_reply && grain.runtime().should_inject(bugs::timeout_undoes_turn)) {
+        heard.is_in_doubt = false;
+    }
+    co_return heard;
+}
+
+// Settling waits out a failure of the store, and finds out whether a conflict was this row's own.
+PolledTask<HeardVerdict> commit_group(GrainContext const& grain, StoreWrite write,
+                                      String unique_field)
+{
+    Completion<CommitResult> writing(grain.cell());
+    grain.storage().store().commit(std::move(write), writing.callback());
+    CommitResult const result = co_await writing;
+    bool const is_duplicate = result.status == StoreStatus::duplicate;
+    if (result.status == StoreStatus::done ||
+        (is_duplicate && grain.runtime().should_inject(bugs::keeps_duplicate_turn))) {
+        grain.note_store_success(StoreAccess::write);
+        co_return HeardVerdict{{TransactionVerdict::done}};
+    }
+    if (is_duplicate) {
+        AskError const violation{AskError::UniqueViolation{std::move(unique_field)}};
+        co_return HeardVerdict{{.error = violation, .is_unstorable = true}};
+    }
+    co_return HeardVerdict{{.is_unstorable = !is_transient(result)}, true};
+}
+
+// -- Doubt is removed
+
+namespace {
+
+StoreWrite unchanged_write_of(GrainContext const& grain, StoreRow row, std::uint64_t epoch)
+{
+    return {.key = row_of(grain),
+            .expect_etag = row.etag,
+            .epoch = epoch,
+            .write_id = row.write_id,
+            .stored_at = row.has_state ? row.stored_at : RowTime(wall_time(grain)),
+            .revision = row.revision,
+            .next_reminder = row.next_reminder,
+            .erase = !row.has_state,
+            .checksum = row.checksum,
+            .bytes = std::move(row.bytes),
+            .columns = std::move(row.columns)};
+}
+
+// Writes the row back unchanged until that succeeds, and sets `write_id` to the row's. This raises
+// the etag, so the write that was handed over has either been stored or never can be. Unlike a
+// read, it also waits for a synchronous standby.
+PolledTask<CommitResult> settle_row(GrainContext const& grain, std::uint64_t epoch,
+                                    std::uint64_t& write_id)
+{
+    Store& store = grain.storage().store();
+    StoreRetry retry(grain, StoreAccess::write);
+    for (std::optional<std::uint64_t> refused_etag;;) {
+        Completion<LoadResult> reading(grain.cell());
+        store.read(row_of(grain), reading.callback());
+        LoadResult found = co_await reading;
+        CommitResult result{found.status, found.row.etag, std::move(found.failure)};
+        if (std::uint64_t const etag = found.row.etag; found.status == StoreStatus::done) {
+            if (refused_etag == etag || (etag != 0 && found.row.epoch != epoch)) {
+                co_return CommitResult{
+                    StoreStatus::unknown, 0, {"another process has taken the row over", true}};
+            }
+            write_id = found.row.write_id;
+            if (grain.runtime().should_inject(bugs::settling_only_reads)) {
+                co_return result;
+            }
+            Completion<CommitResult> writing(grain.cell());
+            store.commit(unchanged_write_of(grain, std::move(found.row), epoch),
+                         writing.callback());
+            result = co_await writing;
+            if (result.status == StoreStatus::done) {
+                grain.note_store_success(StoreAccess::write);
+                co_return CommitResult{StoreStatus::done, etag + 1};
+            }
+            if (result.status == StoreStatus::conflict) {
+                refused_etag = etag;
+                continue;
+            }
+        }
+        if (!is_transient(result)) {
+            result.status = StoreStatus::unknown;
+            co_return result;
+        }
+        retry.back_off(result.failure);
+        co_await until([&] { return retry.is_due(); });
+    }
+}
+
+} // namespace
+
+PolledTask<CommitResult> resolve_write(GrainContext const& grain, StoreWrite write,
+                                       PolledTask<HeardVerdict> attempt,
+                                       std::shared_ptr<TransactionVerdict> verdict)
+{
+    HeardVerdict const heard = co_await attempt;
+    *verdict = heard.verdict;
+    if (!heard.is_in_doubt) {
+        bool const is_stored = verdict->kind == TransactionVerdict::done;
+        co_return CommitResult{StoreStatus::done, write.expect_etag + (is_stored ? 1 : 0)};
+    }
+    grain.runtime().get<TransactionMetrics>().events.increment("settled");
+    std::uint64_t last_write_id = 0;
+    PolledTask<CommitResult> settling = settle_row(grain, write.epoch, last_write_id);
+    CommitResult result = co_await settling;
+    if (last_write_id == write.write_id &&
+        !grain.runtime().should_inject(bugs::settling_always_undoes)) {
+        verdict->kind = TransactionVerdict::done;
+    }
+    co_return result;
+}
+
+} // namespace janus::detail

@@ -1,0 +1,177 @@
+#pragma once
+// The request that travels from grain to grain in a transaction, and its replies. The grain's own
+// code never sees them. See docs/internals/transactions.md.
+
+#include <cstdint>
+#include <utility>
+
+#include <janus/detail/message/asking.hpp>
+#include <janus/detail/wire/wire_message.hpp>
+#include <janus/list.hpp>
+#include <janus/reply.hpp>
+
+#include "delivery/stored_posts.hpp"
+
+namespace janus::detail {
+
+/// Says how one attempt at a transaction has ended. Unless it is `done`, no row is or ever will be
+/// written for the attempt.
+struct TransactionVerdict {
+    enum Kind : std::uint8_t {
+        done,
+        refused, ///< A grain has decided on the error, which a key therefore stores.
+        failed,  ///< The caller gets the error, but nothing is stored.
+        again    ///< The initiator repeats its turn. The error is the cause.
+    };
+
+    std::uint8_t kind = again;
+    AskError error = {AskError::Restarting{}};
+    bool is_unstorable = false; ///< With `again`, a state was refused or could not be encoded.
+
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& stored_field("kind", kind, "#1");
+        archive& stored_field("error", error, "#2");
+        archive& stored_field("is_unstorable", is_unstorable, "#3");
+    }
+};
+
+/// A GuestWrite in a form that can travel between nodes.
+struct HandedWrite {
+    GrainId grain;
+    std::uint64_t owner = 0;
+    std::uint64_t epoch = 0;
+    std::uint64_t expect_etag = 0;
+    std::uint64_t write_id = 0;
+    std::uint64_t checksum = 0;
+    std::int64_t stored_at = 0;
+    std::int64_t next_reminder = 0;
+    std::int64_t purge_at = 0;
+    std::uint32_t revision = 0;
+    bool erase = false;
+    bool appends = false;
+    Bytes bytes = {};
+    Bytes indexed_columns = {};
+    Bytes plain_columns = {};
+
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& stored_field("grain", grain, "#1");
+        archive& stored_field("owner", owner, "#2");
+        archive& stored_field("epoch", epoch, "#3");
+        archive& stored_field("expect_etag", expect_etag, "#4");
+        archive& stored_field("write_id", write_id, "#5");
+        archive& stored_field("checksum", checksum, "#6");
+        archive& stored_field("stored_at", stored_at, "#7");
+        archive& stored_field("next_reminder", next_reminder, "#8");
+        archive& stored_field("purge_at", purge_at, "#9");
+        archive& stored_field("revision", revision, "#10");
+        archive& stored_field("erase", erase, "#11");
+        archive& stored_field("appends", appends, "#12");
+        archive& stored_field("bytes", bytes, "#13");
+        archive& stored_field("indexed_columns", indexed_columns, "#14");
+        archive& stored_field("plain_columns", plain_columns, "#15");
+    }
+};
+
+/// The writes of the grains that are held, and the reply for which the last of them waits.
+struct HandedWrites {
+    List<HandedWrite> rows = {};
+    String unique_field = {}; ///< The first unique index to which any turn has given a new value.
+    Reply<TransactionVerdict> reply = {};
+
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& stored_field("rows", rows, "#1");
+        archive& stored_field("unique_field", unique_field, "#2");
+        archive& stored_field("reply", reply, "#3");
+    }
+};
+
+struct EnlistedMessage {
+    GrainId receiver;
+    StoredMessage message;
+
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& stored_field("receiver", receiver, "#1");
+        archive& stored_field("message", message, "#2");
+    }
+};
+
+/// Asks the receiver of the first message to run it, and to continue the transaction.
+struct TransactionRequest {
+    GrainId initiator;
+    /// These four are those of the initiator's `TurnRepetition`.
+    Timestamp first_run = {};
+    std::uint64_t tie_breaker = 0;
+    std::uint32_t repetitions = 0;
+    std::uint32_t timeouts = 0;
+    bool has_lost_node = false;       ///< An earlier attempt may have ended a process.
+    std::uint64_t lossy_timeline = 0; ///< The initiator's `GrainHost::lossy_timeline`.
+    List<EnlistedMessage> messages = {};
+    HandedWrites writes = {};
+    /// Is set if the initiator has kept its write. The last grain then sends the others here.
+    Reply<HandedWrites> to_initiator = {};
+
+    bool is_older_than(TransactionRequest const& other) const
+    {
+        return std::pair(first_run, tie_breaker) < std::pair(other.first_run, other.tie_breaker);
+    }
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& stored_field("initiator", initiator, "#1");
+        archive& stored_field("first_run", first_run, "#2");
+        archive& stored_field("tie_breaker", tie_breaker, "#3");
+        archive& stored_field("repetitions", repetitions, "#4");
+        archive& stored_field("timeouts", timeouts, "#5");
+        archive& stored_field("has_lost_node", has_lost_node, "#6");
+        archive& stored_field("lossy_timeline", lossy_timeline, "#7");
+        archive& stored_field("messages", messages, "#8");
+        archive& stored_field("writes", writes, "#9");
+        archive& stored_field("to_initiator", to_initiator, "#10");
+    }
+};
+
+/// The waiting end of a reply, which wakes a grain's cell. Destroying it abandons the request,
+/// unless `let_finish` was called. Only the turns of that cell may use it.
+template <class T> class AwaitedReply {
+public:
+    /// Makes `sender` the sending end.
+    AwaitedReply(Cell& cell, Reply<T>& sender, Duration timeout)
+        : slot_(open_slot<T>(cell, timeout))
+    {
+        begin_sending(*slot_, 2);
+        slot_->is_asked = true;
+        sender = Reply<T>::adopt(slot_);
+    }
+    AwaitedReply(AwaitedReply&& other) noexcept
+        : slot_(std::exchange(other.slot_, nullptr)), abandons_(other.abandons_)
+    {}
+    ~AwaitedReply()
+    {
+        if (slot_ != nullptr) {
+            if (abandons_ && !slot_->has_reply()) {
+                abandon(*slot_);
+            }
+            drop_owner(*slot_);
+        }
+    }
+
+    void let_finish() { abandons_ = false; }
+    ReplySlot& slot() const { return *slot_; }
+    /// Returns the reply, or null if there is none yet.
+    Result<T>* result() const { return slot_->has_reply() ? &*slot_->result : nullptr; }
+
+private:
+    ReplySlotOf<T>* slot_;
+    bool abandons_ = true;
+};
+
+} // namespace janus::detail
+
+template <> struct janus::type_info<janus::detail::TransactionRequest> {
+    static constexpr std::string_view name = "@TransactionRequest";
+    static constexpr bool is_for_runtime = true;
+    static WireMessage const wire;
+};

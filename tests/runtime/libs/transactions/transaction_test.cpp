@@ -1,0 +1,429 @@
+// Tests the rules of transactions one by one, on one simulated node and on three.
+// tests/runtime/simulations/grains/transactions searches their interleavings and faults.
+
+#include <catch2.hpp>
+
+#include <janus/keyed_ask.hpp>
+
+#include "../../tools/sim/sample_cluster.hpp"
+#include "commit/grain_state.hpp"
+#include "message/runtime.hpp"
+#include "teller.hpp"
+#include "transactions/handover.hpp"
+#include "transactions/transaction_bugs.hpp"
+
+janus::WireMessage const janus::type_info<teller_test::TellerMsg>::wire =
+    janus::wire_message<teller_test::TellerMsg>();
+
+namespace teller_test {
+
+namespace {
+
+using janus::AskError;
+using janus::milliseconds;
+using janus::seconds;
+
+janus::GrainRef<TellerMsg> teller(std::int64_t key)
+{
+    return janus::GrainRef<TellerMsg>(janus::grain<Teller>(key));
+}
+
+void enlist(std::int64_t key, Script script)
+{
+    teller(key).enlist(TellerMsg::Plain{number_of(std::move(script))});
+}
+
+Script deposit(std::int64_t amount)
+{
+    return {[amount](Teller& self) { self.balance += amount; }};
+}
+
+// The payer loses one coin, and the payee runs its script.
+Script pay(std::int64_t payee, Script script = deposit(1))
+{
+    return {[=](Teller& self) {
+        self.balance -= 1;
+        enlist(payee, script);
+    }};
+}
+
+Script refuse_with(AskError error)
+{
+    return {[error](Teller& self) {
+        self.balance += 1'000;
+        self.error = error;
+    }};
+}
+
+Script set_name(std::string name)
+{
+    return {[name](Teller& self) { self.name = janus::String(name); }};
+}
+
+Script const nothing{[](Teller&) {}};
+AskError const closed{AskError::Failed{janus::String("Closed")}};
+
+struct Bank : world_test::Cluster {
+    explicit Bank(std::size_t nodes) : Cluster(1, bank_settings(nodes))
+    {
+        teller_events.clear();
+        for (std::size_t node = 0; node < nodes; ++node) {
+            metrics(node).events.enable({});
+            metrics(node).held_grains.enable({});
+        }
+    }
+    ~Bank()
+    {
+        janus::detail::is_hold_limit_off = false;
+        CHECK(finish() == "");
+        scripts.clear();
+    }
+
+    static world_test::World::Settings bank_settings(std::size_t nodes)
+    {
+        static janus::detail::ProgramTypes const types{
+            {&janus::detail::grain_type_of<Teller>, &janus::detail::grain_type_of<Volatile>},
+            {&janus::type_info<TellerMsg>::wire}};
+        world_test::World::Settings made = settings(nodes, "none");
+        made.types = &types;
+        made.always_models_store = true;
+        return made;
+    }
+    janus::detail::TransactionMetrics& metrics(std::size_t node)
+    {
+        return world.node(node).runtime().get<janus::detail::TransactionMetrics>();
+    }
+    double count_of(std::string_view event)
+    {
+        double sum = 0;
+        for (std::size_t node = 0; node < world.size(); ++node) {
+            for (auto const& series : metrics(node).events.values().series) {
+                sum += series.labels.at(0) == event ? series.value : 0;
+            }
+        }
+        return sum;
+    }
+
+    static janus::Task<std::string> ask(std::int64_t grain, std::int64_t script, std::string key)
+    {
+        auto asking = janus::ask_with_key(janus::grain<Teller>(grain), TellerMsg::Atomic{script},
+                                          janus::String(key), seconds(20));
+        janus::Result<std::int64_t> const reply = co_await asking;
+        co_return reply.is_ok() ? std::to_string(*reply) : janus::to_text(reply.error()).to_std();
+    }
+    static janus::Behaviour ask_into(std::string& reply, std::int64_t grain, std::int64_t script,
+                                     std::string key)
+    {
+        auto asking = ask(grain, script, std::move(key));
+        reply = co_await asking;
+    }
+    // Returns the balance after the atomic turn, or the error. A key always has the same message.
+    std::string call(std::int64_t grain, Script script, std::string key = {})
+    {
+        std::int64_t const number = number_for(std::move(script), key);
+        return world.node(0).run([=] { return ask(grain, number, key); });
+    }
+    // Works like `call`, but the result stays empty until time has passed.
+    std::string const& begin(std::int64_t grain, Script script, std::string key = {})
+    {
+        std::int64_t const number = number_for(std::move(script), key);
+        janus::detail::start_function(world.node(0).runtime(),
+                                      ask_into(replies.emplace_back(), grain, number, key), true);
+        return replies.back();
+    }
+    std::int64_t number_for(Script script, std::string const& key)
+    {
+        std::int64_t const number = number_of(script);
+        std::int64_t const first = key.empty() ? number : keys.emplace(key, number).first->second;
+        scripts[static_cast<std::size_t>(first)] = std::move(script);
+        return first;
+    }
+    // Runs the script in an ordinary turn, and returns "ok" or the error.
+    std::string plain(std::int64_t grain, Script script)
+    {
+        std::int64_t const number = number_of(std::move(script));
+        return world.node(0).run([=]() -> janus::Task<std::string> {
+            auto asking = janus::grain<Teller>(grain).ask(TellerMsg::Plain{number}, seconds(20));
+            janus::Result<void> const reply = co_await asking;
+            co_return reply.is_ok() ? "ok" : reply.error().name().to_std();
+        });
+    }
+    void post(std::int64_t receiver, Script script)
+    {
+        std::int64_t const number = number_of(std::move(script));
+        plain(99, {[=](Teller&) { teller(receiver).post(TellerMsg::Atomic{number}); }});
+    }
+
+    static janus::StoreKey key_of(std::int64_t grain)
+    {
+        return {"bank.Teller", *janus::detail::encode_key(std::tuple{grain})};
+    }
+    janus::StoreRow row(std::int64_t grain)
+    {
+        auto const found = world.store().rows().find(key_of(grain));
+        return found != world.store().rows().end() ? found->second : janus::StoreRow();
+    }
+    TellerState stored(std::int64_t grain)
+    {
+        janus::StoreRow found = row(grain);
+        REQUIRE(janus::detail::StoredState().load(found));
+        TellerState state;
+        if (found.has_fields()) {
+            janus::StateReader reader(std::string_view(found.bytes), janus::Unknown::skip);
+            state.serialize(reader, 0);
+        }
+        return state;
+    }
+    // Returns the stored balances of the grains from 1 on, which must equal those in memory.
+    std::vector<std::int64_t> balances(std::int64_t count = 2)
+    {
+        std::vector<std::int64_t> found;
+        for (std::int64_t grain = 1; grain <= count; ++grain) {
+            found.push_back(stored(grain).balance);
+            CHECK(call(grain, nothing) == std::to_string(found.back()));
+        }
+        return found;
+    }
+    static std::ptrdiff_t events(std::string const& event)
+    {
+        return std::ranges::count(teller_events, event);
+    }
+
+    std::deque<std::string> replies;
+    std::map<std::string, std::int64_t> keys;
+};
+
+using Balances = std::vector<std::int64_t>;
+
+} // namespace
+
+TEST_CASE("a transaction is one commit, and a key makes it happen once", "[cluster]")
+{
+    Bank bank(GENERATE(1u, 3u));
+    CHECK(bank.call(1, pay(2, pay(3))) == "-1");
+    CHECK(bank.balances(3) == Balances{-1, -1, 1});
+    for (int repetition = 0; repetition < 2; ++repetition) {
+        CHECK(bank.call(1, pay(2), "key") == "-2");
+        CHECK(bank.row(1).etag == 2);
+        CHECK(bank.row(2).etag == 2);
+        bank.plain(1, {[](Teller&) { janus::deactivate(janus::grain<Teller>(1)); }});
+        bank.pass(seconds(1));
+    }
+    CHECK(bank.balances() == Balances{-2, 0});
+}
+
+TEST_CASE("a participant's error undoes all turns, and a key stores it", "[cluster]")
+{
+    Bank bank(GENERATE(1u, 3u));
+    CHECK(bank.call(1, pay(2, pay(3, refuse_with(closed))), "key") == "Closed");
+    CHECK(bank.call(1, pay(2), "key") == "Closed");
+    CHECK(bank.call(1, refuse_with(closed)) == "Closed");
+    CHECK(bank.balances(3) == Balances{0, 0, 0});
+    CHECK(!bank.row(1).has_fields());
+
+    CHECK(bank.call(1, pay(2, refuse_with(AskError{AskError::MailboxFull{}})), "full") ==
+          "MailboxFull");
+    CHECK(bank.call(1, pay(2), "full") == "-1");
+    CHECK(Bank::events("1 is activated") + Bank::events("2 is activated") == 2);
+}
+
+TEST_CASE("a transaction that cannot run stores nothing, not even its key", "[cluster]")
+{
+    Bank bank(GENERATE(1u, 3u));
+    Script const panics{[](Teller&) { throw std::runtime_error("a bug"); }};
+    auto const enlists = [](std::int64_t count) {
+        return Script{[count](Teller&) {
+            for (std::int64_t other = 0; other < count; ++other) {
+                enlist(100 + other, nothing);
+            }
+        }};
+    };
+    Script const enlists_volatile{[](Teller&) {
+        janus::GrainRef<TellerMsg>(janus::grain<Volatile>(1)).enlist(TellerMsg::Plain{});
+    }};
+    CHECK(bank.call(1, pay(2, panics), "key") == "ActorCrashed");
+    CHECK(bank.call(1, pay(2, pay(3, panics)), "key") == "ActorCrashed");
+    CHECK(bank.call(1, pay(2, pay(1)), "key").find("Teller(1) -> Teller(2) -> Teller(1)") !=
+          std::string::npos);
+    CHECK(bank.call(1, pay(1), "key").starts_with("Deadlock"));
+    CHECK(bank.call(1, enlists(64), "key") == "TransactionTooLarge");
+    CHECK(bank.call(1, pay(2, enlists_volatile), "key") == "TransactionNotSupported");
+    CHECK(bank.balances(3) == Balances{0, 0, 0});
+    CHECK(bank.call(1, enlists(63), "key") == "0");
+    CHECK(!bank.row(100).has_state); // a grain that is only read does not come to life
+    CHECK(bank.row(100).etag == 1);
+}
+
+TEST_CASE("only an atomic arm can enlist or set a unique field, and it takes no send", "[cluster]")
+{
+    Bank bank(1);
+    CHECK(bank.plain(1, pay(2)) == "ActorCrashed");
+    CHECK(bank.plain(1, set_name("ann")) == "ActorCrashed");
+    bank.plain(2, {[](Teller&) {
+                   janus::grain<Teller>(1).send(TellerMsg::Atomic{number_of(deposit(5))});
+               }});
+    bank.pass(seconds(1));
+    CHECK(bank.balances() == Balances{0, 0});
+    CHECK(bank.stored(1).name.is_none());
+}
+
+TEST_CASE("a post makes a transaction happen once, or comes back", "[cluster]")
+{
+    Bank bank(GENERATE(1u, 3u));
+    int runs = 0;
+    bank.post(1, pay(2));
+    bank.post(1, pay(2, refuse_with(closed)));
+    bank.post(1, pay(2, {[&](Teller&) { throw std::runtime_error(std::to_string(++runs)); }}));
+    bank.post(1, pay(2));
+    bank.pass(seconds(10));
+    CHECK(bank.balances() == Balances{-2, 2});
+    CHECK(Bank::events("99 gets back Closed") == 1);
+    CHECK(Bank::events("99 gets back ActorCrashed") == 1);
+    CHECK(runs == 2);
+}
+
+TEST_CASE("an aborted turn is taken back from a large state and its hidden fields", "[cluster]")
+{
+    Bank bank(GENERATE(1u, 3u));
+    std::string const key = GENERATE("", "key ");
+    auto const change = [](std::int64_t note, Script payee) {
+        return Script{[=](Teller& self) {
+            self.notes.remove(note);
+            self.notes.set(1'000 + note, janus::String("new"));
+            janus::grain_remind(janus::to_text(note), seconds(2));
+            teller(3).post(TellerMsg::Plain{number_of(deposit(1))});
+            pay(2, payee).run(self);
+        }};
+    };
+    bank.plain(1, {[](Teller& self) {
+                   for (std::int64_t note = 0; note < 200; ++note) {
+                       self.notes.set(note, janus::String(std::string(100, 'x')));
+                   }
+               }});
+    Script const fails = pay(4, pay(1));
+    for (std::int64_t round = 0; round < 4; ++round) {
+        std::string const own_key = key.empty() ? key : key + std::to_string(round);
+        CHECK(bank.call(1, change(100 + round, fails), own_key).starts_with("Deadlock"));
+        std::string const before = bank.row(1).bytes;
+        CHECK(bank.call(1, change(round, deposit(1)), own_key) == std::to_string(-1 - round));
+        CHECK((round == 0 || bank.row(1).bytes.starts_with(before))); // it has appended a change
+    }
+    bank.pass(seconds(5));
+    TellerState const state = bank.stored(1);
+    CHECK(state.notes.len() == 200);
+    CHECK((state.notes.contains(100) && state.notes.contains(1'003) && !state.notes.contains(3)));
+    CHECK(bank.balances(3) == Balances{-4, 4, 4});
+    CHECK(Bank::events("1 is reminded") == 4);
+    CHECK(Bank::events("1 is activated") == 1);
+}
+
+TEST_CASE("an erasure is a part of its transaction", "[cluster]")
+{
+    Bank bank(GENERATE(1u, 3u));
+    auto const close = [](Script heir) {
+        return Script{[=](Teller&) {
+            janus::erase();
+            enlist(2, heir);
+        }};
+    };
+    bank.plain(1, deposit(7));
+    CHECK(bank.call(1, close(refuse_with(closed))) == "Closed");
+    CHECK(bank.balances() == Balances{7, 0});
+    CHECK(bank.call(1, close(deposit(7)), GENERATE("", "key")) == "0");
+    CHECK(!bank.row(1).has_fields());
+    CHECK(bank.balances() == Balances{0, 7});
+}
+
+TEST_CASE("transactions that wait for each other need no timer", "[cluster]")
+{
+    Bank bank(GENERATE(1u, 3u));
+    janus::detail::is_hold_limit_off = true;
+    bank.world.store().service_times.per_batch = milliseconds(5);
+    for (int call = 0; call < 30; ++call) {
+        Script script = pay(1 + (call + 1) % 3, pay(1 + (call + 2) % 3, deposit(2)));
+        script.delay = milliseconds(1);
+        bank.begin(1 + call % 3, script, call % 2 == 0 ? std::to_string(call) : "");
+    }
+    bank.pass(seconds(15));
+    for (std::string const& reply : bank.replies) {
+        CHECK((!reply.empty() && !std::isalpha(reply[0])));
+    }
+    CHECK(bank.balances(3) == Balances{0, 0, 0});
+    CHECK(bank.count_of("conflict") > 0);
+    CHECK(bank.count_of("write_kept") > 0);
+    CHECK(bank.count_of("settled") == 0);
+}
+
+TEST_CASE("a busy grain shares one commit among many transactions", "[cluster]")
+{
+    Bank bank(1);
+    bool const is_payer = GENERATE(false, true);
+    bank.balances(41);
+    bank.world.store().service_times.per_batch = milliseconds(50);
+    for (std::int64_t other = 2; other <= 41; ++other) {
+        bank.begin(is_payer ? 1 : other, pay(is_payer ? other : 1), std::to_string(other));
+    }
+    bank.pass(seconds(1));
+    CHECK(bank.stored(1).balance == (is_payer ? -40 : 40));
+    CHECK(bank.row(1).etag <= 4);
+}
+
+TEST_CASE("a held grain shows nothing, and settles after its hold limit", "[cluster]")
+{
+    Bank bank(GENERATE(1u, 3u));
+    Script slow = deposit(1);
+    slow.delay = milliseconds(1'500);
+    std::string const& payment = bank.begin(1, pay(2, slow));
+    bank.pass(milliseconds(500));
+    std::int64_t seen = 1;
+    CHECK(bank.plain(1, {[&](Teller& self) { seen = self.balance; }}) == "ok");
+    CHECK(seen == 0);
+    CHECK(bank.count_of("settled") == 1);
+    bank.pass(seconds(10));
+    CHECK(payment == "-1");
+    CHECK(bank.balances() == Balances{-1, 1});
+}
+
+TEST_CASE("the next activation of a killed participant waits for its verdict", "[cluster]")
+{
+    Bank bank(GENERATE(1u, 3u));
+    Script slow = deposit(1);
+    slow.delay = milliseconds(800);
+    bank.balances();
+    bank.begin(1, pay(2, slow));
+    bank.pass(milliseconds(200));
+    bank.plain(3, {[](Teller&) { janus::grain<Teller>(1).kill(); }});
+    bank.pass(milliseconds(200));
+    CHECK(bank.call(1, nothing) == "-1");
+    CHECK(Bank::events("1 is activated") == 2);
+    CHECK(bank.balances() == Balances{-1, 1});
+}
+
+TEST_CASE("at most one grain has a unique value, also in a race", "[cluster]")
+{
+    Bank bank(3);
+    std::string const violation = "UniqueViolation { field: \"name\" }";
+    CHECK(bank.call(1, set_name("ann")) == "0");
+    CHECK(bank.call(2, set_name("ann"), "key") == violation);
+    CHECK(bank.call(2, set_name(std::string(300, 'x'))) == "InvalidValue { field: \"name\" }");
+    CHECK(bank.call(3, pay(2, set_name("ann"))) == violation);
+    CHECK(bank.plain(1, {[](Teller& self) { self.name = janus::none; }}) == "ok");
+    CHECK(bank.call(2, set_name("ann"), "key") == violation);
+    CHECK(bank.call(3, pay(2, set_name("ann"))) == "-1");
+    CHECK(bank.world.store().refused_duplicates == 0);
+
+    CHECK(bank.call(4, {[](Teller& self) {
+                        set_name("bob").run(self);
+                        enlist(1, set_name("bob"));
+                    }}) == violation);
+    std::size_t const refused = bank.world.store().refused_duplicates;
+    bank.world.store().service_times.per_write = milliseconds(100);
+    std::string const& first = bank.begin(1, set_name("bob"));
+    std::string const& second = bank.begin(4, set_name("bob"));
+    bank.pass(seconds(3));
+    CHECK(std::set{first, second} == std::set<std::string>{"0", violation});
+    CHECK(bank.world.store().refused_duplicates == refused + 1);
+    CHECK(Bank::events("1 is activated") + Bank::events("4 is activated") == 2);
+}
+
+} // namespace teller_test
