@@ -16,9 +16,8 @@ processes.COMMAND_TIMEOUT = 1200  # seconds, for many seeds in an unoptimised bu
 
 # Each mistake has a part of its test's name, the text of the guide, and the replacement.
 MISTAKES = [
-    ("at most one user", "Claim(to).ask(.Take { user: id })?", ""),
-    ("at most one user", "when User(other).ask(.Name, timeout: 2.seconds)? == name", "when true"),
-    ("leaves nothing behind", "User(fan).post(.Confirm)", ""),
+    ("at most one user", "@unique var name", "@index var name"),
+    ("leaves nothing behind", "User(fan).enlist(.Confirm)", ""),
 ]
 
 page = (ROOT / "docs/guides/modelling.md").read_text()
