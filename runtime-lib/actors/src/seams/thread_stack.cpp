@@ -17,15 +17,8 @@
 #include <janus/values/panic.hpp>
 #include <janus/values/stack.hpp>
 
+#include "platform/thread_sanitizer.hpp"
 #include "seams/interrupts.hpp"
-
-#if defined(__SANITIZE_THREAD__)
-#define JANUS_HAS_SHADOW_STACK
-#elif defined(__has_feature)
-#if __has_feature(thread_sanitizer)
-#define JANUS_HAS_SHADOW_STACK
-#endif
-#endif
 
 namespace janus::detail {
 
@@ -43,7 +36,7 @@ constexpr std::size_t program_stack_reserve = 48 * stack_unit;
 // Returns how many bytes of stack a recursion may use. `ulimit -s` can only raise the number.
 std::size_t recursion_allowance() noexcept
 {
-#ifdef JANUS_HAS_SHADOW_STACK
+#ifdef JANUS_THREAD_SANITIZER
     return stack_unit; // ThreadSanitizer can record only 65,536 nested calls.
 #else
     constexpr std::size_t min_allowance = 16 * stack_unit;

@@ -21,6 +21,7 @@
 
 #include "platform/platform.hpp"
 #include "platform/portable.hpp"
+#include "platform/thread_sanitizer.hpp"
 
 namespace janus::detail::platform {
 
@@ -32,19 +33,11 @@ namespace {
 bool const has_membarrier =
     ::syscall(SYS_membarrier, MEMBARRIER_CMD_REGISTER_PRIVATE_EXPEDITED, 0, 0) == 0;
 
-#if defined(__SANITIZE_THREAD__)
-#define JANUS_DEFERS_SIGNALS
-#elif defined(__has_feature)
-#if __has_feature(thread_sanitizer)
-#define JANUS_DEFERS_SIGNALS
-#endif
-#endif
-
 } // namespace
 
 void wait(std::atomic<std::uint32_t>& word, std::uint32_t seen, timespec const* limit) noexcept
 {
-#ifdef JANUS_DEFERS_SIGNALS
+#ifdef JANUS_THREAD_SANITIZER
     // ThreadSanitizer runs a signal's handler only once the thread has left this system call. A
     // wait with a limit ends at a signal, whereas the kernel would restart one without.
     timespec const hour{3'600, 0};
