@@ -181,25 +181,58 @@ std::optional<std::string> inflate_message(std::string_view payload, std::size_t
 
 namespace {
 
+// The layout of a frame (RFC 6455, section 5.2). Its first byte has flags and the opcode.
+constexpr unsigned final_bit = 0x80;
+constexpr unsigned compressed_bit = 0x40;
+constexpr unsigned reserved_bits = 0x30;
+constexpr unsigned opcode_bits = 0x0F;
+constexpr unsigned control_bit = 0x08; // set in the opcode of every control frame
+
+constexpr unsigned continuation_frame = 0x0;
+constexpr unsigned text_frame = 0x1;
+constexpr unsigned binary_frame = 0x2;
+constexpr unsigned close_frame = 0x8;
+constexpr unsigned ping_frame = 0x9;
+constexpr unsigned pong_frame = 0xA;
+
+// The second byte has a short length, or announces a longer one. The mask follows the length.
+constexpr unsigned masked_bit = 0x80;
+constexpr unsigned length_bits = 0x7F;
+constexpr unsigned max_short_length = 125; // also the limit of a control frame
+constexpr unsigned length_in_2_bytes = 126;
+constexpr unsigned length_in_8_bytes = 127;
+constexpr std::size_t fixed_head_size = 2;
+constexpr std::size_t mask_size = 4;
+constexpr std::size_t close_code_size = 2;
+
+// Compression saves too little in a shorter message.
+constexpr std::size_t min_compressed_size = 128;
+
+// Returns how many bytes of length follow the second byte of a frame.
+std::size_t width_of_length(unsigned announced)
+{
+    return announced == length_in_8_bytes ? 8 : announced == length_in_2_bytes ? 2 : 0;
+}
+
 void append_masked(std::string& out, std::string_view bytes, std::string_view mask)
 {
     out += bytes;
     char* const added = out.data() + out.size() - bytes.size();
     for (std::size_t i = 0; !mask.empty() && i < bytes.size(); ++i) {
-        added[i] ^= mask[i % 4];
+        added[i] ^= mask[i % mask_size];
     }
 }
 
 // Returns whether a close frame may carry this code (RFC 6455, section 7.4).
 bool may_be_sent(std::int64_t code)
 {
-    return (code >= 1'000 && code <= 1'014 && (code < 1'004 || code > 1'006)) ||
-           (code >= 3'000 && code < 5'000);
+    bool const is_standard = code >= 1'000 && code <= 1'014;
+    bool const is_reserved = code >= 1'004 && code <= 1'006;
+    bool const is_of_application = code >= 3'000 && code < 5'000;
+    return (is_standard && !is_reserved) || is_of_application;
 }
 
-// The layout is that of RFC 6455, section 5.2. The second byte has the mask bit (128) and the
-// length, where 126 and 127 announce a length of 2 and of 8 bytes. A control frame has at most 125
-// bytes, which leaves 123 for the reason of a close.
+// Assembles the frames of one connection into messages, and writes each message as one frame.
 class WebSocketFrames final : public Framing {
 public:
     explicit WebSocketFrames(WebSocketParameters parameters)
@@ -209,7 +242,7 @@ public:
 
     Step read(std::string_view bytes) override
     {
-        if (bytes.size() < 2) {
+        if (bytes.size() < fixed_head_size) {
             return {};
         }
         auto const first = static_cast<std::uint8_t>(bytes[0]),
@@ -217,10 +250,11 @@ public:
         if (char const* const why = frame_error(first, second)) {
             return ended(protocol_error, why);
         }
-        std::uint64_t size = second & 127U;
-        std::size_t const width = size == 127 ? 8 : size == 126 ? 2 : 0;
-        std::size_t const head = 2 + width + (parameters_.is_client ? 0 : 4);
-        size = width == 0 ? size : number_in(bytes.substr(2, width));
+        std::size_t const width = width_of_length(second & length_bits);
+        std::size_t const mask_offset = fixed_head_size + width;
+        std::size_t const head = mask_offset + (parameters_.is_client ? 0 : mask_size);
+        std::uint64_t const size =
+            width == 0 ? second & length_bits : number_in(bytes.substr(fixed_head_size, width));
         if (!(first & control_bit) && size > max_size_ - message_.size()) {
             return too_large(max_size_);
         }
@@ -229,7 +263,7 @@ public:
         }
         std::string control;
         append_masked(first & control_bit ? control : message_, bytes.substr(head, size),
-                      bytes.substr(2 + width, head - 2 - width));
+                      bytes.substr(mask_offset, head - mask_offset));
         Step step = first & control_bit ? on_control_frame(first & opcode_bits, control)
                                         : on_data_frame(first);
         step.used = head + size;
@@ -250,9 +284,11 @@ public:
             return write(out, {as_utf8(message.data)});
         }
         unsigned const opcode = message.is_text ? text_frame : binary_frame;
-        parameters_.compresses&& message.data.size() >= 128
-            ? append_frame(out, opcode | compressed_bit, deflate_message(message.data))
-            : append_frame(out, opcode, message.data);
+        if (parameters_.compresses && message.data.size() >= min_compressed_size) {
+            append_frame(out, opcode | compressed_bit, deflate_message(message.data));
+        } else {
+            append_frame(out, opcode, message.data);
+        }
     }
 
     std::string ping() const override { return control_frame(ping_frame, {}); }
@@ -261,8 +297,9 @@ public:
     {
         std::string payload;
         if (may_be_sent(closed.code)) {
-            append_number(payload, static_cast<std::uint64_t>(closed.code), 2);
-            std::string_view reason = closed.reason.view().substr(0, 123);
+            append_number(payload, static_cast<std::uint64_t>(closed.code), close_code_size);
+            std::string_view reason =
+                closed.reason.view().substr(0, max_short_length - close_code_size);
             while (!String(reason).is_valid_utf8()) {
                 reason.remove_suffix(1);
             }
@@ -272,25 +309,23 @@ public:
     }
 
 private:
-    // The opcodes and flags in the first byte of a frame.
-    static constexpr unsigned text_frame = 1, binary_frame = 2, close_frame = 8, ping_frame = 9;
-    static constexpr unsigned control_bit = 8, opcode_bits = 15, reserved_bits = 0x30,
-                              compressed_bit = 0x40, final_bit = 0x80;
-
+    // Returns why a frame that begins with these two bytes is invalid, or null if it is valid.
     char const* frame_error(unsigned first, unsigned second) const
     {
-        bool const is_control = first & control_bit, continues = (first & opcode_bits) == 0;
-        if ((first & reserved_bits) || (first & 7) > 2 ||
+        unsigned const opcode = first & opcode_bits;
+        bool const is_control = opcode & control_bit;
+        bool const continues = opcode == continuation_frame;
+        if ((first & reserved_bits) || opcode > (is_control ? pong_frame : binary_frame) ||
             ((first & compressed_bit) && (!parameters_.compresses || is_control || continues))) {
             return "a frame has an unknown opcode or a reserved bit set";
         }
-        if ((second >= 128) == parameters_.is_client) {
+        if (((second & masked_bit) != 0) == parameters_.is_client) {
             return parameters_.is_client ? "a frame from the server is masked"
                                          : "a frame from the client is not masked";
         }
         if (is_control) {
-            return (first & final_bit) && (second & 127) <= 125 ? nullptr
-                                                                : "a control frame is too long";
+            bool const fits = (first & final_bit) && (second & length_bits) <= max_short_length;
+            return fits ? nullptr : "a control frame is too long";
         }
         return continues == (first_frame_byte_ != 0) ? nullptr : "fragments are out of order";
     }
@@ -315,15 +350,15 @@ private:
     Step on_control_frame(unsigned opcode, std::string_view payload) const
     {
         if (opcode != close_frame) {
-            return opcode == ping_frame ? Step{.reply = control_frame(ping_frame + 1, payload)}
+            return opcode == ping_frame ? Step{.reply = control_frame(pong_frame, payload)}
                                         : Step{.is_pong = true};
         }
-        auto const code = static_cast<std::int64_t>(number_in(payload.substr(0, 2)));
+        auto const code = static_cast<std::int64_t>(number_in(payload.substr(0, close_code_size)));
         if (!may_be_sent(code)) {
             return payload.empty() ? ended(no_status, {})
                                    : ended(protocol_error, "the close code is invalid");
         }
-        String const reason(payload.substr(2));
+        String const reason(payload.substr(close_code_size));
         return reason.is_valid_utf8() ? ended(code, reason)
                                       : ended(invalid_data, "the close reason is not valid UTF-8");
     }
@@ -337,19 +372,19 @@ private:
 
     void append_frame(std::string& out, unsigned kind, std::string_view payload) const
     {
-        std::size_t const width = payload.size() < 126 ? 0 : payload.size() < 65'536 ? 2 : 8;
+        std::size_t const size = payload.size();
+        unsigned const announced = size <= max_short_length ? static_cast<unsigned>(size)
+                                   : size <= UINT16_MAX     ? length_in_2_bytes
+                                                            : length_in_8_bytes;
         out += static_cast<char>(kind | final_bit);
-        out += static_cast<char>((width == 0   ? payload.size()
-                                  : width == 2 ? 126
-                                               : 127) |
-                                 (parameters_.is_client ? 128 : 0));
-        append_number(out, payload.size(), width);
+        out += static_cast<char>(announced | (parameters_.is_client ? masked_bit : 0));
+        append_number(out, size, width_of_length(announced));
         if (!parameters_.is_client) {
             out += payload;
             return;
         }
-        std::string mask(4, '\0');
-        RAND_bytes(reinterpret_cast<unsigned char*>(mask.data()), 4);
+        std::string mask(mask_size, '\0');
+        RAND_bytes(reinterpret_cast<unsigned char*>(mask.data()), static_cast<int>(mask_size));
         append_masked(out += mask, payload, mask);
     }
 
@@ -369,6 +404,9 @@ std::unique_ptr<Framing> websocket_framing(WebSocketParameters parameters)
 // -- the opening handshake (RFC 6455, section 4), for servers and clients
 
 namespace {
+
+// The random bytes in the header Sec-WebSocket-Key.
+constexpr std::int64_t handshake_key_size = 16;
 
 // RFC 6455 prescribes this GUID and SHA-1.
 String websocket_accept_key(String const& key)
@@ -399,7 +437,7 @@ Option<HttpResponse> handshake_rejection(HttpRequest const& request, List<String
     }
     auto const key = base64_decode(request.header("sec-websocket-key").unwrap_or(""));
     if (request.method != "GET" || !has_token(request.header("connection"), "upgrade") ||
-        key.is_error() || key->len() != 16) {
+        key.is_error() || key->len() != handshake_key_size) {
         return error_response(400, "invalid WebSocket handshake");
     }
     if (!is_trusted(request, origins)) {
@@ -424,7 +462,7 @@ struct WebSocketCall {
 
     void offer()
     {
-        key = base64_encode(crypto_random(16), false);
+        key = base64_encode(crypto_random(handshake_key_size), false);
         headers.set("connection", "Upgrade");
         headers.set("upgrade", "websocket");
         headers.set("sec-websocket-version", "13");
