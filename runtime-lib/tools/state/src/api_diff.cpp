@@ -126,6 +126,7 @@ struct ObjectVersions {
     json::value now;
 };
 
+// Walks the two descriptions of an API side by side, and records their differences.
 class ApiComparison {
 public:
     ApiComparison(json::value const& before, json::value const& now, std::vector<Difference>& found)

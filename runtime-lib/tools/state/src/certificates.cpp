@@ -152,9 +152,10 @@ int make_certificates(std::string const& cluster, std::string const& folder, boo
                            {NID_subject_key_identifier, "hash"}}),
              folder + "/ca");
     }
+    constexpr int valid_days = 365;
     Identity const authority = load(folder + "/ca");
     if (is_for_client) {
-        save(new_identity("Janus client", 365, &authority,
+        save(new_identity("Janus client", valid_days, &authority,
                           {{NID_subject_alt_name, "URI:spiffe://test/janus-client/" + cluster},
                            {NID_ext_key_usage, "clientAuth"},
                            {NID_authority_key_identifier, "keyid"}}),
@@ -163,7 +164,7 @@ int make_certificates(std::string const& cluster, std::string const& folder, boo
             << "Good for a year. Copy only ca.pem, client.pem and client.key to the client.\n";
         return 0;
     }
-    save(new_identity("Janus node", 365, &authority,
+    save(new_identity("Janus node", valid_days, &authority,
                       {{NID_subject_alt_name,
                         "DNS:localhost,IP:127.0.0.1,URI:spiffe://test/janus/" + cluster},
                        {NID_ext_key_usage, "serverAuth,clientAuth"},

@@ -257,12 +257,16 @@ int report_unusable_store(StoreError const& error, bool as_json)
 
 namespace {
 
-int wait_for(int seconds, std::function<bool()> const& is_done, std::string const& timeout_text)
+// Polls until `is_done`, and returns the exit code 0. Throws Problem after the timeout.
+int wait_for(Duration timeout, std::function<bool()> const& is_done,
+             std::string const& timeout_text)
 {
-    for (int polls_left = seconds * 20; !is_done(); detail::EventCount().sleep_for(0, 50'000)) {
+    constexpr std::int64_t pause_ms = 50;
+    for (std::int64_t polls_left = timeout.millis() / pause_ms; !is_done();) {
         if (--polls_left == 0) {
             throw Problem(timeout_text);
         }
+        detail::EventCount().sleep_for(0, pause_ms * 1'000);
     }
     return 0;
 }
@@ -356,7 +360,7 @@ int migrate_grain(Command const& command)
     };
     with_operator_request(command.store, make, [&] {
         wait_for(
-            10, [&] { return command.store.read(key).owner == target.id; },
+            seconds(10), [&] { return command.store.read(key).owner == target.id; },
             "the grain was not migrated: it is busy, or not all of its state is stored");
     });
     return 0;
@@ -370,7 +374,7 @@ int drain_node(Command const& command)
         view.membership.find(id)->is_draining = true;
     });
     return wait_for(
-        60, [&] { return !ClusterView(command.store).membership.is_live(id); },
+        minutes(1), [&] { return !ClusterView(command.store).membership.is_live(id); },
         "the node has not left within a minute; see its log, and `janusc cluster doctor`");
 }
 

@@ -287,6 +287,7 @@ InstancePlace instance_at(SchemaStep const& step, NameSet const& retired_steps)
     return instance;
 }
 
+// Compares the steps of one workflow in two versions, and finds the hazards for its instances.
 class StepComparison {
 public:
     StepComparison(Schema const& before, Schema const& now) : old_(before), new_(now) {}

@@ -211,6 +211,7 @@ std::string readiness_problem_of(ObservedNode const& node)
 
 } // namespace
 
+// Listens on the admin port, and responds to its requests.
 class AdminServer::Endpoint {
 public:
     explicit Endpoint(Inspector& inspector)

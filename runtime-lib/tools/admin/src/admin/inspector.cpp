@@ -1,5 +1,5 @@
-// Exchanges InspectionFrames between members, and uses them to describe one grain from the memory
-// of its host, or else from the store.
+// Sends the dashboard's requests to other members, and uses them to describe one grain from the
+// memory of its host, or else from the store.
 #include "admin/inspector.hpp"
 
 #include <fmt/format.h>

@@ -35,6 +35,7 @@ std::string problem_with_kinds(std::string const& text)
     return FaultKinds::problem_with(text);
 }
 
+// Runs a program's job in the simulator if `--sim` is given.
 class SimRunner final : public JobRunner {
 public:
     std::vector<OptionSpec> describe_options() override

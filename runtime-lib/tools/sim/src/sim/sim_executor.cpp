@@ -18,6 +18,8 @@
 namespace janus::detail {
 
 // -- SimEvents
+// The digest only has to tell two runs apart. It uses Fibonacci hashing for numbers, and FNV-1a for
+// text.
 
 void SimEvents::mix(std::uint64_t value) noexcept
 {

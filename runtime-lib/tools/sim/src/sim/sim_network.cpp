@@ -7,6 +7,7 @@ namespace janus::detail {
 
 // -- The network as a node sees it
 
+// One end of a connection, which reads from one pipe and writes to the other.
 class SimNetwork::SimStream final : public Stream {
 public:
     SimStream(SimNetwork& network, std::shared_ptr<Pipe> in, std::shared_ptr<Pipe> out)
@@ -147,7 +148,8 @@ void SimNetwork::write(std::shared_ptr<Pipe> const& pipe, std::string_view bytes
 {
     written_bytes_ += bytes.size();
     if (stalls && random_.one_in(16)) {
-        pipe->last_due = std::max(pipe->last_due, timeline_.now() + 500'000'000);
+        constexpr Duration stall = milliseconds(500); // about what a retransmission costs
+        pipe->last_due = std::max(pipe->last_due, timeline_.now() + stall.nanoseconds());
     }
     if (auto const back = pipe->back.lock(); hangs_up && back && random_.one_in(16)) {
         reset(pipe);

@@ -92,6 +92,7 @@ json::object as_case(json::value const& value)
                                : json::object();
 }
 
+// Finds the places at which the JSON of a value differs between two versions.
 class ValueComparison {
 public:
     void compare(ValuePlace const& place, Type type, json::value const& before,
@@ -263,6 +264,7 @@ bool is_rewritten_alike(StoreRow const& stored, StoreRow const& written)
     return content_of(stored) == content_of(written);
 }
 
+// Checks one handover of a store: that its rows load, and that its pending work can finish.
 class HandoverCheck : Handover {
 public:
     HandoverCheck(Handover const& handover, Report& report)

@@ -411,6 +411,7 @@ private:
     Baseline successor_;
 };
 
+// Chooses the points at which a test is handed over, and checks the outcome of each.
 class OutcomeCheck {
 public:
     OutcomeCheck(Version const& older, Version const& newer, Report& report,

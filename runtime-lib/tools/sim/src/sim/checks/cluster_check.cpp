@@ -128,9 +128,10 @@ std::string orphaned_child(Peers& node)
 // hibernating grain always counts, because it must have been dropped if the node has lost it.
 std::map<StoreKey, std::string> hosted_grains(Placement& node)
 {
+    constexpr std::size_t max_grains = 100; // bounds the cost of a check
     std::map<StoreKey, std::string> grains;
     std::uint32_t cursor = 0;
-    for (std::uint32_t const generation : node.hosted.next(cursor, 100)) {
+    for (std::uint32_t const generation : node.hosted.next(cursor, max_grains)) {
         node.host.inspect(generation, [&](NameRecord const& name) {
             auto const* const activation = name.state_as<GrainActivation>();
             if (activation == nullptr || !activation->route()->is_lost()) {

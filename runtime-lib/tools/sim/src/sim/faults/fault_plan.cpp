@@ -29,6 +29,7 @@ Duration time_close_to(Duration time, SeededRandom& random)
 FaultSchedule plan_faults(FaultKinds const& armed, std::uint64_t seed)
 {
     FaultSchedule schedule;
+    // An arbitrary offset, here and below, separates this generator from others with the same seed.
     SeededRandom seeds_of_kinds(mixed(seed + 0xC1));
     for (FaultKind const& kind : fault_table()) {
         SeededRandom random(mixed(seeds_of_kinds.next()));
@@ -36,7 +37,8 @@ FaultSchedule plan_faults(FaultKinds const& armed, std::uint64_t seed)
             continue;
         }
         for (std::uint64_t left = 1 + random.below(kind.max_count); left > 0; --left) {
-            // Most faults come early, because most runs are short.
+            // Most faults come early, because most runs are short. The last fault of a kind comes
+            // within 15 s, and each other one within 30 s halved up to eleven times.
             std::uint64_t const max_delay = 30'000U >> (left == 1 ? 1 : random.below(12));
             Duration const time = milliseconds(static_cast<std::int64_t>(random.below(max_delay)));
             schedule.push_back({time, &kind, random.below(fault_seeds)});

@@ -99,7 +99,8 @@ std::string migrate_grains(World& world, SeededRandom& random)
 {
     std::size_t const from = any_node(world, random);
     std::uint32_t cursor = 0;
-    for (Address const grain : world.member(from).placement().next_hosted(cursor, 100)) {
+    constexpr std::size_t max_grains = 100; // bounds the cost of one fault
+    for (Address const grain : world.member(from).placement().next_hosted(cursor, max_grains)) {
         std::size_t const to = any_node(world, random);
         if (world.node(to).runtime().is_starting) {
             continue; // on request, it would take the grain before its `main` is ready for that
@@ -383,7 +384,8 @@ FaultKind const* find_fault_kind(std::string_view name) noexcept
 
 namespace {
 
-// Mixes the seed, because small consecutive seeds would produce very similar first numbers.
+// Mixes the seed, because small consecutive seeds would produce very similar first numbers. The
+// constants are those of splitmix64.
 std::uint64_t scattered(std::uint64_t seed)
 {
     seed = (seed + 1) * 0x9E3779B97F4A7C15U;
@@ -481,6 +483,7 @@ FaultKinds FaultKinds::chosen_by(std::uint64_t seed) const
 
 // -- The faults that the runtime asks for
 
+// The arbitrary offsets give each node a sequence of its own.
 SimFaults::SimFaults(Timeline& timeline, std::uint64_t seed, FaultKinds kinds, std::size_t node)
     : timeline_(timeline), random_(scattered(seed + 0xFA17 + node * 0x10001)),
       kinds_(kinds.chosen_by(seed)), node_(node)

@@ -53,6 +53,7 @@ private:
     void on_written(StoreKey const& key) override { tracer_.on_written(key, rows()[key], false); }
 };
 
+// One run of the step `replay`.
 class Replaying final : TracedNode {
 public:
     Replaying(StepRequest const& request, Options const& options)

@@ -33,6 +33,7 @@ PostNumber number_in(std::string const& id)
     return PostNumber{std::stoll(id.substr(id.rfind('-') + 1))};
 }
 
+// Finishes each kind of pending work in turn, and reports what fails.
 class PendingWork final : Successor {
 public:
     PendingWork(Snapshot const& snapshot, std::uint64_t seed, Options const& options)
