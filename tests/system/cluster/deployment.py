@@ -103,6 +103,9 @@ manual = (ROOT / "docs/guides/operating.md").read_text()
 # The shop exposes no grain, so it lacks the metrics of the API.
 documented = re.findall(r"(?m)^\| `((?:janus|process)_(?!api_)[a-z_]*)[`{]", manual)
 exported = find_metrics(b, r"# HELP (?!shop_)(\S+)")
+# The shop has no workflow either, so only a debug build links that library and its metric.
+if "janus_workflow_events_total" not in exported:
+    documented.remove("janus_workflow_events_total")
 expect_same(sorted(exported), sorted(documented), "the manual and the node name different metrics")
 migrations = 'janus_migrations_total{reason="requested",outcome="migrated"} (.*)'
 expect_equal(find_metrics(b, migrations), ["1"])

@@ -9,6 +9,7 @@
 
 #include "codec/encoded_fields.hpp"
 #include "values/error_text.hpp"
+#include "workflows/workflows.hpp"
 
 namespace janus::detail {
 
@@ -375,3 +376,8 @@ schema::json::value extract_workflow_json(std::string_view bytes, schema::Type t
 }
 
 } // namespace janus::detail
+
+// The admin port sends this message. It is defined here, so that the admin port needs only this
+// file of the library; see CMakeLists.txt.
+janus::WireMessage const janus::type_info<janus::detail::WorkflowCommand>::wire =
+    janus::wire_message<janus::detail::WorkflowCommand>();

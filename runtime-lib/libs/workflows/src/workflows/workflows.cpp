@@ -1035,9 +1035,6 @@ void complete_workflow()
 
 namespace janus {
 
-WireMessage const type_info<detail::WorkflowCommand>::wire =
-    wire_message<detail::WorkflowCommand>();
-
 void workflow_cancel()
 {
     detail::WorkflowInstance& workflow = detail::own_workflow_part().active().instance;
