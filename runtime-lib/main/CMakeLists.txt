@@ -1,4 +1,5 @@
 janus_add_component(program USES core HEADER_PACKAGES CLI11 tomlplusplus)
+janus_optimise_for_size(program)
 if(TARGET janus_program)
   target_link_libraries(janus_program PRIVATE $<BUILD_INTERFACE:CLI11::CLI11>)
   janus_contain_toml(janus_program src/program/config_file.cpp)

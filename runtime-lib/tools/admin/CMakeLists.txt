@@ -2,6 +2,7 @@ janus_add_component(admin USES cluster)
 if(NOT TARGET janus_admin)
   return()
 endif()
+janus_optimise_for_size(admin FAST src/admin/otlp/otlp_encoding.cpp) # It encodes every span.
 
 # The dashboard's files are embedded, so that a program serves them without any download.
 set(dashboard "${CMAKE_CURRENT_SOURCE_DIR}/dashboard")
