@@ -21,6 +21,9 @@ namespace janus::tool {
 
 namespace {
 
+constexpr int valid_days = 365;
+constexpr int authority_valid_days = 10 * valid_days;
+
 struct Identity {
     std::shared_ptr<EVP_PKEY> key;
     std::shared_ptr<X509> certificate;
@@ -59,6 +62,8 @@ Identity new_identity(char const* name, int days, Identity const* authority, Ext
     return made;
 }
 
+// Opens the file and passes it to `work`, which returns whether it has succeeded. A file that was
+// written is synced. Throws Problem.
 template <class F> void with_file(std::string const& path, char const* mode, F work)
 {
     std::FILE* const file = std::fopen(path.c_str(), mode);
@@ -83,6 +88,7 @@ void sync_folder_of(std::string const& path)
     require_written(detail::sync_folder(folder), folder);
 }
 
+// Replaces the file with its draft, whose name ends in `.new`.
 void publish(std::string const& path)
 {
     std::filesystem::rename(path + ".new", path);
@@ -137,7 +143,7 @@ int make_certificates(std::string const& cluster, std::string const& folder, boo
     if (cluster.empty() || !std::ranges::all_of(cluster, is_plain)) {
         throw Problem("the name of a cluster may contain only letters, digits, '.', '_' and '-'");
     }
-    ::umask(0077);
+    ::umask(S_IRWXG | S_IRWXO); // Only the owner may read the keys.
     require_written(detail::create_synced_folders(folder), folder);
     // Only one command at a time may use the folder. The lock ends with the process.
     ::flock(::open(folder.c_str(), O_RDONLY | O_CLOEXEC), LOCK_EX);
@@ -146,13 +152,12 @@ int make_certificates(std::string const& cluster, std::string const& folder, boo
     }
     if (!std::filesystem::exists(folder + "/ca.pem") &&
         !std::filesystem::exists(folder + "/ca.key")) {
-        save(new_identity("Janus test authority", 3'650, nullptr,
+        save(new_identity("Janus test authority", authority_valid_days, nullptr,
                           {{NID_basic_constraints, "critical,CA:TRUE"},
                            {NID_key_usage, "critical,keyCertSign"},
                            {NID_subject_key_identifier, "hash"}}),
              folder + "/ca");
     }
-    constexpr int valid_days = 365;
     Identity const authority = load(folder + "/ca");
     if (is_for_client) {
         save(new_identity("Janus client", valid_days, &authority,

@@ -58,7 +58,9 @@ std::string time_text(std::int64_t milliseconds)
 // Returns the nodes that have recently failed to join, and are probably about to try again.
 std::set<std::string> failed_joiners(detail::MembershipView const& membership)
 {
-    std::int64_t const recent_ms = detail::RealClock().wall_nanoseconds() / 1'000'000 - 30'000;
+    constexpr Duration max_age = seconds(30);
+    std::int64_t const recent_ms =
+        (nanoseconds(detail::RealClock().wall_nanoseconds()) - max_age).millis();
     std::set<std::string> names;
     for (detail::Member const& member : membership.members) {
         if (member.has_failed_to_join() && member.ended_at > recent_ms) {
@@ -313,6 +315,8 @@ void require_no_heartbeats(OpenStore& store)
 
 } // namespace
 
+// Publishes the request that `make` returns, calls `wait`, and withdraws the request. The view
+// holds only one request, so the function first waits for that of another command to be withdrawn.
 void with_operator_request(OpenStore& store,
                            std::function<OperatorRequest(ClusterView const&)> const& make,
                            std::function<void()> const& wait)

@@ -16,6 +16,7 @@ namespace {
 
 using Visitor = std::function<void(StoreKey const&, StoreRow const&)>;
 
+// Visits the intact rows and reports the others. Returns the number of damaged rows.
 std::size_t visit_listed_rows(Command const& command, std::ostream& report, Visitor const& visit)
 {
     std::size_t damaged = 0;

@@ -107,6 +107,7 @@ int diff(std::span<std::string const> words, bool as_json)
     return std::ranges::any_of(found, &Difference::loses_data) ? 1 : 0;
 }
 
+// A command that works on a store. The first word of `usage` is its name.
 struct Subcommand {
     std::string_view usage;
     std::size_t min_words;
@@ -218,7 +219,8 @@ int run(std::span<std::string const> words)
     if (words.size() > 2 && words[1] == "call") {
         return call_grain(words.subspan(2), reveals ? Secrets::revealed : Secrets::masked);
     }
-    if (words.size() > 8 && words[1] == "rehearse") {
+    constexpr std::size_t min_rehearsal_words = 7;
+    if (words.size() >= 2 + min_rehearsal_words && words[1] == "rehearse") {
         return rehearse(words.subspan(2));
     }
     for (Subcommand const& action : actions) {

@@ -33,6 +33,7 @@ void list_quarantined(Command const& command)
     }
 }
 
+// Releases or drops the work with this id. A dropped reminder stays in the ledger with that state.
 void end_quarantine(detail::AttemptLedger& ledger, std::string const& id, bool drops, Timestamp now)
 {
     auto const entry = std::ranges::find_if(ledger, [&](LedgerEntry const& one) {
