@@ -172,7 +172,7 @@ workflows: values codec seams observe spans message actor task wire node store s
 workflows: posts queries
 archives: values codec wire
 transport: platform seams message
-membership: values codec seams message task store grain peer
+membership: values codec seams message task wire store grain peer
 placement: values seams observe message actor task store grain peer membership
 rebalancing: values message task grain peer membership placement
 group: values seams scheduler message actor wire node peer membership roles

@@ -18,7 +18,7 @@
 #include <janus/values/time_values.hpp>
 
 #include "message/node_directory.hpp"
-#include "peer/record_fields.hpp"
+#include "wire/record_fields.hpp"
 
 namespace janus::detail {
 

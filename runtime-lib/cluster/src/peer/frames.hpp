@@ -22,8 +22,13 @@
 
 #include "codec/encoded_fields.hpp"
 #include "message/grain_directory.hpp"
-#include "peer/record_fields.hpp"
+#include "wire/record_fields.hpp"
 #include "wire/references.hpp"
+
+/// Makes a record the frame of the given FrameKind, and defines `serialize` for the listed fields.
+#define JANUS_FRAME(frame_kind, ...)                         \
+    static constexpr FrameKind kind = FrameKind::frame_kind; \
+    JANUS_FIELDS(__VA_ARGS__)
 
 namespace janus::detail {
 
