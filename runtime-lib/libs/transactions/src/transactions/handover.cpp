@@ -9,6 +9,7 @@
 #include "delivery/grain_ids.hpp"
 #include "message/runtime.hpp"
 #include "seams/backoff.hpp"
+#include "store/purging.hpp"
 #include "task/until.hpp"
 #include "transactions/transaction_bugs.hpp"
 
@@ -109,8 +110,10 @@ PolledTask<HeardVerdict> await_verdict(GrainContext const& grain,
 
 // Settling waits out a failure of the store, and finds out whether a conflict was this row's own.
 PolledTask<HeardVerdict> commit_group(GrainContext const& grain, StoreWrite write,
+                                      std::shared_ptr<std::vector<GuestWrite>> guests,
                                       String unique_field)
 {
+    write.guests = std::move(guests);
     Completion<CommitResult> writing(grain.cell());
     grain.storage().store().commit(std::move(write), writing.callback());
     CommitResult const result = co_await writing;
@@ -131,13 +134,18 @@ PolledTask<HeardVerdict> commit_group(GrainContext const& grain, StoreWrite writ
 
 namespace {
 
+// The purge deletes an erased row soon after its time. The etag and the epoch then start again, and
+// a group that another node is still repeating could match them. The erasure is dated ahead for
+// that.
 StoreWrite unchanged_write_of(GrainContext const& grain, StoreRow row, std::uint64_t epoch)
 {
+    RowTime const kept_until(wall_time(grain) +
+                             grain.runtime().get<PurgePeriod>().cleanup_interval());
     return {.key = row_of(grain),
             .expect_etag = row.etag,
             .epoch = epoch,
             .write_id = row.write_id,
-            .stored_at = row.has_state ? row.stored_at : RowTime(wall_time(grain)),
+            .stored_at = row.has_state ? row.stored_at : kept_until,
             .revision = row.revision,
             .next_reminder = row.next_reminder,
             .erase = !row.has_state,

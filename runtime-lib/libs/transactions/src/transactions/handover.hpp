@@ -42,9 +42,10 @@ PolledTask<HeardVerdict> await_verdict(GrainContext const& grain,
                                        AwaitedReply<TransactionVerdict> reply, Duration limit);
 /// Sends the write with its guests to the store, once. A duplicate is blamed on `unique_field`.
 PolledTask<HeardVerdict> commit_group(GrainContext const& grain, StoreWrite write,
+                                      std::shared_ptr<std::vector<GuestWrite>> guests,
                                       String unique_field);
 
-/// Runs `attempt`, and removes any doubt about `write`, whose bytes it does not need. It then sets
+/// Runs `attempt`, and removes any doubt about `write`. It then sets
 /// `verdict`, and yields what `CommitQueue::await` expects.
 PolledTask<CommitResult> resolve_write(GrainContext const& grain, StoreWrite write,
                                        PolledTask<HeardVerdict> attempt,

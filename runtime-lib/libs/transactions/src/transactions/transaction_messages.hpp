@@ -11,6 +11,7 @@
 #include <janus/reply.hpp>
 
 #include "delivery/stored_posts.hpp"
+#include "wire/record_fields.hpp"
 
 namespace janus::detail {
 
@@ -28,12 +29,7 @@ struct TransactionVerdict {
     AskError error = {AskError::Restarting{}};
     bool is_unstorable = false; ///< With `again`, a state was refused or could not be encoded.
 
-    template <class Archive> void serialize(Archive& archive, unsigned)
-    {
-        archive& stored_field("kind", kind, "#1");
-        archive& stored_field("error", error, "#2");
-        archive& stored_field("is_unstorable", is_unstorable, "#3");
-    }
+    JANUS_NUMBERED_FIELDS(kind, error, is_unstorable)
 };
 
 /// A GuestWrite in a form that can travel between nodes.
@@ -54,24 +50,9 @@ struct HandedWrite {
     Bytes indexed_columns = {};
     Bytes plain_columns = {};
 
-    template <class Archive> void serialize(Archive& archive, unsigned)
-    {
-        archive& stored_field("grain", grain, "#1");
-        archive& stored_field("owner", owner, "#2");
-        archive& stored_field("epoch", epoch, "#3");
-        archive& stored_field("expect_etag", expect_etag, "#4");
-        archive& stored_field("write_id", write_id, "#5");
-        archive& stored_field("checksum", checksum, "#6");
-        archive& stored_field("stored_at", stored_at, "#7");
-        archive& stored_field("next_reminder", next_reminder, "#8");
-        archive& stored_field("purge_at", purge_at, "#9");
-        archive& stored_field("revision", revision, "#10");
-        archive& stored_field("erase", erase, "#11");
-        archive& stored_field("appends", appends, "#12");
-        archive& stored_field("bytes", bytes, "#13");
-        archive& stored_field("indexed_columns", indexed_columns, "#14");
-        archive& stored_field("plain_columns", plain_columns, "#15");
-    }
+    JANUS_NUMBERED_FIELDS(grain, owner, epoch, expect_etag, write_id, checksum, stored_at,
+                          next_reminder, purge_at, revision, erase, appends, bytes, indexed_columns,
+                          plain_columns)
 };
 
 /// The writes of the grains that are held, and the reply for which the last of them waits.
@@ -80,23 +61,14 @@ struct HandedWrites {
     String unique_field = {}; ///< The first unique index to which any turn has given a new value.
     Reply<TransactionVerdict> reply = {};
 
-    template <class Archive> void serialize(Archive& archive, unsigned)
-    {
-        archive& stored_field("rows", rows, "#1");
-        archive& stored_field("unique_field", unique_field, "#2");
-        archive& stored_field("reply", reply, "#3");
-    }
+    JANUS_NUMBERED_FIELDS(rows, unique_field, reply)
 };
 
 struct EnlistedMessage {
     GrainId receiver;
     StoredMessage message;
 
-    template <class Archive> void serialize(Archive& archive, unsigned)
-    {
-        archive& stored_field("receiver", receiver, "#1");
-        archive& stored_field("message", message, "#2");
-    }
+    JANUS_NUMBERED_FIELDS(receiver, message)
 };
 
 /// Asks the receiver of the first message to run it, and to continue the transaction.
@@ -118,19 +90,8 @@ struct TransactionRequest {
     {
         return std::pair(first_run, tie_breaker) < std::pair(other.first_run, other.tie_breaker);
     }
-    template <class Archive> void serialize(Archive& archive, unsigned)
-    {
-        archive& stored_field("initiator", initiator, "#1");
-        archive& stored_field("first_run", first_run, "#2");
-        archive& stored_field("tie_breaker", tie_breaker, "#3");
-        archive& stored_field("repetitions", repetitions, "#4");
-        archive& stored_field("timeouts", timeouts, "#5");
-        archive& stored_field("has_lost_node", has_lost_node, "#6");
-        archive& stored_field("lossy_timeline", lossy_timeline, "#7");
-        archive& stored_field("messages", messages, "#8");
-        archive& stored_field("writes", writes, "#9");
-        archive& stored_field("to_initiator", to_initiator, "#10");
-    }
+    JANUS_NUMBERED_FIELDS(initiator, first_run, tie_breaker, repetitions, timeouts, has_lost_node,
+                          lossy_timeline, messages, writes, to_initiator)
 };
 
 /// The waiting end of a reply, which wakes a grain's cell. Destroying it abandons the request,

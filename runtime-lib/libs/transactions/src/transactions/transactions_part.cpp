@@ -44,11 +44,6 @@ constexpr std::uint32_t max_refused_writes = 3;
 // No conflict outlasts this many short pauses, so a participant is away and the pauses grow.
 constexpr std::uint32_t max_short_pauses = 50;
 
-template <class Case> TransactionVerdict verdict_with(TransactionVerdict::Kind kind, Case error)
-{
-    return {kind, AskError{std::move(error)}};
-}
-
 bool has_unique_index(GrainType const& type)
 {
     return type.exposed != nullptr && type.exposed->view.has_unique_index();
@@ -83,6 +78,8 @@ private:
 // -- one turn, from the start of its handler to its verdict
 
 class HeldTurn {
+    using enum TransactionVerdict::Kind;
+
 public:
     HeldTurn(GrainActivation& grain, TransactionRequest request, bool is_initiator)
         : grain_(grain), request_(std::move(request)), is_initiator_(is_initiator)
@@ -115,12 +112,12 @@ public:
     PolledTask<TransactionVerdict> run(GrainTurn& turn, TurnOutcome const& outcome)
     {
         if (Option<AskError> const error = add_enlisted()) {
-            co_return TransactionVerdict{TransactionVerdict::failed, *error};
+            co_return {failed, *error};
         }
         if (!unique_values_.empty()) {
             PolledTask<TransactionVerdict> checking = check_unique();
             TransactionVerdict verdict = co_await checking;
-            if (verdict.kind != TransactionVerdict::done) {
+            if (verdict.kind != done) {
                 co_return verdict;
             }
         }
@@ -132,16 +129,16 @@ public:
         if (is_initiator_ && !request_.messages.is_empty() && (is_busy() || is_workflow)) {
             PolledTask<TransactionVerdict> collecting = collect_writes();
             TransactionVerdict verdict = co_await collecting;
-            if (verdict.kind != TransactionVerdict::done) {
+            if (verdict.kind != done) {
                 co_return verdict;
             }
         }
         if (is_last() && (request_.writes.unique_field.is_empty() || is_workflow)) {
             if (is_abandoned()) {
-                co_return TransactionVerdict{};
+                co_return {again};
             }
             committer().add_guests(to_guests(request_.writes.rows));
-            co_return TransactionVerdict{TransactionVerdict::done};
+            co_return {done};
         }
         PolledTask<TransactionVerdict> handing = hand_over(turn, outcome);
         TransactionVerdict verdict = co_await handing;
@@ -189,7 +186,7 @@ private:
             }
             chain.push_back(next.receiver);
         }
-        if (chain.size() > max_transaction_grains || is_too_large()) {
+        if (chain.size() > max_transaction_grains) {
             return AskError{AskError::TransactionTooLarge{}};
         }
         return none;
@@ -221,17 +218,17 @@ private:
         String const field(check.field);
         switch (check.outcome) {
         case UniqueCheck::Outcome::free:
-            co_return TransactionVerdict{TransactionVerdict::done};
+            co_return {done};
         case UniqueCheck::Outcome::taken:
-            co_return verdict_with(TransactionVerdict::refused, AskError::UniqueViolation{field});
+            co_return {refused, {AskError::UniqueViolation{field}}};
         case UniqueCheck::Outcome::invalid:
-            co_return verdict_with(TransactionVerdict::refused, AskError::InvalidValue{field});
+            co_return {refused, {AskError::InvalidValue{field}}};
         case UniqueCheck::Outcome::not_ready:
-            co_return verdict_with(TransactionVerdict::failed, AskError::NotReady{});
+            co_return {failed, {AskError::NotReady{}}};
         case UniqueCheck::Outcome::unavailable:
             break;
         }
-        co_return TransactionVerdict{};
+        co_return {again};
     }
 
     // Sends the request to the next grain, or the writes back to the initiator. The deadline
@@ -239,13 +236,14 @@ private:
     AwaitedReply<TransactionVerdict> forward()
     {
         WithoutCommit const at_once;
-        Reply<TransactionVerdict> own_reply = std::move(request_.writes.reply);
         TransactionRequest next = request_;
-        request_.writes = {.reply = std::move(own_reply)};
-        request_.messages = {};
         request_.to_initiator = {};
         AwaitedReply<TransactionVerdict> reply(grain_.cell(), next.writes.reply,
                                                hold_limit_of(next) + default_ask_timeout);
+        if (is_too_large()) {
+            next.writes.reply.send(TransactionVerdict{failed, {AskError::TransactionTooLarge{}}});
+            return reply;
+        }
         if (next.messages.is_empty()) {
             reply.slot().maybe_executed = true;
             next.to_initiator.send(std::move(next.writes));
@@ -276,14 +274,12 @@ private:
         auto const has_writes = [&] { return writes.result() && writes.result()->is_ok(); };
         co_await until([&] { return has_writes() || reply.result() != nullptr; }, limit);
         if (!has_writes()) {
-            TransactionVerdict verdict = interpret_reply(reply.result()).verdict;
-            JANUS_ASSERT(verdict.kind != TransactionVerdict::done ||
-                         grain_.runtime().has_planted_bug());
-            co_return verdict;
+            co_return interpret_reply(reply.result()).verdict;
         }
         reply.let_finish();
+        request_.messages.clear();
         request_.writes = std::move(**writes.result());
-        co_return TransactionVerdict{TransactionVerdict::done};
+        co_return {done};
     }
 
     // Steps 3 and 4. The last grain hands its write to the store itself if a unique index may
@@ -296,50 +292,35 @@ private:
             co_await until(is_settled);
         }
         if (is_abandoned()) {
-            co_return TransactionVerdict{};
+            co_return {again};
         }
         bool const stages = turn.stage && !runtime.should_inject(bugs::stores_key_after_commit);
         if (stages) {
             turn.stage(&outcome);
         }
         StoreWrite write = committer().preview_write();
-        auto const verdict = std::make_shared<TransactionVerdict>(
-            verdict_with(TransactionVerdict::failed, AskError::TransactionTooLarge{}));
-        if (std::optional<PolledTask<HeardVerdict>> attempt = start_attempt(write)) {
-            co_await until(is_settled);
-            committer().await_write(resolve_write(grain_, write, *std::move(attempt), verdict));
-            co_await until(is_settled);
+        write.bytes.share();
+        write.expect_etag += committer().is_committing() ? 1U : 0U; // only with a planted bug
+        if (runtime.should_inject(bugs::omits_unchanged_write) && !is_last() &&
+            !grain_.incarnation().state().has_changed(Moment::mid_turn)) {
+            --write.expect_etag;
+        } else if (!is_last()) {
+            request_.writes.rows.push(to_handed_write(grain_, write));
         }
-        if (verdict->kind == TransactionVerdict::done) {
+        PolledTask<HeardVerdict> attempt =
+            is_last() ? commit_group(grain_, write, to_guests(request_.writes.rows),
+                                     request_.writes.unique_field)
+                      : await_verdict(grain_, forward(), hold_limit_of(request_));
+        co_await until(is_settled);
+        auto const verdict = std::make_shared<TransactionVerdict>();
+        committer().await_write(resolve_write(grain_, write, std::move(attempt), verdict));
+        co_await until(is_settled);
+        if (verdict->kind == done) {
             stored = std::move(write);
         } else if (stages) {
             turn.stage(nullptr);
         }
         co_return *verdict;
-    }
-
-    // Takes the bytes out of `write`. Returns nothing if the writes are too large.
-    std::optional<PolledTask<HeardVerdict>> start_attempt(StoreWrite& write)
-    {
-        write.expect_etag += committer().is_committing() ? 1U : 0U; // only with a planted bug
-        if (is_last()) {
-            StoreBytes bytes = std::exchange(write.bytes, {});
-            StoreWrite group = write;
-            group.bytes = std::move(bytes);
-            group.guests = to_guests(request_.writes.rows);
-            return commit_group(grain_, std::move(group), request_.writes.unique_field);
-        }
-        if (grain_.runtime().should_inject(bugs::omits_unchanged_write) &&
-            !grain_.incarnation().state().has_changed(Moment::mid_turn)) {
-            --write.expect_etag;
-        } else {
-            request_.writes.rows.push(to_handed_write(grain_, write));
-        }
-        write.bytes = {};
-        if (is_too_large()) {
-            return std::nullopt;
-        }
-        return await_verdict(grain_, forward(), hold_limit_of(request_));
     }
 
     GrainActivation& grain_;
@@ -358,6 +339,8 @@ struct Hold {
 };
 
 class TransactionsPart final : public TurnHolder, public Pooled {
+    using enum TransactionVerdict::Kind;
+
 public:
     explicit TransactionsPart(GrainActivation& grain) : grain_(grain) {}
 
@@ -424,10 +407,10 @@ public:
 
     PolledTask<> decide(GrainTurn& turn, TurnResult& result) override
     {
-        verdict_ = {TransactionVerdict::done};
+        verdict_ = {done};
         bool const is_transaction = turn_->is_initiator() && turn_->has_enlisted();
         if (AskError const* const error = result.outcome.refusal()) {
-            verdict_ = {TransactionVerdict::refused, *error};
+            verdict_ = {refused, *error};
         } else if (turn_->needs_hold(unique_columns_)) {
             if (turn_->is_initiator()) {
                 begin_request(turn);
@@ -437,7 +420,7 @@ public:
             co_await until([&] { return poll_hold(running); });
             verdict_ = final_verdict(running.take(), turn);
             end_hold(turn, result);
-            if (verdict_.kind != TransactionVerdict::done) {
+            if (verdict_.kind != done) {
                 span.fail(verdict_.error.name().view());
             }
         }
@@ -538,7 +521,7 @@ private:
         ReplySlot const* const slot = request.writes.reply.reply_slot();
         if (type.persist != Persist::turn || type.has_session || type.part_code != nullptr ||
             request.messages.is_empty() || slot == nullptr) {
-            return verdict_with(TransactionVerdict::failed, AskError::TransactionNotSupported{});
+            return TransactionVerdict{failed, {AskError::TransactionNotSupported{}}};
         }
         // The writes of a request from before a lossy failover may rest on lost commits.
         if (slot->is_abandoned() || grain_.phase() != Phase::running ||
@@ -552,10 +535,10 @@ private:
                 load_message(grain_.runtime(), message, protocols_of(*type.kind)).envelope;
         }
         if (next.message == nullptr) {
-            return verdict_with(TransactionVerdict::again, AskError::Unhandled{});
+            return TransactionVerdict{again, {AskError::Unhandled{}}};
         }
         if (grain_.parts.any([&](GrainPart& part) { return part.refuses(*next.message, *slot); })) {
-            return verdict_with(TransactionVerdict::failed, AskError::MailboxFull{});
+            return TransactionVerdict{failed, {AskError::MailboxFull{}}};
         }
         std::string const name = fmt::format("enlisted {:x}", checksum_of(message.bytes.view()));
         TurnWork const work{TurnCause::call, name,
@@ -564,7 +547,7 @@ private:
             return fmt::format("the enlisted message {} to", text_of_message(message));
         };
         if (ask_quarantine(grain_, next.attempt, work, describe) > AttemptVerdict::run) {
-            return verdict_with(TransactionVerdict::failed, AskError::ActorCrashed{});
+            return TransactionVerdict{failed, {AskError::ActorCrashed{}}};
         }
         return std::nullopt;
     }
@@ -654,7 +637,7 @@ private:
     // read the enlisted message, as it would for one that can read the post itself.
     TransactionVerdict final_verdict(TransactionVerdict verdict, GrainTurn const& turn)
     {
-        if (verdict.kind != TransactionVerdict::again || !turn_->is_initiator()) {
+        if (verdict.kind != again || !turn_->is_initiator()) {
             return verdict;
         }
         bool const is_post = turn.cause == TurnCause::post;
@@ -662,14 +645,13 @@ private:
             // After a race, the repetition finds the value that is taken. This is no race, so two
             // grains of the transaction have set the same value.
             if (holds<AskError::UniqueViolation>(verdict.error)) {
-                return {TransactionVerdict::refused, verdict.error};
+                return {refused, verdict.error};
             }
-            return {TransactionVerdict::failed,
-                    is_post ? AskError{AskError::ActorCrashed{}}
-                            : AskError{AskError::StorageFailed{.is_permanent = {true}}}};
+            return {failed, is_post ? AskError{AskError::ActorCrashed{}}
+                                    : AskError{AskError::StorageFailed{.is_permanent = {true}}}};
         }
         if (holds<AskError::Unhandled>(verdict.error) && !is_post) {
-            return verdict_with(TransactionVerdict::failed, AskError::TransactionNotSupported{});
+            return TransactionVerdict{failed, {AskError::TransactionNotSupported{}}};
         }
         return verdict;
     }
@@ -686,11 +668,10 @@ private:
     {
         using Ending = TurnResult::Ending;
         leave_hold();
-        if (verdict_.kind != TransactionVerdict::done) {
+        if (verdict_.kind != done) {
             result.outcome = TurnOutcome::refused(verdict_.error);
-            result.ending =
-                verdict_.kind == TransactionVerdict::refused ? Ending::decided : Ending::failed;
-            if (verdict_.kind == TransactionVerdict::again && turn_->is_initiator()) {
+            result.ending = verdict_.kind == refused ? Ending::decided : Ending::failed;
+            if (verdict_.kind == again && turn_->is_initiator()) {
                 result.ending = Ending::repeated;
                 result.repetition = std::move(turn.repetition);
                 pause_before(*result.repetition);
