@@ -32,6 +32,7 @@
 #include "rebalancing/load_balancer.hpp"
 #include "session/sessions.hpp"
 #include "store/runtime_rows.hpp"
+#include "transactions/transaction_messages.hpp"
 #include "wire/value_codec.hpp"
 #include "workflows/stored_workflow.hpp"
 #include "workflows/workflows.hpp"
@@ -317,14 +318,15 @@ Samples all_samples()
                         PastStep, JoinNotice, Reminder, CopyLocation, PreparedSession, LedgerEntry,
                         Member, ClusterSettings>();
     samples.add_requests<PostDelivery, PostReceipt, OutboxQuery, OutboxReport, DeadLetterCommand,
-                         WorkflowCommand, KeyedCall, ApiCall, ApiReply, ApiPoll, PollReply>();
+                         WorkflowCommand, KeyedCall, ApiCall, ApiReply, ApiPoll, PollReply,
+                         TransactionRequest, HandedWrites, TransactionVerdict>();
     samples.add_sums<TurnOutcome, janus::ExitReason, janus::AskError>();
     samples.add_enums<FrameKind, SignalFrame::What, MailboxFrame::State, GrainControl::Kind,
                       ExchangeFrame::Step, SessionFrame::Operation, ChildCommandFrame::What,
                       ActorReportFrame::What, InspectionFrame::Step, GrainPresence, Member::Status,
                       Member::Reason, PostKind, PostReceipt::Kind, WorkflowCommand::Action,
                       janus::StepKind, StepPhase, StuckCause, WorkKind, LedgerEntry::State,
-                      ApiOutcome>();
+                      ApiOutcome, TransactionVerdict::Kind>();
     add_messages(samples);
     add_other_documents(samples);
     return samples;
@@ -387,7 +389,7 @@ Declarations scan_runtime()
     for (char const* const folder :
          {"values/src/codec", "values/src/wire", "grains/src", "cluster/src", "libs/api/src",
           "libs/clients/src", "libs/groups/src", "libs/interop/src", "libs/posts/src",
-          "libs/queries/src", "libs/workflows/src", "tools/admin/src"}) {
+          "libs/queries/src", "libs/transactions/src", "libs/workflows/src", "tools/admin/src"}) {
         fs::path const path = fs::path(JANUS_SOURCE_DIR) / "runtime-lib" / folder;
         for (fs::directory_entry const& entry : fs::recursive_directory_iterator(path)) {
             if (entry.is_regular_file()) {

@@ -384,16 +384,30 @@ TEST_CASE("a held grain shows nothing, and settles after its hold limit", "[clus
     CHECK(bank.balances() == Balances{-1, 1});
 }
 
+TEST_CASE("a chain that outlasts the hold limit restarts no grain", "[cluster]")
+{
+    Bank bank(GENERATE(1u, 3u));
+    Script chain = deposit(7);
+    for (std::int64_t next = 8; next > 1; --next) {
+        chain.delay = milliseconds(300);
+        chain = pay(next, chain);
+    }
+    CHECK(bank.call(1, chain) == "-1");
+    CHECK(bank.stored(8).balance == 7);
+    CHECK(Bank::events("8 is activated") == 1);
+    CHECK(bank.count_of("settled") == 0);
+}
+
 TEST_CASE("the next activation of a killed participant waits for its verdict", "[cluster]")
 {
     Bank bank(GENERATE(1u, 3u));
     Script slow = deposit(1);
-    slow.delay = milliseconds(800);
+    slow.delay = milliseconds(400);
     bank.balances();
     bank.begin(1, pay(2, slow));
-    bank.pass(milliseconds(200));
+    bank.pass(milliseconds(100));
     bank.plain(3, {[](Teller&) { janus::grain<Teller>(1).kill(); }});
-    bank.pass(milliseconds(200));
+    bank.pass(milliseconds(100));
     CHECK(bank.call(1, nothing) == "-1");
     CHECK(Bank::events("1 is activated") == 2);
     CHECK(bank.balances() == Balances{-1, 1});

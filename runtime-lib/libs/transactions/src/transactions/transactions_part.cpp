@@ -83,7 +83,11 @@ class HeldTurn {
 public:
     HeldTurn(GrainActivation& grain, TransactionRequest request, bool is_initiator)
         : grain_(grain), request_(std::move(request)), is_initiator_(is_initiator)
-    {}
+    {
+        if (ReplySlot const* const slot = request_.writes.reply.reply_slot()) {
+            hold_deadline_ = milliseconds(slot->deadline) - default_ask_timeout; // see `forward`
+        }
+    }
 
     TransactionRequest& request() { return request_; }
     bool is_initiator() const { return is_initiator_; }
@@ -134,8 +138,8 @@ public:
             }
         }
         if (is_last() && (request_.writes.unique_field.is_empty() || is_workflow)) {
-            if (is_abandoned()) {
-                co_return {again};
+            if (is_late()) {
+                co_return {again, {AskError::Timeout{}}};
             }
             committer().add_guests(to_guests(request_.writes.rows));
             co_return {done};
@@ -152,11 +156,14 @@ private:
     Committer& committer() const { return grain_.incarnation().committer(); }
     bool is_last() const { return request_.messages.is_empty() && !request_.to_initiator; }
     bool is_busy() const { return grain_.has_unstored_turns() || grain_.cell().queue != nullptr; }
-    // The previous grain has then settled, so its write would fail this grain's whole commit.
-    bool is_abandoned() const
+    Duration time_left() const { return *hold_deadline_ - grain_.now(); }
+    // The write of a grain that has settled fails the whole commit, and restarts the committer. The
+    // second half of the hold is therefore left to the commit and the verdict.
+    bool is_late() const
     {
         ReplySlot const* const slot = request_.writes.reply.reply_slot();
-        return slot != nullptr && slot->is_abandoned();
+        return (slot != nullptr && slot->is_abandoned()) ||
+               (hold_deadline_ && time_left() * 2 < hold_limit_of(request_));
     }
 
     // The grain's own messages precede those that it has received with the request.
@@ -236,10 +243,11 @@ private:
     AwaitedReply<TransactionVerdict> forward()
     {
         WithoutCommit const at_once;
+        hold_deadline_ = hold_deadline_.value_or(grain_.now() + hold_limit_of(request_));
         TransactionRequest next = request_;
         request_.to_initiator = {};
         AwaitedReply<TransactionVerdict> reply(grain_.cell(), next.writes.reply,
-                                               hold_limit_of(next) + default_ask_timeout);
+                                               time_left() + default_ask_timeout);
         if (is_too_large()) {
             next.writes.reply.send(TransactionVerdict{failed, {AskError::TransactionTooLarge{}}});
             return reply;
@@ -267,10 +275,10 @@ private:
     PolledTask<TransactionVerdict> collect_writes()
     {
         grain_.runtime().get<TransactionMetrics>().events.increment("write_kept");
-        Countdown const limit(grain_.cell(), hold_limit_of(request_));
         AwaitedReply<HandedWrites> writes(grain_.cell(), request_.to_initiator, max_timer_delay);
         writes.let_finish();
         AwaitedReply<TransactionVerdict> reply = forward();
+        Countdown const limit(grain_.cell(), time_left());
         auto const has_writes = [&] { return writes.result() && writes.result()->is_ok(); };
         co_await until([&] { return has_writes() || reply.result() != nullptr; }, limit);
         if (!has_writes()) {
@@ -291,8 +299,8 @@ private:
         if (!runtime.should_inject(bugs::hands_over_early)) {
             co_await until(is_settled);
         }
-        if (is_abandoned()) {
-            co_return {again};
+        if (is_late()) {
+            co_return {again, {AskError::Timeout{}}};
         }
         bool const stages = turn.stage && !runtime.should_inject(bugs::stores_key_after_commit);
         if (stages) {
@@ -307,10 +315,7 @@ private:
         } else if (!is_last()) {
             request_.writes.rows.push(to_handed_write(grain_, write));
         }
-        PolledTask<HeardVerdict> attempt =
-            is_last() ? commit_group(grain_, write, to_guests(request_.writes.rows),
-                                     request_.writes.unique_field)
-                      : await_verdict(grain_, forward(), hold_limit_of(request_));
+        PolledTask<HeardVerdict> attempt = start_attempt(write);
         co_await until(is_settled);
         auto const verdict = std::make_shared<TransactionVerdict>();
         committer().await_write(resolve_write(grain_, write, std::move(attempt), verdict));
@@ -323,9 +328,20 @@ private:
         co_return *verdict;
     }
 
+    PolledTask<HeardVerdict> start_attempt(StoreWrite const& write)
+    {
+        if (is_last()) {
+            return commit_group(grain_, write, to_guests(request_.writes.rows),
+                                request_.writes.unique_field);
+        }
+        AwaitedReply<TransactionVerdict> reply = forward();
+        return await_verdict(grain_, std::move(reply), time_left());
+    }
+
     GrainActivation& grain_;
     TransactionRequest request_; // without the message of this turn
     bool const is_initiator_;
+    std::optional<Duration> hold_deadline_; // of all grains, from the first request on
     List<EnlistedMessage> enlisted_;
     std::vector<UniqueValue> unique_values_;
 };
