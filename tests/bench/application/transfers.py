@@ -41,6 +41,7 @@ class Load:
 
     def __init__(self, service, bank, route, seconds):
         self._service, self._bank, self._route, self._seconds = service, bank, route, seconds
+        self.longest_wait = 0  # for a response in the last measurement, in seconds
 
     def cost(self, rate=None):
         """Returns the CPU microseconds and the database's commits for each uniform transfer."""
@@ -80,7 +81,7 @@ class Load:
         if rate:
             delays = sorted(random.uniform(0, self._seconds) for _ in range(rate * self._seconds))
         requests = zip(delays, pairs)
-        count = 0
+        count = self.longest_wait = 0
 
         async def send_share(connection):
             nonlocal count
@@ -89,7 +90,9 @@ class Load:
                     await asyncio.sleep(before.seconds + delay - time.monotonic())
                 elif time.monotonic() > before.seconds + self._seconds:
                     return
+                start = time.monotonic()
                 await connection.request(f"GET /{self._route}/{payer}/{payee}")
+                self.longest_wait = max(self.longest_wait, time.monotonic() - start)
                 self._bank.changes[payer] -= 1
                 self._bank.changes[payee] += 1
                 count += 1
@@ -115,6 +118,7 @@ def measure(start, bank, route, seconds):
             "per second, uniform": load.rate(uniform),
             "per second, one account in 80 %": load.rate(one_hot_account),
             "per second, Zipf 1.5": load.rate(zipf),
+            "longest wait in ms, Zipf 1.5": 1000 * load.longest_wait,
         }
 
 

@@ -9,8 +9,10 @@ sys.path.append(str(Path(__file__).resolve().parents[2] / "harness"))
 import group_workload
 import history
 import linearizability
+import transaction_workload
 import transfers
 from history import Call
+from transaction_workload import Request
 from transfers import Statement, Transfer
 
 APPEND_7 = ["call append 0 7", "done append 0 7 1"]
@@ -131,6 +133,30 @@ class Transfers(unittest.TestCase):
         self.assertIn("transfer of 1 ", self.check(*whole))
         self.assertIn("is -1 instead of 0", self.check("-3;1 2 10;;10", "2;;2;", losable=[1]))
         self.assertIn("is 1 instead of 0", self.check("-2;2 10;;10", "3;;1 2;", losable=[1]))
+
+
+class Transactions(unittest.TestCase):
+    def test_a_transfer_is_in_all_its_accounts_once_or_is_lost_whole(self):
+        def check(payer, payee, loss_time=0):
+            requested = [Request(1, ["a", "b"], start=1, is_accepted=True)]
+            requested.append(Request(10, ["a", "b"], start=1, is_accepted=False))
+            entries = {"a": payer, "b": payee}
+            return list(transaction_workload.transfer_violations(requested, entries, loss_time))
+
+        self.assertFalse(check([1], [1]) or check([], [], loss_time=2))
+        for payer, payee in ([], []), ([1], []), ([1, 1], [1, 1]), ([1, 10], [1]):
+            self.assertTrue(check(payer, payee))
+        self.assertTrue(check([1], [], loss_time=2))
+
+    def test_a_name_has_one_user_at_a_time(self):
+        def check(second_gets_it, final_names):
+            history = [(1, "u", "ann"), (5, "u", "anna"), (second_gets_it, "v", "ann")]
+            renames = [Request(0, [user], name, at, at + 1, True) for at, user, name in history]
+            return " ".join(transaction_workload.name_violations(renames, final_names, 0))
+
+        self.assertEqual("", check(4, {"u": "anna", "v": "ann"}))
+        self.assertIn("at the same time", check(3, {"u": "anna", "v": "ann"}))
+        self.assertIn("2 users have the name", check(4, {"u": "ann", "v": "ann"}))
 
 
 class Recovery(unittest.TestCase):
