@@ -13,6 +13,7 @@
 #include <janus/detail/node/not_simulable.hpp>
 #include <janus/values/print.hpp>
 
+#include "activation/grain_types.hpp"
 #include "program/declared_options.hpp"
 #include "program/job_runner.hpp"
 #include "seams/processes.hpp"
@@ -266,6 +267,9 @@ private:
         made.nodes = settings_.nodes;
         made.faults = plan_.kinds;
         made.faults.always = true;
+        if (std::ranges::any_of(program_grain_types(), &GrainType::is_atomic)) {
+            made.faults.set("shard", false); // such a program refuses to start on Citus
+        }
         made.thresholds =
             plan_.kinds.is_empty() ? DrawnThresholds::none : DrawnThresholds::invisible;
         made.schedule = plan_.schedule;
