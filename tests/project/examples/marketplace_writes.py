@@ -12,7 +12,7 @@ from processes import Process, expect, expect_equal, wait_until
 
 ORDERS = 5
 # The server also prunes and splits pages, so this bound is a tenth above the usual value.
-MAX_LOG_BYTES = 16_400
+MAX_LOG_BYTES = 10_900
 
 
 class Provider(http.server.BaseHTTPRequestHandler):
@@ -86,7 +86,7 @@ for order in range(1, ORDERS + 1):
 lowest = {name: min(cost[name] for cost in costs) for name in costs[0]}
 print(costs)
 log_bytes = lowest.pop("log")
-expect_equal([lowest[f"writes of {grain}"] for grain in ("Cart", "Order", "Product")], [4, 6, 4])
+expect_equal([lowest[f"writes of {grain}"] for grain in ("Cart", "Order", "Product")], [4, 4, 4])
 # The last snapshot may still hold the order's two posts, which a later change removes.
 expect(lowest["bytes of an ended Order"] <= 1_350, f"an order takes too much space: {costs}")
 expect(log_bytes <= MAX_LOG_BYTES, f"an order writes too much to the log: {costs}")
