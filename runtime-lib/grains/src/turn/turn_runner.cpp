@@ -309,6 +309,36 @@ void run_read_only_turn(GrainActivation& grain, GrainTurn turn)
     run_to_end(start_turn(grain, std::move(turn)));
 }
 
+void begin_pause(GrainActivation& grain, TurnRepetition& repetition, Duration time)
+{
+    repetition.pause.emplace(grain.cell(), time);
+    repetition.turns_begun = grain.incarnation().state().turns_begun;
+    repetition.place = grain.incarnation().scheduler().taken_messages();
+    absorb(grain.cell());
+    for (Envelope const* next = grain.cell().queue; next != nullptr; next = next->next) {
+        ++repetition.place;
+    }
+}
+
+// A grain that has begun no turn during the pause may take no message until this one has run, for
+// example because its outbox is full.
+bool continue_pause(GrainContext const& grain, std::unique_ptr<TurnRepetition> const& repetition)
+{
+    if (!repetition || !repetition->pause->has_ended()) {
+        return repetition != nullptr;
+    }
+    Incarnation& incarnation = activation_of(grain.cell()).incarnation();
+    std::uint32_t const taken = incarnation.scheduler().taken_messages();
+    std::uint32_t const begun = incarnation.state().turns_begun;
+    if (grain.cell().queue == nullptr ||
+        static_cast<std::int32_t>(taken - repetition->place) >= 0 ||
+        std::exchange(repetition->turns_begun, begun) == begun) {
+        return false;
+    }
+    repetition->pause.emplace(grain.cell(), milliseconds(1));
+    return true;
+}
+
 AttemptVerdict ask_quarantine(GrainContext const& grain, Attempt& attempt, TurnWork const& work,
                               std::function<std::string()> const& describe)
 {

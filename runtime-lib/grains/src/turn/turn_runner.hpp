@@ -54,13 +54,15 @@ struct TurnRepetition {
     std::uint32_t refused_writes = 0;
     bool has_lost_node = false;
     std::optional<Countdown> pause = {}; ///< Wakes the grain's cell.
+    std::uint32_t place = 0;             ///< The `taken_messages` after which the next run is due.
+    std::uint32_t turns_begun = 0;       ///< When the pause was last extended.
 };
 
-/// Returns true while a message must wait for its next run. Other messages may pass it meanwhile.
-inline bool is_pausing(std::unique_ptr<TurnRepetition> const& repetition)
-{
-    return repetition && repetition->pause && !repetition->pause->has_ended();
-}
+/// Makes a message wait for `time`, and for the messages that are in the mailbox now. Repetitions
+/// would otherwise keep out the very transaction for whose end they wait.
+void begin_pause(GrainActivation& grain, TurnRepetition& repetition, Duration time);
+/// Returns true if a message must still wait for its next run. The cell is then woken later.
+bool continue_pause(GrainContext const& grain, std::unique_ptr<TurnRepetition> const& repetition);
 
 /// How the code of a turn has ended.
 struct TurnResult {

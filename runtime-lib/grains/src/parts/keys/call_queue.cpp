@@ -88,7 +88,7 @@ public:
         }
         for (auto next = parked_.begin(), later = calls_.begin(); next != parked_.end();) {
             if (auto const call = next++; !call->attempt.is_waiting() &&
-                                          !is_pausing(call->repetition) &&
+                                          !continue_pause(grain_, call->repetition) &&
                                           !follows_repeated_call(*call)) {
                 calls_.splice(later, parked_, call);
             }

@@ -63,7 +63,7 @@ void PostReceiver::prepare_turn()
         turns_since_unparking_ = 0;
         for (auto next = parked_.begin(); next != parked_.end();) {
             if (auto const delivery = next++;
-                !delivery->attempt.is_waiting() && !is_pausing(delivery->repetition)) {
+                !delivery->attempt.is_waiting() && !continue_pause(grain_, delivery->repetition)) {
                 parked_by_sender_.remove(delivery->sender);
                 deliveries_.splice(deliveries_.end(), parked_, delivery);
             }
