@@ -173,7 +173,7 @@ workflows: posts queries
 archives: values codec wire
 transport: platform seams message
 membership: values codec seams message task wire store grain peer
-placement: values seams observe message actor task store grain peer membership
+placement: values codec seams observe message actor task store schema grain peer membership
 rebalancing: values message task grain peer membership placement
 group: values seams scheduler message actor wire node peer membership roles
 session: values codec seams message actor task store grain peer membership placement
@@ -189,7 +189,7 @@ jwt: values scheduler message actor task wire node net http encoding
 api: values codec json encoding seams observe message actor task wire node store grain net http
 otlp: values codec seams observe spans encoding json transport net http
 sim: values seams scheduler message actor store grain supervision peer membership placement node
-sim: codec task wire session roles program spans foreign posts queries workflows
+sim: codec task wire session roles program spans foreign posts queries workflows transactions
 node: values platform seams observe memory scheduler message actor task wire supervision
 roles: values platform seams message actor wire supervision node grain transport peer membership
 roles: placement rebalancing session store

@@ -166,7 +166,7 @@ TEST_CASE("only activations and drains fall back to an unsuitable host", "[clust
                   [&](Member const& one) { return one.id == placement.lease.holder(); });
     janus::detail::NodeId const older = view.members.at(0).id;
     auto const choose = [&](PlacementReason reason) {
-        return placement.chooser.choose(view, {type, 0, 2, reason});
+        return placement.chooser.choose(view, {type, 0, {2}, reason});
     };
     CHECK(choose(PlacementReason::activation) == older);
     CHECK(choose(PlacementReason::drain) == older);

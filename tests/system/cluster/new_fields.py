@@ -51,7 +51,7 @@ new = start("newer", "new")
 wait_until(lambda: fetch(f"{old.url}/host/cat") == "newer", "an active grain is handed over")
 expect("level: 7" in fetch(f"{new.url}/cart/ann"), "the copy of a session has lost the level")
 for owner in "dan", "eve":
-    expect("level: 7" in fetch(f"{new.url}/items/{owner}"), f"a reply of {owner} has lost the level")
+    expect("level: 7" in fetch(f"{new.url}/items/{owner}"), f"{owner} has sent no level")
 expect_equal(fetch(f"{old.url}/share/eve/cat")[:2], "Ok")
 wait_until(lambda: fetch(f"{new.url}/items/cat").count("sword") == 3, "the post of a copy arrives")
 

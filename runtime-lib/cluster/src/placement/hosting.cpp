@@ -67,7 +67,6 @@ void Hosting::load(StoreKey key, Store::Loaded done)
 {
     ownership_->revision =
         std::max(ownership_->revision, type_.revision); // any activation may write
-    has_own_layouts_ = true;
     Store& store = context_.placement.host.store();
     if (row_ != nullptr) {
         return done(std::move(*std::exchange(row_, nullptr)));
@@ -88,10 +87,9 @@ void Hosting::note_row(StoreRow const& row)
 {
     is_stored_ = row.has_fields();
     ownership_->newer_layouts.reset();
-    std::string_view const layout = is_stored_ ? layout_in_trailer(row.bytes) : "";
-    has_own_layouts_ = is_stored_ && layout == StateVersion::of(type_).fields;
-    if (is_stored_ && !has_own_layouts_) {
-        note_version({row.revision, layout});
+    has_own_layouts_ = false;
+    if (is_stored_) {
+        note_version({row.revision, layout_in_trailer(row.bytes)});
     }
 }
 
@@ -99,7 +97,9 @@ void Hosting::note_row(StoreRow const& row)
 // default. A grain that is handed over for no reason loses nothing.
 void Hosting::note_version(StateVersion found)
 {
-    if (found.revision < type_.revision || !found.has_fields_unknown_to(StateVersion::of(type_))) {
+    StateVersion const own = StateVersion::of(type_);
+    has_own_layouts_ = has_own_layouts_ || found.fields == own.fields;
+    if (found.revision < type_.revision || !found.has_fields_unknown_to(own)) {
         return;
     }
     ownership_->revision = std::max(ownership_->revision, found.revision);
@@ -332,6 +332,7 @@ void Hosting::report_if_activated()
     is_activating_ = false;
     arrived_state_.reset();
     stored_revision_ = ownership_->revision;
+    has_own_layouts_ = true;
     context_.runtime().get<ActivationTrials>().on_success(context_.grain,
                                                           std::exchange(is_stored_, true));
     for (NodeId const member : std::exchange(failed_on_, {})) {
@@ -347,9 +348,12 @@ NodeId Hosting::choose_trial_target(std::optional<Duration> waited)
         context_.placement.host.is_stopping()) {
         return 0;
     }
-    // The failed activation has stored nothing, so the row need not have this program's layouts.
-    StateVersion const version =
-        ownership_->newer_layouts ? version_with(stored_revision_) : StateVersion{stored_revision_};
+    // A member that is too old for the state would hand the grain straight back. The activation
+    // may have failed before it has read the session.
+    StateVersion version = version_with(stored_revision_);
+    if (version.session.empty()) {
+        version.session = StateVersion::of(type_).session;
+    }
     return context_.runtime().get<ActivationTrials>().on_failure(
         context_.placement, {context_.grain, is_stored_, version, failed_on_, waited});
 }

@@ -36,13 +36,12 @@ public:
     /// `row` must name this node as its owner.
     Ownership(RouteContext const& context, StoreRow const& row)
         : owner(row.owner), epoch(row.epoch), revision(row.revision),
-          generation_(address_of(context.cell()).generation), type_(context.grain.type()),
-          hosted_(context.placement.hosted)
+          generation_(address_of(context.cell()).generation),
+          hosted_(context.placement.hosted.add(generation_, context.grain.type()))
     {
         JANUS_ASSERT(owner == context.self);
-        hosted_.add(generation_, type_);
     }
-    ~Ownership() override { hosted_.remove(generation_, type_); }
+    ~Ownership() override { hosted_.list.remove(generation_, hosted_); }
     Ownership(Ownership const&) = delete;
     Ownership& operator=(Ownership const&) = delete;
 
@@ -66,8 +65,7 @@ public:
 
 private:
     std::uint32_t const generation_;
-    GrainType const& type_;
-    HostedGrains& hosted_;
+    HostedGrains::TypeCount& hosted_;
 };
 
 /// A migration from its request until its end.

@@ -19,16 +19,18 @@ constexpr std::size_t max_remembered_outsiders = 128;
 
 // -- the hosted grains
 
-void HostedGrains::add(std::uint32_t generation, GrainType const& type)
+HostedGrains::TypeCount& HostedGrains::add(std::uint32_t generation, GrainType const& type)
 {
     LockGuard const guard(lock_);
     auto& block = blocks_[generation / block_size];
     JANUS_ASSERT(!block.test(generation % block_size));
     block.set(generation % block_size);
-    ++counts_[type.name];
+    TypeCount& count = counts_.try_emplace(type.name, TypeCount{*this}).first->second;
+    ++count.grains;
+    return count;
 }
 
-void HostedGrains::remove(std::uint32_t generation, GrainType const& type)
+void HostedGrains::remove(std::uint32_t generation, TypeCount& count)
 {
     LockGuard const guard(lock_);
     auto const block = blocks_.find(generation / block_size);
@@ -36,7 +38,7 @@ void HostedGrains::remove(std::uint32_t generation, GrainType const& type)
     if (block->second.reset(generation % block_size).none()) {
         blocks_.erase(block);
     }
-    --counts_[type.name];
+    --count.grains;
 }
 
 std::vector<std::uint32_t> HostedGrains::next(std::uint32_t& cursor, std::size_t limit)
@@ -63,7 +65,11 @@ std::vector<std::uint32_t> HostedGrains::next(std::uint32_t& cursor, std::size_t
 std::map<std::string_view, std::int64_t> HostedGrains::counts()
 {
     LockGuard const guard(lock_);
-    return counts_;
+    std::map<std::string_view, std::int64_t> by_type;
+    for (auto const& [type, count] : counts_) {
+        by_type[type] = count.grains;
+    }
+    return by_type;
 }
 
 std::int64_t HostedGrains::total()
@@ -71,7 +77,7 @@ std::int64_t HostedGrains::total()
     LockGuard const guard(lock_);
     std::int64_t sum = 0;
     for (auto const& [type, count] : counts_) {
-        sum += count;
+        sum += count.grains;
     }
     return sum;
 }
@@ -140,8 +146,11 @@ bool Placement::has_mixed_unique_indexes(GrainType const& type)
     std::string const own = detail::unique_signature(type.exposed->view);
     auto const view = membership();
     return std::ranges::any_of(view->members, [&](Member const& member) {
-        return member.is_live() && member.revision_of(type.name) != 0 &&
-               member.program.unique_signature_of(type.name) != own;
+        std::string_view signature;
+        for (auto const& [name, its_signature] : member.program.unique_signatures) {
+            signature = name.view() == type.name ? its_signature.view() : signature;
+        }
+        return member.is_live() && member.revision_of(type.name) != 0 && signature != own;
     });
 }
 

@@ -52,10 +52,16 @@ private:
 /// whether they are active or not. It identifies them by their generations. It is thread-safe.
 class HostedGrains {
 public:
-    /// Lists a grain, which must not be listed yet.
-    void add(std::uint32_t generation, GrainType const& type);
+    /// Counts the grains of one type, and lives as long as its `list`.
+    struct TypeCount {
+        HostedGrains& list;
+        std::int64_t grains = 0;
+    };
+
+    /// Lists a grain, which must not be listed yet. `remove` needs the result.
+    TypeCount& add(std::uint32_t generation, GrainType const& type);
     /// Removes a grain, which must be listed.
-    void remove(std::uint32_t generation, GrainType const& type);
+    void remove(std::uint32_t generation, TypeCount& count);
     /// Returns up to `limit` generations after `cursor`, and advances the cursor. A cursor starts
     /// at 0, and returns to 0 after the last grain.
     std::vector<std::uint32_t> next(std::uint32_t& cursor, std::size_t limit);
@@ -69,7 +75,7 @@ private:
 
     Lock lock_;
     std::map<std::uint32_t, std::bitset<block_size>> blocks_; // by generation / block_size
-    std::map<std::string_view, std::int64_t> counts_;
+    std::map<std::string_view, TypeCount> counts_;
 };
 
 /// Returns the members that scan the store for overdue rows of the type, each for a part of the

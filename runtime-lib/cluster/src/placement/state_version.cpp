@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include <janus/store.hpp>
+
 #include "activation/grain_types.hpp"
 #include "schema/state_types.hpp"
 
@@ -54,11 +56,12 @@ StateVersion StateVersion::of(GrainType const& type)
     return {type.revision, types->encoded_fields, types->encoded_session};
 }
 
-// A higher revision may have dropped a field on purpose, in a `migrate` step.
+// A higher revision may have dropped a field on purpose, in a `migrate` step. A grain without
+// stored fields has no revision, but it may have a session.
 bool StateVersion::is_known_to(Member const& member, GrainType const& type) const
 {
     std::uint32_t const known = member.revision_of(type.name);
-    if (known != revision) {
+    if (known != revision && revision != no_fields_revision) {
         return known > revision;
     }
     return !has_fields_unknown_to({known, layout_in(member.program.state_layouts, type),
