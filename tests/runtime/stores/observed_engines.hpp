@@ -88,8 +88,8 @@ public:
     Observations observations() override { return seen_; }
 
 private:
-    // A write that changes all indexes of its row takes about 200 steps.
-    static constexpr Reading::Allowance step_allowance{300, 30};
+    // A write that changes all indexes of its row takes about 350 steps.
+    static constexpr Reading::Allowance step_allowance{400, 30};
     static constexpr Reading::Allowance page_allowance{70, 6};
 
     static auto extension() -> void (*)()

@@ -7,7 +7,6 @@
 #include "store/purging.hpp"
 #include "store/runtime_rows.hpp"
 #include "store/store_engine.hpp"
-#include "store/view/unique_values.hpp"
 #include "views/sample_view.hpp"
 
 namespace rows_read_test {
@@ -491,9 +490,13 @@ private:
     void backfill()
     {
         step("check a value before its unique index is built", 1, [&] {
-            CHECK(sample_view::try_request(
-                      *store_, unique_check_request(indexed, {by_pair, {"Oslo"s, middle}}))
-                      .refusal == ViewResult::Refusal::not_ready);
+            SelectPage const page{.index = by_pair,
+                                  .equals = middle,
+                                  .limit = 1,
+                                  .leading = {"Oslo"s},
+                                  .purpose = SelectPage::Purpose::unique_check};
+            CHECK(sample_view::try_request(*store_, {indexed, page}).refusal ==
+                  ViewResult::Refusal::not_ready);
         });
         Keys const keys = new_keys(unfilled.type, group_size);
         load(keys);

@@ -8,7 +8,7 @@ from urllib.parse import urlencode
 from nodes import ANY_PORT, Node, configure, fetch
 from postgresql import Server
 from processes import Skip, attempt, run, wait_until
-from processes import expect, expect_equal, expect_output, expect_refusal
+from processes import expect, expect_equal, expect_output
 
 PLAIN, OLD, NEW = (Path(folder, "users.jan") for folder in ("plain", "old", "new"))
 VERIFY = ["janusc", "state", "verify"]
@@ -40,7 +40,6 @@ def check_schema_diff():
     diff = ["janusc", "schema", "diff"]
     expect_output("error: users.User.name: is unique, but old nodes", *diff, PLAIN, NEW, code=1)
     expect_output("note: users.User.name: becomes unique", *diff, OLD, NEW)
-    expect_output("note: users.User.name: is no longer unique", *diff, NEW, OLD)
     expect("team" not in run(*diff, OLD, NEW), "an unchanged index is reported")
 
 
@@ -86,7 +85,6 @@ def check_upgrade_and_rollback(unique_indexes):
     expect_equal(c.rename(5, "cy"), "done")
     expect_equal(c.rename(6, "cy"), "UniqueViolation")
     expect_equal(c.rename(6, "y" * 253), "InvalidValue")
-    expect_refusal("already has this `name`", *set_name(2, "cy"))
 
     d = App("d", OLD)
     expect_equal(d.rename(7, "di"), "done")

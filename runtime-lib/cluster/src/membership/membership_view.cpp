@@ -90,22 +90,6 @@ std::string_view Member::reason_text() const
     return reason < texts.size() ? texts[reason] : "unknown";
 }
 
-void MemberProgram::add_unique_signature(std::string_view type, std::string_view signature)
-{
-    actors.push(String(fmt::format("@unique {}\n{}", type, signature)));
-}
-
-std::string_view MemberProgram::unique_signature_of(std::string_view type) const
-{
-    std::string const prefix = fmt::format("@unique {}\n", type);
-    for (String const& entry : actors) {
-        if (entry.view().starts_with(prefix)) {
-            return entry.view().substr(prefix.size());
-        }
-    }
-    return {};
-}
-
 std::uint32_t Member::revision_of(std::string_view type) const
 {
     for (auto const& [known, revision] : program.types) {

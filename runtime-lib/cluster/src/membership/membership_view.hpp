@@ -127,20 +127,18 @@ std::string describe_gaps(ReachReport const& report);
 struct MemberProgram {
     List<std::tuple<String, std::uint32_t>> types; // hostable grain types and their revisions
     /// The signatures of the actor types that it can start, and the names of the services that its
-    /// optional libraries run. It also has what `add_unique_signature` adds.
+    /// optional libraries run.
     List<String> actors;
     /// The encoded layouts of the stored fields and of the session, by the name of the grain type.
     List<std::tuple<String, Bytes>> state_layouts = {};
     List<std::tuple<String, Bytes>> session_layouts = {};
+    /// The `unique_signature` of each grain type that has unique indexes, by the type's name.
+    List<std::tuple<String, String>> unique_signatures = {};
     NewerFields newer = {};
 
-    /// Records the `unique_signature` of a grain type that has unique indexes.
-    void add_unique_signature(std::string_view type, std::string_view signature);
-    /// Returns that signature, or an empty string.
-    std::string_view unique_signature_of(std::string_view type) const;
-
     friend bool operator==(MemberProgram const&, MemberProgram const&) = default;
-    JANUS_NUMBERED_FIELDS_AND_NEWER(types, actors, state_layouts, session_layouts)
+    JANUS_NUMBERED_FIELDS_AND_NEWER(types, actors, state_layouts, session_layouts,
+                                    unique_signatures)
 };
 
 /// One membership of a node, from its application until it has left or died.

@@ -125,7 +125,8 @@ void ClusterNetwork::list_hostable_types(Member& self, GrainHost& host) const
             announce_type(self.program, *type);
         }
         if (type->exposed != nullptr && type->exposed->view.has_unique_index()) {
-            self.program.add_unique_signature(type->name, unique_signature(type->exposed->view));
+            self.program.unique_signatures.push(
+                {String(type->name), String(unique_signature(type->exposed->view))});
         }
     }
     for (ActorType const* const type : actor_types(host.runtime().types)) {

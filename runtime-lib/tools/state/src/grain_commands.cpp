@@ -17,15 +17,11 @@
 #include "codec/change_log.hpp"
 #include "commands.hpp"
 #include "commit/grain_state.hpp"
-#include "damaged_rows.hpp"
 #include "delivery/stored_message.hpp"
 #include "delivery/stored_posts.hpp"
 #include "schema/schema.hpp"
 #include "schema/state_json.hpp"
 #include "schema/state_types.hpp"
-#include "schema_diff.hpp"
-#include "store/view/columns.hpp"
-#include "store/view/unique_values.hpp"
 #include "store_census.hpp"
 #include "workflows/stored_workflow.hpp"
 
@@ -373,28 +369,6 @@ int get(Command const& command)
     return 0;
 }
 
-namespace {
-
-// The tool writes no columns, so the database would refuse a duplicate only in the backfill, and
-// queries would then be NotReady. Without a valid index, any value is accepted.
-void refuse_taken_values(Command const& command, StoreKey const& key, GrainView const& view,
-                         std::vector<detail::UniqueValue> const& values)
-{
-    for (detail::UniqueValue const& value : values) {
-        for (auto const& row :
-             command.store.use_view(detail::unique_check_request(view, value)).rows) {
-            if (row.key != key.key) {
-                throw Problem(
-                    fmt::format("{} {} already has this `{}`, which must be unique", key.type,
-                                text_of(json_of_damaged_key(command, {key.type, row.key})),
-                                detail::field_list(view.indexes[value.index])));
-            }
-        }
-    }
-}
-
-} // namespace
-
 int set(Command const& command)
 {
     Words const words = command.words;
@@ -423,15 +397,10 @@ int set(Command const& command)
         throw Problem("the state was written by another version of the program; let the newest "
                       "version store it first");
     }
-    SchemaView const exposed(schema);
-    detail::ColumnValues const before = exposed.values_of(key, row);
     if (detail::fold_changes(row.bytes += edit.change) == detail::Folded::damaged) {
         throw Problem(fmt::format("the grain has not stored '{}' yet; set that struct as a whole",
                                   name.substr(0, name.rfind('.'))));
     }
-    refuse_taken_values(
-        command, key, exposed.view(),
-        detail::new_unique_values(exposed.view(), before, exposed.values_of(key, row)));
     row.layout = edit.layout;
     row.stored_at = RowTime(command.store.clock().wall_time());
     command.store.write({&key, 1}, {&row, 1});

@@ -468,12 +468,6 @@ std::vector<StoreRow> OpenStore::own(Keys keys, Purpose purpose)
     return rows;
 }
 
-detail::ViewResult OpenStore::use_view(detail::ViewRequest const& request)
-{
-    return all_at_once<detail::ViewResult>(
-        1, [&](std::size_t, auto done) { store_->features().views->use_view(request, done); })[0];
-}
-
 void OpenStore::write(Keys keys, std::span<StoreRow const> rows)
 {
     detail::RealRandom random;

@@ -16,7 +16,6 @@
 #include "seams/node_clock.hpp"
 #include "store/member_table.hpp"
 #include "store/store_engine.hpp"
-#include "store/view/view_request.hpp"
 
 namespace janus::tool {
 
@@ -74,9 +73,6 @@ public:
     std::vector<StoreRow> own(Keys keys, Purpose purpose = Purpose::edit);
     /// Writes changed copies of rows that `own` has returned.
     void write(Keys keys, std::span<StoreRow const> rows);
-
-    /// Returns the result of `StoreViews::use_view`, also if it has failed.
-    detail::ViewResult use_view(detail::ViewRequest const& request);
 
     /// Makes all later reads see the store as it was at one moment. Nothing may be written then.
     void read_from_snapshot();

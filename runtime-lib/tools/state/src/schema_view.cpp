@@ -78,12 +78,6 @@ ViewColumn const* column_named(GrainView const& view, std::string_view name)
     return found == view.columns.end() ? nullptr : &*found;
 }
 
-ViewIndex const* counterpart_in(GrainView const& view, ViewIndex const& index)
-{
-    auto const found = detail::find_index(view, detail::query_name(index));
-    return found ? &view.indexes[*found] : nullptr;
-}
-
 // Returns whether the rows that old nodes write have the column where an index of `newer` reads it.
 bool is_written_by(GrainView const& older, GrainView const& newer, ViewColumn const& column)
 {
@@ -93,70 +87,40 @@ bool is_written_by(GrainView const& older, GrainView const& newer, ViewColumn co
            detail::indexed_name(older, *earlier) == detail::indexed_name(newer, column);
 }
 
-// Returns what it means that `index` is new or has changed, or nothing if it is unchanged.
-std::optional<Difference> change_of_index(Schema const& before, GrainView const& older,
-                                          GrainView const& newer, ViewIndex const& index)
+// Reports what it means that `index` is new or has changed.
+void compare_index(Schema const& before, GrainView const& older, GrainView const& newer,
+                   ViewIndex const& index, std::vector<Difference>& all)
 {
+    std::string const name = detail::query_name(index);
+    std::string const place = fmt::format("{}.{}", newer.type, name);
+    std::optional<std::size_t> const earlier = detail::find_index(older, name);
     Layout const old_state = before.state();
     bool is_written = true;
-    bool has_same_origins = true;
+    bool is_kept = earlier.has_value();
     bool has_new_field = false;
     for (std::size_t const at : detail::columns_of(newer, index)) {
         ViewColumn const& column = newer.columns[at];
         is_written = is_written && is_written_by(older, newer, column);
-        has_same_origins = has_same_origins && is_written &&
-                           column_named(older, column.name)->origin == column.origin;
-        has_new_field =
-            has_new_field || (column.role == ColumnRole::field && column.stored_as == 0 &&
-                              Type(old_state).find_named(column.name) == nullptr);
+        is_kept =
+            is_kept && is_written && column_named(older, column.name)->origin == column.origin;
+        has_new_field |= column.role == ColumnRole::field && column.stored_as == 0 &&
+                         Type(old_state).find_named(column.name) == nullptr;
     }
-    std::string const name = detail::query_name(index);
-    std::string const place = fmt::format("{}.{}", newer.type, name);
-    ViewIndex const* const earlier = counterpart_in(older, index);
     if (index.is_unique && !is_written && !has_new_field) {
-        return Difference{true, place,
-                          "is unique, but old nodes do not index its values, so no new node could "
-                          "set one until the last old node has left; release this version with "
-                          "`@index` in place of `@unique` first"};
+        all.push_back({true, place,
+                       "is unique, but old nodes do not index its values, so no new node could set "
+                       "one until the last old node has left; release this version with `@index` "
+                       "in place of `@unique` first"});
+    } else if (!is_kept) {
+        all.push_back({false, place,
+                       fmt::format("gets a new index; `by_{}` fails with NotReady until all stored "
+                                   "grains are in it",
+                                   name)});
     }
-    if (earlier == nullptr || !has_same_origins) {
-        return Difference{false, place,
-                          fmt::format("gets a new index; `by_{}` fails with NotReady until all "
-                                      "stored grains are in it{}",
-                                      name,
-                                      index.is_unique ? ", as do turns that set a value" : "")};
-    }
-    if (index.is_unique && !earlier->is_unique) {
-        return Difference{
-            false, place,
-            "becomes unique; turns that set a value fail with NotReady while stored "
-            "grains share one, and afterwards a duplicate fails with StorageFailed on "
-            "an old node"};
-    }
-    return std::nullopt;
-}
-
-void compare_indexes(Schema const& before, GrainView const& older, GrainView const& newer,
-                     std::string const& type, std::vector<Difference>& all)
-{
-    for (ViewIndex const& index : newer.indexes) {
-        if (std::optional<Difference> change = change_of_index(before, older, newer, index)) {
-            all.push_back(*std::move(change));
-        }
-    }
-    for (ViewIndex const& index : older.indexes) {
-        std::string const name = detail::query_name(index);
-        ViewIndex const* const later = counterpart_in(newer, index);
-        if (later == nullptr) {
-            all.push_back(
-                {false, type + '.' + name,
-                 fmt::format("loses its index; `by_{}` may fail on old nodes during the upgrade",
-                             name)});
-        } else if (index.is_unique && !later->is_unique) {
-            all.push_back({false, type + '.' + name,
-                           "is no longer unique; a duplicate fails with StorageFailed until the "
-                           "last old node has left"});
-        }
+    if (index.is_unique && !(earlier && older.indexes[*earlier].is_unique)) {
+        all.push_back({false, place,
+                       "becomes unique; setting a value fails with NotReady until the index is "
+                       "built, and a duplicate then fails with StorageFailed on an old node"});
     }
 }
 
@@ -294,7 +258,18 @@ void compare_views(Schema const& before, Schema const& now, std::vector<Differen
                                  : "its type, stored name or `migrate` steps"));
         }
     }
-    compare_indexes(before, older.view(), newer.view(), now.name(), all);
+    for (ViewIndex const& index : newer.view().indexes) {
+        compare_index(before, older.view(), newer.view(), index, all);
+    }
+    for (ViewIndex const& index : older.view().indexes) {
+        if (std::string const name = detail::query_name(index);
+            !detail::find_index(newer.view(), name)) {
+            all.push_back(
+                {false, now.name() + '.' + name,
+                 fmt::format("loses its index; `by_{}` may fail on old nodes during the upgrade",
+                             name)});
+        }
+    }
     bool const keeps_view = older.view().name == newer.view().name;
     for (ViewColumn const& column : older.view().columns) {
         ViewColumn const* const later = column_named(newer.view(), column.name);

@@ -28,8 +28,8 @@
 #include "store/purging.hpp"
 #include "store/runtime_rows.hpp"
 #include "store/store_engine.hpp"
-#include "store/view/unique_values.hpp"
 #include "store_census.hpp"
+#include "transactions/unique_values.hpp"
 
 namespace janus::tool {
 

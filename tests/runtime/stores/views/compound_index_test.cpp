@@ -4,7 +4,6 @@
 
 #include "../providers.hpp"
 #include "sample_view.hpp"
-#include "store/view/unique_values.hpp"
 
 namespace sample_view {
 
@@ -127,7 +126,7 @@ TEMPLATE_TEST_CASE("a unique index is built only over complete rows without dupl
     update_schema(*store, compound);
     ColumnValue const one = std::int64_t{1};
     ViewRequest const build{compound, BuildUniqueIndex{unique_pair}};
-    ViewRequest const check = unique_check_request(compound, {unique_pair, {"Oslo"s, one}});
+    ViewRequest const check = check_of_pair("Oslo"s, one);
     put(*store, next_write(*store, "ann", {}));
     CHECK(try_request(*store, build).refusal == Refusal::not_ready);
 
@@ -188,23 +187,6 @@ TEMPLATE_TEST_CASE("a unique index refuses duplicates until another version drop
     CHECK(status_of("ann", "Oslo") == StoreStatus::duplicate);
     update_schema(*store, old_accounts);
     CHECK(status_of("ann", "Oslo") == StoreStatus::done);
-}
-
-TEST_CASE("only a changed value without null is a new unique value", "[query]")
-{
-    auto const is_new = [](ColumnValues const& before, ColumnValues const& after) {
-        auto const row = [](ColumnValues values) {
-            values.insert(values.begin(), "ann"s);
-            values.resize(account_columns.size());
-            return values;
-        };
-        return !new_unique_values(compound, row(before), row(after)).empty();
-    };
-    ColumnValue const one = std::int64_t{1};
-    CHECK(is_new({"Oslo"s, {}}, {"Oslo"s, one}));
-    CHECK(is_new({"Rome"s, one}, {"Oslo"s, one}));
-    CHECK_FALSE(is_new({"Oslo"s, one}, {"Oslo"s, one, std::uint64_t{7}}));
-    CHECK_FALSE(is_new({"Oslo"s, one}, {"Rome"s, {}}));
 }
 
 } // namespace sample_view

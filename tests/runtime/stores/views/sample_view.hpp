@@ -131,6 +131,15 @@ inline void update_schema(Store& store, janus::GrainView const& view = accounts)
     keys_from(store, {view, UpdateSchema{}});
 }
 
+inline ViewRequest check_of_pair(ColumnValue const& place, ColumnValue const& amount)
+{
+    return {compound, SelectPage{.index = unique_pair,
+                                 .equals = amount,
+                                 .limit = 1,
+                                 .leading = {place},
+                                 .purpose = SelectPage::Purpose::unique_check}};
+}
+
 inline ViewRequest all_by(Column column)
 {
     return {accounts, SelectPage{.index = index_by(column), .limit = 1'000}};

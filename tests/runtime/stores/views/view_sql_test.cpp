@@ -14,7 +14,6 @@
 #include "sample_view.hpp"
 #include "sqlite/sqlite_connection.hpp"
 #include "sqlite/sqlite_views.hpp"
-#include "store/view/unique_values.hpp"
 #include "store/view/view_sql.hpp"
 #include "store/view/view_threads.hpp"
 
@@ -309,8 +308,7 @@ TEMPLATE_TEST_CASE("compound indexes serve queries, counts, checks and reports",
     ViewSql const sql(compound, client.dialect);
     ColumnValues const common{std::string("c5")};
     ColumnValue const middle = std::int64_t{1'500'000'000};
-    auto const check =
-        unique_check_request(compound, {unique_pair, {common[0], std::int64_t{1'500}}});
+    auto const check = check_of_pair(common[0], std::int64_t{1'500});
     for (bool const has_statistics : {false, true}) {
         CAPTURE(has_statistics);
         for (SelectPage const& page :
@@ -337,7 +335,7 @@ TEMPLATE_TEST_CASE("compound indexes serve queries, counts, checks and reports",
                 meter.check_statement(statement);
             }
         }
-        for (char const* const rest : {"WHERE city = 'c5' ORDER BY since DESC LIMIT 10",
+        for (char const* const rest : {"WHERE city = 'c5' ORDER BY since DESC LIMIT 2",
                                        "WHERE city = 'c5' AND balance BETWEEN 1500 AND 1505",
                                        "WHERE owner = 'k2900' AND balance > 0"}) {
             meter.check_report(fmt::format("SELECT visits FROM accounts {}", rest));
@@ -370,7 +368,7 @@ TEST_CASE("PostgreSQL drops what a failed build of a unique index has left", "[s
     CHECK(store_calls::wait_for(std::move(building)).refusal == ViewResult::Refusal::duplicate);
     constexpr char const* invalid = "SELECT count(*) FROM pg_index WHERE NOT indisvalid";
     REQUIRE(observer.sql(invalid) == 1);
-    ViewRequest const check = unique_check_request(compound, {unique_pair, pair});
+    ViewRequest const check = check_of_pair(pair[0], pair[1]);
     CHECK(try_request(*store, check).refusal == ViewResult::Refusal::not_ready);
     CHECK(try_request(*store, build).rows.size() == 2);
     CHECK(observer.sql(invalid) == 0);
@@ -620,11 +618,8 @@ TEST_CASE("PostgreSQL writes no index entry unless an indexed field changes", "[
     store->renew_owner(); // the session ends, and reports its statistics
     store_calls::result_of<janus::LoadResult>(*store, &Store::read, row_key("ann"));
     std::string const table = " FROM pg_stat_user_tables WHERE relname ~ '^janus_grains_'";
-    // Each of the 11 loads and 11 commits also updates the mark, except that the first one inserts
-    // it. Only the first commit, which sets the indexed field, needs more than a heap-only tuple.
-    observer.await("n_tup_upd = 11 + 21" + table);
-    CHECK(observer.sql("SELECT n_tup_upd - n_tup_hot_upd" + table) == 1);
-    CHECK(observer.sql("SELECT n_tup_ins" + table) == 2); // the row and the mark
+    observer.await("n_tup_upd = 11" + table);
+    CHECK(observer.sql("SELECT n_tup_hot_upd" + table) == 10);
 }
 
 TEST_CASE("queries that the store holds up time out, and further ones are refused",

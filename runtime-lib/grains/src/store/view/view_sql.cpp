@@ -294,14 +294,17 @@ ViewStatement ViewSql::select_matching(SelectPage const& page, std::string condi
     }
     condition = fmt::format("{} AND {}", is_not_hidden(), condition);
     values = fmt::format(R"({{"limit":{},{}}})", page.limit, values);
-    if (page.purpose == SelectPage::Purpose::count) {
-        return {fmt::format("SELECT count(*), {} IS NULL, {} IS NULL FROM {} WHERE {}",
-                            dialect_.phrases.values_parameter, dialect_.phrases.key_parameter,
-                            table(), condition),
-                values};
-    }
     order.push_back(key_if_row_has(index));
-    return {select_where(both_objects, condition, order_of(fixed, order, page.descending)), values};
+    std::string const ordering = order_of(fixed, order, page.descending);
+    if (page.purpose != SelectPage::Purpose::count) {
+        return {select_where(both_objects, condition, ordering), values};
+    }
+    // Without the order, PostgreSQL may use another index that has only the first fields.
+    return {fmt::format("SELECT count(*), {} IS NULL, {} IS NULL"
+                        " FROM (SELECT 1 FROM {} WHERE {} ORDER BY {}) found",
+                        dialect_.phrases.values_parameter, dialect_.phrases.key_parameter, table(),
+                        condition, ordering),
+            values};
 }
 
 ViewStatement ViewSql::select_equal(SelectPage const& page, ColumnValue const& value,

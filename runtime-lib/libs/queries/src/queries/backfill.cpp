@@ -215,22 +215,6 @@ bool has_mixed_unique_indexes(GrainHost& host, GrainType const& type)
     return host.routes != nullptr && host.routes->has_mixed_unique_indexes(type);
 }
 
-// Names the grains of a refused `BuildUniqueIndex`, as in `User(1) = User(4), User(2) = User(3)`.
-// It omits the values, because they are often personal data.
-std::string describe_duplicates(GrainType const& type, ViewIndex const& index,
-                                std::vector<ViewResult::Row> const& rows)
-{
-    IndexReader const reader(type.exposed->view, index);
-    std::string text;
-    for (std::size_t i = 0; i < rows.size(); ++i) {
-        if (i != 0) {
-            text += reader.read(rows[i].columns) == reader.read(rows[i - 1].columns) ? " = " : ", ";
-        }
-        text += fmt::format("{}{}", type.name, type.key_text(rows[i].key));
-    }
-    return text;
-}
-
 Duration boot_time_of(GrainHost& host)
 {
     return nanoseconds(host.runtime().clock().boot_nanoseconds());
@@ -321,14 +305,15 @@ private:
             }
             auto building = call_view(store, {view_, BuildUniqueIndex{at}});
             ViewResult const result = co_await building;
-            std::string const problem =
+            std::string problem =
                 fmt::format("no grain of {} can set `{}`, because its unique index cannot be built",
                             type_.name, field_list(index));
             if (!result.rows.empty()) {
-                host_.runtime().log().write(
-                    LogLevel::error,
-                    fmt::format("{}; change or erase the grains that share a value: {}", problem,
-                                describe_duplicates(type_, index, result.rows)));
+                problem += "; change or erase the grains that share a value:";
+                for (ViewResult::Row const& row : result.rows) { // values may be personal data
+                    problem += fmt::format(" {}{}", type_.name, type_.key_text(row.key));
+                }
+                host_.runtime().log().write(LogLevel::error, problem);
             } else if (result.refusal == ViewResult::Refusal::forbidden) {
                 host_.report_once(LogLevel::error,
                                   fmt::format("{}; `janusc schema sql` prints its statement. {}",
@@ -426,7 +411,8 @@ private:
             co_await isolating;
             co_return has_all;
         }
-        co_return has_all&& filled.status == StoreStatus::done;
+        bool const is_filled = filled.status == StoreStatus::done;
+        co_return is_filled&& has_all;
     }
 
     // Gives the failed mark to the rows that a unique index refuses, and fills the others. `stored`

@@ -23,11 +23,11 @@
 #include "seams/backoff.hpp"
 #include "store/hashes.hpp"
 #include "store/view/columns.hpp"
-#include "store/view/unique_values.hpp"
 #include "task/until.hpp"
 #include "transactions/atomic_asks.hpp"
 #include "transactions/handover.hpp"
 #include "transactions/transaction_bugs.hpp"
+#include "transactions/unique_values.hpp"
 #include "turn/turn_runner.hpp"
 #include "wire/value_codec.hpp"
 
@@ -625,28 +625,29 @@ private:
     }
 
     // This is wait-die (Rosenkrantz, Stearns and Lewis, 1978). A request waits only for a younger
-    // transaction, so the waits form no cycle.
+    // transaction, so the waits form no cycle. It then passes the mailbox, because other grains are
+    // held for it. That starves no message, because each further hold admits only older requests.
     void turn_back_younger_requests()
     {
-        auto const try_turn_back = [this](TransactionRequest& request) {
-            if (request.is_older_than(turn_->request()) ||
+        refuse_asks_if(grain_.cell(), TransactionVerdict{}.error, [this](Envelope& message) {
+            bool const is_taken = request_in(message) != nullptr && accept(message, false);
+            if (is_taken) { // only the empty envelope is refused
+                end_probe_if_any(grain_.cell(), message);
+                grain_.incarnation().scheduler().count_taken_message();
+            }
+            return is_taken;
+        });
+        WithoutCommit const at_once;
+        waiting_.remove_if([this](Waiting& next) {
+            if (next.request.is_older_than(turn_->request()) ||
                 grain_.runtime().should_inject(bugs::every_request_waits)) {
                 return false;
             }
-            WithoutCommit const at_once;
-            request.writes.reply.send(TransactionVerdict{});
+            next.request.writes.reply.send(TransactionVerdict{});
             metrics().events.increment("conflict");
             return true;
-        };
-        waiting_.remove_if([&](Waiting& next) { return try_turn_back(next.request); });
-        refuse_asks_if(grain_.cell(), TransactionVerdict{}.error, [&](Envelope& message) {
-            TransactionRequest* const request = request_in(message);
-            bool const is_turned_back = request != nullptr && try_turn_back(*request);
-            if (is_turned_back) {
-                end_probe_if_any(grain_.cell(), message);
-            }
-            return is_turned_back;
         });
+        waiting_.sort([](auto& a, auto& b) { return a.request.is_older_than(b.request); });
     }
 
     // Turns `again` into an error if repeating cannot help. A post waits for a version that can
@@ -715,7 +716,7 @@ private:
         auto const choices = static_cast<std::uint64_t>(
             exponential_delay(milliseconds(1), max, next.count++).millis());
         auto const chosen = static_cast<std::int64_t>(grain_.runtime().random().next() % choices);
-        next.pause.emplace(grain_.cell(), milliseconds(1 + chosen));
+        begin_pause(grain_, next, milliseconds(1 + chosen));
     }
 
     GrainActivation& grain_;

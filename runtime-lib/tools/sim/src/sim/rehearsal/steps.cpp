@@ -23,7 +23,7 @@
 #include "sim/rehearsal/successor.hpp"
 #include "sim/world.hpp"
 #include "store/hashes.hpp"
-#include "store/view/unique_values.hpp"
+#include "transactions/unique_values.hpp"
 
 namespace janus::detail::rehearsal {
 

@@ -14,7 +14,6 @@
 #include <janus/grain_view.hpp>
 #include <janus/store.hpp>
 
-#include "store/view/view_request.hpp"
 #include "task/polled_task.hpp"
 
 namespace janus::detail {
@@ -32,9 +31,6 @@ struct UniqueValue {
 /// free.
 std::vector<UniqueValue> new_unique_values(GrainView const& view, ColumnValues const& before,
                                            ColumnValues const& after);
-
-/// Returns the request that finds up to two grains with the value, if the unique index is valid.
-ViewRequest unique_check_request(GrainView const& view, UniqueValue const& value);
 
 /// DuplicateFinder finds the grains of one type that share a unique value, for tools that read them
 /// all. It keeps each value in memory.

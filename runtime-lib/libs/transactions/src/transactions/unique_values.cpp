@@ -1,9 +1,10 @@
-#include "store/view/unique_values.hpp"
+#include "transactions/unique_values.hpp"
 
 #include <algorithm>
 
 #include "seams/backoff.hpp"
 #include "store/view/columns.hpp"
+#include "store/view/view_request.hpp"
 #include "task/until.hpp"
 
 namespace janus::detail {
@@ -21,19 +22,26 @@ std::optional<std::string> find_invalid_field(GrainView const& view, UniqueValue
     return std::nullopt;
 }
 
-PolledTask<UniqueCheck::Outcome> check_unique_value(Cell& cell, Store& store, ViewRequest request,
-                                                    std::string const& key)
+PolledTask<UniqueCheck::Outcome> check_unique_value(Cell& cell, Store& store, GrainView const& view,
+                                                    std::string const& key,
+                                                    UniqueValue const& value)
 {
     using enum UniqueCheck::Outcome;
+    ColumnValues values;
+    std::ranges::transform(value.values, std::back_inserter(values), as_indexed);
+    SelectPage const page{.index = value.index,
+                          .equals = values.back(),
+                          .limit = 1,
+                          .leading = {values.begin(), values.end() - 1},
+                          .purpose = SelectPage::Purpose::unique_check};
     Countdown const deadline(cell, readiness_timeout);
     for (RetryBackoff backoff(min_query_backoff, max_query_backoff);;) {
         Completion<ViewResult> selecting(cell);
-        store.features().views->use_view(request, selecting.callback());
+        store.features().views->use_view({view, page}, selecting.callback());
         ViewResult const found = co_await selecting;
         if (found.status == StoreStatus::done) {
-            bool const has_other = std::ranges::count(found.rows, key, &ViewResult::Row::key) !=
-                                   std::ssize(found.rows);
-            co_return has_other ? taken : UniqueCheck::Outcome::free;
+            co_return found.rows.empty() || found.rows[0].key == key ? UniqueCheck::Outcome::free
+                                                                     : taken;
         }
         if (found.refusal != ViewResult::Refusal::not_ready) {
             co_return unavailable;
@@ -71,15 +79,6 @@ std::vector<UniqueValue> new_unique_values(GrainView const& view, ColumnValues c
     return found;
 }
 
-ViewRequest unique_check_request(GrainView const& view, UniqueValue const& value)
-{
-    SelectPage page{.index = value.index, .limit = 2, .purpose = SelectPage::Purpose::unique_check};
-    std::ranges::transform(value.values, std::back_inserter(page.leading), as_indexed);
-    page.equals = page.leading.back();
-    page.leading.pop_back();
-    return {view, std::move(page)};
-}
-
 std::optional<DuplicateFinder::Duplicate> DuplicateFinder::add(GrainView const& view,
                                                                std::string const& key,
                                                                ColumnValues const& values)
@@ -105,7 +104,7 @@ PolledTask<UniqueCheck> check_unique_values(Cell& cell, Store& store, GrainView 
         }
     }
     for (UniqueValue const& value : wanted) {
-        auto checking = check_unique_value(cell, store, unique_check_request(view, value), key);
+        auto checking = check_unique_value(cell, store, view, key, value);
         UniqueCheck::Outcome const outcome = co_await checking;
         if (outcome != UniqueCheck::Outcome::free) {
             co_return UniqueCheck{outcome, field_list(view.indexes[value.index])};
