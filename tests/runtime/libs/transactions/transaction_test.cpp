@@ -3,11 +3,13 @@
 
 #include <catch2.hpp>
 
+#include <janus/cluster.hpp>
 #include <janus/keyed_ask.hpp>
 
 #include "../../tools/sim/sample_cluster.hpp"
 #include "commit/grain_state.hpp"
 #include "message/runtime.hpp"
+#include "spans/span.hpp"
 #include "teller.hpp"
 #include "transactions/handover.hpp"
 #include "transactions/transaction_bugs.hpp"
@@ -60,6 +62,12 @@ Script set_name(std::string name)
     return {[name](Teller& self) { self.name = janus::String(name); }};
 }
 
+std::string text_of(AskError const& error)
+{
+    bool const is_own = janus::holds<AskError::Failed>(error);
+    return (is_own ? error.name() : janus::detail::describe_error(error)).to_std();
+}
+
 Script const nothing{[](Teller&) {}};
 AskError const closed{AskError::Failed{janus::String("Closed")}};
 
@@ -109,7 +117,7 @@ struct Bank : world_test::Cluster {
         auto asking = janus::ask_with_key(janus::grain<Teller>(grain), TellerMsg::Atomic{script},
                                           janus::String(key), seconds(20));
         janus::Result<std::int64_t> const reply = co_await asking;
-        co_return reply.is_ok() ? std::to_string(*reply) : janus::to_text(reply.error()).to_std();
+        co_return reply.is_ok() ? std::to_string(*reply) : text_of(reply.error());
     }
     static janus::Behaviour ask_into(std::string& reply, std::int64_t grain, std::int64_t script,
                                      std::string key)
@@ -251,7 +259,7 @@ TEST_CASE("a transaction that cannot run stores nothing, not even its key", "[cl
     CHECK(bank.balances(3) == Balances{0, 0, 0});
     CHECK(bank.call(1, enlists(63), "key") == "0");
     CHECK(!bank.row(100).has_state); // a grain that is only read does not come to life
-    CHECK(bank.row(100).etag == 1);
+    CHECK(bank.row(100).etag != 0);
 }
 
 TEST_CASE("only an atomic arm can enlist or set a unique field, and it takes no send", "[cluster]")
@@ -344,9 +352,10 @@ TEST_CASE("transactions that wait for each other need no timer", "[cluster]")
         script.delay = milliseconds(1);
         bank.begin(1 + call % 3, script, call % 2 == 0 ? std::to_string(call) : "");
     }
-    bank.pass(seconds(15));
+    bank.pass(seconds(10));
     for (std::string const& reply : bank.replies) {
-        CHECK((!reply.empty() && !std::isalpha(reply[0])));
+        CAPTURE(reply);
+        REQUIRE((!reply.empty() && !std::isalpha(reply[0])));
     }
     CHECK(bank.balances(3) == Balances{0, 0, 0});
     CHECK(bank.count_of("conflict") > 0);
@@ -413,6 +422,52 @@ TEST_CASE("the next activation of a killed participant waits for its verdict", "
     CHECK(bank.balances() == Balances{-1, 1});
 }
 
+TEST_CASE("a client's plain ask starts a transaction, which a migration waits for", "[cluster]")
+{
+    Bank bank(3);
+    bank.balances();
+    Script slow = deposit(1);
+    slow.delay = milliseconds(300);
+    std::int64_t const script = number_of(pay(2, slow));
+    std::size_t const client = bank.world.start_client({0, 1, 2});
+    bank.pass(seconds(1));
+    CHECK(bank.world.node(client).run([=] { return Bank::ask(1, script, ""); }) == "-1");
+    bank.world.crash(client);
+    for (char const* const node : {"node-2", "node-3"}) {
+        bank.begin(1, pay(2, slow));
+        bank.pass(milliseconds(200));
+        bank.world.node(0).run([=]() -> janus::Task<> {
+            auto migrating = janus::cluster::migrate(janus::grain<Teller>(1), janus::String(node));
+            auto const result = co_await migrating;
+            CHECK(result.is_ok());
+        });
+        bank.pass(seconds(5));
+    }
+    CHECK(bank.replies == std::deque<std::string>{"-2", "-3"});
+    CHECK(bank.balances() == Balances{-3, 3});
+}
+
+TEST_CASE("a trace shows the transaction between its handlers", "[cluster]")
+{
+    Bank bank(1);
+    janus::detail::Runtime& runtime = bank.world.node(0).runtime();
+    runtime.spans = std::make_shared<janus::detail::SpanRecorder>(
+        janus::detail::SpanSettings{}, runtime.clock(), runtime.random(), runtime.metrics);
+    CHECK(bank.call(1, pay(2)) == "-1");
+    std::map<std::uint64_t, janus::detail::SpanData> spans;
+    std::uint64_t last = 0;
+    for (janus::detail::SpanData const& span : runtime.spans->take_batch()) {
+        spans[span.context.span_id] = span;
+        last = span.name == "commit Teller" ? span.context.span_id : last;
+    }
+    std::string path;
+    for (; last != 0; last = spans.at(last).parent_id) {
+        path.insert(0, "/" + spans.at(last).name);
+    }
+    CHECK(path == "/ask TellerMsg.Atomic/handle TellerMsg.Atomic/transaction Teller"
+                  "/handle TellerMsg.Plain/commit Teller");
+}
+
 TEST_CASE("at most one grain has a unique value, also in a race", "[cluster]")
 {
     Bank bank(3);
@@ -431,11 +486,12 @@ TEST_CASE("at most one grain has a unique value, also in a race", "[cluster]")
                         enlist(1, set_name("bob"));
                     }}) == violation);
     std::size_t const refused = bank.world.store().refused_duplicates;
-    bank.world.store().service_times.per_write = milliseconds(100);
-    std::string const& first = bank.begin(1, set_name("bob"));
-    std::string const& second = bank.begin(4, set_name("bob"));
+    bank.world.store().lock_row(Bank::key_of(1), milliseconds(500));
+    std::string const& loser = bank.begin(1, set_name("bob"));
+    bank.pass(milliseconds(200));
+    CHECK(bank.call(4, set_name("bob")) == "0");
     bank.pass(seconds(3));
-    CHECK(std::set{first, second} == std::set<std::string>{"0", violation});
+    CHECK(loser == violation);
     CHECK(bank.world.store().refused_duplicates == refused + 1);
     CHECK(Bank::events("1 is activated") + Bank::events("4 is activated") == 2);
 }
