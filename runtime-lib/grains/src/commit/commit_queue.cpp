@@ -298,6 +298,10 @@ void CommitQueue::complete()
 void CommitQueue::on_row_failed(CommitResult result)
 {
     Cell& cell = grain_.cell();
+    if (result.status == StoreStatus::conflict && in_flight_.row->guests) {
+        result.failure.text = "a transaction was not stored, probably because one of its grains "
+                              "has stopped waiting for the store or has lost its node.";
+    }
     retry_ = retry_write(grain_, *store_, *in_flight_.row, std::move(result));
     is_retrying_.store(true, std::memory_order_release);
     wake(cell);
