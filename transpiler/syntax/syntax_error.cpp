@@ -66,6 +66,13 @@ public:
         if (auto const mark = ternary(); mark != 0) {
             return not_janus(mark, mark, "write `if … do … else … end`");
         }
+        if (at_ > 0 && kind(at_) == T::keyword_do &&
+            (text(at_ - 1, at_ - 1).starts_with("atomic") ||
+             text(at_ - 1, at_ - 1) == "transaction")) {
+            return not_janus(at_ - 1, at_,
+                             "write `@atomic` before an arm of a grain's `receive`, and `enlist` "
+                             "the other grains there");
+        }
         if (auto block = foreign_block()) {
             return block;
         }
@@ -170,13 +177,6 @@ private:
         }
         if (word == "cond" && kind(at_) == T::keyword_do) {
             return not_janus(first, first, "write `if … do … else if … do … end`");
-        }
-        if (at_ > 0 && kind(at_) == T::keyword_do &&
-            (text(at_ - 1, at_ - 1).starts_with("atomic") ||
-             text(at_ - 1, at_ - 1) == "transaction")) {
-            return not_janus(at_ - 1, at_,
-                             "write `@atomic` before an arm of a grain's `receive`, and `enlist` "
-                             "the other grains there");
         }
         if (word == "defmodule" && kind(at_) == T::keyword_do) {
             return not_janus(first, first,

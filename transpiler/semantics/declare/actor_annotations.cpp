@@ -80,6 +80,9 @@ public:
         static std::vector<std::string_view> const grains{
             "lifecycle", "persist",     "revision", "evolve", "name",   "was",   "placement",
             "retry",     "idempotency", "view",     "key",    "expose", "index", "unique"};
+        if (actor_.grain && declares_index(annotation)) {
+            return; // `resolve_columns` reads it.
+        }
         if (std::ranges::find(grains, name) != grains.end()) {
             return of_grain(annotation);
         }
@@ -154,8 +157,6 @@ private:
             actor_.options.key_retention_ms = positive_time(first, annotation.span);
         } else if (name == "expose") {
             actor_.options.is_exposed = true; // `read_exposed_cases` reads the arguments.
-        } else if (declares_index(annotation)) {
-            return; // `resolve_columns` reads it.
         } else if (name == "view") {
             read_view_name(environment_, actor_, annotation);
         } else if (name == "evolve") {

@@ -163,20 +163,8 @@ private:
                        "keep the value that you search by in a field with `@column`");
             }
         }
-        if (index.is_unique) {
-            check_unique(index);
-        }
-        return true;
-    }
-
-    void check_unique(GrainIndex const& index)
-    {
-        auto const is_runtime_column = [&](std::string_view name) {
-            return actor_.workflow && (name == "status" || name == "step" || name == "error");
-        };
-        if (std::ranges::any_of(index.fields, is_runtime_column)) {
-            refuse(index.span, "the progress of a workflow cannot be unique", "write `@index`");
-        } else if (std::ranges::find_first_of(index.fields, null_at_first_) == index.fields.end()) {
+        if (index.is_unique &&
+            std::ranges::find_first_of(index.fields, null_at_first_) == index.fields.end()) {
             environment_.report(
                 diagnostic(Code::S2001, index.span,
                            "`@unique` needs a field that is an option and starts as `null`")
@@ -184,6 +172,7 @@ private:
                     .suggest("declare the field without an initial value, as in `var name: "
                              "?String`, and set it in an `@atomic` arm"));
         }
+        return true;
     }
 
     void field(ast::StateField const& syntax, ast::Annotation const& annotation)

@@ -41,33 +41,35 @@ std::optional<Diagnostic> find_unfit_grain(Actor const& actor, Span span)
     return std::nullopt;
 }
 
-std::optional<Diagnostic> find_unfit_participant(Actor const& actor, Span span)
+// The runtime checks the fields whose types are type parameters.
+std::optional<Diagnostic> find_unstorable_field(Case const& message, Span span)
 {
-    if (actor.workflow) {
-        return diagnostic(Code::S3003, span, "`{}` cannot be enlisted, because it is a workflow",
-                          actor.name)
-            .suggest("write `post`; the transaction commits its posts too");
-    }
-    return find_unfit_grain(actor, span);
-}
-
-std::optional<Diagnostic> find_unfit_message(ConstructCase const& message)
-{
-    if (message.case_->reply_field >= 0) {
-        return diagnostic(Code::S3003, message.span, "a message with a `Reply` cannot be enlisted")
-            .note("an enlisted message runs after the handler has returned")
-            .suggest("`ask` for the value first, and enlist a message that contains it; its arm "
-                     "can reply with an error if the value has changed");
-    }
-    for (Expr const* const field : message.fields) {
-        if (auto const reason = field ? why_not_storable(field->type) : std::nullopt) {
-            return diagnostic(Code::S3003, field->span,
-                              "this value cannot be enlisted, because it cannot be stored")
-                .note(*reason)
+    for (Field const& field : message.fields) {
+        bool const is_reply = &field - message.fields.data() == message.reply_field;
+        if (auto const reason = is_reply ? std::nullopt : why_not_storable(field.type)) {
+            return diagnostic(Code::S3003, span,
+                              "`{}` cannot be a part of a transaction, because it cannot be stored",
+                              message.name)
+                .at(field.span, *reason)
                 .suggest("put only data and `GrainRef`s into the message");
         }
     }
     return std::nullopt;
+}
+
+std::optional<Diagnostic> find_unfit_participant(IntrinsicCall const& enlist)
+{
+    Expr const& target = *without_conversions(enlist.arguments[0]);
+    Actor const* const receiver = named_receiver(enlist);
+    if (as_intrinsic(target, Intrinsic::self_ref)) {
+        return diagnostic(Code::S3003, target.span, "a grain cannot enlist itself")
+            .suggest("move the code of that arm into a function, and call it");
+    }
+    if (receiver && receiver->workflow) {
+        return diagnostic(Code::S3003, target.span, "a workflow cannot be enlisted")
+            .suggest("write `post`; the transaction commits its posts too");
+    }
+    return receiver ? find_unfit_grain(*receiver, target.span) : std::nullopt;
 }
 
 std::optional<Diagnostic> find_unfit_arm(Actor const& actor, Arm const& arm)
@@ -84,31 +86,20 @@ std::optional<Diagnostic> find_unfit_arm(Actor const& actor, Arm const& arm)
             .suggest(fmt::format("declare `message {0}Msg {{ … }}`, and write `implements {0}Msg`",
                                  actor.name));
     }
-    for (Case const* const message : arm.cases) {
-        for (Field const& field : message->fields) {
-            bool const is_reply = &field - message->fields.data() == message->reply_field;
-            auto const reason = is_reply ? std::nullopt : why_not_storable(field.type);
-            if (reason && std::ranges::count(arms_reached_by(actor, *message), &arm) != 0) {
-                return diagnostic(Code::S3003, *arm.atomic,
-                                  "`{}` cannot be atomic, because it cannot be stored",
-                                  message->name)
-                    .at(field.span, *reason)
-                    .note("the runtime keeps a copy of the message, to repeat it after a conflict")
-                    .suggest("put only data and `GrainRef`s into the message");
-            }
-        }
-    }
     return std::nullopt;
 }
 
-std::vector<Case const*> cases_of(std::span<TypeRef const> protocols)
+/// Returns the cases of one protocol, or of several. `type` may be null.
+std::vector<Case const*> cases_of(TypeRef type)
 {
     std::vector<Case const*> cases;
-    for (TypeRef const protocol : protocols) {
-        if (protocol->kind == TypeKind::variants) {
-            for (Case const& one : protocol->variants->cases) {
-                cases.push_back(&one);
-            }
+    if (type && type->kind == TypeKind::one_of) {
+        for (TypeRef const protocol : type->arguments) {
+            std::ranges::copy(cases_of(protocol), std::back_inserter(cases));
+        }
+    } else if (type && type->kind == TypeKind::variants) {
+        for (Case const& one : type->variants->cases) {
+            cases.push_back(&one);
         }
     }
     return cases;
@@ -138,8 +129,6 @@ public:
             }
         }
     }
-
-    [[nodiscard]] bool has_unique_fields() const { return !unique_fields_.empty(); }
 
     void check(std::vector<Expr*> roots, Cause cause)
     {
@@ -210,30 +199,16 @@ public:
 
     void run()
     {
-        bool is_used = misplaced_.has_unique_fields() ||
-                       std::ranges::any_of(program_.actors, &Actor::has_atomic_arm);
-        std::vector<IntrinsicCall const*> calls;
-        for_each_expression(program_, [&](Expr const& node) {
-            if (node.kind == ExprKind::intrinsic && is_messaging(as<IntrinsicCall>(node))) {
-                calls.push_back(&as<IntrinsicCall>(node));
-                is_used = is_used || calls.back()->intrinsic == Intrinsic::enlist;
-            }
-        });
-        if (!is_used) {
-            return;
-        }
         for (Actor const& actor : program_.actors) {
-            for (Case const* const message : cases_of(actor.protocols)) {
+            for (Case const* const message : cases_of(actor.message)) {
                 implementers_[message].push_back(&actor);
             }
         }
-        for (IntrinsicCall const* const call : calls) {
-            if (call->intrinsic == Intrinsic::enlist) {
-                check_enlist(*call);
-            } else {
-                check_delivery(*call);
+        for_each_expression(program_, [&](Expr const& node) {
+            if (node.kind == ExprKind::intrinsic && is_messaging(as<IntrinsicCall>(node))) {
+                check_call(as<IntrinsicCall>(node));
             }
-        }
+        });
         std::ranges::for_each(program_.actors, [&](Actor& actor) { check_actor(actor); });
         for (Function const& function : program_.functions) {
             if (is_main_or_test(function)) {
@@ -247,7 +222,6 @@ public:
 
 private:
     using Actors = std::vector<Actor const*>;
-    using Delivery = std::pair<Actor const*, Case const*>;
 
     void report(std::optional<Diagnostic> problem)
     {
@@ -256,88 +230,42 @@ private:
         }
     }
 
-    Actors receivers_of(IntrinsicCall const& call, Case const* message)
+    void check_call(IntrinsicCall const& call)
+    {
+        Expr const& value = *without_conversions(&message_of(call));
+        Case const* const message =
+            value.kind == ExprKind::construct_case ? as<ConstructCase>(value).case_ : nullptr;
+        if (call.intrinsic == Intrinsic::enlist) {
+            report(find_unfit_participant(call));
+            std::ranges::copy(message ? std::vector{message} : cases_of(value.type),
+                              std::inserter(enlisted_, enlisted_.end()));
+            if (message && message->reply_field >= 0) {
+                report(diagnostic(Code::S3003, value.span,
+                                  "a message with a `Reply` cannot be enlisted")
+                           .suggest("`ask` for the value first, and enlist a message that contains "
+                                    "it; its arm "
+                                    "can reply with an error if the value has changed"));
+            } else if (message) {
+                report(find_unstorable_field(*message, value.span));
+            }
+        } else if (message && call.intrinsic != Intrinsic::ask &&
+                   call.intrinsic != Intrinsic::post) {
+            check_send(call, *message);
+        }
+    }
+
+    void check_send(IntrinsicCall const& call, Case const& message)
     {
         Actor const* const named = named_receiver(call);
-        return named ? Actors{named} : implementers_[message];
-    }
-
-    void check_enlist(IntrinsicCall const& call)
-    {
-        Expr const& target = *without_conversions(call.arguments[0]);
-        Expr const& message = *without_conversions(call.arguments[1]);
-        if (as_intrinsic(target, Intrinsic::self_ref)) {
-            return report(diagnostic(Code::S3003, target.span, "a grain cannot enlist itself")
-                              .note("each grain takes part in a transaction only once")
-                              .suggest("move the code of that arm into a function, and call it"));
-        }
-        std::vector<Case const*> cases;
-        if (message.kind == ExprKind::construct_case) {
-            cases = {as<ConstructCase>(message).case_};
-            report(find_unfit_message(as<ConstructCase>(message)));
-        } else if (message.type->kind == TypeKind::one_of) {
-            cases = cases_of(message.type->arguments);
-        } else {
-            cases = cases_of(std::span(&message.type, 1));
-        }
-        Actors all;
-        for (Case const* const one : cases) {
-            for (Actor const* const receiver : receivers_of(call, one)) {
-                enlisted_.emplace(receiver, one);
-                all.push_back(receiver);
-            }
-        }
-        auto const is_unfit = [&](Actor const* receiver) {
-            return find_unfit_participant(*receiver, target.span).has_value();
-        };
-        if (!all.empty() && std::ranges::all_of(all, is_unfit)) {
-            report(find_unfit_participant(*all.front(), target.span));
-        }
-    }
-
-    void check_delivery(IntrinsicCall const& call)
-    {
-        Expr const& written = *without_conversions(&message_of(call));
-        if (written.kind != ExprKind::construct_case) {
-            return;
-        }
-        Case const& message = *as<ConstructCase>(written).case_;
-        Actors const receivers = receivers_of(call, &message);
-        if (receivers.size() == 1) {
-            delivered_.emplace(Delivery{receivers.front(), &message}, call.span);
-        }
+        Actors const receivers = named ? Actors{named} : implementers_[&message];
         auto const is_atomic = [&](Actor const* one) { return atomic_arm_of(*one, message); };
-        if (call.intrinsic != Intrinsic::ask && call.intrinsic != Intrinsic::post &&
-            !receivers.empty() && std::ranges::all_of(receivers, is_atomic)) {
+        if (!receivers.empty() && std::ranges::all_of(receivers, is_atomic)) {
             report(diagnostic(Code::S3003, call.span, "`{}` is atomic, so it cannot be sent",
                               message.name)
                        .at(*atomic_arm_of(*receivers.front(), message)->atomic, "declared here")
                        .note("repeating the turn after a conflict would break the order of sends")
                        .suggest("write `ask`, or `post` if the sender is a grain"));
         }
-    }
-
-    /// Returns why the arms of this case may run outside a transaction, or nothing if they cannot.
-    std::optional<MisplacedCode::Cause> why_not_atomic(Actor const& actor, Case const& message,
-                                                       Arm const& arm)
-    {
-        std::string help = "write `@atomic` before the arm";
-        if (atomic_arm_of(actor, message)) {
-            return std::nullopt;
-        }
-        if (!enlisted_.contains({&actor, &message})) {
-            return {{arm.head,
-                     fmt::format("`{}` is neither atomic nor enlisted anywhere", message.name),
-                     std::move(help)}};
-        }
-        auto const exposed = std::ranges::find(actor.exposed, &message, &ExposedCase::message);
-        auto const delivered = delivered_.find({&actor, &message});
-        if (exposed == actor.exposed.end() && delivered == delivered_.end()) {
-            return std::nullopt;
-        }
-        return {{exposed != actor.exposed.end() ? exposed->span : delivered->second,
-                 fmt::format("here, `{}` arrives outside a transaction", message.name),
-                 std::move(help)}};
     }
 
     void check_actor(Actor const& actor)
@@ -352,10 +280,16 @@ private:
                 misplaced_.check({arm.guard, arm.body}, {arm.head, "this arm is not atomic", help});
             }
         }
-        for (Case const* const message : cases_of(actor.protocols)) {
-            for (Arm const* const arm : arms_reached_by(actor, *message)) {
-                if (auto cause = why_not_atomic(actor, *message, *arm)) {
-                    misplaced_.check({arm->guard, arm->body}, *std::move(cause));
+        for (Case const* const message : cases_of(actor.message)) {
+            if (Arm const* const atomic = atomic_arm_of(actor, *message)) {
+                report(find_unstorable_field(*message, *atomic->atomic));
+            } else if (!enlisted_.contains(message)) {
+                for (Arm const* const arm : arms_reached_by(actor, *message)) {
+                    misplaced_.check(
+                        {arm->guard, arm->body},
+                        {arm->head,
+                         fmt::format("`{}` is neither atomic nor enlisted anywhere", message->name),
+                         "write `@atomic` before the arm"});
                 }
             }
         }
@@ -375,8 +309,7 @@ private:
     Diagnostics& diagnostics_;
     MisplacedCode misplaced_;
     std::unordered_map<Case const*, Actors> implementers_;
-    std::set<Delivery> enlisted_;        // what may arrive as a part of a transaction
-    std::map<Delivery, Span> delivered_; // what certainly arrives otherwise, with its first sender
+    std::unordered_set<Case const*> enlisted_;
 };
 
 } // namespace

@@ -538,7 +538,7 @@ Expr* Queries::query(Actor& actor, ast::Call const& expression, ast::Name name)
 
 Expr* Queries::no_index(Actor const& grain, ast::Name name)
 {
-    std::string field{name.text.substr(prefix_of(name).size())};
+    std::string_view const field = name.text.substr(prefix_of(name).size());
     auto problem =
         diagnostic(Code::S0002, name.span, "`{}` has no index on `{}`", grain.name, field);
     Names queries;
@@ -563,13 +563,10 @@ Expr* Queries::no_index(Actor const& grain, ast::Name name)
         if (!queries.empty()) {
             problem.note(fmt::format("its queries are `{}`", fmt::join(queries, "`, `")));
         }
-        constexpr std::string_view separator = "_and_";
-        bool const is_compound = field.find(separator) != field.npos;
-        for (std::size_t at = 0; (at = field.find(separator)) != field.npos;) {
-            field.replace(at, separator.size(), ", ");
-        }
-        problem.suggest(is_compound ? fmt::format("write `@index({})` before the grain", field)
-                                    : fmt::format("declare the field as `@index var {}`", field));
+        problem.suggest(field.find("_and_") == field.npos
+                            ? fmt::format("declare the field as `@index var {}`", field)
+                            : "list the fields in this order before the grain, as in "
+                              "`@index(author, created)`");
     }
     return fail(std::move(problem));
 }

@@ -5,7 +5,6 @@
 #include <set>
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include "ide/navigation/outline.hpp"
 #include "ide/navigation/references.hpp"
@@ -497,44 +496,26 @@ void check_closing_method(driver::Workspace& program, Target const& target,
     }
 }
 
-/// Returns the actor that has the local as a state field, or null.
+/// Returns the actor that has the local as a state field or a parameter, or null.
 Actor const* actor_with_state(Program const& program, Local const* local)
 {
     auto const found = std::ranges::find_if(program.actors, [&](Actor const& actor) {
-        return std::ranges::count(actor.state_locals, local) != 0;
+        return std::ranges::count(actor.state_locals, local) != 0 ||
+               std::ranges::count(actor.parameters, local) != 0;
     });
     return found == program.actors.end() ? nullptr : &*found;
 }
 
-struct RenamedQuery {
-    std::string_view grain;
-    std::string new_name;
-};
-
-/// Returns the queries whose names contain that of a field or parameter, by their present names.
-std::map<std::string, RenamedQuery, std::less<>> renamed_queries(Program const& program,
-                                                                 Local const* local,
-                                                                 std::string_view new_name)
+/// Returns the name of a query, such as `count_by_a_and_b`, with one of its fields renamed.
+std::string renamed_query(std::string_view query, std::string const& from, std::string const& to)
 {
-    std::map<std::string, RenamedQuery, std::less<>> queries;
-    for (Actor const& grain : program.actors) {
-        if (std::ranges::count(grain.state_locals, local) +
-                std::ranges::count(grain.parameters, local) ==
-            0) {
-            continue;
-        }
-        for (GrainIndex const& index : grain.indexes) {
-            std::vector<std::string_view> fields = index.fields;
-            std::ranges::replace(fields, local->name, new_name);
-            for (std::string const prefix : {"by_", "count_by_"}) {
-                if (fields != index.fields) {
-                    queries[prefix + index.name] = {
-                        grain.name, fmt::format("{}{}", prefix, fmt::join(fields, "_and_"))};
-                }
-            }
+    std::string const padded = fmt::format("{}_and_", query);
+    for (std::string const before : {"by_", "_and_"}) {
+        if (std::size_t const at = padded.find(before + from + "_and_"); at != padded.npos) {
+            return std::string(query).replace(at + before.size(), from.size(), to);
         }
     }
-    return queries;
+    return std::string(query);
 }
 
 /// The edits of one rename.
@@ -652,7 +633,6 @@ private:
         FileIndex const& index = program_.index(file.id());
         auto const* const local = target_as<Local>(target_);
         Actor const* const grain = actor_with_state(program_.environment()->program, local);
-        auto const queries = renamed_queries(program_.environment()->program, local, new_name_);
         bool const may_hide_uses = program_.diagnostics().error_count(file.id()) != 0 &&
                                    (!local || grain || references_.front().span.file == file.id());
         for (std::uint32_t at = 0; at < tokens.size(); ++at) {
@@ -660,10 +640,9 @@ private:
             if (text.find(old_name_) == text.npos) {
                 continue;
             }
-            if (auto const query = queries.find(text); query != queries.end() &&
-                                                       tokens.is_dot(at - 1) &&
-                                                       tokens.text(at - 2) == query->second.grain) {
-                add_before({tokens.span(at), query->second.new_name});
+            if (grain && text.find("by_") != text.npos && tokens.is_dot(at - 1) &&
+                tokens.text(at - 2) == grain->name) {
+                add_before({tokens.span(at), renamed_query(text, old_name_, new_name_)});
             } else if (kind_of(target_) == Kind::actor && text == '"' + old_name_ + '"' &&
                        tokens.is_dot(at - 3) && tokens.text(at - 2).ends_with("child")) {
                 add_before({tokens.span(at), '"' + new_name_ + '"'}); // the default id of a child
