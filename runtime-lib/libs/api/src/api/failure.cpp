@@ -132,10 +132,6 @@ ApiFailure ApiFailure::of_ask(AskError const& error)
     if (holds<AskError::ActorCrashed>(error) || holds<AskError::Failed>(error)) {
         return internal(true);
     }
-    if (holds<AskError::TransactionTooLarge>(error) ||
-        holds<AskError::TransactionNotSupported>(error)) {
-        return {500, error.name(), "the grains cannot run this transaction"};
-    }
     if (Option<ApiFailure> outage = holds<AskError::Timeout>(error) ? of_store_outage() : none) {
         outage->maybe_executed = error.maybe_executed();
         return *std::move(outage);
