@@ -49,8 +49,9 @@ TEST_CASE("grains in C++ and in Janus enlist each other")
     janus::ActorSystem system(options);
     janus::ActorRef<PurseMsg> const vault = system.grain<Vault>();
     janus::ActorRef<PurseMsg> const purse = system.grain<samples::Purse>("ann");
-    auto const give = [](auto from, auto to, std::int64_t coins) {
-        return from.ask_blocking(PurseMsg::Give{janus::GrainRef<PurseMsg>(to), coins});
+    auto const give = [&](auto from, auto to, std::int64_t coins) {
+        auto const receiver = system.run([to] { return janus::GrainRef<PurseMsg>(to); });
+        return from.ask_blocking(PurseMsg::Give{receiver, coins});
     };
 
     CHECK(give(purse, vault, 3).is_ok());
