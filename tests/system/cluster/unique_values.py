@@ -44,7 +44,7 @@ def check_schema_diff():
 
 
 def set_name(user, name):
-    return ["janusc", "state", "set", "users.User", '"red"', user, "name", f'"{name}"']
+    return ["janusc", "state", "set", "users.User", "red", user, "name", f'"{name}"']
 
 
 def check_duplicates(store):
@@ -101,12 +101,12 @@ def check_restored_duplicate():
     new = App("restoring", NEW)
     wait_until(lambda: new.rename(9, "eve") == "done", "the index is built again")
     Path("store.dump").write_text(run("janusc", "state", "dump") + "\n")
-    run("janusc", "state", "rm", "users.User", '"red"', 9)
-    expect_equal(new.rename(8, "eve"), "done")
+    run("janusc", "state", "rm", "users.User", "red", 5)
+    expect_equal(new.rename(8, "cy"), "done")
     expect_output("1 restored", "janusc", "state", "restore", "store.dump")
     new.await_log("another grain has its unique value")
     expect_output("has the same `name` as", *VERIFY, code=1)
-    run(*set_name(9, "eva"))
+    run(*set_name(5, "eva"))
     expect_equal(new.get("count", name="eva"), "1")
     new.drain()
 
