@@ -495,7 +495,8 @@ janus::Task<bool> request(Job& job, Duration timeout)
         if (reply.is_error()) {
             the_ledger->on_error(job, reply.error().name().to_std(),
                                  reply.error().maybe_executed());
-        } else if (stored == the_ledger->history.committed.end() && !the_ledger->has_lost_commits) {
+        } else if (stored == the_ledger->history.committed.end() &&
+                   !the_ledger->has_lost_commits()) {
             the_ledger->fail("a reply has left without its commit", describe(job));
         }
         co_return true;
@@ -507,6 +508,7 @@ janus::Task<bool> request(Job& job, Duration timeout)
         co_return reply.is_ok();
     }
     janus::String const key = job.way == Way::key ? janus::to_text(job.id) : janus::String();
+    Duration const last_attempt = the_ledger->now() + timeout - janus::milliseconds(500);
     auto asking = janus::ask_with_key(first, BankMsg::Call{job.id}, key, timeout);
     janus::Result<std::int64_t> const reply = co_await asking;
     if (the_ledger->is_verbose()) {
@@ -517,7 +519,10 @@ janus::Task<bool> request(Job& job, Duration timeout)
         the_ledger->on_success(job, *reply);
         co_return true;
     }
-    std::string const error = reply.error().name().to_std();
+    std::string error = reply.error().name().to_std();
+    if (error == "Restarting" && job.way == Way::key && the_ledger->now() >= last_attempt) {
+        error = "Timeout"; // any call with a key ends with its last error when time runs out
+    }
     the_ledger->on_error(job, error, reply.error().maybe_executed());
     co_return error == "Refused" || error == "UniqueViolation" || error == "Deadlock" ||
         (error == "ActorCrashed" && job.has(Action::panic));

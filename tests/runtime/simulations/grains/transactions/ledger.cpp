@@ -136,7 +136,7 @@ void History::replay(Ledger& ledger, Attempt& attempt)
     }
     // A send is not stored, so it may outlive the failover that loses its cause.
     if (job.cause != nullptr && !contains(*job.cause) &&
-        (job.way != Way::send || !ledger.has_lost_commits)) {
+        (job.way != Way::send || !ledger.has_lost_commits())) {
         ledger.fail("an effect is stored without its cause", text_of(attempt));
     }
     for (Turn turn : attempt.turns) {
@@ -234,7 +234,7 @@ void Ledger::add_turn(Attempt& attempt, Turn turn)
     }
     attempt.position = ++turn_count_;
     attempt.turns.push_back(std::move(turn));
-    after_turn(attempt.turns.back().account);
+    after_turn(attempt);
 }
 
 // -- What callers see
@@ -292,7 +292,7 @@ bool Ledger::is_explained(Job const& job, std::string const& error) const
 void Ledger::record_outcome(Job& job, std::string outcome)
 {
     if (job.way == Way::key && !job.outcome.empty() && job.outcome != outcome &&
-        !has_lost_commits) {
+        !has_lost_commits()) {
         fail("a key gets two different replies",
              fmt::format("{} and {} for {}", job.outcome, outcome, describe(job)));
     }
@@ -308,7 +308,7 @@ void Ledger::on_read(std::int64_t account, std::size_t known_versions, std::int6
         fail("a read returns a state that is not stored",
              fmt::format("version {} of account {}", version, account));
     }
-    if ((has_lost_commits && !is_at_rest) || (version == 0 && known_versions == 0)) {
+    if ((has_lost_commits() && !is_at_rest) || (version == 0 && known_versions == 0)) {
         return;
     }
     auto const oldest = versions.begin() + std::max(std::ptrdiff_t(known_versions) - 1, {});
@@ -341,7 +341,7 @@ void Ledger::check_at_rest()
             ++counts["returned posts"];
             continue;
         }
-        if (job->is_refused && !has_lost_commits) {
+        if (job->is_refused && !has_lost_commits()) {
             fail("a refused job has taken effect", text_of(*attempt));
         }
         if (job->parts.size() > 1) {

@@ -155,11 +155,12 @@ public:
     janus::detail::ManualClock clock;
     std::deque<Job> jobs;
     History history;
-    /// Is called after each turn with its account, so that faults can be aimed at transactions.
-    std::function<void(std::int64_t)> after_turn;
+    /// Is called after each turn with its attempt, so that faults can be aimed at transactions.
+    std::function<void(Attempt const&)> after_turn;
     std::map<std::string, int> counts; ///< How often the run has met each situation.
     std::string violation;
-    bool has_lost_commits = false; ///< An asynchronous standby has taken over.
+    /// Returns whether an asynchronous standby has taken over.
+    std::function<bool()> has_lost_commits;
     bool has_dead_posts = false;
     bool is_at_rest = false;
 

@@ -29,7 +29,7 @@ Plan::Plan(std::uint64_t seed_number) : seed(seed_number)
     faults.always = true;
     for (FaultKind const& kind : fault_table()) {
         bool const is_possible = !is_calm() && (nodes > 1 || kind.inject == nullptr);
-        faults.set(kind.name, below(4) == 0 && is_possible);
+        faults.set(kind.name, below(kind.name == "failover" ? 3 : 4) == 0 && is_possible);
     }
     faults.set("shard", false); // a sharded store refuses transactions
     if (faults.has("failover")) {

@@ -6,6 +6,7 @@
 
 #include "account.hpp"
 #include "commit/grain_bugs.hpp"
+#include "roles/cluster_member.hpp"
 #include "seams/processes.hpp"
 #include "sim/world.hpp"
 #include "transactions/transaction_bugs.hpp"
@@ -37,7 +38,11 @@ public:
     std::string run()
     {
         janus::detail::is_hold_limit_off = plan_.is_calm();
-        ledger_.after_turn = [this](std::int64_t account) { aim_fault_at(account); };
+        ledger_.after_turn = [this](Attempt const& attempt) { aim_fault_at(attempt); };
+        ledger_.has_lost_commits = [this] {
+            return plan_.replication == janus::detail::Replication::asynchronous &&
+                   world_.store().failovers() != 0;
+        };
         if (plan_.has(Feature::upgrade)) {
             world_.drain(0);
             world_.start_another({}, &upgraded_types());
@@ -119,15 +124,14 @@ private:
     {
         janus::detail::ModelStore& store = world_.store();
         if (std::exchange(failovers_, store.failovers()) != store.failovers()) {
-            bool const is_lossy = plan_.replication == janus::detail::Replication::asynchronous;
+            bool const is_lossy = ledger_.has_lost_commits();
             ++ledger_.counts[is_lossy ? "asynchronous failovers" : "synchronous failovers"];
             if (is_lossy) {
-                ledger_.has_lost_commits = true;
                 ledger_.history = former_history_ = {};
             }
         }
         ledger_.history.follow(ledger_, store.rows());
-        if (ledger_.has_lost_commits) {
+        if (ledger_.has_lost_commits()) {
             former_history_.follow(ledger_, store.rows_of_former_primary());
         }
     }
@@ -245,15 +249,67 @@ private:
     // -- the faults
 
     // A fault begins while the transaction of this turn is on its way or being committed.
-    void aim_fault_at(std::int64_t account)
+    void aim_fault_at(Attempt const& attempt)
     {
+        std::int64_t const account = attempt.turns.back().account;
+        bool const is_complete =
+            attempt.turns.size() > 1 && attempt.turns.size() == attempt.job->parts.size();
         Duration const delay = milliseconds(ledger_.below(2 + 2 * plan_.commit_time.millis()));
-        if (faults_left_ > 0 && ledger_.below(8) == 0) {
+        if (faults_left_ > 0 && is_complete && ledger_.chance(Feature::stalls, 4)) {
+            --faults_left_;
+            delay_commit_of(attempt);
+        } else if (faults_left_ > 0 && ledger_.below(8) == 0) {
             --faults_left_;
             world_.after(delay, [this, account] { inject_fault(account); });
         } else if (!ledger_.is_at_rest && ledger_.below(40) == 0) {
             world_.after(delay, [this, account] { disturb(account); });
         }
+    }
+
+    // Keeps the commit waiting for a locked row, while another grain of the transaction is in doubt
+    // or is lost. Reads activate that grain again, and show whether it has missed the commit.
+    void delay_commit_of(Attempt const& attempt)
+    {
+        bool const is_first_locked = ledger_.below(4) == 0; // which commits if it is busy
+        std::int64_t const locked =
+            (is_first_locked ? attempt.turns.front() : attempt.turns.back()).account;
+        std::int64_t const guest =
+            (is_first_locked ? attempt.turns.back() : attempt.turns.front()).account;
+        bool const crashes = plan_.faults.has("crash") && ledger_.below(2) == 0;
+        Duration const time = milliseconds(500 + ledger_.below(crashes ? 6'000 : 2'000));
+        ledger_.trace(
+            fmt::format("fault: the row of account {} is locked for {} ms", locked, time.millis()));
+        world_.store().lock_row(row_of_account(locked), time);
+        world_.after(milliseconds(ledger_.below(200)), [=, this] {
+            if (crashes) {
+                crash_host_of(guest);
+            } else if (ledger_.chance(Feature::kills, 2)) {
+                kill(guest);
+            }
+            start(read(guest));
+        });
+        for (Duration const delay : {janus::divide(time, 2), time + milliseconds(1'100)}) {
+            world_.after(delay, [=, this] { start(read(guest)); });
+        }
+    }
+
+    void crash_host_of(std::int64_t account)
+    {
+        auto const row = world_.store().rows().find(row_of_account(account));
+        for (std::size_t const node : world_.living()) {
+            if (row != world_.store().rows().end() &&
+                row->second.owner == world_.member(node).member_id()) {
+                ledger_.trace(fmt::format("fault: {} crashes", World::name_of(node)));
+                world_.crash(node);
+                world_.start_another();
+            }
+        }
+    }
+
+    void kill(std::int64_t account)
+    {
+        ledger_.trace(fmt::format("fault: account {} is killed", account));
+        start(kill_account(account));
     }
 
     // These requests are no faults, so no caller may notice them.
@@ -271,16 +327,14 @@ private:
         std::vector<FaultKind const*> kinds;
         for (FaultKind const& kind : janus::detail::fault_table()) {
             if (kind.inject != nullptr && plan_.faults.has(kind.name)) {
-                kinds.push_back(&kind);
+                kinds.insert(kinds.end(), kind.name == "failover" ? 2 : 1, &kind);
             }
         }
         if (ledger_.chance(Feature::stalls, 2)) {
             stall(account);
         }
         if (ledger_.chance(Feature::kills, 2)) {
-            std::int64_t const victim = ledger_.below(account_count);
-            ledger_.trace(fmt::format("fault: account {} is killed", victim));
-            start(kill_account(victim));
+            kill(ledger_.below(account_count));
         } else if (!kinds.empty()) {
             janus::detail::SeededRandom random(
                 janus::detail::mixed(static_cast<std::uint64_t>(ledger_.below(1 << 30))));
@@ -343,7 +397,9 @@ private:
             world_.heal(); // repeatedly, because some faults begin only at the next write
             world_.run_for(pause);
             pause = std::min(pause * 2, seconds(2));
-            follow_rows(); // a failover may have been the last change
+            if (!world_.store().lacks_standby()) {
+                follow_rows(); // a failover may have been the last change
+            }
             waiting = continue_work();
         }
         ledger_.is_at_rest = true;
@@ -422,52 +478,60 @@ std::string run_seed(Plan const& plan, bool is_verbose, std::map<std::string, in
     return violation;
 }
 
-// This many seeds meet each of these situations several times.
-constexpr std::uint64_t seeds_for_coverage = 100;
-constexpr std::array required_situations{"transactions by ask",
-                                         "transactions by key",
-                                         "transactions by post",
-                                         "transactions by step",
-                                         "transactions across versions",
-                                         "nested enlists",
-                                         "commits of busy initiators",
-                                         "repetitions",
-                                         "settlements",
-                                         "posts of transactions",
-                                         "sends of transactions",
-                                         "reminders of transactions",
-                                         "returned posts",
-                                         "guests with change logs",
-                                         "guests without rows",
-                                         "erasures",
-                                         "purged rows",
-                                         "renames",
-                                         "races for a name",
-                                         "migrations",
-                                         "synchronous failovers",
-                                         "asynchronous failovers",
-                                         "reads",
-                                         "Refused",
-                                         "Deadlock",
-                                         "ActorCrashed",
-                                         "UniqueViolation"};
+// So many seeds meet each of these situations several times.
+constexpr std::uint64_t seeds_for_rare_situations = 200;
+constexpr std::array rare_situations{"transactions across versions", "purged rows",
+                                     "synchronous failovers", "asynchronous failovers"};
+constexpr std::uint64_t seeds_for_common_situations = 24;
+constexpr std::array common_situations{"transactions by ask",
+                                       "transactions by key",
+                                       "transactions by post",
+                                       "transactions by step",
+                                       "nested enlists",
+                                       "commits of busy initiators",
+                                       "repetitions",
+                                       "settlements",
+                                       "posts of transactions",
+                                       "sends of transactions",
+                                       "reminders of transactions",
+                                       "returned posts",
+                                       "guests with change logs",
+                                       "guests without rows",
+                                       "erasures",
+                                       "renames",
+                                       "races for a name",
+                                       "migrations",
+                                       "reads",
+                                       "Refused",
+                                       "Deadlock",
+                                       "ActorCrashed",
+                                       "UniqueViolation"};
 
 struct KnownBug {
     PlantedBug bug;
-    std::uint64_t seed; // which found it when this table was last updated
+    std::uint64_t seed;          // which found it when this table was last updated
+    std::string_view fault = {}; // without which the bug has no effect
 };
 
 namespace bugs = janus::detail::bugs;
 constexpr KnownBug known_bugs[] = {
-    {bugs::read_passes_held_grain, 1},   {bugs::every_request_waits, 1},
-    {bugs::stores_key_after_commit, 1},  {bugs::releases_effects_at_hold, 1},
-    {bugs::hands_over_early, 1},         {bugs::omits_unchanged_write, 1},
-    {bugs::accepts_outdated_request, 1}, {bugs::timeout_undoes_turn, 1},
-    {bugs::settling_only_reads, 1},      {bugs::settling_always_undoes, 1},
-    {bugs::keeps_aborted_turn, 1},       {bugs::ends_while_held, 1},
-    {bugs::keeps_duplicate_turn, 1},     {bugs::merge_drops_guests, 1},
-    {bugs::ignores_owner_of_guest, 1},   {bugs::splits_group, 1},
-    {bugs::hides_lost_commits, 1},
+    {bugs::read_passes_held_grain, 1},
+    {bugs::every_request_waits, 1},
+    {bugs::stores_key_after_commit, 1},
+    {bugs::releases_effects_at_hold, 1},
+    {bugs::hands_over_early, 1},
+    {bugs::omits_unchanged_write, 1},
+    {bugs::accepts_outdated_request, 1, "failover"},
+    {bugs::timeout_undoes_turn, 1},
+    {bugs::settling_only_reads, 1},
+    {bugs::settling_always_undoes, 1},
+    {bugs::keeps_aborted_turn, 1},
+    {bugs::ends_while_held, 1},
+    {bugs::keeps_duplicate_turn, 1},
+    {bugs::merge_drops_guests, 1},
+    {bugs::ignores_owner_of_guest, 1, "crash"},
+    {bugs::splits_group, 1},
+    {bugs::hides_lost_commits, 1, "failover"},
 };
 
 bool reveals(std::uint64_t seed, PlantedBug bug)
@@ -503,11 +567,17 @@ bool check_seeds(std::uint64_t first, std::uint64_t count, bool is_verbose)
         fmt::print("{:9} {}\n", times, situation);
     }
     fmt::print("{} seeds from {}, {} failed\n", count, first, failed);
-    for (char const* const situation : required_situations) {
-        if (count >= seeds_for_coverage && counts[situation] == 0) {
+    auto const require = [&](char const* situation, std::uint64_t min_seeds) {
+        if (count >= min_seeds && counts[situation] == 0) {
             fmt::print("no seed has had any {}\n", situation);
             ++failed;
         }
+    };
+    for (char const* const situation : common_situations) {
+        require(situation, seeds_for_common_situations);
+    }
+    for (char const* const situation : rare_situations) {
+        require(situation, seeds_for_rare_situations);
     }
     return failed == 0;
 }
@@ -515,10 +585,10 @@ bool check_seeds(std::uint64_t first, std::uint64_t count, bool is_verbose)
 bool find_planted_bugs(std::uint64_t first, std::uint64_t count)
 {
     int missed = 0;
-    for (auto const& [bug, known_seed] : known_bugs) {
+    for (auto const& [bug, known_seed, fault] : known_bugs) {
         bool is_found = reveals(known_seed, bug);
         for (std::uint64_t seed = first; !is_found && seed < first + count; ++seed) {
-            is_found = reveals(seed, bug);
+            is_found = (fault.empty() || Plan(seed).faults.has(fault)) && reveals(seed, bug);
         }
         if (!is_found) {
             fmt::print("{} is not found\n", bug.name);
