@@ -49,9 +49,11 @@ expect_equal(fetch(f"{old.url}/host/cat"), "old")
 # The old node hands its active and inactive grains over as soon as a new node serves again.
 new = start("newer", "new")
 wait_until(lambda: fetch(f"{old.url}/host/cat") == "newer", "an active grain is handed over")
-expect("level: 7" in fetch(f"{new.url}/cart/ann"), "the copy of a session has lost the level")
-for owner in "dan", "eve":
-    expect("level: 7" in fetch(f"{new.url}/items/{owner}"), f"{owner} has sent no level")
+for path in "cart/ann", "items/dan", "items/eve":
+    items = fetch(f"{new.url}/{path}")
+    if items == "Err(UnknownField)":  # the call has migrated, so its reply has passed the old node
+        items = fetch(f"{new.url}/{path}")
+    expect("level: 7" in items, f"{path} has replied with {items}")
 expect_equal(fetch(f"{old.url}/share/eve/cat")[:2], "Ok")
 wait_until(lambda: fetch(f"{new.url}/items/cat").count("sword") == 3, "the post of a copy arrives")
 

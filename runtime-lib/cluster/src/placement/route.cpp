@@ -191,7 +191,11 @@ std::optional<GrainRoute::Place> Route::advance(Subscription& subscription)
 
 std::optional<GrainRoute::Place> Route::advance(std::unique_ptr<Hosting>& hosting)
 {
-    serve(*hosting);
+    // Subscribers wait for the newer host, because this node might refuse their messages.
+    bool const must_leave = hosting->needs_newer_host();
+    if (!must_leave) {
+        serve(*hosting);
+    }
     if (hosting->advance_handover()) {
         return hosting->is_lost() ? std::nullopt : std::optional(Place::unknown);
     }
@@ -210,8 +214,9 @@ std::optional<GrainRoute::Place> Route::advance(std::unique_ptr<Hosting>& hostin
     } else if (has_work && hosting->has_newer_row()) {
         hosting->request_migration(PlacementReason::revision);
     }
-    if (hosting->needs_newer_host()) {
+    if (must_leave) {
         if (!hosting->try_begin_migration()) {
+            serve(*hosting);
             context_.wake_within(RouteContext::poll_interval);
             return Place::unknown;
         }
