@@ -35,6 +35,7 @@ def expect_page(query, titles, count=None, token=None):
 def check_users():
     refused(409, "username", "POST", "/users", user=credentials("cy") | {"username": "ann"})
     refused(409, "email", "POST", "/users", user=credentials("ann") | {"username": "cy"})
+    refused(409, "username", "POST", "/users", user=credentials("ann"))  # both are taken
     ok("POST", "/users", status=201, user=credentials("cy"))
     for name in None, " ", "n" * 251, "a\0b":
         refused(422, "username", "POST", "/users", user=credentials("di") | {"username": name})
@@ -81,6 +82,7 @@ def check_lists():
         expect_page("?" + query, [])
     expect(not ok("DELETE", tea + "/favorite", ann)["article"]["favorited"], "ann is still a fan")
     expect(not ok("DELETE", "/profiles/ann/follow", bob)["profile"]["following"], "bob follows")
+    expect(ok("POST", "/profiles/bob/follow", bob)["profile"]["following"], "bob is no own fan")
 
 
 def check_articles():
