@@ -1,5 +1,5 @@
 // `Lookup::run` repeats attempts until the grain has a host. An attempt reads the row, claims it if
-// it has no living owner, and subscribes to the owner. The resulting Subscription comes first here.
+// it has no living owner, and subscribes to the owner.
 
 #include "placement/lookup.hpp"
 
@@ -8,12 +8,7 @@
 #include <janus/mailbox.hpp>
 
 #include "activation/admission.hpp"
-#include "actor/cold_state.hpp"
-#include "actor/lifecycle.hpp"
 #include "commit/grain_metrics.hpp"
-#include "message/delivery.hpp"
-#include "message/mailbox/backpressure.hpp"
-#include "message/observation/observer.hpp"
 #include "peer/cluster_bugs.hpp"
 #include "placement/migration.hpp"
 
@@ -27,8 +22,9 @@ constexpr Duration attempt_pause = milliseconds(50);
 // A host delays its reply for as long as a migration takes. After that time the row is read again,
 // because the grain may have left a node that cannot be reached.
 constexpr Duration subscribe_timeout = seconds(2);
-// A delegate can fail once because the grain is migrating, and a node without a proof may have to
-// wait for a timeout of the store.
+// A node that cannot write the grain's row asks another member, its delegate, to read the row. It
+// rarely tries the store itself, because it may have to wait for a timeout there, and because a
+// delegate can fail once merely because the grain is migrating.
 constexpr int attempts_per_own_read = 3;
 // A member replies at once whether it hosts a grain, so a silent member is soon skipped.
 constexpr Duration member_timeout = milliseconds(500);
@@ -44,155 +40,13 @@ bool has_member_for(MembershipView const& membership, GrainType const& type)
 
 } // namespace
 
-// -- a subscription to the host
-
-Subscription::Subscription(RouteContext const& context, CachedLocation const& location)
-    : host_(address_of(context.cell())), epoch_(location.epoch), is_watching_(location.is_watching)
-{
-    host_.cell = location.peer;
-    id_ = {context.placement.peers.home_of(host_), location.subscription};
-}
-
-std::unique_ptr<CachedLocation> Subscription::to_cached(RouteContext const& context) const
-{
-    auto location = std::make_unique<CachedLocation>();
-    location->peer = host_.cell;
-    location->subscriber = context.self;
-    location->subscription = id_.number;
-    location->epoch = epoch_;
-    location->is_watching = is_watching_;
-    location->start(context.cell(), context.retain_until);
-    return location;
-}
-
-bool Subscription::forward(RouteContext& context)
-{
-    // Watchers learn this late of a lost host, which is little beside the time to detect the loss.
-    constexpr Duration watch_interval = milliseconds(250);
-    if (sampled_turn != nullptr) [[unlikely]] {
-        sampled_turn->other_node = id_.node;
-    }
-    if (!context.is_needed()) {
-        return true;
-    }
-    context.retain_until = context.now() + RouteContext::retention_time;
-    if (context.is_watched()) {
-        context.wake_within(watch_interval);
-        if (!std::exchange(is_watching_, true)) {
-            context.send(id_, {GrainControl::watch});
-        }
-    }
-    if (std::exchange(context.is_activation_wanted, false)) {
-        context.send({id_.node}, {GrainControl::activate});
-    }
-    PendingWork* const pending = context.pending_if_any();
-    if (pending != nullptr) {
-        context.redirect_subscribers(id_.node);
-        context.reply_to_host_queries(id_.node);
-        forward_commands(context);
-    }
-    bool const is_flushing = pending != nullptr && pending->is_flushing;
-    if (!forward_mailbox(context.cell(), host_,
-                         is_flushing || context.placement.ignores_backpressure)) {
-        return false;
-    }
-    if (pending != nullptr) {
-        pending->is_flushing = false;
-        for (BarrierToken& token : std::exchange(pending->tokens, {})) {
-            context.placement.peers.keep_until_acked(*host_.cell, std::move(token));
-        }
-        for (std::shared_ptr<NodeId>& host : std::exchange(pending->client_queries, {})) {
-            *host = id_.node;
-            context.placement.peers.keep_until_acked(*host_.cell, std::move(host));
-        }
-    }
-    ColdState& cold_state = *context.cell().cold_state;
-    if (std::exchange(cold_state.stop_requested, false)) {
-        context.send({id_.node}, {.kind = GrainControl::stop,
-                                  .reason = std::exchange(cold_state.exit_reason, {})});
-    }
-    return true;
-}
-
-// A sender that waits for a reply is told to repeat its command, so that no reply has to pass
-// through this node.
-void Subscription::forward_commands(RouteContext& context) const
-{
-    for (GrainControl& command : std::exchange(context.pending().commands, {})) {
-        if (command.exchange != 0) {
-            context.reply(ExchangeId::of(command), 0);
-        } else {
-            context.send({id_.node}, std::move(command));
-        }
-    }
-}
-
-bool forward_mailbox(Cell& cell, Address host, bool ignores_backpressure)
-{
-    while (has_message(cell)) {
-        if (!ignores_backpressure && !has_capacity(host)) {
-            cell.runtime->add_waiting_sender(host, cell);
-            if (!has_capacity(host)) {
-                return false;
-            }
-        }
-        // The signal may be a monitor that was set before this message was sent.
-        if (cell.signal_list.load(std::memory_order_acquire) != nullptr) {
-            return false;
-        }
-        forward_message(cell, host);
-    }
-    return true;
-}
-
-// Links survive every other reason, so the host keeps reporting until then.
-void Subscription::on_ended(ExitReason const& reason)
-{
-    if (breaks_links(reason)) {
-        is_watching_ = false;
-    }
-}
-
-void Subscription::release(RouteContext& context) const
-{
-    context.send(id_, {GrainControl::release});
-    // A monitor that has just fired may be set again at any moment, as a supervisor does.
-    if (context.is_watched() || is_watching_) {
-        context.pending().unwatched_since = epoch_;
-    }
-}
-
-void Subscription::report_lost_host(RouteContext& context) const
-{
-    if (is_watching_) {
-        notify_watchers(context.cell(), node_lost());
-    }
-}
-
-void resume_watching(RouteContext& context, NodeId host, std::uint64_t epoch,
-                     Option<ExitReason> const& recent_end)
-{
-    PendingWork* const pending = context.pending_if_any();
-    if (pending == nullptr || !pending->unwatched_since) {
-        return;
-    }
-    bool const has_missed_a_host = epoch > *pending->unwatched_since + 1;
-    pending->unwatched_since.reset();
-    if (context.runtime().should_inject(bugs::misses_end_of_activation)) {
-        return;
-    }
-    if (recent_end) {
-        if (host != context.self) {
-            notify_watching_grains(context.placement.peers, host, context.cell(), *recent_end);
-        }
-        notify_watchers(context.cell(), *recent_end);
-    } else if (has_missed_a_host) {
-        notify_watchers(context.cell(), ExitReason{ExitReason::migrated{}});
-    }
-}
-
-// -- the lookup
-
+// Each attempt has three steps:
+//
+// 1. Unless `hint` names another living member that is worth asking, a delegate is asked or the row
+//    is read. `owned` then holds the row, or is empty if a proposed host's reply will decide.
+// 2. The row ends the lookup, causes a wait, or names the owner, which becomes the `hint`.
+// 3. The attempt awaits `asking` if an earlier step has chosen whom to ask. Otherwise it awaits the
+//    reply of the proposed host or of `hint`. A redirection is the `hint` of the next attempt.
 PolledTask<Location> Lookup::run(NodeId hint)
 {
     StoreRetry retry(context_.grain, StoreAccess::read);
@@ -213,8 +67,8 @@ PolledTask<Location> Lookup::run(NodeId hint)
             auto finding = find_owner(hint == context_.self);
             owned = co_await finding;
             release_permits();
-            if (!owned && request_.number == 0) {
-                break;
+            if (!owned && !has_open_request()) {
+                break; // the grain is no longer needed
             }
         }
         if (owned && is_transient(*owned)) {
@@ -241,7 +95,7 @@ PolledTask<Location> Lookup::run(NodeId hint)
                 co_return Unlocated{hint};
             }
         }
-        if (!asking && request_.number == 0) {
+        if (!asking && !has_open_request()) {
             subscribe(hint, {GrainControl::subscribe});
         }
         auto subscribing = asking ? *std::move(asking) : await_reply(subscribe_timeout);
@@ -289,8 +143,8 @@ NodeId Lookup::choose_delegate() const
 }
 
 // The delegate becomes the host or names it. If it names this node, the lookup is repeated until
-// this node can read the row, or has given up its rows. The request needs a permit, because the
-// delegate lets a subscriber pass its own line.
+// this node can read the row, or has given up its rows. The request needs a permit here, because
+// the delegate treats a subscriber as urgent, and serves it before the lookups that wait there.
 PolledTask<Lookup::Attempt> Lookup::ask_delegate()
 {
     co_await until([&] {
@@ -345,7 +199,7 @@ PolledTask<std::optional<LoadResult>> Lookup::find_owner(bool expects_own_row)
                            : nullptr;
     auto reading = read_and_place(expects_own_row ? 0 : choose_blindly());
     LoadResult result = co_await reading;
-    if (request_.number != 0) {
+    if (has_open_request()) {
         co_return std::nullopt;
     }
     auto claiming = claim_unless_owned(std::move(result), std::move(former_view));
@@ -397,7 +251,7 @@ PolledTask<LoadResult> Lookup::read_and_place(NodeId chosen)
     NodeId const owner = result.row.owner;
     bool const may_be_host =
         result.status == StoreStatus::done &&
-        (owner == chosen || (request_.number != 0 && !placement.membership()->is_live(owner)));
+        (owner == chosen || (has_open_request() && !placement.membership()->is_live(owner)));
     if (chosen != 0 && !may_be_host) {
         withdraw();
         placement.chooser.retract(chosen);
@@ -438,7 +292,7 @@ PolledTask<std::optional<LoadResult>> Lookup::claim_unless_owned(LoadResult resu
         HostQuery const query{
             type, context_.grain.store_shard(), {revision}, PlacementReason::activation};
         NodeId const chosen = knows_all_members ? placement.chooser.choose(*membership, query) : 0;
-        // A member that has the type may only lack its proof.
+        // A member that has the type may still be waiting for its trial write; see reach.hpp.
         if (chosen == 0 && (!knows_all_members || has_member_for(*membership, type))) {
             auto pausing = pause_for_host(!has_lease);
             co_await pausing;
@@ -483,7 +337,7 @@ PolledTask<> Lookup::pause_for_host(bool lacks_lease)
 
 void Lookup::subscribe(NodeId node, GrainControl request)
 {
-    JANUS_ASSERT(request_.number == 0 && node != context_.self);
+    JANUS_ASSERT(!has_open_request() && node != context_.self);
     request_ = context_.new_exchange(node);
     // A separate `watch` would miss an activation that ends right after the grant.
     if (PendingWork const* const pending = context_.pending_if_any()) {
@@ -498,7 +352,7 @@ PolledTask<Lookup::Attempt> Lookup::await_reply(Duration timeout, bool ends_if_u
 {
     NodeId const node = request_.node;
     auto const is_decided = [&] {
-        return reply_ || request_.number == 0 || context_.is_lost(node) ||
+        return reply_ || !has_open_request() || context_.is_lost(node) ||
                context_.has_pending_subscribers() || (ends_if_unneeded && !context_.is_needed());
     };
     Countdown const deadline(context_.cell(), timeout);
@@ -570,7 +424,7 @@ void Lookup::refuse(LoadResult const& result)
 
 void Lookup::on_control(GrainControl const& control)
 {
-    if (request_.number == 0 || ExchangeId::of(control) != request_) {
+    if (!has_open_request() || ExchangeId::of(control) != request_) {
         return;
     }
     if (control.kind == GrainControl::revoke) {
@@ -583,7 +437,7 @@ void Lookup::on_control(GrainControl const& control)
 void Lookup::withdraw()
 {
     reply_.reset();
-    if (request_.number != 0) {
+    if (has_open_request()) {
         context_.send(std::exchange(request_, {}), {GrainControl::release});
     }
 }
