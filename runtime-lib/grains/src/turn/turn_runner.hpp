@@ -27,7 +27,8 @@ struct TurnMessage {
     /// The request of a call, whose deadline and call chain the handler gets, or null for a post.
     ReplySlot* caller = nullptr;
     bool wants_reply = true;
-    bool is_sender_stalled = false; ///< See `PostDelivery`.
+    /// The post's sender is waiting for this grain, so backpressure must not pause the handler.
+    bool is_sender_stalled = false;
 };
 
 /// Finds the `Reply` field of a message whose type is known only at run time.
@@ -75,7 +76,7 @@ struct TurnResult {
     };
 
     TurnOutcome outcome;
-    std::exception_ptr panic; ///< Is set only with `OnTurnPanic::contain`.
+    std::exception_ptr panic; ///< Set only with `OnTurnPanic::contain`.
     Ending ending = Ending::decided;
     std::unique_ptr<TurnRepetition> repetition = {};
 };
@@ -88,14 +89,16 @@ struct GrainTurn {
     /// Called when the turn has been kept or undone, unless the incarnation has ended in it. What
     /// this function changes and sends is a part of the turn's commit.
     std::function<void(TurnResult)> record;
-    Attempt* attempt = nullptr;  ///< It has its final verdict, and lives until `record` is called.
-    std::int64_t number = 0;     ///< Of the post, if the attempt is for posts.
+    /// The quarantine's permission for this turn, if one was needed. The attempt must have its
+    /// final verdict, and must live until `record` is called.
+    Attempt* attempt = nullptr;
+    std::int64_t number = 0;     ///< The number of the post, if `attempt` covers a range of posts.
     bool is_from_client = false; ///< A supervisor must not count a crash that any client can cause.
     /// Records a successful outcome before the turn is decided, so that a write which the grain
     /// hands over includes it. A call with null takes that record back.
     std::function<void(TurnOutcome const*)> stage = {};
     std::unique_ptr<TurnRepetition> repetition = {}; ///< From the last `TurnResult`, if any.
-    bool is_enlisted = false;                        ///< Another grain's turn has asked for it.
+    bool is_enlisted = false;                        ///< Another grain has enlisted this turn.
 };
 
 /// The part that decides the turns of `@atomic` and enlisted messages. Any error undoes such a
@@ -122,15 +125,19 @@ void run_read_only_turn(GrainActivation& grain, GrainTurn turn);
 /// Identifies the work of a turn in all processes.
 struct TurnWork {
     TurnCause cause;
-    std::string_view name;        ///< Tells the work from the grain's other work with this cause.
-    std::optional<Timestamp> due; ///< Since when it may have been tried, if it may.
-    std::int64_t first = 0;       ///< With `last`, a range of post numbers.
+    std::string_view name; ///< Distinguishes the grain's work with the same cause.
+    /// The earliest time at which a process may have begun this work, or nothing if the work is
+    /// new. If a process was lost since then, the work is suspected of having ended that process.
+    std::optional<Timestamp> due;
+    std::int64_t first = 0; ///< `first` and `last` are the range of post numbers, if any.
     std::int64_t last = 0;
-    bool is_covered = false; ///< The handler of a post waits for it, and has an attempt of its own.
+    /// The handler of a post is waiting for this work. That post has an attempt of its own, so an
+    /// entry in the ledger is no reason for a second attempt.
+    bool is_covered = false;
 };
 
-/// Returns whether the work may run. It fills an empty `attempt` if the work may have ended a
-/// process. `describe` returns a `RecoveredWork::text`.
+/// Returns whether the work may run. Begins an attempt in `attempt`, if that is empty and the work
+/// may have ended a process. `describe` names the work for the log; see `RecoveredWork::text`.
 AttemptVerdict ask_quarantine(GrainContext const& grain, Attempt& attempt, TurnWork const& work,
                               std::function<std::string()> const& describe);
 
