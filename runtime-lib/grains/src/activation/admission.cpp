@@ -1,5 +1,6 @@
-// The functions in this file unlink messages from a grain's mailbox and fail them, mostly through
-// `drop_messages_if`. They differ in which messages they select.
+// Most functions in this file unlink messages from a grain's mailbox and fail them, through
+// `drop_messages_if`. They differ in which messages they select. `pass_gate` also obtains the
+// permit that a grain needs for a lookup or a load, and fails the asks that would wait too long.
 
 #include "activation/admission.hpp"
 
@@ -77,7 +78,8 @@ void refuse_late_activations(StoreGate& gate, GrainContext const& grain, StoreGa
     drop_messages_if(grain.cell(), &grain.cell().queue, AskError{AskError::Overloaded{}}, is_late);
 }
 
-// The caller sets `abandoned` and then reads `handler`, so one side sees the other's write.
+// The caller sets `abandoned` and then reads `handler`, so one side sees the other's write. The
+// loop ends because `has_message` drops an abandoned request from the front of the mailbox.
 void wake_when_first_ask_is_abandoned(Cell& cell)
 {
     while (has_message(cell) && is_ask(*cell.queue)) {
@@ -139,7 +141,7 @@ void refuse_first_ask(Cell& cell, AskError const& error)
     current().effects = effects;
 }
 
-bool has_activating_message(Cell& cell)
+bool refuse_queries_and_find_message(Cell& cell)
 {
     auto const is_query = [](Envelope& message) {
         return role_of_request(message) == RequestRole::query;

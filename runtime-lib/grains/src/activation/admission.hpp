@@ -31,9 +31,9 @@ void refuse_asks_if(Cell& cell, AskError const& error,
                     std::function<bool(Envelope&)> const& is_refused);
 /// Fails the first message, which must be an ask, without waiting for a commit.
 void refuse_first_ask(Cell& cell, AskError const& error);
-/// Returns true if an inactive grain has a message for which it must be activated. Refuses the
-/// requests with the role `query`.
-bool has_activating_message(Cell& cell);
+/// Returns true if an inactive grain has a message for which it must be activated. A request with
+/// the role `query` activates no grain. If one comes first, all of them fail with `ActorDead`.
+bool refuse_queries_and_find_message(Cell& cell);
 
 /// Turns the sends in the mailbox into dead letters, except those of timers.
 void drop_all_sends(GrainContext const& grain, AskError const& error);

@@ -233,7 +233,7 @@ GrainActivation::Step GrainActivation::begin_incarnation()
     }
     // The gate may refuse or drop the messages for which the grain is needed.
     auto const is_needed = [this] {
-        return has_activating_message(cell()) || is_activation_requested_ ||
+        return refuse_queries_and_find_message(cell()) || is_activation_requested_ ||
                (alarm_ && alarm_->has_fired());
     };
     auto const reads_row = [this] {
