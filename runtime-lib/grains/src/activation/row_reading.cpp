@@ -180,7 +180,7 @@ Task<RowVisibility> check_visibility(LimitedReads store, GrainType const& type,
     for (std::size_t i = 0; i < rows.size(); ++i) {
         RowFate const fate = fate_of_row(type, rows[i].key.key, rows[i].times, now);
         result.is_visible.push_back(fate == RowFate::kept);
-        if (fate == RowFate::erased_without_pending_work) {
+        if (fate == RowFate::erased_unless_work_is_pending) {
             store.read(rows[i].key,
                        reads.emplace_back(i, Completion<LoadResult>()).second.callback());
         }

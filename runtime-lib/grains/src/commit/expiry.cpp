@@ -42,8 +42,9 @@ RowTime expiry_time(GrainContext const& grain, RowTime stored_at)
 
 } // namespace
 
-// This must agree with `on_restore` and `is_due`. The time of a reminder or a post can
-// equal the expiry time by chance.
+// This must agree with `on_restore` and `is_due`. Despite its name, a row's `next_reminder` is its
+// earliest due time of any kind, which is the expiry time if no work is pending. The time of a
+// reminder or a post can equal the expiry time by chance.
 RowFate fate_of_row(GrainType const& type, std::string_view key, RowTimes times, RowTime now)
 {
     if (!expires(type) || !times.next_reminder.is_set() || times.next_reminder > now) {
@@ -55,7 +56,7 @@ RowFate fate_of_row(GrainType const& type, std::string_view key, RowTimes times,
     }
     bool const may_have_work =
         times.next_reminder != deadline || type.has_reminder_hook || type.posts;
-    return may_have_work ? RowFate::erased_without_pending_work : RowFate::erased;
+    return may_have_work ? RowFate::erased_unless_work_is_pending : RowFate::erased;
 }
 
 RowTime Expiry::deadline() const
@@ -88,14 +89,16 @@ bool Expiry::can_expire() const
     return is_stored() && !state_.hidden.any(keeps_alive);
 }
 
-// A row that was written with another setting does not tell when the grain was last used, so the
-// idle time starts again. The row of a type that no longer expires loses its due time.
+// A row that was written with another expiry period does not tell when the grain was last used, so
+// the idle time starts again, unless the row has expired under both the old period and the new one.
+// The row of a type that no longer expires loses its due time.
 void Expiry::on_restore(StoreRow const& row)
 {
     if (can_expire() && row.next_reminder != state_.due_time().or_earlier(deadline())) {
-        bool const has_expired_by_both =
-            is_due() && row.next_reminder.is_set() && row.next_reminder <= now();
-        if (!has_expired_by_both) {
+        bool const has_expired_under_both_periods =
+            is_due() && // the new period, which the type declares now
+            row.next_reminder.is_set() && row.next_reminder <= now(); // the old period
+        if (!has_expired_under_both_periods) {
             state_.require_write();
         }
     }

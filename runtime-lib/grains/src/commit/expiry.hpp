@@ -18,7 +18,7 @@ inline bool expires(GrainType const& type)
 }
 
 /// Says whether the next activation would find the state of a row, or would erase it first.
-enum class RowFate : std::uint8_t { kept, erased_without_pending_work, erased };
+enum class RowFate : std::uint8_t { kept, erased_unless_work_is_pending, erased };
 
 /// Judges a row that has fields, at the time `now`.
 RowFate fate_of_row(GrainType const& type, std::string_view key, RowTimes times, RowTime now);
