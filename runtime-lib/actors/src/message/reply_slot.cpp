@@ -113,7 +113,7 @@ void drop_sender(ReplySlot& slot) noexcept
                          ? AskError{AskError::Cancelled{}}
                          : AskError{AskError::ActorCrashed{}};
         }
-        slot.is_unused = true;
+        slot.was_dropped_without_reply = true;
         slot.operations->fail(slot, std::move(reason));
     }
     drop_owner(slot);

@@ -314,11 +314,11 @@ void on_call_check(Peer& peer, CallCheckFrame const& frame)
     peer.context().references.request_opened(weight);
     check->done = [asker = peer.context().handle, &slots = check->slots, frame,
                    weight](bool is_confirmed) {
-        auto const is_unused = [](SharedRequest const& slot) {
-            return slot->has_reply() && slot->is_unused;
+        auto const was_dropped = [](SharedRequest const& slot) {
+            return slot->has_reply() && slot->was_dropped_without_reply;
         };
         bool const has_no_reply =
-            are_awaited(slots) || (!frame.is_to_caller && is_unused(slots.front()));
+            are_awaited(slots) || (!frame.is_to_caller && was_dropped(slots.front()));
         CallCheckFrame const reply{
             .number = frame.number, .is_reply = true, .is_confirmed = is_confirmed && has_no_reply};
         asker.post([reply, weight](Peer& own) {

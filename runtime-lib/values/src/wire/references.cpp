@@ -36,9 +36,9 @@ bool RemoteCall::reply(std::string_view bytes, ReferenceTable& table)
         if (bool* const hint = hint_of(*error)) {
             reader.read(wire_field::error_hint, *hint);
         }
-        bool is_unused = false;
-        reader.read(wire_field::unused, is_unused);
-        if (is_unused) {
+        bool was_dropped = false;
+        reader.read(wire_field::unused, was_dropped);
+        if (was_dropped) {
             release(*error);
         } else {
             fail(*std::move(error));
@@ -72,20 +72,20 @@ void RemoteCall::release(AskError const& reason) noexcept
 
 namespace {
 
-EncodedReply encode_error(AskError const& error, bool is_unused, ReferenceTable& table)
+EncodedReply encode_error(AskError const& error, bool was_dropped, ReferenceTable& table)
 {
     ValueWriter writer(table);
     writer.write(wire_field::error, error);
     if (bool const* const hint = hint_of(error); hint != nullptr && *hint) {
         writer.write(wire_field::error_hint, *hint);
     }
-    if (is_unused) {
-        writer.write(wire_field::unused, is_unused);
+    if (was_dropped) {
+        writer.write(wire_field::unused, was_dropped);
     }
     writer.finish();
     if (writer.failed()) {
         table.report_unsent_reply(writer.reason());
-        return encode_error(AskError{AskError::NoReply{}}, is_unused, table);
+        return encode_error(AskError{AskError::NoReply{}}, was_dropped, table);
     }
     return {writer.take_bytes(), {}};
 }
@@ -95,7 +95,7 @@ EncodedReply encode_reply(ReplySlot const& slot, ReplyWireType const& type, Refe
     AskError const* error = nullptr;
     void const* const value = type.inspect(slot, error);
     if (value == nullptr) {
-        return encode_error(*error, slot.is_unused, table);
+        return encode_error(*error, slot.was_dropped_without_reply, table);
     }
     ValueWriter writer(table);
     writer.field(wire_field::content, const_cast<void*>(value), *type.content);

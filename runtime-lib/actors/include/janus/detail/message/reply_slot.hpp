@@ -45,7 +45,12 @@ struct ReplyOperations {
 };
 
 struct ReplySlot : Pooled {
-    enum State : std::uint32_t { open, being_completed, held_back, answered };
+    enum State : std::uint32_t {
+        open,
+        being_completed, // one thread has won `begin_reply`, and is storing the reply
+        held_back,       // the reply is stored, but hidden until the replying grain has committed
+        answered
+    };
 
     explicit ReplySlot(ReplyOperations const& how) : operations(&how) {}
 
@@ -57,12 +62,13 @@ struct ReplySlot : Pooled {
     std::uint32_t waiter_generation = 0;
     Cell* waiter = nullptr;
     ReplyListener* listener = nullptr;
-    std::int64_t deadline = 0;
-    ReplySlot* parent = nullptr;         // the request during which this one was made
+    std::int64_t deadline = 0;   // in milliseconds, on the clock of `Runtime::elapsed_milliseconds`
+    ReplySlot* parent = nullptr; // the request during which this one was made
     std::atomic<Cell*> handler{nullptr}; // the actor that makes nested requests for this one
     OwnedTrace trace;                    // is set before the slot is shared, if at all
     std::atomic<bool> abandoned{false};
-    // Code of the program has had the request or its `Reply`, so no error may deny an effect.
+    // The program's code has received the request or its `Reply`. Any error must then tell the
+    // caller that the request may have taken effect; see `AskError::maybe_executed`.
     std::atomic<bool> maybe_executed{false};
     // True for the slot of an `ask`. Only a sending copy can then create another, so the last copy
     // needs no atomic decrement. That does not hold for `Reply::create`.
@@ -71,9 +77,13 @@ struct ReplySlot : Pooled {
     // The request measures the wait in its mailbox; see MailboxAdmission. Only the owner of the
     // request's envelope uses this field.
     bool is_probe = false;
-    bool is_post = false; // the request stands for a durable message, which an error would refuse
-    bool is_sender_stalled = false; // that message's sender waits for it; see `pauses_for`
-    bool is_unused = false;         // the slot has failed because its last sending copy was dropped
+    // The slot belongs to a post (a durable message), and not to a call. An error in the slot means
+    // that the receiver refuses the post.
+    bool is_post = false;
+    // The post's sender is waiting for the receiver, which backpressure must therefore not pause.
+    bool is_sender_stalled = false;
+    // The slot has failed because its last sending copy was destroyed without a reply.
+    bool was_dropped_without_reply = false;
 
     bool has_reply() const noexcept { return state.load(std::memory_order_acquire) == answered; }
     // Returns whether the waiting end no longer wants the reply.
