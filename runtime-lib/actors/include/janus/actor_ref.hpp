@@ -197,7 +197,7 @@ private:
         } else {
             // Bit 0 makes the mailbox send the reply; see `Envelope::slot`.
             detail::Envelope* envelope = make(std::forward<P>(payload));
-            envelope->slot = reinterpret_cast<std::uintptr_t>(&slot) | 1;
+            envelope->slot = reinterpret_cast<std::uintptr_t>(&slot) | detail::acknowledgement_flag;
             return envelope;
         }
     }

@@ -77,7 +77,7 @@ void release_request(std::uintptr_t request) noexcept
         return;
     }
     abort_turn_span(request, "Cancelled");
-    if (is_acknowledged(request)) {
+    if (wants_acknowledgement(request)) {
         drop_sender(*request_slot(request));
     } else {
         drop_owner(*request_slot(request));

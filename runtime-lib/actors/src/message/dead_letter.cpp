@@ -72,7 +72,7 @@ void drop_silently(Envelope* envelope, AskError const& reason) noexcept
     std::uintptr_t const slot = envelope->slot;
     envelope->operations->destroy(envelope->payload());
     free_envelope(envelope);
-    if (is_acknowledged(slot)) {
+    if (wants_acknowledgement(slot)) {
         drop_sender(*request_slot(slot));
     } else if (slot != 0) {
         drop_owner(*request_slot(slot));
@@ -119,7 +119,7 @@ void dead_letter_unmatched(std::string_view type_name, std::string_view case_nam
         self.is_grain() ? name_for_log(self) : std::string(shown_name(cell.body->name()));
     report_dead_letter(*cell.runtime, "unhandled",
                        fmt::format("{} got {}", receiver, message_text(type_name, case_name)));
-    if (is_acknowledged(cell.request)) {
+    if (wants_acknowledgement(cell.request)) {
         ReplySlot& slot = *request_slot(cell.request);
         slot.operations->fail(slot, AskError{AskError::Unhandled{}});
     }

@@ -106,7 +106,8 @@ private:
         slot_ = type_->create();
         begin_sending(*slot_, is_acknowledged ? 2 : 3);
         slot_->is_asked = true;
-        message.slot = reinterpret_cast<std::uintptr_t>(slot_) | (is_acknowledged ? 1 : 0);
+        message.slot =
+            reinterpret_cast<std::uintptr_t>(slot_) | (is_acknowledged ? acknowledgement_flag : 0);
         if (!is_acknowledged) {
             type_->put(found.reply, slot_);
         }

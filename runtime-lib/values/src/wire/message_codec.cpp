@@ -25,7 +25,7 @@ constexpr std::int64_t max_wait_milliseconds = std::int64_t{1} << 50;
 void write_request(ValueWriter& writer, Envelope const& envelope, ReferenceTable& table)
 {
     ReplySlot* const slot = request_slot(envelope.slot);
-    bool const acknowledged = is_acknowledged(envelope.slot);
+    bool const acknowledged = wants_acknowledgement(envelope.slot);
     if (slot == nullptr || !slot->operations->is_request ||
         (!acknowledged && !writer.has_call(*slot))) {
         return;
@@ -56,7 +56,8 @@ void read_request(ValueReader& reader, Envelope& envelope, ReferenceTable& table
         // The low bit marks an acknowledged request, whose envelope holds a sender reference.
         // Otherwise the envelope holds an owner reference for the handler.
         slot = reader.open_call(place - 1, reply_wire_type<void>);
-        envelope.slot = reinterpret_cast<std::uintptr_t>(slot) | (slot != nullptr ? 1 : 0);
+        envelope.slot =
+            reinterpret_cast<std::uintptr_t>(slot) | (slot != nullptr ? acknowledgement_flag : 0);
     } else if (slot != nullptr) {
         slot->owners.fetch_add(1, std::memory_order_relaxed);
         envelope.slot = reinterpret_cast<std::uintptr_t>(slot);

@@ -67,7 +67,7 @@ void drop(Envelope* envelope)
         std::uintptr_t const slot = envelope->slot;
         envelope->operations->destroy(envelope->payload());
         janus::detail::free_envelope(envelope);
-        if (janus::detail::is_acknowledged(slot)) {
+        if (janus::detail::wants_acknowledgement(slot)) {
             janus::detail::drop_sender(*janus::detail::request_slot(slot));
         } else if (slot != 0) {
             janus::detail::drop_owner(*janus::detail::request_slot(slot));

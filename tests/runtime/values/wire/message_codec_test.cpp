@@ -194,7 +194,7 @@ TEST_CASE("a request keeps its slot and its time on another node")
     REQUIRE(envelope != nullptr);
     auto* const slot = janus::detail::request_slot(envelope->slot);
     REQUIRE(slot != nullptr);
-    CHECK_FALSE(janus::detail::is_acknowledged(envelope->slot));
+    CHECK_FALSE(janus::detail::wants_acknowledgement(envelope->slot));
     CHECK(slot->deadline == 350);
     auto got = unpacked<PortMsg::Count>(envelope);
     CHECK(got.reply.reply_slot() == slot);
@@ -215,7 +215,7 @@ TEST_CASE("the acknowledgement of a message crosses")
     envelope = nodes.b.receive(nodes.a.send(envelope), port_type);
     acknowledgement = {};
     REQUIRE(envelope != nullptr);
-    REQUIRE(janus::detail::is_acknowledged(envelope->slot));
+    REQUIRE(janus::detail::wants_acknowledgement(envelope->slot));
     auto taken = janus::Reply<void>::adopt(janus::detail::request_slot(envelope->slot));
     (void)unpacked<PortMsg::Meet>(envelope);
     CHECK_FALSE(caller.has_reply());

@@ -38,7 +38,7 @@ public:
         envelope->operations->destroy(envelope->payload());
         std::uintptr_t const slot = envelope->slot;
         free_envelope(envelope);
-        if (is_acknowledged(slot)) {
+        if (wants_acknowledgement(slot)) {
             drop_sender(*request_slot(slot));
         } else if (slot != 0) {
             drop_owner(*request_slot(slot));

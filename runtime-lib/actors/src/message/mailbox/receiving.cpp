@@ -380,7 +380,7 @@ void complete_message(Cell& cell) noexcept
     if (slot->trace != nullptr) [[unlikely]] {
         end_turn_span(*slot);
     }
-    if (!is_acknowledged(request)) {
+    if (!wants_acknowledgement(request)) {
         drop_owner(*slot);
         return;
     }
@@ -393,7 +393,7 @@ void complete_message(Cell& cell) noexcept
 
 ReplySlot* share_acknowledgement(Cell& cell) noexcept
 {
-    if (!is_acknowledged(cell.request)) {
+    if (!wants_acknowledgement(cell.request)) {
         return nullptr;
     }
     ReplySlot* const slot = request_slot(cell.request);

@@ -54,7 +54,8 @@ public:
         begin_sending(*slot_, 2);
         slot_->listener = this;
         slot_->deadline = no_deadline;
-        event.slot = reinterpret_cast<std::uintptr_t>(static_cast<ReplySlot*>(slot_)) | 1;
+        event.slot =
+            reinterpret_cast<std::uintptr_t>(static_cast<ReplySlot*>(slot_)) | acknowledgement_flag;
     }
 
     void answered() noexcept override

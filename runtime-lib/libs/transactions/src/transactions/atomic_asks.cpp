@@ -26,7 +26,7 @@ public:
         if (WireMessage const* const wire = ask_->operations->wire; wire && wire->type.show) {
             wire->type.show(ask_->payload(), found);
         }
-        if (is_acknowledged(ask_->slot)) {
+        if (wants_acknowledgement(ask_->slot)) {
             encode();
         } else if (found.reply != nullptr && found.reply_type->begin != nullptr &&
                    found.reply_type->slot_of(found.reply) == &request_) {

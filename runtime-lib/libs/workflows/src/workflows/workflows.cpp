@@ -838,7 +838,7 @@ WorkflowInstance& advancing_workflow()
 
 void refuse_start(AskError const& error)
 {
-    if (std::uintptr_t const request = current_cell().request; is_acknowledged(request)) {
+    if (std::uintptr_t const request = current_cell().request; wants_acknowledgement(request)) {
         request_slot(request)->operations->fail(*request_slot(request), error);
     } else {
         log_dead_letter(own_activation(), "Workflow.Start", error);

@@ -44,10 +44,9 @@ struct PayloadOperations {
 struct Envelope {
     Envelope* next;
     PayloadOperations const* operations;
-    // The request's slot, which the envelope co-owns, or 0. Bit 0 means that the mailbox sends the
-    // reply (an acknowledgement), and that the envelope counts as a sending copy. Bit 1 means that
-    // the receiver is waiting for this request's outcome; see actor/turn.hpp. While the
-    // message is handled in place, the field holds an InPlace value instead.
+    // The address of the request's slot, which the envelope co-owns, combined with `slot_flags`.
+    // It is 0 for a plain send. While the message is handled in place, the field holds an InPlace
+    // value instead.
     std::uintptr_t slot = 0;
     Level level; // of the inbox up to this envelope; accessed atomically, see `inbox_level`
     std::uint32_t generation;
@@ -61,13 +60,18 @@ struct Envelope {
     void* payload() { return reinterpret_cast<char*>(this) + operations->offset; }
 };
 
+// The flags in `Envelope::slot`. With `acknowledgement_flag`, the mailbox sends the reply, and the
+// envelope counts as a sending copy. With `interleaves`, the receiver is waiting for this request's
+// outcome; see actor/turn.hpp.
+inline constexpr std::uintptr_t acknowledgement_flag = 1;
+inline constexpr std::uintptr_t interleaves = 2;
+inline constexpr std::uintptr_t slot_flags = acknowledgement_flag | interleaves;
+
 // Returns the slot in a value of `Envelope::slot`, without the two flags.
 inline ReplySlot* request_slot(std::uintptr_t slot) noexcept
 {
-    return reinterpret_cast<ReplySlot*>(slot & ~std::uintptr_t{3});
+    return reinterpret_cast<ReplySlot*>(slot & ~slot_flags);
 }
-
-inline constexpr std::uintptr_t interleaves = 2; // bit 1 of `Envelope::slot`
 
 // A message that is alone in the inbox may stay there while it is handled, which saves an atomic
 // exchange with the senders. Its block must then outlive the message.
@@ -76,9 +80,17 @@ enum InPlace : std::uintptr_t {
     is_spent = 8, // handled, its payload is destroyed
 };
 
-constexpr bool is_acknowledged(std::uintptr_t slot) noexcept
+// Returns true if an opened envelope is still in the inbox. Opening moves the request's slot to the
+// cell, so only an InPlace value can be left in the field.
+inline bool is_in_place(Envelope const& opened) noexcept
 {
-    return (slot & 1) != 0;
+    return opened.slot != 0;
+}
+
+// Returns true if the message has no `Reply` field, and its caller waits for the handler to return.
+constexpr bool wants_acknowledgement(std::uintptr_t slot) noexcept
+{
+    return (slot & acknowledgement_flag) != 0;
 }
 
 static_assert(sizeof(Envelope) == 48);
@@ -183,7 +195,7 @@ inline void free_envelope(Envelope* envelope) noexcept
 // is only marked, and freed when it is removed.
 template <class M> void free_opened(Envelope* envelope) noexcept
 {
-    if (envelope->slot != 0) {
+    if (is_in_place(*envelope)) {
         envelope->slot = is_spent;
         return;
     }
