@@ -340,10 +340,10 @@ HttpResponse respond_with_file(FileSystem& files, std::string const& path,
     }
     if (first->len() == range.end - range.first) {
         made.body = *first;
-        made.streamed_body = std::make_shared<StreamedBody>(StreamedBody{.whole_file = *first});
+        made.streamed_body = std::make_shared<StreamedBody>(StreamedBody{WholeFile{*first}});
     } else {
-        attach_stream(made, {[range](HttpBody body) { return send_file(range, body); },
-                             range.end - range.first});
+        attach_stream(made, {ProducedBody{[range](HttpBody body) { return send_file(range, body); },
+                                          range.end - range.first}});
     }
     return made.with_header("content-type", type_of_file(path));
 }

@@ -136,7 +136,7 @@ Task<> BodyWriter::write(std::shared_ptr<BodyWriter> self, String part)
             append_chunk(chunk, next);
         }
         connection->write(self->is_chunked_ ? chunk : next);
-        auto sending = connection->sent(self->timeout_);
+        auto sending = connection->sent(self->timeout_.millis());
         co_await sending;
     }
     self->has_failed = false;

@@ -2,25 +2,49 @@
 // What the client and the server share for sending: the checks and the serialization of headers,
 // chunks, and response bodies that are written in parts.
 
+#include <variant>
+
 #include <janus/http.hpp>
 
 #include "net/outbox.hpp"
 
 namespace janus::detail {
 
-// What follows the head of a response instead of a buffered body: a stream or a socket.
+// A body that a function writes in parts.
+struct ProducedBody {
+    HttpProducer produce;
+    std::optional<std::uint64_t> length = {}; // in bytes, if it is known
+    bool is_error = false;                    // the stream was made as the body of an error
+};
+
+// The connection becomes a socket after the head, for WebSocket or for server-sent events.
+struct SocketHandover {
+    std::function<std::unique_ptr<Framing>(bool is_chunked)> framing;
+    SocketSettings settings;
+    NetAccept accept;
+};
+
+// A small file is not streamed, but is in `HttpResponse::body`. This copy lets the server see
+// whether a wrapper has replaced that body. The server removes the copy before it sends the head.
+struct WholeFile {
+    String contents;
+};
+
+// What follows the head of a response instead of an ordinary buffered body.
 struct StreamedBody {
-    HttpProducer produce = {};
-    std::optional<std::uint64_t> length = {}; // length of the stream, if it is known
-    bool is_error = false;                    // it was made as the body of an error
+    std::variant<ProducedBody, SocketHandover, WholeFile> kind;
 
-    // These members describe a socket. `framing` is empty for a stream.
-    std::function<std::unique_ptr<Framing>(bool is_chunked)> framing = {};
-    SocketSettings settings = {};
-    NetAccept accept = {};
-
-    // A small file is not streamed. This copy shows whether `body` still holds that file.
-    std::optional<String> whole_file = {};
+    bool is_socket() const { return std::holds_alternative<SocketHandover>(kind); }
+    bool is_error() const
+    {
+        auto const* const produced = std::get_if<ProducedBody>(&kind);
+        return produced != nullptr && produced->is_error;
+    }
+    std::optional<std::uint64_t> length() const
+    {
+        auto const* const produced = std::get_if<ProducedBody>(&kind);
+        return produced != nullptr ? produced->length : std::nullopt;
+    }
 };
 
 /// The header that marks a response with a stream. Unlike the stream, it survives when the response
@@ -50,8 +74,8 @@ void append_chunk(std::string& out, std::string_view part);
 // Writes the body of one response to its connection.
 class BodyWriter {
 public:
-    /// `timeout` limits the wait for each piece of a write, in milliseconds.
-    BodyWriter(std::shared_ptr<Connection> const& connection, bool is_chunked, std::int64_t timeout)
+    /// `timeout` limits the wait for each piece of a write.
+    BodyWriter(std::shared_ptr<Connection> const& connection, bool is_chunked, Duration timeout)
         : connection_(connection), is_chunked_(is_chunked), timeout_(timeout)
     {}
 
@@ -65,7 +89,7 @@ public:
 private:
     std::weak_ptr<Connection> const connection_;
     bool const is_chunked_;
-    std::int64_t const timeout_;
+    Duration const timeout_;
     std::atomic<bool> is_used_{false};
 };
 

@@ -344,7 +344,8 @@ HttpResponse http_redirect(String const& location, std::int64_t status)
 HttpResponse http_stream(HttpProducer produce, String const& content_type, std::int64_t status)
 {
     HttpResponse made = http_response(status, {}, content_type);
-    detail::attach_stream(made, {.produce = std::move(produce), .is_error = status >= 400});
+    detail::attach_stream(
+        made, {detail::ProducedBody{.produce = std::move(produce), .is_error = status >= 400}});
     return unbuffered(made);
 }
 
@@ -353,9 +354,11 @@ HttpResponse http_events(NetAccept accept, NetSlow slow, std::int64_t outbox)
     HttpResponse made{
         200, {{"content-type", "text/event-stream"}, {"cache-control", "no-cache"}}, {}};
     detail::attach_stream(
-        made, {.framing = [](bool is_chunked) { return std::make_unique<EventStream>(is_chunked); },
-               .settings = {.slow = slow, .outbox = outbox, .ping = 15'000, .was_accepted = true},
-               .accept = std::move(accept)});
+        made,
+        {detail::SocketHandover{
+            .framing = [](bool is_chunked) { return std::make_unique<EventStream>(is_chunked); },
+            .settings = {.slow = slow, .outbox = outbox, .ping = 15'000, .was_accepted = true},
+            .accept = std::move(accept)}});
     return unbuffered(made);
 }
 

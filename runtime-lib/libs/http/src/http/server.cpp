@@ -275,8 +275,11 @@ private:
     // A wrapper may have given a streamed response a body, or have turned it into an error.
     static void drop_replaced_stream(HttpResponse& response)
     {
-        if (response.streamed_body != nullptr && response.streamed_body->whole_file) {
-            if (response.status >= 400 && response.body == *response.streamed_body->whole_file) {
+        WholeFile const* const file = response.streamed_body != nullptr
+                                          ? std::get_if<WholeFile>(&response.streamed_body->kind)
+                                          : nullptr;
+        if (file != nullptr) {
+            if (response.status >= 400 && response.body == file->contents) {
                 response.body = String();
             } else {
                 response.streamed_body = nullptr;
@@ -284,7 +287,7 @@ private:
         }
         if (response.streamed_body == nullptr ||
             (response.body.is_empty() &&
-             (response.status < 400 || response.streamed_body->is_error))) {
+             (response.status < 400 || response.streamed_body->is_error()))) {
             return;
         }
         response.streamed_body = nullptr;
@@ -429,10 +432,10 @@ private:
         bool const upgrades = response.status == 101;
         bool const has_body = !upgrades && response.status != 204 && response.status != 304;
         std::optional<std::uint64_t> const length =
-            streamed_body ? streamed_body->length : response.body.view().size();
+            streamed_body ? streamed_body->length() : response.body.view().size();
         is_chunked_ = has_body && !length && !is_http_1_0_;
         keeps_alive_ = keeps_alive_ && !server_.acceptor->is_stopped() &&
-                       (length || (is_chunked_ && !streamed_body->framing)) &&
+                       (length || (is_chunked_ && !streamed_body->is_socket())) &&
                        !has_token(response.headers.get("connection"), "close");
         std::string out;
         out.reserve(256);
@@ -476,21 +479,21 @@ private:
     Task<> send_body(HttpResponse response)
     {
         auto const writer =
-            std::make_shared<BodyWriter>(connection_, is_chunked_, server_.limits.timeout.millis());
+            std::make_shared<BodyWriter>(connection_, is_chunked_, server_.limits.timeout);
         try {
             if (response.streamed_body == nullptr) {
                 auto writing = BodyWriter::write(writer, response.body);
                 co_await writing;
-            } else if (StreamedBody const& streamed_body = *response.streamed_body;
-                       streamed_body.framing) {
-                SocketSettings settings = streamed_body.settings;
+            } else if (auto const* const socket =
+                           std::get_if<SocketHandover>(&response.streamed_body->kind)) {
+                SocketSettings settings = socket->settings;
                 settings.address = client_.address;
-                auto opening =
-                    open_socket(std::move(connection_), streamed_body.framing(is_chunked_),
-                                settings, streamed_body.accept);
+                auto opening = open_socket(std::move(connection_), socket->framing(is_chunked_),
+                                           settings, socket->accept);
                 co_await opening;
             } else {
-                auto producing = streamed_body.produce(HttpBody(writer));
+                auto const& body = std::get<ProducedBody>(response.streamed_body->kind);
+                auto producing = body.produce(HttpBody(writer));
                 if (Result<void, Error> const done = co_await producing; done.is_error()) {
                     throw EscapedError(done.error(), done.where());
                 }

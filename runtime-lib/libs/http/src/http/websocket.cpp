@@ -558,10 +558,11 @@ HttpResponse http_websocket(HttpRequest const& request, NetAccept accept,
     if (parameters.compresses) {
         made.headers.set("sec-websocket-extensions", *extension);
     }
-    detail::attach_stream(made,
-                          {.framing = [parameters](bool) { return websocket_framing(parameters); },
-                           .settings = settings,
-                           .accept = std::move(accept)});
+    detail::attach_stream(
+        made, {detail::SocketHandover{
+                  .framing = [parameters](bool) { return websocket_framing(parameters); },
+                  .settings = settings,
+                  .accept = std::move(accept)}});
     return made;
 }
 
