@@ -2,6 +2,16 @@
 // Finds out at compile time what a C++ function does to the arguments of its `extern func`. The
 // function may be overloaded or a template, so it has no signature to compare. Instead, a *probe*
 // takes the place of one argument, and the checks test whether that call would compile.
+//
+// For example, `extern func put(key: String, count: i64)` may name the C++ function
+// `put(std::string, int)`. To check `count`, the generated code passes two lambdas to
+// `passes_intact<std::int64_t>`:
+//
+//     Braced, which accepts a probe if `put(key, {probe})` compiles, and
+//     Bare,   which accepts a probe if `put(key, probe)` compiles.
+//
+// Braced accepts `OnlyProbe<int>`, so some overload takes an `int`, which cannot hold every `i64`.
+// Bare rejects `OnlyProbe<std::int64_t>`, so there is no better overload, and the check fails.
 
 #include <type_traits>
 
@@ -47,16 +57,20 @@ concept MayNarrow =
 template <class T>
 using Promoted = std::conditional_t<std::is_same_v<T, float>, double, decltype(+T())>;
 
+// Holds if the number `T` reaches a parameter that can hold all of its values.
+//
 // C++ deduces no type from braces, so `Braced` never instantiates a template with a probe, which
 // could be an error. `Bare` may do so, and therefore comes last. It shows that C++ has a better
 // match than the overload that narrows.
 template <class T, class Braced, class Bare>
-concept TakesWholeNumber =
+concept TakesNumberWithoutNarrowing =
     !MayNarrow<Braced, T> || std::is_invocable_v<Braced, OpaqueProbe> || TakesOnly<Bare, T> ||
     TakesOnly<Bare, Promoted<T>> || (TakesOnly<Braced, T> && !MayNarrow<Bare, T>);
 
+// Holds if no number inside `T`, such as an element of a tuple, is narrowed. The call must still
+// compile when each such number is replaced by a probe that converts only without loss.
 template <class T, class Braced>
-concept TakesWholeParts =
+concept TakesPartsWithoutNarrowing =
     !std::is_invocable_v<Braced, T const&> || std::is_invocable_v<Braced, typename Strict<T>::type>;
 
 template <class T> struct Referent {
@@ -83,9 +97,9 @@ template <class T, class Braced, class Bare> constexpr bool passes_intact(Braced
 {
     constexpr bool is_unscoped_enum = std::is_enum_v<T> && std::is_convertible_v<T, int>;
     if constexpr (detail::CppNumber<T> || is_unscoped_enum) {
-        return detail::TakesWholeNumber<T, Braced, Bare>;
+        return detail::TakesNumberWithoutNarrowing<T, Braced, Bare>;
     } else {
-        return detail::TakesWholeParts<T, Braced>;
+        return detail::TakesPartsWithoutNarrowing<T, Braced>;
     }
 }
 
