@@ -20,6 +20,16 @@ namespace {
 constexpr std::string_view add_a_case =
     "keep it as it was, and add a new case to the message instead";
 
+Difference error(std::string place, std::string text)
+{
+    return {.loses_data = true, .place = std::move(place), .text = std::move(text)};
+}
+
+Difference note(std::string place, std::string text)
+{
+    return {.loses_data = false, .place = std::move(place), .text = std::move(text)};
+}
+
 bool is_local_error(Type error)
 {
     return error.form() == Form::opaque && error.name() == "local";
@@ -50,15 +60,15 @@ Member const* find_successor(Member const& old, Type before, Type now)
 Difference describe_type(LayoutDifference const& change)
 {
     if (change.effect != ReadEffect::none || change.reverse > ReadEffect::refuses_some) {
-        return {true, change.place,
-                fmt::format("{}, so the versions cannot exchange it; {}", summary_of(change),
-                            add_a_case)};
+        return error(change.place, fmt::format("{}, so the versions cannot exchange it; {}",
+                                               summary_of(change), add_a_case));
     }
-    return {false, change.place,
-            fmt::format("{}; old nodes cannot read a message or reply {}", summary_of(change),
-                        change.reader == LayoutForm::option ? "in which it is null"
-                        : change.reader == LayoutForm::list ? "with another length"
-                                                            : "with a number that does not fit")};
+    return note(change.place,
+                fmt::format("{}; old nodes cannot read a message or reply {}", summary_of(change),
+                            change.reader == LayoutForm::option ? "in which it is null"
+                            : change.reader == LayoutForm::list
+                                ? "with another length"
+                                : "with a number that does not fit"));
 }
 
 Difference describe_renamed_protocol(std::string const& old, std::string const& now)
@@ -69,8 +79,8 @@ Difference describe_renamed_protocol(std::string const& old, std::string const& 
             ? "the names of its type arguments are part of its name, so keep them as they were"
             : fmt::format("if it or its file was renamed, write @was(\"{}\") before the message",
                           base);
-    return {true, old,
-            fmt::format("is called `{}` now, so the versions cannot exchange it; {}", now, hint)};
+    return error(
+        old, fmt::format("is called `{}` now, so the versions cannot exchange it; {}", now, hint));
 }
 
 // Describes a protocol that only one version has, either in a grain or in a reference.
@@ -80,13 +90,14 @@ Difference describe_protocol(LayoutDifference const& change, bool is_of_grain)
         return describe_renamed_protocol(change.member.name, change.counterpart);
     }
     if (!is_of_grain) {
-        return {true, change.place,
-                fmt::format("refers to actors with other protocols than before; {}", add_a_case)};
+        return error(
+            change.place,
+            fmt::format("refers to actors with other protocols than before; {}", add_a_case));
     }
     bool const is_new = change.kind == LayoutDifference::Kind::added;
-    return {false, change.place,
-            fmt::format("{} implements `{}`; {} nodes will not handle it",
-                        is_new ? "now" : "no longer", change.member.name, is_new ? "old" : "new")};
+    return note(change.place, fmt::format("{} implements `{}`; {} nodes will not handle it",
+                                          is_new ? "now" : "no longer", change.member.name,
+                                          is_new ? "old" : "new"));
 }
 
 // Describes a field or a case that only one version has.
@@ -95,36 +106,34 @@ Difference describe_member(LayoutDifference const& change)
     std::string const& place = change.place;
     bool const is_new = change.kind == LayoutDifference::Kind::added;
     if (!is_new && !change.counterpart.empty()) {
-        return {true, place,
-                fmt::format("is gone, and `{}` is new; if it was renamed, write @was(\"{}\"), "
-                            "or else make the two changes in separate deployments",
-                            change.counterpart, change.member.stored_name)};
+        return error(place,
+                     fmt::format("is gone, and `{}` is new; if it was renamed, write @was(\"{}\"), "
+                                 "or else make the two changes in separate deployments",
+                                 change.counterpart, change.member.stored_name));
     }
     if (!change.is_of_field()) {
-        return {false, place,
-                is_new ? "is a new case; old nodes will not handle it"
-                       : "is gone; new nodes will not handle it"};
+        return note(place, is_new ? "is a new case; old nodes will not handle it"
+                                  : "is gone; new nodes will not handle it");
     }
     if (change.member_form == LayoutForm::reply) {
-        return {true, place,
-                fmt::format("is a `Reply` that only the {} version has, so its callers would "
-                            "get no reply from the other; {}",
-                            is_new ? "new" : "old",
-                            is_new ? "add a new case to the message instead" : add_a_case)};
+        return error(place,
+                     fmt::format("is a `Reply` that only the {} version has, so its callers would "
+                                 "get no reply from the other; {}",
+                                 is_new ? "new" : "old",
+                                 is_new ? "add a new case to the message instead" : add_a_case));
     }
     if (change.effect > ReadEffect::skips) {
-        return {true, place,
-                "is new and has no default, so new nodes would refuse what old nodes send; "
-                "give it a default"};
+        return error(place,
+                     "is new and has no default, so new nodes would refuse what old nodes send; "
+                     "give it a default");
     }
     if (change.reverse > ReadEffect::skips) {
-        return {true, place,
-                "is gone, but old nodes refuse a message without it; give it a default in "
-                "this deployment, and remove it in the next"};
+        return error(place,
+                     "is gone, but old nodes refuse a message without it; give it a default in "
+                     "this deployment, and remove it in the next");
     }
-    return {false, place,
-            is_new ? "is new; old nodes ignore it, and their messages get its default"
-                   : "is gone; old nodes will use its default"};
+    return note(place, is_new ? "is new; old nodes ignore it, and their messages get its default"
+                              : "is gone; old nodes will use its default");
 }
 
 // Returns whether `stored_types` of the grain has the name of a type, or of one of its fields.
@@ -161,9 +170,10 @@ std::string calls_with(Type messages, std::string const& name)
     return calls.empty() ? "calls with it" : fmt::to_string(fmt::join(calls, ", "));
 }
 
-// Describes a field with a default if the version that lacks it cannot skip it; see RequiredFields.
-std::optional<Difference> describe_required(LayoutDifference const& change, Type before, Type now,
-                                            ProgramSchemas const& program)
+// Says which values the version that lacks a field refuses; see RequiredFields.
+enum class RefusedValues { none, other_than_default, all };
+
+RefusedValues values_refused_for(LayoutDifference const& change, ProgramSchemas const& program)
 {
     bool const is_new = change.kind == LayoutDifference::Kind::added;
     bool is_stored = false;
@@ -176,14 +186,27 @@ std::optional<Difference> describe_required(LayoutDifference const& change, Type
                 return later.at("name") == grain.at("name") &&
                        later.at("revision").as_int64() > grain.at("revision").as_int64();
             })) {
-            return std::nullopt;
+            return RefusedValues::none;
         }
         is_stored = true;
         varies = varies || lists_stored_type(grain, change.owner, change.member.name);
     }
     if (!is_stored || !change.is_of_field()) {
+        return RefusedValues::none;
+    }
+    return varies ? RefusedValues::all : RefusedValues::other_than_default;
+}
+
+// Describes a field with a default if the version that lacks it cannot skip it.
+std::optional<Difference> describe_required(LayoutDifference const& change, Type before, Type now,
+                                            ProgramSchemas const& program)
+{
+    RefusedValues const refused = values_refused_for(change, program);
+    if (refused == RefusedValues::none) {
         return std::nullopt;
     }
+    bool const is_new = change.kind == LayoutDifference::Kind::added;
+    bool const varies = refused == RefusedValues::all;
     std::string const text = fmt::format(
         "is {}, and `{}` is stored, so {} nodes refuse {}. {} can then fail, or wait as a post or "
         "a step; to avoid that, {}{}. A `send` with such a value is dropped",
@@ -194,7 +217,9 @@ std::optional<Difference> describe_required(LayoutDifference const& change, Type
         is_new ? "add the field in one release and set it in the next"
                : "raise the @revision of a grain that stores it, and drop it in a `migrate`",
         is_new && varies ? ", with a constant default" : "");
-    return Difference{false, change.place, text, Difference::Refusal::possible};
+    Difference difference = note(change.place, text);
+    difference.refusal = Difference::Refusal::possible;
+    return difference;
 }
 
 } // namespace
@@ -207,8 +232,7 @@ void compare_messages(std::string const& place, Type before, Type now, std::vect
         if (one.kind == retyped) {
             all.push_back(describe_type(one));
         } else if (one.kind == key_extended) {
-            all.push_back(
-                {false, one.place, "old nodes merge keys that differ only in new fields"});
+            all.push_back(note(one.place, "old nodes merge keys that differ only in new fields"));
         } else if (one.kind != renamed && one.reader != LayoutForm::actor) {
             Difference const plain = describe_member(one);
             all.push_back(plain.loses_data
@@ -223,8 +247,8 @@ void compare_messages(std::string const& place, Type before, Type now, std::vect
 // A type or a case that is only removed is harmless, because no pattern can name it any more.
 void compare_errors(Type before, Type now, std::vector<Difference>& all)
 {
-    auto const error = [&](std::string const& place, std::string text) {
-        all.push_back({true, place, std::move(text)});
+    auto const add_error = [&](std::string const& place, std::string text) {
+        all.push_back(error(place, std::move(text)));
     };
     auto const known = std::ssize(all);
     for (Member const& old : before.members()) {
@@ -233,12 +257,12 @@ void compare_errors(Type before, Type now, std::vector<Difference>& all)
             continue;
         }
         if (same != nullptr && is_local_error(now.type_of(*same))) {
-            error(old.name,
-                  "can no longer be stored or sent, so an `Error` that holds it would match "
-                  "no pattern; move the case with a function to a type of its own");
+            add_error(old.name,
+                      "can no longer be stored or sent, so an `Error` that holds it would match "
+                      "no pattern; move the case with a function to a type of its own");
         } else if (Member const* const successor = find_successor(old, before, now);
                    successor && same == nullptr && before.find(successor->tag) == nullptr) {
-            error(
+            add_error(
                 old.name,
                 fmt::format("is gone, and `{}` is new, so an `Error` that holds it would match no "
                             "pattern; {}, or else make the two changes in separate deployments",
@@ -248,9 +272,10 @@ void compare_errors(Type before, Type now, std::vector<Difference>& all)
                                 : fmt::format("if it was renamed or moved, write @name(\"{}\")",
                                               old.name)));
         } else if (successor != nullptr) {
-            error(old.name, fmt::format("has lost a case to `{}`, which an `Error` that holds it "
-                                        "would not match; keep the case, and match both",
-                                        successor->name));
+            add_error(old.name,
+                      fmt::format("has lost a case to `{}`, which an `Error` that holds it "
+                                  "would not match; keep the case, and match both",
+                                  successor->name));
         } else if (same != nullptr) {
             compare_messages(old.name, before.type_of(old), now.type_of(*same), all);
         }
