@@ -12,7 +12,12 @@ Case const* Cases::find_case(TypeRef type, std::string_view name) const
         return nullptr;
     }
     if (type->variants == environment_.builtins.nursery_result) {
-        name = name == "ok" ? "success" : name == "error" ? "child_failed" : name;
+        // A nursery's result can be matched like a `Result`, so two cases have a second name.
+        if (name == "ok") {
+            name = "success";
+        } else if (name == "error") {
+            name = "child_failed";
+        }
     }
     for (Case const& case_ : type->variants->cases) {
         if (case_.name == name) {
@@ -143,12 +148,10 @@ static std::size_t position(Case const& case_, std::string_view name)
     return static_cast<std::size_t>(found - case_.fields.begin());
 }
 
-Expr* Cases::case_with_fields(TypeRef type, Case const& case_, ast::List<ast::FieldInit> fields,
-                              Span span, bool reply_is_optional)
+Cases::GivenFields Cases::check_given_fields(TypeRef type, Case const& case_,
+                                             ast::List<ast::FieldInit> fields,
+                                             bool reply_is_optional)
 {
-    if (type->variants->payload_free && fields.empty()) {
-        return bare_case(type, case_, span);
-    }
     std::vector<Expr*> values(case_.fields.size(), nullptr);
     std::size_t next = 0;
     bool unknown = false;
@@ -183,11 +186,13 @@ Expr* Cases::case_with_fields(TypeRef type, Case const& case_, ast::List<ast::Fi
         }
         values[at] = check_as(field.value, parts_.members.field_type(type, case_.fields[at]));
     }
-    for (std::size_t at = 0; at < values.size(); ++at) {
-        if (!values[at]) {
-            values[at] = parts_.defaults.default_of_field(case_.fields[at], resolve(type), span);
-        }
-    }
+    return {std::move(values), unknown};
+}
+
+std::optional<Diagnostic> Cases::describe_missing_fields(TypeRef type, Case const& case_,
+                                                         std::vector<Expr*> const& values,
+                                                         Span span, bool reply_is_optional)
+{
     std::string names;
     std::string wanted;
     bool only_reply = true;
@@ -201,20 +206,38 @@ Expr* Cases::case_with_fields(TypeRef type, Case const& case_, ast::List<ast::Fi
             (wanted.empty() ? "" : ", ") + show(parts_.members.field_type(type, case_.fields[at]));
         only_reply = only_reply && reply;
     }
-    if (unknown) {
-        return error_node(span);
+    if (names.empty()) {
+        return std::nullopt;
     }
-    if (!names.empty()) {
-        Diagnostic problem{
-            Code::S2001, span,
-            is_positional(case_)
-                ? fmt::format("case `{}` needs a value of type {}", case_.name, wanted)
-                : fmt::format("missing field {} of case `{}`", names, case_.name)};
-        if (only_reply) {
-            problem.suggest(
-                fmt::format("`ask` fills in the reply: `actor.ask(.{} …)`", case_.name));
+    Diagnostic problem{Code::S2001, span,
+                       is_positional(case_)
+                           ? fmt::format("case `{}` needs a value of type {}", case_.name, wanted)
+                           : fmt::format("missing field {} of case `{}`", names, case_.name)};
+    if (only_reply) {
+        problem.suggest(fmt::format("`ask` fills in the reply: `actor.ask(.{} …)`", case_.name));
+    }
+    return problem;
+}
+
+Expr* Cases::case_with_fields(TypeRef type, Case const& case_, ast::List<ast::FieldInit> fields,
+                              Span span, bool reply_is_optional)
+{
+    if (type->variants->payload_free && fields.empty()) {
+        return bare_case(type, case_, span);
+    }
+    auto [values, has_unknown_field] = check_given_fields(type, case_, fields, reply_is_optional);
+    for (std::size_t at = 0; at < values.size(); ++at) {
+        if (!values[at]) {
+            values[at] = parts_.defaults.default_of_field(case_.fields[at], resolve(type), span);
         }
-        return fail(std::move(problem));
+    }
+    std::optional<Diagnostic> missing =
+        describe_missing_fields(type, case_, values, span, reply_is_optional);
+    if (has_unknown_field) {
+        return error_node(span); // a missing field is probably the misspelt one
+    }
+    if (missing) {
+        return fail(std::move(*missing));
     }
     auto* made = node<ConstructCase>(ExprKind::construct_case, span, type);
     made->case_ = &case_;

@@ -99,6 +99,18 @@ public:
                               bool reply_is_optional);
     Expr* enum_literal(ast::Literal const& literal, TypeRef expected);
     Expr* unknown_case(TypeRef type, ast::Name name);
+
+private:
+    struct GivenFields {
+        std::vector<Expr*> values; ///< One for each field of the case, or null if it is omitted.
+        bool has_unknown_field;
+    };
+
+    GivenFields check_given_fields(TypeRef type, Case const& case_,
+                                   ast::List<ast::FieldInit> fields, bool reply_is_optional);
+    std::optional<Diagnostic> describe_missing_fields(TypeRef type, Case const& case_,
+                                                      std::vector<Expr*> const& values, Span span,
+                                                      bool reply_is_optional);
 };
 
 /// Supplies the default values of the fields and parameters that a literal or a call omits.
