@@ -70,6 +70,13 @@ Duration long_time(SeededRandom& random)
                              : time_below(random, seconds(30));
 }
 
+// The limit of 20 s is halved up to seven times, so that short absences are as common as long ones.
+Duration absence_of_standby(SeededRandom& random)
+{
+    Duration const limit = milliseconds(20'000 >> random.below(8));
+    return time_below(random, limit);
+}
+
 std::string cut_briefly(World& world, SeededRandom& random)
 {
     if (random.one_in(4)) {
@@ -175,7 +182,7 @@ std::string fail_over(World& world, SeededRandom& random)
     if (world.store().replication != Replication::synchronous) {
         return fail_over_asynchronously(world, random);
     }
-    Duration const time = time_below(random, milliseconds(20'000 >> random.below(8)));
+    Duration const time = absence_of_standby(random);
     bool const takes_over = !random.one_in(4);
     world.store().lose_standby(time, takes_over);
     return fmt::format("the store's synchronous standby is away for {} ms, and then {}",
@@ -198,16 +205,17 @@ std::string partition_nodes(World& world, SeededRandom& random)
                                                   "cannot run",
                                                   "cannot reach the store"};
     auto const how = static_cast<How>(random.below(ways));
+    bool const cuts_links = how != frozen && how != store_only;
     Nodes const side = how == one_link ? Nodes{any_node(world, random)} : some_nodes(world, random);
     Nodes others = how == one_link ? Nodes{any_node(world, random)} : all_nodes(world);
     std::erase_if(others, [&](std::size_t node) { return side.contains(node); });
-    if (others.empty() && how < frozen) {
+    if (others.empty() && cuts_links) {
         return {};
     }
     Duration const time = long_time(random);
-    bool const also_loses_store = how < frozen && how != one_link && random.one_in(3);
+    bool const also_loses_store = cuts_links && how != one_link && random.one_in(3);
     for (std::size_t const node : side) {
-        for (std::size_t const other : how < frozen ? others : Nodes()) {
+        for (std::size_t const other : cuts_links ? others : Nodes()) {
             if (how == refusing) {
                 world.network().refuse(other, node, time);
             } else {
@@ -242,14 +250,16 @@ std::string interrupt_store(World& world, SeededRandom& random)
     return fmt::format("the next write of {} loses its session", names_of(victims));
 }
 
-std::string lock_row(World& world, SeededRandom& random)
+std::string lock_any_row(World& world, SeededRandom& random, Duration time)
 {
-    Duration const time = long_time(random);
-    if (auto const& rows = world.store().rows(); !rows.empty() && random.one_in(2)) {
-        auto const row = std::next(rows.begin(), static_cast<int>(random.below(rows.size())));
-        world.store().lock_row(row->first, time);
-        return fmt::format("a person locks a row of {} for {} ms", row->first.type, time.millis());
-    }
+    auto const& rows = world.store().rows();
+    auto const row = std::next(rows.begin(), static_cast<int>(random.below(rows.size())));
+    world.store().lock_row(row->first, time);
+    return fmt::format("a person locks a row of {} for {} ms", row->first.type, time.millis());
+}
+
+std::string suspend_during_write(World& world, SeededRandom& random, Duration time)
+{
     using Connection = ModelSession::Connection;
     std::size_t const node = any_node(world, random);
     Connection const connection = random.one_in(3) ? Connection::members : Connection::rows;
@@ -261,6 +271,16 @@ std::string lock_row(World& world, SeededRandom& random)
     return fmt::format("{} is suspended for {} ms in the middle of its next {}",
                        World::name_of(node), time.millis(),
                        connection == Connection::rows ? "write" : "heartbeat");
+}
+
+// A row stays locked for a long time, either by a person or by a node that stops in a transaction.
+std::string lock_row(World& world, SeededRandom& random)
+{
+    Duration const time = long_time(random);
+    if (!world.store().rows().empty() && random.one_in(2)) {
+        return lock_any_row(world, random, time);
+    }
+    return suspend_during_write(world, random, time);
 }
 
 // Starts a node that reaches the coordinator, but not some or all of the workers.
@@ -302,7 +322,7 @@ std::string disturb_shards(World& world, SeededRandom& random)
                    : "";
     }
     if (how == fails_over) {
-        Duration const time = time_below(random, milliseconds(20'000 >> random.below(8)));
+        Duration const time = absence_of_standby(random);
         bool const takes_over = !random.one_in(4);
         world.store().lose_standby_of(worker, time, takes_over);
         return fmt::format("the standby of the store's worker {} is away for {} ms, and then {}",
@@ -327,8 +347,8 @@ Duration any_days(SeededRandom& random)
     return days(random.one_in(2) ? count : -1 - count);
 }
 
-// The error of a node ends in half a day, and that of the store never does, because a node believes
-// two clocks that show the same wrong time.
+// A node's clock is wrong by whole days plus twelve hours, and the store's clock steps by whole
+// days or by minutes. The two errors must differ, because a node trusts a time on which both agree.
 std::string step_clock(World& world, SeededRandom& random)
 {
     if (random.one_in(2)) {
