@@ -81,7 +81,7 @@ protected:
 /// the grain's cell may use it.
 class GrainSession final : public GrainPart {
 public:
-    static constexpr int rank = 20;
+    static constexpr int rank = part_rank::session;
 
     explicit GrainSession(GrainContext const& grain) : grain_(grain) {}
 

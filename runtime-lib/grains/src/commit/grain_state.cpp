@@ -263,9 +263,6 @@ std::string const& StoredState::rewind()
 
 namespace {
 
-// Hidden fields are encoded in the order of their ranks, before or after the grain's own fields.
-constexpr int rank_of_own_fields = 0;
-
 std::string describe_variable(StateTypes const* types, std::uint32_t tag)
 {
     if (types != nullptr) {
@@ -327,7 +324,7 @@ std::string GrainState::encode(Bookkeeping bookkeeping)
             }
         }
     };
-    write_hidden_fields_below(rank_of_own_fields);
+    write_hidden_fields_below(field_rank::own_fields);
     std::size_t const own_begin = writer.bytes().size();
     object->encode(writer);
     std::size_t const own_end = writer.bytes().size();

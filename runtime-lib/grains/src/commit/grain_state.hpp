@@ -18,6 +18,7 @@
 
 #include "codec/change_log.hpp"
 #include "codec/unknown_field_keeper.hpp"
+#include "commit/ranks.hpp"
 #include "store/grain_thresholds.hpp"
 
 namespace janus::detail {
@@ -27,7 +28,7 @@ struct Commit;
 struct StateTypes;
 
 /// Owns at most one object of each class, in a fixed order. Each class derived from `Base` has a
-/// constant `rank`, which is different from all others. An empty list is one null pointer.
+/// constant `rank`, from ranks.hpp. An empty list is one null pointer.
 template <class Base> class RankedList {
     struct Entry {
         int rank;

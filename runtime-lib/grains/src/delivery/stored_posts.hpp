@@ -299,9 +299,7 @@ Option<Bytes> try_encode_small(StoredPosts const& posts);
 /// knows when a commit is needed and how large the outbox is. Only the grain's turns use it.
 class PostState final : public HiddenField {
 public:
-    /// The field comes first in the row, because it often changes alone, and PostgreSQL does not
-    /// log the unchanged end of a row.
-    static constexpr int rank = -10;
+    static constexpr int rank = field_rank::posts;
 
     PostState() = default;
     explicit PostState(StoredPosts stored);

@@ -708,8 +708,7 @@ ActivationCause cause_in_mailbox(GrainContext const& grain)
 
 class QuarantinePart final : public GrainPart {
 public:
-    // It is first, so that no other part's step can keep it from ending its attempts.
-    static constexpr int rank = 5;
+    static constexpr int rank = part_rank::quarantine;
 
     explicit QuarantinePart(GrainActivation& grain) : grain_(grain) {}
 

@@ -105,8 +105,7 @@ struct GrainTurn {
 /// turn.
 class TurnHolder : public GrainPart {
 public:
-    /// It passes `@atomic` asks to the queue of calls, which therefore follows it.
-    static constexpr int rank = 35;
+    static constexpr int rank = part_rank::turn_holder;
 
     /// Called before the handler runs.
     virtual void begin_handler(GrainTurn const& turn) = 0;

@@ -46,8 +46,7 @@ struct QueuedCall : CallTerms {
 // Examines the first call before each commit, and offers a turn once that call is ready to run.
 class CallQueue final : public GrainPart {
 public:
-    // A call leaves the mailbox only when no other request is waiting, so its turn comes first.
-    static constexpr int rank = 40;
+    static constexpr int rank = part_rank::calls;
 
     explicit CallQueue(GrainActivation& grain) : grain_(grain) {}
 

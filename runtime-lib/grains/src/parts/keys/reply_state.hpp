@@ -81,7 +81,7 @@ CallKey with_bounded_caller(CallKey key);
 /// it.
 class ReplyState final : public HiddenField {
 public:
-    static constexpr int rank = 25;
+    static constexpr int rank = field_rank::replies;
 
     ReplyState() = default;
     explicit ReplyState(StoredReplies stored);

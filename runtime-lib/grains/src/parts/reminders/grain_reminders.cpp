@@ -66,7 +66,7 @@ Task<> fail_to_fire(String name, DecodeError error)
 // removes them.
 class RemindersField final : public HiddenField {
 public:
-    static constexpr int rank = 10;
+    static constexpr int rank = field_rank::reminders;
 
     bool is_bookkeeping() const override { return false; }
     bool is_empty() const override { return value.is_empty(); }
@@ -86,7 +86,7 @@ public:
 // are milliseconds since 1970.
 class RemindersPart final : public GrainPart {
 public:
-    static constexpr int rank = 30;
+    static constexpr int rank = part_rank::reminders;
 
     explicit RemindersPart(GrainActivation& grain) : grain_(grain) {}
 

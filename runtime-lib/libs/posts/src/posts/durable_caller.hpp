@@ -13,8 +13,7 @@ PostNumber add_stored_post(GrainActivation& grain, StoredPost post);
 /// workflows implements it. Only the turns of the grain's cell use it.
 class DurableCaller : public GrainPart {
 public:
-    /// The part follows the posts, so that it sees a reply before the commit that stores the reply.
-    static constexpr int rank = 55;
+    static constexpr int rank = part_rank::durable_caller;
 
     /// Passes on the outcome of a durable call. Returns true if the part has taken it, so that the
     /// next commit removes the call from the outbox. Call it between two handlers.

@@ -248,7 +248,7 @@ struct PostProtocol : Pooled {
 
 class PostsPart final : public GrainPart, public Pooled {
 public:
-    static constexpr int rank = 50;
+    static constexpr int rank = part_rank::posts;
 
     explicit PostsPart(GrainActivation& grain) : grain_(grain) {}
 

@@ -148,7 +148,7 @@ private:
 
 class ColumnsPart final : public GrainPart {
 public:
-    static constexpr int rank = 60;
+    static constexpr int rank = part_rank::columns;
 
     explicit ColumnsPart(GrainActivation& grain)
         : grain_(grain),

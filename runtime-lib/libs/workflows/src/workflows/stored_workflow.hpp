@@ -300,7 +300,7 @@ String shorten_error_text(std::string_view text);
 /// Holds the StoredWorkflow in a grain's state, and tracks whether it must be written.
 class WorkflowField final : public HiddenField, public Pooled {
 public:
-    static constexpr int rank = 30;
+    static constexpr int rank = field_rank::workflow;
 
     StoredWorkflow const& stored() const { return stored_; }
     /// Returns the value for a change, which the next commit then stores.

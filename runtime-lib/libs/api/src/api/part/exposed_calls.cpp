@@ -56,7 +56,7 @@ private:
 // load each second. Further denials do not extend that time.
 class ScreeningPart final : public GrainPart {
 public:
-    static constexpr int rank = 95;
+    static constexpr int rank = part_rank::screening;
 
     void keep_loaded(Cell& cell)
     {

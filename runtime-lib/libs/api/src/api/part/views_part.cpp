@@ -66,8 +66,7 @@ std::optional<ExposedMessage> authorize_poll(GrainActivation& grain, ApiPoll& po
 // becomes due again after a change or after `ApiPoll::max_wait`.
 class ViewsPart final : public GrainPart {
 public:
-    // It runs after the parts that change the state, so that it shows their changes.
-    static constexpr int rank = 90;
+    static constexpr int rank = part_rank::live_views;
 
     explicit ViewsPart(GrainActivation& grain) : grain_(grain) {}
 
