@@ -182,7 +182,7 @@ void EffectBuffer::merge(EffectBuffer& other)
 
 void EffectBuffer::release() noexcept
 {
-    EffectBuffer* const outer = std::exchange(current().effects, nullptr);
+    WithoutCommit const at_once;
     for (Effect const& effect : take_all()) {
         if (effect.reply != nullptr) {
             publish_reply_now(*effect.reply);
@@ -193,12 +193,11 @@ void EffectBuffer::release() noexcept
             post(effect.to, effect.envelope);
         }
     }
-    current().effects = outer;
 }
 
 void EffectBuffer::drop(AskError const& reason) noexcept
 {
-    EffectBuffer* const outer = std::exchange(current().effects, nullptr);
+    WithoutCommit const at_once;
     for (Effect const& effect : take_all()) {
         if (effect.reply != nullptr) {
             // The stored reply can be replaced because it was never published.
@@ -209,7 +208,6 @@ void EffectBuffer::drop(AskError const& reason) noexcept
             drop_silently(effect.envelope, reason);
         }
     }
-    current().effects = outer;
 }
 
 // -- the effects of tasks

@@ -15,6 +15,7 @@
 #include <janus/detail/message/address.hpp>
 #include <janus/detail/message/envelope.hpp>
 #include <janus/detail/message/reply_slot.hpp>
+#include <janus/detail/scheduler/current.hpp>
 
 #include "observe/span_context.hpp"
 #include "seams/lock.hpp"
@@ -88,6 +89,19 @@ private:
 
 class TaskEffects;
 struct AtomicEffects;
+
+// While a WithoutCommit exists, the messages and replies of this thread leave at once, instead of
+// waiting for the turn's commit. Do not keep one across a suspension.
+class WithoutCommit {
+public:
+    WithoutCommit() noexcept : effects_(std::exchange(current().effects, nullptr)) {}
+    WithoutCommit(WithoutCommit const&) = delete;
+    WithoutCommit& operator=(WithoutCommit const&) = delete;
+    ~WithoutCommit() { current().effects = effects_; }
+
+private:
+    EffectBuffer* const effects_;
+};
 
 // EffectBuffer holds the messages and replies of a durable turn back until its commit. While
 // `current().effects` points to a buffer, everything that the turn sends goes into it.

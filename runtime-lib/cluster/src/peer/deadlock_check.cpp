@@ -14,6 +14,7 @@
 #include <janus/detail/scheduler/current.hpp>
 
 #include "message/call_chain.hpp"
+#include "message/effect_buffer.hpp"
 #include "message/mailbox/receiving.hpp"
 #include "peer/client_peers.hpp"
 #include "peer/peer.hpp"
@@ -254,9 +255,10 @@ void fail_with_deadlock(Cell& receiver, ReplySlot& request, bool is_for_runtime)
     if (!has_not_started || !is_awaited(request) || !closes_cycle(request, to)) {
         return;
     }
-    EffectBuffer* const effects = std::exchange(current().effects, nullptr);
-    request.operations->fail(request, AskError{AskError::Deadlock{cycle_text(request, to)}});
-    current().effects = effects;
+    {
+        WithoutCommit const at_once;
+        request.operations->fail(request, AskError{AskError::Deadlock{cycle_text(request, to)}});
+    }
     abandon(request);
 }
 

@@ -9,6 +9,7 @@
 #include <janus/reply.hpp>
 
 #include "commit/store_gate.hpp"
+#include "message/effect_buffer.hpp"
 #include "message/grain_directory.hpp"
 #include "message/node_directory.hpp"
 #include "placement/placement.hpp"
@@ -170,9 +171,8 @@ private:
 /// waiting for the actor that waits for this reply.
 template <class T> void reply_at_once(Reply<T>& reply, T value)
 {
-    EffectBuffer* const effects = std::exchange(current().effects, nullptr);
+    WithoutCommit const at_once;
     reply.send(value);
-    current().effects = effects;
 }
 
 } // namespace janus::detail

@@ -13,6 +13,7 @@
 #include "activation/grain_host.hpp"
 #include "activation/part_kind.hpp"
 #include "message/dead_letter.hpp"
+#include "message/effect_buffer.hpp"
 #include "message/mailbox/admission.hpp"
 #include "message/mailbox/inbox_level.hpp"
 #include "message/mailbox/receiving.hpp"
@@ -29,7 +30,7 @@ void drop_messages_if(Cell& cell, Envelope** link, AskError const& error, Predic
 {
     absorb(cell);
     // The refusals must not be held back for the commit that is waiting for the store.
-    EffectBuffer* const effects = std::exchange(current().effects, nullptr);
+    WithoutCommit const at_once;
     while (Envelope* const envelope = *link) {
         if (is_selected(*envelope)) {
             *link = envelope->next;
@@ -39,7 +40,6 @@ void drop_messages_if(Cell& cell, Envelope** link, AskError const& error, Predic
             link = &envelope->next;
         }
     }
-    current().effects = effects;
 }
 
 // The messages in the private queue are admitted, and those in the inbox are new.
@@ -136,9 +136,8 @@ void refuse_first_ask(Cell& cell, AskError const& error)
 {
     Envelope* const ask = std::exchange(cell.queue, cell.queue->next);
     count_out(cell, *ask);
-    EffectBuffer* const effects = std::exchange(current().effects, nullptr);
+    WithoutCommit const at_once;
     drop_silently(ask, error);
-    current().effects = effects;
 }
 
 bool refuse_queries_and_find_message(Cell& cell)

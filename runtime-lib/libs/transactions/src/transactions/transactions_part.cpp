@@ -17,6 +17,7 @@
 #include "delivery/grain_ids.hpp"
 #include "delivery/stored_message.hpp"
 #include "message/call_chain.hpp"
+#include "message/effect_buffer.hpp"
 #include "message/mailbox/receiving.hpp"
 #include "message/observation/request_trace.hpp"
 #include "node/component.hpp"
@@ -62,18 +63,6 @@ TransactionRequest* request_in(Envelope& message)
                ? static_cast<TransactionRequest*>(message.payload())
                : nullptr;
 }
-
-// Lets messages and replies leave at once, which would otherwise wait for the turn's commit.
-class WithoutCommit {
-public:
-    WithoutCommit() = default;
-    WithoutCommit(WithoutCommit const&) = delete;
-    WithoutCommit& operator=(WithoutCommit const&) = delete;
-    ~WithoutCommit() { current().effects = effects_; }
-
-private:
-    EffectBuffer* const effects_ = std::exchange(current().effects, nullptr);
-};
 
 // -- one turn, from the start of its handler to its verdict
 

@@ -12,6 +12,7 @@
 #include "api/decoding.hpp"
 #include "api/instrumentation.hpp"
 #include "delivery/stored_message.hpp"
+#include "message/effect_buffer.hpp"
 #include "message/mailbox/inbox_level.hpp"
 #include "message/timer.hpp"
 #include "net/network.hpp"
@@ -32,24 +33,17 @@ namespace {
 // must not be taken for a promise of the turn whose commit follows. Its reply must not be held.
 class OutsideTurn {
 public:
-    explicit OutsideTurn(GrainState& state)
-        : state_(state), was_untouched_(state.is_untouched()),
-          effects_(std::exchange(current().effects, nullptr))
-    {}
+    explicit OutsideTurn(GrainState& state) : state_(state), was_untouched_(state.is_untouched()) {}
     OutsideTurn(OutsideTurn const&) = delete;
     OutsideTurn& operator=(OutsideTurn const&) = delete;
-    ~OutsideTurn()
-    {
-        state_.restore_promise(was_untouched_);
-        current().effects = effects_;
-    }
+    ~OutsideTurn() { state_.restore_promise(was_untouched_); }
 
     Grain& body() const { return *state_.object; }
 
 private:
     GrainState& state_;
     bool const was_untouched_;
-    EffectBuffer* const effects_;
+    WithoutCommit const at_once_;
 };
 
 // Keeps a state that was loaded only to deny a request, so that a stream of such requests costs one
