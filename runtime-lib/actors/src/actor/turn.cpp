@@ -109,8 +109,8 @@ bool park(Cell& cell, InboxTag how) noexcept
 }
 
 // The senders of a flooded `drop_oldest` mailbox post the next `trim` signal while the last one is
-// being handled. Such a signal must therefore neither keep the actor from its work nor on its
-// worker. It has no order with respect to messages, so it can wait for one step.
+// being handled. Such a signal must therefore not starve the actor's messages, nor prolong its
+// turn forever. The signal has no order with respect to messages, so it can wait for one step.
 bool has_only_trim_signal(Cell const& cell) noexcept
 {
     Signal const* const newest = cell.signal_list.load(std::memory_order_acquire);
@@ -299,7 +299,7 @@ Turn yield_turn(Cell& cell)
         return park_or_continue(cell, waiter.receives);
     }
     if (waiter.receives && has_urgent_signal(cell)) [[unlikely]] {
-        return Turn::continues; // an end marker may have come just now
+        return Turn::continues; // checking for a message may have posted a signal
     }
     if (cell.messages_left.load(std::memory_order_relaxed) == 0) {
         requeue(cell);

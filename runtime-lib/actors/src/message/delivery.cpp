@@ -212,8 +212,9 @@ Delivery deliver(Address to, Envelope* envelope, Limit limit) noexcept
 
 // -- the fast path
 
-// Sends to actors with short inboxes cost an eighth of the turn's budget. A sender that fans out
-// thus gives each receiver a small batch, while the messages still fit into the CPU's caches.
+// Only every eighth send to an actor with a short inbox is charged to the turn's budget. A sender
+// that fans out thus gives each receiver a small batch, while the messages still fit into the CPU's
+// caches.
 constexpr std::uint8_t few_messages = 32;
 constexpr std::uint8_t few_for_one = 8;
 // The part of a turn's budget that a sending loop may not use, so that it never sends one actor

@@ -239,7 +239,8 @@ GrainActivation::Step GrainActivation::begin_incarnation()
     auto const reads_row = [this] {
         return type().persist != Persist::never && (route() == nullptr || !route()->has_row());
     };
-    // A grain waits for memory with its permit, so that the gate pauses the senders behind it.
+    // A grain keeps its store permit while it waits for memory. Other grains then queue at the
+    // gate, which pauses their senders.
     bool const lacks_memory = must_wait_for_memory(*this);
     if (is_needed() && ((reads_row() && !pass_store_gate(*this, store_permit_)) || lacks_memory) &&
         is_needed()) {
@@ -469,7 +470,8 @@ bool GrainActivation::may_stay_overdue() const
            parts.need(PartNeed::to_stay_active);
 }
 
-// An alarm that has outlived its activation still stands for work that the parts may not have seen.
+// The alarm is cleared only when an activation succeeds. After a failed activation it is kept,
+// because the parts may not have seen the work for which it was set.
 void GrainActivation::set_alarm(std::optional<Duration> delay, bool has_failed)
 {
     if (host().is_stopping()) {
@@ -538,7 +540,7 @@ void GrainActivation::ended(Phase phase, ExitReason const& reason)
         if (auto* const crashed = get_if<AskError::ActorCrashed>(&error.value)) {
             crashed->was_activating = {true};
         }
-        // A grain that another node is to try takes its messages along.
+        // If another node will try to activate the grain, the messages migrate with the grain.
         if (route() == nullptr || !route()->is_migrating()) {
             refuse_messages(error);
         }

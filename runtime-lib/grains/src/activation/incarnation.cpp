@@ -134,7 +134,7 @@ try {
     if (GrainRoute* const route = grain_.route(); route != nullptr && route->transferred_state()) {
         restore_transferred_state(grain_, std::move(*std::exchange(route->transferred_state(), {})),
                                   loaded, state_);
-        purpose_ = is_screening() ? Purpose::use : purpose_; // that state is in no row
+        purpose_ = is_screening() ? Purpose::use : purpose_; // no row holds the transferred state
     }
     state_.unstored_fields.reset(); // a request may have come before the row
     restore_parts(loaded.result.row);
@@ -166,7 +166,8 @@ void Incarnation::restore_parts(StoreRow const& row)
         part->on_restore(row);
     }
     are_parts_restored_ = true;
-    // Looking for a message denies requests. Without a lease, `step_for_maintenance` does so later.
+    // While the grain is screening, `has_message` denies requests, and such a reply needs a lease.
+    // Without a lease, `step_for_maintenance` looks for a message later.
     auto const has_work = [this] {
         return is_screening() ? !is_waiting_for_lease_ && has_message(grain_.cell())
                               : transfers_state(grain_.type()) || has_message(grain_.cell());
@@ -256,8 +257,9 @@ try {
         resumed_from_.reset();
         state_.note_unstored_fields();
     }
+    // A handler may have promised to change nothing, but its tasks can still change the state.
     if (state_.is_untouched() && scheduler_.is_in_nursery()) {
-        state_.withdraw_promise(); // the promise of a handler does not cover the grain's tasks
+        state_.withdraw_promise();
     }
     if (grain_.host().outage().has_retries()) [[unlikely]] {
         admit_messages();

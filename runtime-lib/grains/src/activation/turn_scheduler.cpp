@@ -35,7 +35,7 @@ void run_to_end(Behaviour coroutine)
 
 // -- What the grain is in the middle of
 
-// The tasks of a nursery may use the state. Those that outlive their handler do not.
+// The tasks of a nursery may use the grain's state. Tasks that outlive their handler do not use it.
 bool TurnScheduler::is_in_nursery() const
 {
     return grain_.cell().cold_state->scopes != nullptr;
@@ -183,7 +183,8 @@ bool TurnScheduler::try_finish_turn()
     return true;
 }
 
-// A new message can wake the cell only while no other waits in its queue.
+// A held grain can wait for new messages only while its queue is empty, because a queued message
+// would end that wait at once.
 TurnScheduler::Step TurnScheduler::step_while_held()
 {
     Cell& cell = grain_.cell();
@@ -326,7 +327,7 @@ TurnScheduler::Step TurnScheduler::step_to_next_message(bool may_hibernate)
         return Step::sleep;
     }
     if (is_for_part(*cell.queue)) [[unlikely]] {
-        return step_to_request(); // it may be denied, so only its turn ends the idle time
+        return step_to_request(); // a request may be denied, so the grain stays idle until its turn
     }
     idle_.begin_message();
     committer_.begin_turn(TurnCause::message, !is_ask(*cell.queue));

@@ -214,7 +214,8 @@ void absorb_early(Cell& cell) noexcept
         }
         return envelope;
     };
-    // `near_end` is that many envelopes before the end, so in a shorter queue it has been freed.
+    // `near_end` lies as far before the end of the queue as `further_on` walks, so in a shorter
+    // queue that envelope has been freed.
     // Grains and `drop_oldest` mailboxes manage their queues differently.
     if (cell.current_owner() == Owner::grain ||
         cell.actor_kind().limits.policy == MailboxPolicy::drop_oldest ||
