@@ -276,7 +276,8 @@ private:
         std::int64_t const guest =
             (is_first_locked ? attempt.turns.back() : attempt.turns.front()).account;
         bool const crashes = plan_.faults.has("crash") && ledger_.below(2) == 0;
-        Duration const time = milliseconds(500 + ledger_.below(crashes ? 6'000 : 2'000));
+        // The other members take five seconds to declare a node dead.
+        Duration const time = milliseconds((crashes ? 5'000 : 500) + ledger_.below(2'000));
         ledger_.trace(
             fmt::format("fault: the row of account {} is locked for {} ms", locked, time.millis()));
         world_.store().lock_row(row_of_account(locked), time);
@@ -288,7 +289,7 @@ private:
             }
             start(read(guest));
         });
-        for (Duration const delay : {janus::divide(time, 2), time + milliseconds(1'100)}) {
+        for (Duration const delay : {time - milliseconds(250), time + milliseconds(1'100)}) {
             world_.after(delay, [=, this] { start(read(guest)); });
         }
     }
@@ -509,29 +510,44 @@ constexpr std::array common_situations{"transactions by ask",
 
 struct KnownBug {
     PlantedBug bug;
-    std::uint64_t seed;          // which found it when this table was last updated
-    std::string_view fault = {}; // without which the bug has no effect
+    std::uint64_t seed;                          // which found it when this table was last updated
+    bool (*is_promising)(Plan const&) = nullptr; // lets the search skip other plans
 };
+
+bool is_calm_cluster(Plan const& plan)
+{
+    return plan.is_calm() && plan.nodes > 1;
+}
+
+bool loses_commits(Plan const& plan)
+{
+    return plan.replication == janus::detail::Replication::asynchronous;
+}
+
+bool loses_guests(Plan const& plan)
+{
+    return plan.has(Feature::stalls) && plan.faults.has("crash");
+}
 
 namespace bugs = janus::detail::bugs;
 constexpr KnownBug known_bugs[] = {
     {bugs::read_passes_held_grain, 1},
-    {bugs::every_request_waits, 1},
-    {bugs::stores_key_after_commit, 1},
+    {bugs::every_request_waits, 6},
+    {bugs::stores_key_after_commit, 10},
     {bugs::releases_effects_at_hold, 1},
-    {bugs::hands_over_early, 1},
-    {bugs::omits_unchanged_write, 1},
-    {bugs::accepts_outdated_request, 1, "failover"},
+    {bugs::hands_over_early, 1, is_calm_cluster},
+    {bugs::omits_unchanged_write, 7},
+    {bugs::accepts_outdated_request, 1, loses_commits},
     {bugs::timeout_undoes_turn, 1},
     {bugs::settling_only_reads, 1},
-    {bugs::settling_always_undoes, 1},
+    {bugs::settling_always_undoes, 10},
     {bugs::keeps_aborted_turn, 1},
-    {bugs::ends_while_held, 1},
-    {bugs::keeps_duplicate_turn, 1},
-    {bugs::merge_drops_guests, 1},
-    {bugs::ignores_owner_of_guest, 1, "crash"},
+    {bugs::ends_while_held, 65},
+    {bugs::keeps_duplicate_turn, 3},
+    {bugs::merge_drops_guests, 9},
+    {bugs::ignores_owner_of_guest, 1, loses_guests},
     {bugs::splits_group, 1},
-    {bugs::hides_lost_commits, 1, "failover"},
+    {bugs::hides_lost_commits, 17, loses_commits},
 };
 
 bool reveals(std::uint64_t seed, PlantedBug bug)
@@ -585,10 +601,10 @@ bool check_seeds(std::uint64_t first, std::uint64_t count, bool is_verbose)
 bool find_planted_bugs(std::uint64_t first, std::uint64_t count)
 {
     int missed = 0;
-    for (auto const& [bug, known_seed, fault] : known_bugs) {
+    for (auto const& [bug, known_seed, is_promising] : known_bugs) {
         bool is_found = reveals(known_seed, bug);
         for (std::uint64_t seed = first; !is_found && seed < first + count; ++seed) {
-            is_found = (fault.empty() || Plan(seed).faults.has(fault)) && reveals(seed, bug);
+            is_found = (is_promising == nullptr || is_promising(Plan(seed))) && reveals(seed, bug);
         }
         if (!is_found) {
             fmt::print("{} is not found\n", bug.name);
