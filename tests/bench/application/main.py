@@ -80,7 +80,7 @@ class Bench:
 
     @functools.cached_property
     def postgresql(self):
-        return Postgresql()
+        return Postgresql(self.options.commit_delay)
 
     def build_go(self):
         debian_packages = {"GO111MODULE": "off", "GOPATH": "/usr/share/gocode"}
@@ -124,6 +124,7 @@ def parse_options():
     add("--rows", type=int, default=1_000_000, metavar="N", help="stored accounts, for `go`")
     add("--requests", type=int, default=4000, metavar="N", help="of each kind, for `go`")
     add("--seconds", type=int, default=10, metavar="N", help="for each timed measurement")
+    add("--commit-delay", type=int, default=0, metavar="N", help="microseconds added to each sync")
     options = parser.parse_intermixed_args()
     if unknown := set(options.parts) - set(PARTS):
         parser.error(f"there is no part '{unknown.pop()}'")

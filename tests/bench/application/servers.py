@@ -41,12 +41,13 @@ def cpu_seconds(pid):
 class Postgresql:
     """One server on the loopback interface, in which each system gets its own databases."""
 
-    def __init__(self):
+    def __init__(self, commit_delay=0):
+        """Each sync of the log takes `commit_delay` more microseconds, as on a slower disk."""
         with socket.create_server(("127.0.0.1", 0)) as probe:
             os.environ["PGPORT"] = str(probe.getsockname()[1])
         self.server = Server(address="127.0.0.1").create()
         with open(self.server.data / "postgresql.conf", "a") as settings:
-            settings.write(SETTINGS)
+            settings.write(f"{SETTINGS}commit_delay = {commit_delay}\ncommit_siblings = 0\n")
         self.server.start()
         self.own_backends = set()
         self._catalogue = Database(self, "postgres")
