@@ -254,7 +254,7 @@ constexpr Explanation explanations[] = {
      "cannot `receive` at all, because undoing it would lose the other message.\n"
      "\n"
      "The same rules hold in a transaction. A message is atomic if it can reach an `@atomic`\n"
-     "arm. Only the arms of atomic messages, and of messages that are enlisted somewhere, may\n"
+     "arm. Only the arms of atomic messages, and of messages that are only enlisted, may\n"
      "`enlist` or set a `@unique` field. Hooks `post` to such an arm, and workflows use\n"
      "`step.ask`. An atomic message takes `ask` or `post`, but no `send`. All grains of a\n"
      "transaction need `@persist(.turn)` and no session fields, and its messages must be storable.",

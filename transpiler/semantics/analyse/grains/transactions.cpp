@@ -6,6 +6,8 @@
 
 #include "semantics/analyse/grains/passes.hpp"
 
+#include <set>
+
 #include "semantics/program/places.hpp"
 #include "semantics/program/posts.hpp"
 #include "semantics/program/report.hpp"
@@ -248,18 +250,21 @@ private:
             } else if (message) {
                 report(find_unstorable_field(*message, value.span));
             }
-        } else if (message && call.intrinsic != Intrinsic::ask &&
-                   call.intrinsic != Intrinsic::post) {
-            check_send(call, *message);
+        } else if (message) {
+            check_direct_call(call, *message);
         }
     }
 
-    void check_send(IntrinsicCall const& call, Case const& message)
+    void check_direct_call(IntrinsicCall const& call, Case const& message)
     {
         Actor const* const named = named_receiver(call);
         Actors const receivers = named ? Actors{named} : implementers_[&message];
+        if (receivers.size() == 1) {
+            called_directly_.emplace(receivers.front(), &message);
+        }
+        bool const is_send = call.intrinsic != Intrinsic::ask && call.intrinsic != Intrinsic::post;
         auto const is_atomic = [&](Actor const* one) { return atomic_arm_of(*one, message); };
-        if (!receivers.empty() && std::ranges::all_of(receivers, is_atomic)) {
+        if (is_send && !receivers.empty() && std::ranges::all_of(receivers, is_atomic)) {
             report(diagnostic(Code::S3003, call.span, "`{}` is atomic, so it cannot be sent",
                               message.name)
                        .at(*atomic_arm_of(*receivers.front(), message)->atomic, "declared here")
@@ -283,13 +288,15 @@ private:
         for (Case const* const message : cases_of(actor.message)) {
             if (Arm const* const atomic = atomic_arm_of(actor, *message)) {
                 report(find_unstorable_field(*message, *atomic->atomic));
-            } else if (!enlisted_.contains(message)) {
+            } else if (bool const is_enlisted = enlisted_.contains(message);
+                       !is_enlisted || called_directly_.contains({&actor, message})) {
+                std::string const cause =
+                    fmt::format("`{}` is {}", message->name,
+                                is_enlisted ? "not atomic, and is also used without `enlist`"
+                                            : "neither atomic nor enlisted anywhere");
                 for (Arm const* const arm : arms_reached_by(actor, *message)) {
-                    misplaced_.check(
-                        {arm->guard, arm->body},
-                        {arm->head,
-                         fmt::format("`{}` is neither atomic nor enlisted anywhere", message->name),
-                         "write `@atomic` before the arm"});
+                    misplaced_.check({arm->guard, arm->body},
+                                     {arm->head, cause, "write `@atomic` before the arm"});
                 }
             }
         }
@@ -310,6 +317,7 @@ private:
     MisplacedCode misplaced_;
     std::unordered_map<Case const*, Actors> implementers_;
     std::unordered_set<Case const*> enlisted_;
+    std::set<std::pair<Actor const*, Case const*>> called_directly_;
 };
 
 } // namespace
