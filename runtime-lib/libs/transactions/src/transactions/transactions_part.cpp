@@ -731,6 +731,7 @@ public:
     void attach(Runtime& runtime) const override
     {
         runtime.slots.emplace<TransactionMetrics>(runtime.metrics.registry());
+        runtime.slots.emplace<IndexWait>();
     }
     RequestRole role_of(Envelope const& request) const override
     {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "message/runtime.hpp"
 #include "seams/backoff.hpp"
 #include "store/view/columns.hpp"
 #include "store/view/view_request.hpp"
@@ -46,7 +47,9 @@ PolledTask<UniqueCheck::Outcome> check_unique_value(Cell& cell, Store& store, Gr
         if (found.refusal != ViewResult::Refusal::not_ready) {
             co_return unavailable;
         }
-        if (deadline.has_ended()) {
+        if (IndexWait& wait = cell.runtime->get<IndexWait>();
+            wait.has_timed_out || deadline.has_ended()) {
+            wait.has_timed_out = true;
             co_return not_ready;
         }
         Countdown const pause(cell, backoff.next(cell.runtime->random()));

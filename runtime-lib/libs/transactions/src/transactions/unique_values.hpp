@@ -3,6 +3,7 @@
 // whether they are free. The database enforces the rule. The check keeps ordinary violations out of
 // its batches, and makes sure that the unique index exists. See docs/internals/queries.md.
 
+#include <atomic>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -49,13 +50,20 @@ private:
     std::map<std::pair<std::size_t, ColumnValues>, std::string> keys_; // by index and value
 };
 
+/// A check waits for an index that is not ready, so that the first turns on a new store succeed.
+/// Its grain runs nothing else meanwhile, so no check on the node waits once one has waited in
+/// vain. Each node has one in a slot.
+struct IndexWait {
+    std::atomic<bool> has_timed_out{false};
+};
+
 /// The outcome of `check_unique_values`.
 struct UniqueCheck {
     enum class Outcome : std::uint8_t {
         free,       ///< No other grain had any of the values, and the database enforces the rule.
         taken,      ///< Another stored grain has a value.
         invalid,    ///< A text is too long for the index, has a NUL or is not UTF-8.
-        not_ready,  ///< The index is still missing, invalid or incomplete after three seconds.
+        not_ready,  ///< The index is missing, invalid or incomplete.
         unavailable ///< The store has failed, is overloaded or has timed out.
     };
 
