@@ -2,6 +2,7 @@
 
 import json
 import shutil
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from urllib.parse import urlencode
 
@@ -33,13 +34,18 @@ def save_versions():
     for path, annotation in (PLAIN, "@column"), (OLD, "@index"), (NEW, "@unique"):
         path.parent.mkdir()
         text = new.replace("@unique var", annotation + " var")
-        path.write_text(text.replace("User.count_by_name(name)?", "0") if path == PLAIN else text)
+        if path == PLAIN:
+            text = text.replace("User.count_by_name(name)?", "0").replace("@atomic", "")
+        path.write_text(text)
 
 
 def check_schema_diff():
     diff = ["janusc", "schema", "diff"]
     expect_output("error: users.User.name: is unique, but old nodes", *diff, PLAIN, NEW, code=1)
     expect_output("note: users.User.name: becomes unique", *diff, OLD, NEW)
+    expect_output("note: users.User.Rename: becomes `@atomic`", *diff, PLAIN, OLD)
+    expect_output("note: users.User.name: is indexed in only one version", *diff, PLAIN, OLD)
+    expect("atomic" not in run(*diff, OLD, NEW), "an unchanged arm is reported")
     expect("team" not in run(*diff, OLD, NEW), "an unchanged index is reported")
 
 
@@ -63,6 +69,9 @@ def check_duplicates(store):
     new = App("new", NEW)
     new.await_log("change or erase the grains that share a value")
     expect_equal(new.rename(5, "cy"), "NotReady")
+    # If each of these held the grain for three seconds, the last ones would time out.
+    with ThreadPoolExecutor(4) as pool:
+        expect_equal(list(pool.map(new.rename, [5] * 4, "defg")), ["NotReady"] * 4)
     expect_equal(new.get("visit", user=0), "done")
     expect_output("has the same `name` as", *VERIFY, code=1)
     run(*set_name(1, "anna"))

@@ -256,6 +256,12 @@ void compare_views(Schema const& before, Schema const& now, std::vector<Differen
                              before.revision() != now.revision()
                                  ? "the revision"
                                  : "its type, stored name or `migrate` steps"));
+        } else if (earlier != nullptr && column.role == ColumnRole::field &&
+                   !newer.view().name.empty() &&
+                   detail::is_indexed(older.view(), *earlier) !=
+                       detail::is_indexed(newer.view(), column)) {
+            note(column, "is indexed in only one version; during the upgrade, an SQL view shows "
+                         "NULL for the rows that the other version has just written");
         }
     }
     for (ViewIndex const& index : newer.view().indexes) {

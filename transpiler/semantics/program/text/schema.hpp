@@ -4,7 +4,7 @@
 //!   schema   = {name, revision, migrates: [from], key: type, state: type,
 //!               secret_key: [position of a secret part of the key…],
 //!               stores: bool, messages: ["actor", protocol…], session: type, types,
-//!               work: ["reminders" | "posts" | "posted_to"…],
+//!               work: ["reminders" | "posts" | "posted_to"…], atomic: [name of a case…],
 //!               view: {name, columns: [[name, column type, role, since, origin, stored_as]…],
 //!                      indexes: [["index" | "unique", name of a column…]…]},
 //!               steps: [step…], refuses_unknown: true, unpublished: true,
