@@ -35,7 +35,7 @@ struct BankMsg {
     };
     struct Post : Order {};  ///< Is atomic.
     struct Touch : Order {}; ///< Is a plain turn.
-    /// Replies with the version of an account, or when an errand has ended.
+    /// Replies with the version of an account, or with 1 if an errand has ended.
     struct Read {
         janus::Reply<std::int64_t> reply = {};
 
@@ -422,7 +422,9 @@ janus::Behaviour Errand::run(janus::Mailbox<BankMsg>& inbox)
     for (;;) {
         BankMsg& message = co_await inbox.next();
         janus::workflow_start(janus::String());
-        janus::workflow_result(janus::as<BankMsg::Read>(message).reply);
+        // A caller that waited for the result would be a new message for each activation, so the
+        // fault `deactivate` could keep the errand from ever getting the reply to its step.
+        janus::as<BankMsg::Read>(message).reply.send(status == janus::WorkflowStatus::Done ? 1 : 0);
     }
 }
 
@@ -505,7 +507,7 @@ janus::Task<bool> request(Job& job, Duration timeout)
         auto asking = reference_to(janus::detail::grain_type_of<Errand>, job.id)
                           .ask(BankMsg::Read{}, timeout);
         janus::Result<std::int64_t> const reply = co_await asking;
-        co_return reply.is_ok();
+        co_return reply.is_ok() && *reply == 1;
     }
     janus::String const key = job.way == Way::key ? janus::to_text(job.id) : janus::String();
     Duration const last_attempt = the_ledger->now() + timeout - janus::milliseconds(500);

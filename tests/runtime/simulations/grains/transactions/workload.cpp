@@ -275,7 +275,7 @@ private:
             (is_first_locked ? attempt.turns.front() : attempt.turns.back()).account;
         std::int64_t const guest =
             (is_first_locked ? attempt.turns.back() : attempt.turns.front()).account;
-        bool const crashes = plan_.faults.has("crash") && ledger_.below(2) == 0;
+        bool const crashes = plan_.faults.has("crash") && attempt.turns.size() == 2;
         // The other members take five seconds to declare a node dead.
         Duration const time = milliseconds((crashes ? 5'000 : 500) + ledger_.below(2'000));
         ledger_.trace(
@@ -422,10 +422,12 @@ private:
             return "the cluster is not stable";
         }
         std::erase_if(open_jobs_, [this](Job* job) { return finished_jobs_.contains(job); });
-        if (!open_jobs_.empty() && ledger_.now() >= next_repetition_ && !plan_.is_calm()) {
-            next_repetition_ = ledger_.now() + seconds(3);
+        if (ledger_.now() >= next_repetition_) {
+            next_repetition_ = ledger_.now() + seconds(plan_.is_calm() ? 0 : 3);
             for (Job* const job : open_jobs_) {
-                start(call(*job));
+                if (!plan_.is_calm() || job->way == Way::step) {
+                    start(call(*job));
+                }
             }
         }
         Job const* const job = open_jobs_.empty() ? ledger_.find_unfinished() : open_jobs_.front();
@@ -535,7 +537,7 @@ constexpr KnownBug known_bugs[] = {
     {bugs::every_request_waits, 6},
     {bugs::stores_key_after_commit, 10},
     {bugs::releases_effects_at_hold, 1},
-    {bugs::hands_over_early, 1, is_calm_cluster},
+    {bugs::hands_over_early, 102, is_calm_cluster},
     {bugs::omits_unchanged_write, 7},
     {bugs::accepts_outdated_request, 1, loses_commits},
     {bugs::timeout_undoes_turn, 1},
