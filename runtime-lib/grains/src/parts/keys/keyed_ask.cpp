@@ -19,12 +19,24 @@ namespace {
 constexpr Duration min_keyed_backoff = milliseconds(10);
 constexpr Duration max_keyed_backoff = milliseconds(500);
 
-// `Restarting` means that the activation has ended before the call had its turn.
+// `Restarting` means that the activation has ended before the call's turn, or between two runs of
+// a transaction.
 bool is_worth_repeating(AskError const& error)
 {
     return which(error) == AskError::Case::NodeLost ||
            which(error) == AskError::Case::StorageFailed ||
            which(error) == AskError::Case::Restarting;
+}
+
+// An earlier error that leaves the outcome open outranks the last one. `Restarting` does not tell
+// the caller why the call has failed, so it passes only its doubt on.
+AskError final_error(Option<AskError> const& uncertain, AskError last)
+{
+    if (uncertain.is_some() && holds<AskError::Restarting>(*uncertain)) {
+        last.set_maybe_executed();
+        return last;
+    }
+    return uncertain.unwrap_or(last);
 }
 
 // Asks until the grain has an outcome, an error is final, or the timeout has passed.
@@ -55,7 +67,7 @@ Task<Result<Bytes>> repeat_call(ActorRef<KeyedCall> grain, KeyedCall call, Durat
             }
             // A handler that has had no effect can also ask for a repetition.
             if (!holds<AskError::Restarting>(error)) {
-                co_return uncertain.unwrap_or(error);
+                co_return final_error(uncertain, error);
             }
             reply = Result<TurnOutcome>(error);
         }
@@ -65,7 +77,7 @@ Task<Result<Bytes>> repeat_call(ActorRef<KeyedCall> grain, KeyedCall call, Durat
         call.has_lost_node |= which(reply.error()) == AskError::Case::NodeLost;
         Duration const delay = backoff.next(runtime.random());
         if (!is_worth_repeating(reply.error()) || time_left() <= backoff.last()) {
-            co_return uncertain.unwrap_or(reply.error());
+            co_return final_error(uncertain, reply.error());
         }
         try {
             auto pause = sleep(delay);

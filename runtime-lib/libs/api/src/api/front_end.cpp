@@ -213,9 +213,9 @@ OriginTrust trust_in_origin(HttpRequest const& request, List<String> const& orig
 bool is_repeatable(ApiCall& call, AskError const& error)
 {
     call.is_repeated |= holds<AskError::NodeLost>(error);
-    return (holds<AskError::Restarting>(error) && !error.maybe_executed()) ||
-           (!call.key.is_empty() &&
-            (holds<AskError::NodeLost>(error) || holds<AskError::StorageFailed>(error)));
+    bool const has_key = !call.key.is_empty();
+    return (holds<AskError::Restarting>(error) && (has_key || !error.maybe_executed())) ||
+           (has_key && (holds<AskError::NodeLost>(error) || holds<AskError::StorageFailed>(error)));
 }
 
 // A read is not repeated after `NodeLost`, because it may have ended that node.
