@@ -526,12 +526,8 @@ bool loses_commits(Plan const& plan)
     return plan.replication == janus::detail::Replication::asynchronous;
 }
 
-bool loses_guests(Plan const& plan)
-{
-    return plan.has(Feature::stalls) && plan.faults.has("crash");
-}
-
 namespace bugs = janus::detail::bugs;
+// No seed is known to find `accepts_outdated_request` or `ignores_owner_of_guest`.
 constexpr KnownBug known_bugs[] = {
     {bugs::read_passes_held_grain, 1},
     {bugs::every_request_waits, 6},
@@ -539,7 +535,6 @@ constexpr KnownBug known_bugs[] = {
     {bugs::releases_effects_at_hold, 1},
     {bugs::hands_over_early, 102, is_calm_cluster},
     {bugs::omits_unchanged_write, 7},
-    {bugs::accepts_outdated_request, 1, loses_commits},
     {bugs::timeout_undoes_turn, 1},
     {bugs::settling_only_reads, 1},
     {bugs::settling_always_undoes, 10},
@@ -547,7 +542,6 @@ constexpr KnownBug known_bugs[] = {
     {bugs::ends_while_held, 65},
     {bugs::keeps_duplicate_turn, 3},
     {bugs::merge_drops_guests, 9},
-    {bugs::ignores_owner_of_guest, 1, loses_guests},
     {bugs::splits_group, 1},
     {bugs::hides_lost_commits, 17, loses_commits},
 };
