@@ -538,8 +538,9 @@ void Node::stop()
 Duration Node::time_to_drain(NodeModule& module)
 {
     LockGuard const guard(drain_.lock);
-    if (!end_of_drain_) {
+    if (!has_drain_begun_) {
         end_of_drain_ = end_of_drain();
+        has_drain_begun_ = true;
     }
     Duration const now = milliseconds(runtime_->elapsed_milliseconds());
     if (!drain_.deadlines.contains(&module)) {
@@ -597,8 +598,11 @@ void Node::wait_until(std::function<bool()> const& holds, Duration timeout)
 
 Duration Node::end_of_drain() const
 {
-    return end_of_drain_.value_or(milliseconds(runtime_->elapsed_milliseconds()) +
-                                  options_.cluster.drain - options_.cluster.drain_delay);
+    if (has_drain_begun_) {
+        return end_of_drain_;
+    }
+    return milliseconds(runtime_->elapsed_milliseconds()) + options_.cluster.drain -
+           options_.cluster.drain_delay;
 }
 
 Duration Node::drain_time_left() const

@@ -1,6 +1,7 @@
 #pragma once
 // A node, the stages in which it starts and stops, and the modules that components add to it.
 
+#include <atomic>
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -189,7 +190,10 @@ private:
     std::unique_ptr<Interrupts> interrupts_;
     int started_stages_ = 0;
     Drain drain_;
-    std::optional<Duration> end_of_drain_; // set when the drain begins
+    // A worker may begin the drain while the main thread asks for its end. The time is written
+    // once, before the flag.
+    Duration end_of_drain_;
+    std::atomic<bool> has_drain_begun_{false};
     bool stopped_ = false;
     bool has_lost_work_ = false;
 };
