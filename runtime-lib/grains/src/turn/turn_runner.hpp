@@ -131,7 +131,7 @@ struct TurnWork {
     std::int64_t first = 0; ///< `first` and `last` are the range of post numbers, if any.
     std::int64_t last = 0;
     /// The handler of a post is waiting for this work. That post has an attempt of its own, so an
-    /// entry in the ledger is no reason for a second attempt.
+    /// entry in the ledger does not call for a second attempt.
     bool is_covered = false;
 };
 

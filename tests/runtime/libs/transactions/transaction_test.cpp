@@ -328,10 +328,10 @@ TEST_CASE("an aborted turn is taken back from a large state and its hidden field
 TEST_CASE("an erasure is a part of its transaction", "[cluster]")
 {
     Bank bank(GENERATE(1u, 3u));
-    auto const close = [](Script heir) {
+    auto const close = [](Script recipient) {
         return Script{[=](Teller&) {
             janus::erase();
-            enlist(2, heir);
+            enlist(2, recipient);
         }};
     };
     bank.plain(1, deposit(7));

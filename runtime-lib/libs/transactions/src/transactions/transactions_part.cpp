@@ -648,7 +648,7 @@ private:
         }
         bool const is_post = turn.cause == TurnCause::post;
         if (verdict.is_unstorable && ++turn.repetition->refused_writes == max_refused_writes) {
-            // After a race, the repetition finds the value that is taken. This is no race, so two
+            // After a race, the repetition finds the value that is taken. It has not, so two
             // grains of the transaction have set the same value.
             if (holds<AskError::UniqueViolation>(verdict.error)) {
                 return {refused, verdict.error};

@@ -51,8 +51,8 @@ private:
 };
 
 /// A check waits for an index that is not ready, so that the first turns on a new store succeed.
-/// Its grain runs nothing else meanwhile, so no check on the node waits once one has waited in
-/// vain. Each node has one in a slot.
+/// The checking grain runs nothing else meanwhile, so after the first timeout on a node, later
+/// checks fail at once. Each node has one IndexWait in a slot.
 struct IndexWait {
     std::atomic<bool> has_timed_out{false};
 };
