@@ -39,7 +39,7 @@ set(mixed "${JANUS_TEST_PREFIX}simulations/random combinations of grain features
 add_test(NAME "${pairs}" COMMAND sim_grains --pairs)
 add_test(NAME "${mixed}" COMMAND sim_grains --seeds 36)
 set(transactions "${JANUS_TEST_PREFIX}simulations/transactions are serialisable")
-add_test(NAME "${transactions}" COMMAND sim_grains --transactions --seeds 24)
+add_test(NAME "${transactions}" COMMAND sim_grains --transactions --seeds 26)
 set_tests_properties("${pairs}" "${mixed}" "${transactions}"
   PROPERTIES LABELS simulations TIMEOUT 300)
 if(JANUS_PLANTED_BUGS)

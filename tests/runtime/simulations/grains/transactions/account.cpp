@@ -344,8 +344,10 @@ void Account::cause_effects(Attempt const& attempt)
     if (attempt.job->cause != nullptr) {
         return;
     }
-    if (ledger.chance(Feature::posts, 5)) {
-        Job const& job = ledger.draw_job(Way::post, &attempt);
+    std::vector<Part> const& posted = attempt.job->posted_parts;
+    if (!posted.empty() || ledger.chance(Feature::posts, 5)) {
+        Job const& job = posted.empty() ? ledger.draw_job(Way::post, &attempt)
+                                        : ledger.add({Way::post, posted, &attempt});
         janus::GrainRef<BankMsg>(account_at(job.parts[0].account)).post(BankMsg::Post{{job.id}});
     }
     if (ledger.chance(Feature::sends, 5)) {

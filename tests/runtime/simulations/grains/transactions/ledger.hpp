@@ -55,7 +55,8 @@ struct Attempt;
 struct Job {
     Way way = Way::ask;
     std::vector<Part> parts = {};
-    Attempt const* cause = nullptr; ///< The job is an effect of this attempt.
+    Attempt const* cause = nullptr;      ///< The job is an effect of this attempt.
+    std::vector<Part> posted_parts = {}; ///< If there are any, its handler posts them as a job.
     std::int64_t id = 0;
     int attempts = 0;
     std::string outcome = {}; ///< The first reply that has said whether the job takes effect.

@@ -10,8 +10,32 @@ using janus::detail::fault_table;
 using janus::detail::FaultKind;
 using janus::detail::Replication;
 
-Plan::Plan(std::uint64_t seed_number) : seed(seed_number)
+namespace {
+
+// The period is a multiple of 3, so that no seed with a script is calm.
+Script script_of(std::uint64_t seed)
 {
+    switch (seed % 99) {
+    case 25:
+        return Script::lost_guest;
+    case 26:
+        return Script::outdated_request;
+    default:
+        return Script::none;
+    }
+}
+
+} // namespace
+
+Plan::Plan(std::uint64_t seed_number) : seed(seed_number), script(script_of(seed_number))
+{
+    if (has_script()) {
+        bool const fails_over = script == Script::outdated_request;
+        nodes = fails_over ? 2 : 3;
+        replication = fails_over ? Replication::asynchronous : Replication::none;
+        idle_timeout = janus::minutes(15);
+        return;
+    }
     janus::detail::SeededRandom random(janus::detail::mixed(seed + 0x7A17));
     auto const below = [&](std::uint64_t limit) {
         return janus::detail::mixed(random.next()) % limit;
@@ -52,6 +76,7 @@ std::string Plan::to_text() const
     for (FaultKind const& kind : fault_table()) {
         text += faults.has(kind.name) ? fmt::format(" {}", kind.name) : "";
     }
+    text += has_script() ? " those of a script" : "";
     return text + (replication == Replication::asynchronous ? "; asynchronous standby" : "");
 }
 

@@ -31,6 +31,9 @@ enum class Feature : std::uint8_t {
 };
 inline constexpr std::size_t feature_count = static_cast<std::size_t>(Feature::stalls) + 1;
 
+/// Names a fixed sequence of calls and faults that replaces the random load; see scripts.cpp.
+enum class Script : std::uint8_t { none, lost_guest, outdated_request };
+
 /// So few accounts take part in transactions that most of them conflict.
 inline constexpr std::int64_t account_count = 4;
 /// This further account is never held, so it receives effects and replies to asks at once.
@@ -46,9 +49,11 @@ struct Plan {
     }
     /// Returns whether the run has neither faults nor a hold limit, so that a deadlock shows.
     bool is_calm() const { return seed % 3 == 0; }
+    bool has_script() const { return script != Script::none; }
     std::string to_text() const;
 
     std::uint64_t seed;
+    Script script;
     std::size_t nodes = 1;
     std::bitset<feature_count> features;
     janus::detail::FaultKinds faults;

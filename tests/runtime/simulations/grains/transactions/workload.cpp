@@ -7,6 +7,7 @@
 #include "account.hpp"
 #include "commit/grain_bugs.hpp"
 #include "roles/cluster_member.hpp"
+#include "scripts.hpp"
 #include "seams/processes.hpp"
 #include "sim/world.hpp"
 #include "transactions/transaction_bugs.hpp"
@@ -37,7 +38,8 @@ public:
     // Returns the violation or an empty line, and then a line for each count.
     std::string run()
     {
-        janus::detail::is_hold_limit_off = plan_.is_calm();
+        // A script takes some seconds, which the limit also allows once it has doubled a few times.
+        janus::detail::is_hold_limit_off = plan_.is_calm() || plan_.has_script();
         ledger_.after_turn = [this](Attempt const& attempt) { aim_fault_at(attempt); };
         ledger_.has_lost_commits = [this] {
             return plan_.replication == janus::detail::Replication::asynchronous &&
@@ -48,7 +50,12 @@ public:
             world_.start_another({}, &upgraded_types());
             world_.run_until_stable();
         }
-        apply_load();
+        if (plan_.has_script()) {
+            ledger_.after_turn = [](Attempt const&) {};
+            run_script(world_, ledger_);
+        } else {
+            apply_load();
+        }
         come_to_rest();
         if (!has_failed()) {
             ledger_.check_at_rest();
@@ -70,7 +77,8 @@ private:
         World::Settings made;
         made.nodes = plan_.nodes;
         made.faults = plan_.faults;
-        made.thresholds = janus::detail::DrawnThresholds::all;
+        made.thresholds = plan_.has_script() ? janus::detail::DrawnThresholds::none
+                                             : janus::detail::DrawnThresholds::all;
         made.schedule.emplace(); // the turns of the accounts begin the faults
         made.limits = {janus::days(1).millis(), 2'000'000};
         made.options.store = "memory";
@@ -81,7 +89,8 @@ private:
         made.may_end_first_node = true;
         made.drains_like_signal = true;
         // Innocent work is quarantined if two processes crash while it runs.
-        made.has_quarantine = !plan_.faults.has("deactivate") && !plan_.faults.has("crash");
+        made.has_quarantine =
+            !plan_.has_script() && !plan_.faults.has("deactivate") && !plan_.faults.has("crash");
         made.on_stored = [this](janus::StoreWrite const& write) { on_stored(write); };
         return made;
     }
@@ -526,8 +535,12 @@ bool loses_commits(Plan const& plan)
     return plan.replication == janus::detail::Replication::asynchronous;
 }
 
+bool has_script(Plan const& plan)
+{
+    return plan.has_script();
+}
+
 namespace bugs = janus::detail::bugs;
-// No seed is known to find `accepts_outdated_request` or `ignores_owner_of_guest`.
 constexpr KnownBug known_bugs[] = {
     {bugs::read_passes_held_grain, 1},
     {bugs::every_request_waits, 6},
@@ -544,6 +557,8 @@ constexpr KnownBug known_bugs[] = {
     {bugs::merge_drops_guests, 9},
     {bugs::splits_group, 1},
     {bugs::hides_lost_commits, 17, loses_commits},
+    {bugs::ignores_owner_of_guest, 25, has_script},
+    {bugs::accepts_outdated_request, 26, has_script},
 };
 
 bool reveals(std::uint64_t seed, PlantedBug bug)
