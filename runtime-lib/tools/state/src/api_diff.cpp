@@ -178,12 +178,12 @@ private:
 
     void error(std::string const& place, std::string const& change)
     {
-        found_.push_back({true, place, change + "; this breaks deployed pages"});
+        found_.push_back({/*loses_data=*/true, place, change + "; this breaks deployed pages"});
     }
 
     void note(std::string const& place, std::string text)
     {
-        found_.push_back({false, place, std::move(text)});
+        found_.push_back({/*loses_data=*/false, place, std::move(text)});
     }
 
     void compare_case(std::string const& name, json::value const& before)
@@ -389,15 +389,15 @@ void compare_apis(json::array const& older, json::array const& newer,
         if (auto const now = new_apis.find(name); now != new_apis.end()) {
             ApiComparison{*before, *now->second, found}.run();
         } else {
-            found.push_back(
-                {true, name, "is no longer exposed under this name; this breaks deployed pages"});
+            found.push_back({/*loses_data=*/true, name,
+                             "is no longer exposed under this name; this breaks deployed pages"});
         }
     }
     for (auto const& [name, now] : new_apis) {
         for (auto const& one : now->at("cases").as_object()) {
             if (!old_apis.contains(name)) {
-                found.push_back(
-                    {false, name + "." + std::string(one.key()), "is newly exposed to clients"});
+                found.push_back({/*loses_data=*/false, name + "." + std::string(one.key()),
+                                 "is newly exposed to clients"});
             }
         }
     }

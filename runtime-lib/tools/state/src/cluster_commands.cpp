@@ -148,7 +148,7 @@ int show_status(Command const& command)
                              {"rebalancing_paused", view.membership.settings.is_rebalancing_paused},
                              {"problems", problems.size()}}});
     if (!command.as_json) {
-        print_problems(problems, false);
+        print_problems(problems, /*as_json=*/false);
     }
     return 0;
 }

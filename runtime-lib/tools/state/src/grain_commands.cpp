@@ -119,7 +119,7 @@ std::string encode_change(Type state, FieldChain const& chain, std::string const
                            value == "absent" && is_patch_field(state, field)
                                ? field_of_json(field.tag, state.type_of(field), nullptr)
                                : member_of_json(state, field, parse(value), {lookup}));
-    return detail::change_of(operations, false);
+    return detail::change_of(operations, /*supersedes=*/false);
 }
 
 // Returns the tags of the place, as names.

@@ -352,7 +352,8 @@ std::vector<LoadResult> OpenStore::read(Keys keys)
         keys.size(), [&](std::size_t i, auto done) { store_->read(keys[i], done); });
     for (std::size_t i = 0; i < keys.size(); ++i) {
         if (!all[i].failure.is_row_specific && !fold_and_verify(keys[i], succeeded(all[i]).row)) {
-            all[i] = {StoreStatus::unavailable, {}, 0, {damaged_state_text, true}};
+            all[i] = {
+                StoreStatus::unavailable, {}, 0, {damaged_state_text, /*is_row_specific=*/true}};
         }
     }
     return all;

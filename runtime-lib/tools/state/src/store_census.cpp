@@ -50,7 +50,7 @@ bool is_migrated_from(StateTypes const& types, std::uint32_t revision, std::uint
 Difference describe_removed_step(StateTypes const& old_types, StateTypes const& types,
                                  std::uint32_t from, std::optional<StoreCensus::Forms> const& forms)
 {
-    Difference found{true, {}, fmt::format("no longer has `migrate from {}`", from)};
+    Difference found{/*loses_data=*/true, {}, fmt::format("no longer has `migrate from {}`", from)};
     if (!forms) {
         found.needs_review = true;
         found.text += ", which a grain that was last written at that revision still needs; keep it "
@@ -186,7 +186,8 @@ void compare_earlier_rows(Schema const& before, Schema const& now, StoreCensus c
     }
     if (std::string const problem = find_missing_step(types, old_types.revision);
         !problem.empty()) {
-        all.push_back({true, now.name(), "cannot read a state of the old version: " + problem});
+        all.push_back({/*loses_data=*/true, now.name(),
+                       "cannot read a state of the old version: " + problem});
     }
     std::map<std::string, std::size_t> refusals;
     for (auto const& [form, count] : forms.value_or(StoreCensus::Forms())) {
@@ -199,8 +200,8 @@ void compare_earlier_rows(Schema const& before, Schema const& now, StoreCensus c
     }
     refusals.erase("");
     for (auto const& [reason, count] : refusals) {
-        all.push_back(
-            {true, now.name(), fmt::format("cannot read {}: {}", count_of_rows(count), reason)});
+        all.push_back({/*loses_data=*/true, now.name(),
+                       fmt::format("cannot read {}: {}", count_of_rows(count), reason)});
     }
 }
 

@@ -334,7 +334,7 @@ public:
         for (SchemaStep const& step : new_.steps) {
             SchemaStep const* const old = old_.find(step.name);
             if (old == nullptr) {
-                all.push_back({false, grain + '.' + step.name,
+                all.push_back({/*loses_data=*/false, grain + '.' + step.name,
                                "is a new step; instances that are past it skip it, and the old "
                                "version pauses those that are at it or have deferred it",
                                Difference::Refusal::possible});
@@ -344,7 +344,7 @@ public:
             }
         }
         for (std::string const& name : options) {
-            all.push_back({false, grain + ".frame." + name,
+            all.push_back({/*loses_data=*/false, grain + ".frame." + name,
                            "is null in the instances that are past its declaration"});
         }
     }
@@ -358,8 +358,8 @@ private:
             return from.variables.contains(name) && !instance.variables.contains(name) &&
                    !to.needs.contains(name) && !to.optional.contains(name);
         });
-        if (prove_continuation(instance.hashes, from.hashes_with(instance.deferred), false) !=
-            Proof::as_running) {
+        if (prove_continuation(instance.hashes, from.hashes_with(instance.deferred),
+                               /*restarts=*/false) != Proof::as_running) {
             later.hashes.before = 0;
         }
         return later;
@@ -511,8 +511,8 @@ private:
     {
         CodeHashes const running = step.hashes_with(instance.deferred);
         // Whether the step will be retried is unknown.
-        if (prove_continuation(instance.hashes, running, false) == Proof::none ||
-            prove_continuation(instance.hashes, running, true) == Proof::none) {
+        if (prove_continuation(instance.hashes, running, /*restarts=*/false) == Proof::none ||
+            prove_continuation(instance.hashes, running, /*restarts=*/true) == Proof::none) {
             return {unproven_change(instance, step)};
         }
         return instance.hashes.after == running.after && instance.hashes.step == running.step
@@ -522,7 +522,7 @@ private:
 
     Hazard unproven_change(InstancePlace const& instance, SchemaStep const& step) const
     {
-        Hazard hazard{step.name, {}, {}, true};
+        Hazard hazard{step.name, {}, {}, /*needs_review=*/true};
         SchemaStep const* const old = old_.find(step.name);
         std::vector<std::string_view> parts;
         if (old != nullptr) {
@@ -575,7 +575,7 @@ private:
                              "later code uses the field `{}`, which an instance lacks if it "
                              "has handled `{}` in the old version",
                              field, handler),
-                         "set the field in the arm for a new message", true});
+                         "set the field in the arm for a new message", /*needs_review=*/true});
                 }
             }
         }
@@ -618,7 +618,7 @@ void compare_stored_types(Schema const& before, Schema const& now, std::vector<D
         std::string const member = without_function(one.place);
         if (one.place.starts_with(now.name() + ".frame.") && one.text.starts_with("is new, and") &&
             member.find_first_not_of("0123456789") == member.npos) {
-            one = {true, one.place,
+            one = {/*loses_data=*/true, one.place,
                    "is a new element of a tuple, which running instances have not "
                    "set; give the variable another name"};
         }
@@ -635,7 +635,7 @@ void compare_workflows(Schema const& before, Schema const& now, StoreCensus cons
                        std::vector<Difference>& all)
 {
     if (!now.is_workflow()) {
-        return all.push_back({true, now.name(),
+        return all.push_back({/*loses_data=*/true, now.name(),
                               "is no longer a workflow, so its instances would never end and their "
                               "results would be lost; keep it, and add a new grain"});
     }
@@ -656,7 +656,8 @@ void compare_workflows(Schema const& before, Schema const& now, StoreCensus cons
         std::string const place = now.name() + '.' + hazard.subject;
         std::size_t const count = counts[hazard];
         if (census != nullptr && count == 0) {
-            all.push_back({false, place, hazard.problem + "; no running instance is affected"});
+            all.push_back({/*loses_data=*/false, place,
+                           hazard.problem + "; no running instance is affected"});
             continue;
         }
         std::string text =
@@ -671,7 +672,8 @@ void compare_workflows(Schema const& before, Schema const& now, StoreCensus cons
         if (shown_lines.insert(hazard.lines).second) {
             text += hazard.lines;
         }
-        all.push_back({true, place, text, {}, hazard.needs_review, {at.begin(), at.end()}});
+        all.push_back(
+            {/*loses_data=*/true, place, text, {}, hazard.needs_review, {at.begin(), at.end()}});
     }
     steps.add_notes(now.name(), all);
 }

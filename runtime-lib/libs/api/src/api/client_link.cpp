@@ -174,7 +174,7 @@ void ClientLink::send_stale(std::int64_t id, Option<ApiFailure> const& reason)
 {
     LockGuard const guard(lock_);
     if (!held_.empty()) {
-        held_ids_.try_emplace(id, false);
+        held_ids_.try_emplace(id, /*is_reported=*/false);
     }
     if (!reason) {
         return send_in_order(String(fmt::format(R"(["stale",{}])", id)));
@@ -235,7 +235,7 @@ void ClientLink::send_data(std::int64_t id, String const& frame, Duration now)
         return send(frame);
     }
     held_.push_back(frame);
-    held_ids_.try_emplace(id, false);
+    held_ids_.try_emplace(id, /*is_reported=*/false);
     if (held_data_frames_++ == 0 && actor_ != nullptr) {
         needs_confirmation = true;
         wake(*actor_);

@@ -441,9 +441,9 @@ ApiTarget decode_target(ApiRoute const& route, HttpRequest const& request)
         check_content_type(request);
     }
     if (route.key_parameter) {
-        decode_key(target, parse_part("the grain's key", *route.key_parameter), false);
+        decode_key(target, parse_part("the grain's key", *route.key_parameter), /*is_text=*/false);
     } else if (std::ranges::all_of(route.key_parts, &String::is_valid_utf8)) {
-        decode_key(target, to_json(route.key_parts), true);
+        decode_key(target, to_json(route.key_parts), /*is_text=*/true);
     } else {
         throw ApiFailure::bad_request("the grain's key is not UTF-8");
     }
@@ -544,7 +544,7 @@ ApiTarget decode_target(ApiTypes types, frames::Request const& request)
     if (request.text_bytes > max_api_bytes && target.arguments.view().size() > max_api_bytes) {
         throw text_too_large("the arguments");
     }
-    decode_key(target, *frame.at(3), false);
+    decode_key(target, *frame.at(3), /*is_text=*/false);
     decode_arguments(target, *frame.at(5), request.text_bytes);
     return target;
 }

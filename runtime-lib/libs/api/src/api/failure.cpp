@@ -130,7 +130,7 @@ ApiFailure ApiFailure::of_ask(AskError const& error)
                 error.maybe_executed()};
     }
     if (holds<AskError::ActorCrashed>(error) || holds<AskError::Failed>(error)) {
-        return internal(true);
+        return internal(/*maybe_executed=*/true);
     }
     if (Option<ApiFailure> outage = holds<AskError::Timeout>(error) ? of_store_outage() : none) {
         outage->maybe_executed = error.maybe_executed();
@@ -169,16 +169,17 @@ ApiValue value_in(ApiReply const& reply, ApiCase const& api_case)
     case ApiOutcome::key_reused:
         throw ApiFailure{422, "KeyReused", "the key was used for another message"};
     case ApiOutcome::stale_sequence:
-        throw ApiFailure{422, "StaleSequence", "this client has used a higher number", true};
+        throw ApiFailure{422, "StaleSequence", "this client has used a higher number",
+                         /*maybe_executed=*/true};
     case ApiOutcome::reply_not_stored:
         throw ApiFailure{422, "ReplyNotStored",
                          "a call with this key has run, but the grain no longer has its reply",
-                         true};
+                         /*maybe_executed=*/true};
     case ApiOutcome::forgotten:
         throw ApiFailure{
             422, "CallForgotten",
             "the grain can no longer tell whether this call has run; read a live view to find out",
-            true};
+            /*maybe_executed=*/true};
     case ApiOutcome::over_quota:
         throw ApiFailure::too_many("the grain cannot remember further keys until some expire");
     case ApiOutcome::key_not_supported:

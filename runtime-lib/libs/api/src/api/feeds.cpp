@@ -413,7 +413,7 @@ private:
             auto const entry = next++;
             if (Viewer const& viewer = entry->second; is_affected(viewer)) {
                 viewer.link->fail(viewer.id, entry->first, failure);
-                leave(entry, false);
+                leave(entry, /*may_return=*/false);
             }
         }
     }
@@ -529,7 +529,7 @@ public:
     // The node is stopping, unless the feed has closed itself.
     ~FeedActor()
     {
-        feeds_->try_close(*feed_, true);
+        feeds_->try_close(*feed_, /*is_forced=*/true);
         for (FeedCommand const& command : feed_->take_commands()) {
             if (auto const* const joining = std::get_if<FeedCommand::Join>(&command.action)) {
                 joining->link->fail(joining->id, command.viewer,
@@ -556,7 +556,7 @@ public:
             }
             if (!audience_.has_viewers() && !absence &&
                 !runtime_.should_inject(bugs::keeps_unused_feed) &&
-                feeds_->try_close(*feed_, false)) {
+                feeds_->try_close(*feed_, /*is_forced=*/false)) {
                 co_return;
             }
             spend_message(cell);

@@ -137,7 +137,7 @@ Task<Caller> identify_caller(HttpIdentify identify, HttpRequest request)
         found.emplace(std::move(result));
     } catch (...) {
         report_handler_exception(request.method, request.path);
-        throw ApiFailure::internal(false);
+        throw ApiFailure::internal(/*maybe_executed=*/false);
     }
     if (found->is_error()) {
         throw failure_to_identify(found->error());
@@ -150,7 +150,7 @@ String digest_of(Caller const& caller)
 {
     constexpr std::size_t digest_bytes = 18; // a multiple of 3, so that base64 needs no padding
     Bytes const digest = crypto_sha256(Bytes(caller.id.view()));
-    return base64_encode(Bytes(digest.view().substr(0, digest_bytes)), true);
+    return base64_encode(Bytes(digest.view().substr(0, digest_bytes)), /*for_url=*/true);
 }
 
 Task<> check_unknown_grain(ApiTarget const& target, Caller const& caller)
@@ -176,7 +176,7 @@ Task<> check_unknown_grain(ApiTarget const& target, Caller const& caller)
     // A grain that is active on another node can be reached while the store is away.
     auto const is_known = [](NameRecord const* name) { return name != nullptr; };
     if (presence == GrainPresence::unknown && !host.inspect(type, target.key, is_known)) {
-        throw ApiFailure::of_ask(AskError{AskError::StorageFailed{false}});
+        throw ApiFailure::of_ask(AskError{AskError::StorageFailed{/*maybe_committed=*/false}});
     }
 }
 

@@ -201,7 +201,7 @@ private:
                 throw ApiFailure::bad_request("the acknowledgement is impossible");
             }
         } else if (auto const removed = link_->remove(std::get<frames::Unsubscribe>(frame).id)) {
-            removed->feed->post({removed->viewer, FeedCommand::Leave{false}});
+            removed->feed->post({removed->viewer, FeedCommand::Leave{/*may_return=*/false}});
         }
     }
 
@@ -402,7 +402,8 @@ private:
     {
         if (link_ != nullptr) {
             for (auto const& [id, subscription] : link_->remove_all()) {
-                subscription.feed->post({subscription.viewer, FeedCommand::Leave{true}});
+                subscription.feed->post(
+                    {subscription.viewer, FeedCommand::Leave{/*may_return=*/true}});
             }
         }
     }

@@ -58,7 +58,7 @@ Task<std::string> download_document(String url, String tls, Deadline deadline)
     ClientExchange exchange("GET", url, headers, tls);
     exchange.deadline = deadline;
     exchange.belongs_to_caller = false; // All callers of the node may be waiting for these keys.
-    auto connecting = exchange.connect(false);
+    auto connecting = exchange.connect(/*may_reuse=*/false);
     co_await connecting;
     auto beginning = exchange.read_head();
     HttpResponse const response = co_await beginning;
@@ -101,7 +101,7 @@ Task<String> discover_jwks(KeySource source, Deadline deadline)
         fail_download(url, "its `issuer` is another name; even a final slash must be the same");
     }
     String const found = string_member(document, "jwks_uri");
-    if (!is_safe_for_keys(found, !is_safe_for_keys(url, false))) {
+    if (!is_safe_for_keys(found, !is_safe_for_keys(url, /*allows_loopback=*/false))) {
         fail_download(url, "its `jwks_uri` is not an https URL");
     }
     co_return found;
@@ -133,7 +133,8 @@ JwtKey published_key(JsonValue const& jwk, List<String> const& algorithms)
 void check_key_source(KeySource const& source)
 {
     auto const& [issuer, options] = source;
-    if (!is_safe_for_keys(options.jwks.is_empty() ? issuer : options.jwks, true)) {
+    if (!is_safe_for_keys(options.jwks.is_empty() ? issuer : options.jwks,
+                          /*allows_loopback=*/true)) {
         refuse_setup(
             fmt::format("{} must be an https URL, or an http URL of localhost",
                         options.jwks.is_empty() ? "without `jwks`, the issuer's name" : "`jwks`"));
@@ -255,12 +256,12 @@ private:
             return std::nullopt;
         }
         if (running_) {
-            return Download{*running_, false};
+            return Download{*running_, /*is_ours=*/false};
         }
         if (runtime_.elapsed_milliseconds() < std::min(renew_at_, early_renewal_at_)) {
             return std::nullopt;
         }
-        return Download{running_.emplace(), true};
+        return Download{running_.emplace(), /*is_ours=*/true};
     }
 
     // This also runs if the downloading caller is cancelled or killed. A waiter then takes over.
@@ -536,13 +537,14 @@ String JwtIssuer::sign_json(String const& subject, String const& claims) const
     if (!key.id.is_empty()) {
         header.set("kid", key.id);
     }
-    String const text = base64_encode(json_stringify(header), true) + "." +
-                        base64_encode(detail::token_payload(*issuer_, subject, claims), true);
+    String const text =
+        base64_encode(json_stringify(header), /*for_url=*/true) + "." +
+        base64_encode(detail::token_payload(*issuer_, subject, claims), /*for_url=*/true);
     Bytes const signature(detail::make_signature(key, text, detail::library_for_signing()));
     if (signature.is_empty()) {
         detail::refuse_to_sign("an OpenSSL call failed; check the OpenSSL configuration");
     }
-    String const token = text + "." + base64_encode(signature, true);
+    String const token = text + "." + base64_encode(signature, /*for_url=*/true);
     if (token.len() > detail::ReceivedToken::max_bytes) {
         detail::refuse_to_sign(
             fmt::format("it would have more than {} bytes", detail::ReceivedToken::max_bytes));
@@ -552,14 +554,15 @@ String JwtIssuer::sign_json(String const& subject, String const& claims) const
 
 Task<detail::Verified> JwtIssuer::verify(String const& token) const
 {
-    return detail::verify_token(issuer(), token, false);
+    return detail::verify_token(issuer(), token, /*needs_subject=*/false);
 }
 
 Task<detail::Verified> JwtIssuer::identify(HttpRequest const& request, String const& cookie) const
 {
     Option<String> const bearer = request.bearer();
-    return detail::verify_token(
-        issuer(), bearer || cookie.is_empty() ? bearer : request.cookie(cookie), true);
+    return detail::verify_token(issuer(),
+                                bearer || cookie.is_empty() ? bearer : request.cookie(cookie),
+                                /*needs_subject=*/true);
 }
 
 JsonValue JwtIssuer::jwks() const

@@ -130,7 +130,8 @@ HashMap<String, String> public_members(EVP_PKEY const* pair, TokenAlgorithm cons
         if (EVP_PKEY_get_bn_param(pair, name, &found) != 1) {
             refuse_setup("the key lacks its public part");
         }
-        return base64_encode(Bytes(big_endian(*BigNumber(found), algorithm.bytes)), true);
+        return base64_encode(Bytes(big_endian(*BigNumber(found), algorithm.bytes)),
+                             /*for_url=*/true);
     };
     if (algorithm.key_type == "RSA") {
         if (int const bits = EVP_PKEY_get_bits(pair); bits < min_rsa_bits || bits > max_rsa_bits) {
@@ -157,7 +158,9 @@ HashMap<String, String> public_members(EVP_PKEY const* pair, TokenAlgorithm cons
     if (EVP_PKEY_get_raw_public_key(pair, &point[0], &size) != 1) {
         refuse_setup("the key lacks its public part");
     }
-    return {{"crv", String(algorithm.curve)}, {"kty", "OKP"}, {"x", base64_encode(point, true)}};
+    return {{"crv", String(algorithm.curve)},
+            {"kty", "OKP"},
+            {"x", base64_encode(point, /*for_url=*/true)}};
 }
 
 JwtKey key_from_pair(std::shared_ptr<EVP_PKEY> const& pair, bool is_private,
@@ -171,7 +174,7 @@ JwtKey key_from_pair(std::shared_ptr<EVP_PKEY> const& pair, bool is_private,
     key->has_chosen_id = !options.id.is_empty();
     key->id = key->has_chosen_id
                   ? options.id
-                  : base64_encode(crypto_sha256(json_stringify(key->public_jwk)), true);
+                  : base64_encode(crypto_sha256(json_stringify(key->public_jwk)), /*for_url=*/true);
     if (is_private && !is_signed_by(*key, "probe", make_signature(*key, "probe", nullptr))) {
         refuse_setup("the private and the public part of the key do not belong together");
     }
@@ -528,7 +531,7 @@ namespace {
 Bytes decode_token_part(String const& text, std::string_view name)
 {
     Bytes const bytes = base64_decode(text).unwrap_or(Bytes());
-    if (base64_encode(bytes, true) != text) {
+    if (base64_encode(bytes, /*for_url=*/true) != text) {
         refuse_token(fmt::format("its {} is not base64url without padding", name));
     }
     return bytes;

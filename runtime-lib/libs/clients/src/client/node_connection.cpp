@@ -66,7 +66,8 @@ PolledTask<std::variant<Hello, ConnectFailure>> NodeConnection::open(std::string
     }
     if (!reply->refusal.is_empty()) {
         co_return ConnectFailure{
-            fmt::format("the node refuses this client: {}", reply->refusal.view()), true};
+            fmt::format("the node refuses this client: {}", reply->refusal.view()),
+            /*is_refusal=*/true};
     }
     if (reply->node == 0) {
         co_return ConnectFailure{"the node is still starting"};
@@ -101,11 +102,11 @@ ConnectFailure NodeConnection::explain_missing_handshake() const
         return {fmt::format("{}. The nodes and the client need --tls, with certificates for one "
                             "cluster from one authority; see `janusc cert --help`",
                             failure),
-                true};
+                /*is_refusal=*/true};
     }
     return {"the connection ended without a handshake. Either only one side uses --tls, or this "
             "is not the --listen address of a node that accepts clients",
-            true};
+            /*is_refusal=*/true};
 }
 
 } // namespace janus::detail

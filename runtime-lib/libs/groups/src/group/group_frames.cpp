@@ -50,7 +50,7 @@ Publication to_publication(Envelope* message, Runtime& runtime, Peers* peers)
     PublicationReferences references(*peers);
     EncodedMessage const encoded = encode_message(*message, references);
     if (encoded.type != nullptr && encoded.calls.empty()) {
-        return {false, encoded.type->revision, Bytes(std::string_view(encoded.bytes))};
+        return {/*dropped=*/false, encoded.type->revision, Bytes(std::string_view(encoded.bytes))};
     }
     PayloadOperations const& type = *message->operations;
     runtime.warn(fmt::format("{} cannot be published in a cluster: {}",

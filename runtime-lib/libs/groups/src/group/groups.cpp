@@ -207,9 +207,9 @@ struct Home {
     void resynchronize(NodeId node, Subscriber& relay)
     {
         relay.is_behind = false;
-        out.send(node, GroupAck{group, relay.version, true});
+        out.send(node, GroupAck{group, relay.version, /*gap=*/true});
         if (relay.wants_keys) {
-            out.send(node, GroupKeys{group, true, keys.sorted()});
+            out.send(node, GroupKeys{group, /*complete=*/true, keys.sorted()});
         }
     }
     void send_unless_behind(NodeId node, Subscriber& relay, GroupFrame const& frame)
@@ -267,7 +267,7 @@ struct Home {
         if (!is_paused) {
             out.send(from, GroupAck{group, relay.version});
             if (relay.wants_keys && !had_keys) {
-                out.send(from, GroupKeys{group, true, keys.sorted()});
+                out.send(from, GroupKeys{group, /*complete=*/true, keys.sorted()});
             }
         }
     }

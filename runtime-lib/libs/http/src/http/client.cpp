@@ -115,7 +115,7 @@ ClientExchange::ClientExchange(String method, String const& url, HashMap<String,
     host += place.port == (is_secure ? 443 : 80) ? "" : ':' + std::to_string(place.port);
     HashMap<String, String> all{{"host", host}, {"user-agent", "janus"}};
     if (!place.user.is_empty()) {
-        all.set("authorization", String("Basic ") + base64_encode(place.user, false));
+        all.set("authorization", String("Basic ") + base64_encode(place.user, /*for_url=*/false));
     }
     for (auto const& [name, value] : headers) {
         all.set(name.to_ascii_lowercase(), value);
@@ -212,7 +212,7 @@ Task<> ClientExchange::receive()
 Task<HttpResponse> ClientExchange::read_head()
 {
     if (!is_written_) {
-        auto ending = write({}, true);
+        auto ending = write({}, /*is_last=*/true);
         co_await ending;
     }
     for (;;) {
@@ -355,7 +355,7 @@ Task<HttpResponse> exchange_whole(ClientExchange& exchange, String body, bool ma
 {
     auto connecting = exchange.connect(may_reuse);
     co_await connecting;
-    auto writing = exchange.write(body, true);
+    auto writing = exchange.write(body, /*is_last=*/true);
     co_await writing;
     auto reading = exchange.read_whole(max_body);
     co_return co_await reading;
@@ -395,7 +395,7 @@ Task<HttpCall> open_call(WholeRequest request, std::int64_t timeout)
         std::make_shared<ClientExchange>(request.method, request.url, request.headers, request.tls);
     exchange->deadline = deadline_in(exchange->timeout = timeout);
     // A streamed body cannot be resent if a pooled connection fails.
-    auto connecting = exchange->connect(false);
+    auto connecting = exchange->connect(/*may_reuse=*/false);
     co_await connecting;
     co_return HttpCall(exchange);
 }
@@ -534,9 +534,9 @@ public:
             auto exchange = std::make_unique<ClientExchange>(request.method, request.url,
                                                              request.headers, request.tls);
             exchange->deadline = deadline;
-            auto connecting = exchange->connect(false);
+            auto connecting = exchange->connect(/*may_reuse=*/false);
             co_await connecting;
-            auto writing = exchange->write(request.body, true);
+            auto writing = exchange->write(request.body, /*is_last=*/true);
             co_await writing;
             auto beginning = exchange->read_head();
             HttpResponse const response = co_await beginning;
@@ -754,7 +754,7 @@ NetTask<HttpCall> http_open(String method, String url, HttpClientOptions options
 NetTask<> HttpCall::write(String const& part) const
 {
     return detail::as_result(detail::step_of<void>(
-        exchange_, [part](auto& exchange) { return exchange.write(part, false); }));
+        exchange_, [part](auto& exchange) { return exchange.write(part, /*is_last=*/false); }));
 }
 
 NetTask<HttpResponse> HttpCall::response() const

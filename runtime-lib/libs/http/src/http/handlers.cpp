@@ -316,7 +316,7 @@ HttpResponse respond_with_file(FileSystem& files, std::string const& path,
     Option<String> const whole = size <= file_part ? range.next_part(files) : none;
     // A digest is the same on all nodes, but a large file would have to be read for it.
     String const etag =
-        whole ? fmt::format("\"{}\"", base64_encode(crypto_sha256(*whole), true).view())
+        whole ? fmt::format("\"{}\"", base64_encode(crypto_sha256(*whole), /*for_url=*/true).view())
               : fmt::format("\"{:x}-{:x}\"", range.version, size);
     HttpResponse made{200, {{"etag", etag}, {"accept-ranges", "bytes"}}, {}};
     if (auto const known = request.header("if-none-match");

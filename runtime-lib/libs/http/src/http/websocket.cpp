@@ -415,7 +415,7 @@ String websocket_accept_key(String const& key)
     std::string digest(SHA_DIGEST_LENGTH, '\0');
     SHA1(reinterpret_cast<unsigned char const*>(text.data()), text.size(),
          reinterpret_cast<unsigned char*>(digest.data()));
-    return base64_encode(String(digest), false);
+    return base64_encode(String(digest), /*for_url=*/false);
 }
 
 // The origin must be checked, because a browser sends the user's cookies with a handshake that any
@@ -462,7 +462,7 @@ struct WebSocketCall {
 
     void offer()
     {
-        key = base64_encode(crypto_random(handshake_key_size), false);
+        key = base64_encode(crypto_random(handshake_key_size), /*for_url=*/false);
         headers.set("connection", "Upgrade");
         headers.set("upgrade", "websocket");
         headers.set("sec-websocket-version", "13");
@@ -509,7 +509,7 @@ Task<NetSocket> dial_websocket(WebSocketCall call, NetAccept accept, std::int64_
         "GET", call.url.starts_with("ws") ? String("http") + call.url.substring(2) : call.url,
         call.headers, call.tls);
     exchange.deadline = deadline_in(timeout);
-    auto connecting = exchange.connect(false);
+    auto connecting = exchange.connect(/*may_reuse=*/false);
     co_await connecting;
     auto reading = exchange.read_head();
     HttpResponse const response = co_await reading;
@@ -554,7 +554,8 @@ HttpResponse http_websocket(HttpRequest const& request, NetAccept accept,
     String const offers =
         options.compress ? request.header("sec-websocket-extensions").unwrap_or("") : "";
     std::optional<std::string> const extension = detail::accept_deflate_offer(offers);
-    detail::WebSocketParameters const parameters{false, extension.has_value(), options.max_message};
+    detail::WebSocketParameters const parameters{/*is_client=*/false, extension.has_value(),
+                                                 options.max_message};
     if (parameters.compresses) {
         made.headers.set("sec-websocket-extensions", *extension);
     }
@@ -573,7 +574,7 @@ NetTask<NetSocket> http_connect(String url, NetAccept accept, HttpConnectOptions
                                options.headers,
                                options.protocols,
                                options.tls,
-                               {true, options.compress, options.max_message},
+                               {/*is_client=*/true, options.compress, options.max_message},
                                {options.slow, options.outbox, idle_ms, idle_ms / 2}};
     return detail::as_result(
         detail::dial_websocket(std::move(call), std::move(accept), options.timeout.millis()));

@@ -197,7 +197,7 @@ public:
         Task<bool> waiting = reading.wait(deadline_in(options.timeout.millis()), WaitsFor::io);
         bool const has_ended = co_await waiting;
         if (!has_ended || reading.result().status != StoreStatus::done) {
-            throw lost_sql_reply(false, "the store is not available");
+            throw lost_sql_reply(/*may_commit=*/false, "the store is not available");
         }
         auto acquiring = pool_->acquire(options);
         std::unique_ptr<SqlSession> session = co_await acquiring;
@@ -345,12 +345,13 @@ std::shared_ptr<SqlPool> NodeDatabases::make_pool(SqlTarget const& target)
     if (engine.name == "postgresql") {
         return std::make_shared<SqlPool>(
             postgresql_connector(location, target.options, is_store, node_.runtime().poller()),
-            target.options.connections, false);
+            target.options.connections, /*is_simulated=*/false);
     }
     if (engine.name == "sqlite") {
         // Readers that overlap would keep the store from ever reusing its write-ahead log.
         return std::make_shared<SqlPool>(sqlite_connector(location, target.options),
-                                         is_store ? 1 : target.options.connections, false);
+                                         is_store ? 1 : target.options.connections,
+                                         /*is_simulated=*/false);
     }
     throw sql_error<SqlError::Rejected>(
         "the store engine '{}' has no SQL; use a file or PostgreSQL, or in a test, give the "

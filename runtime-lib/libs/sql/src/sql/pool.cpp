@@ -116,7 +116,8 @@ public:
     Task<SqlRows> run(SqlStatement statement) override
     {
         if (state_ == State::busy) {
-            throw lost_sql_reply(false, "the database has not responded to an earlier statement");
+            throw lost_sql_reply(/*may_commit=*/false,
+                                 "the database has not responded to an earlier statement");
         }
         slot.load()->connection().user_options = options_;
         Completion<SqlOutcome> const running;

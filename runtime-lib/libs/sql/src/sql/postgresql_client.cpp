@@ -121,7 +121,8 @@ public:
         call_ = Call{std::move(statement), std::move(done)};
         try {
             if (!link_) {
-                throw lost_sql_reply(false, "the connection to the database was lost");
+                throw lost_sql_reply(/*may_commit=*/false,
+                                     "the connection to the database was lost");
             }
             send();
             // While libpq sends a long statement, it may already read the reply.

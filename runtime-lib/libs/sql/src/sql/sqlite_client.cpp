@@ -290,7 +290,7 @@ private:
     void restrict_to_queries()
     {
         connection_->forbid_changes();
-        SqliteSession::restrict_statements(handle(), true);
+        SqliteSession::restrict_statements(handle(), /*is_read_only=*/true);
     }
 
     // The update does not count towards the timeout of the statement. Returns false if it has
@@ -307,7 +307,7 @@ private:
     } catch (std::exception const& error) {
         prepared_.clear();
         connection_.reset();
-        std::exchange(done_, nullptr)({lost_sql_reply(false, error.what())});
+        std::exchange(done_, nullptr)({lost_sql_reply(/*may_commit=*/false, error.what())});
         return false;
     }
 
@@ -321,7 +321,7 @@ private:
             connection_->try_run("PRAGMA journal_mode=WAL"); // another process may be doing so
         }
         connection_->run("PRAGMA foreign_keys=ON; PRAGMA synchronous=FULL; PRAGMA fullfsync=ON");
-        SqliteSession::restrict_statements(handle(), false);
+        SqliteSession::restrict_statements(handle(), /*is_read_only=*/false);
     }
 
     // A writer can reuse the write-ahead log only after a checkpoint that no reader has held back.

@@ -122,7 +122,7 @@ IoTask<> File::write(String text) const
             if (!state->writes) {
                 return IoError{IoError::Denied{}};
             }
-            return files.write(state->path, text.view(), true);
+            return files.write(state->path, text.view(), /*append=*/true);
         });
     Result<void, IoError> done = co_await work;
     co_return done;
@@ -179,7 +179,7 @@ IoTask<> write_file(String path, String content, Allocator)
 {
     detail::require(Pledge::fs_write);
     auto work = spawn_blocking([&files = file_system(), path = path.to_std(), content] {
-        return files.write(path, content.view(), false);
+        return files.write(path, content.view(), /*append=*/false);
     });
     Result<void, IoError> done = co_await work;
     co_return done;
@@ -189,7 +189,7 @@ IoTask<> write_file_bytes(String path, Bytes content)
 {
     detail::require(Pledge::fs_write);
     auto work = spawn_blocking([&files = file_system(), path = path.to_std(), content] {
-        return files.write(path, content.view(), false);
+        return files.write(path, content.view(), /*append=*/false);
     });
     Result<void, IoError> done = co_await work;
     co_return done;
@@ -199,7 +199,7 @@ IoTask<> append_file(String path, String content)
 {
     detail::require(Pledge::fs_write);
     auto work = spawn_blocking([&files = file_system(), path = path.to_std(), content] {
-        return files.write(path, content.view(), true);
+        return files.write(path, content.view(), /*append=*/true);
     });
     Result<void, IoError> done = co_await work;
     co_return done;

@@ -139,7 +139,7 @@ void Connection::on_received(std::string_view piece)
         failure_ = stream_->failure();
         has_ended_ = true;
     } else if ((arrived_ += piece).size() >= chunk_size) {
-        stream_->pause_reading(true);
+        stream_->pause_reading(/*is_paused=*/true);
     }
     has_input_ = true;
 }
@@ -152,7 +152,7 @@ bool Connection::fetch()
         return !has_ended_;
     }
     if (arrived_.size() >= chunk_size) {
-        stream_->pause_reading(false);
+        stream_->pause_reading(/*is_paused=*/false);
     }
     if (unread_.erase(0, std::exchange(consumed_bytes_, 0)).empty()) {
         unread_.swap(arrived_);

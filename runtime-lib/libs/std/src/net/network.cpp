@@ -74,7 +74,7 @@ std::shared_ptr<Certificates> client_certificates(std::string const& folder, War
 
 SSL* session_with(Certificates& certificates, std::string const& host)
 {
-    SSL* const session = certificates.new_session(true);
+    SSL* const session = certificates.new_session(/*has_dialled=*/true);
     X509_VERIFY_PARAM* const expected = SSL_get0_param(session);
     if (X509_VERIFY_PARAM_set1_ip_asc(expected, host.c_str()) == 1) {
         return session;
@@ -363,7 +363,8 @@ void Acceptor::accepted(std::unique_ptr<Stream> stream)
     }
     std::shared_ptr<Connection> made = Connection::open(
         net_,
-        certificates_ ? secure(std::move(stream), certificates_->new_session(false), certificates_)
+        certificates_ ? secure(std::move(stream), certificates_->new_session(/*has_dialled=*/false),
+                               certificates_)
                       : std::move(stream),
         network_.runtime, Connection::Side::server);
     made->share = std::move(share);

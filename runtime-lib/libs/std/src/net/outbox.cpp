@@ -164,7 +164,7 @@ void Outbox::on_full()
         bytes_.erase(0, dropped);
     } else if (settings.slow == NetSlow::close || bytes_.size() > limit + max_excess) {
         metrics.connections_evicted.increment("slow");
-        end(NetEvent::Closed{"too slow", policy_violation}, true);
+        end(NetEvent::Closed{"too slow", policy_violation}, /*at_once=*/true);
     }
 }
 
@@ -212,19 +212,19 @@ void Outbox::end(std::optional<NetEvent::Closed> reason, bool at_once)
 void Outbox::close(NetEvent::Closed reason)
 {
     LockGuard const guard(lock_);
-    end(std::move(reason), false);
+    end(std::move(reason), /*at_once=*/false);
 }
 
 void Outbox::abort(NetEvent::Closed reason)
 {
     LockGuard const guard(lock_);
-    end(std::move(reason), true);
+    end(std::move(reason), /*at_once=*/true);
 }
 
 void Outbox::finish()
 {
     LockGuard const guard(lock_);
-    end({}, false);
+    end({}, /*at_once=*/false);
 }
 
 bool Outbox::is_sent()

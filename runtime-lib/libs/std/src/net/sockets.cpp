@@ -616,12 +616,12 @@ void NetSocket::send(String const& text) const
 
 void NetSocket::send(Bytes const& data) const
 {
-    detail::send_to(outbox_, {data.view(), false});
+    detail::send_to(outbox_, {data.view(), /*is_text=*/false});
 }
 
 void NetSocket::send_event(String const& name, String const& data, String const& id) const
 {
-    detail::send_to(outbox_, {data.view(), true, name.view(), id.view()});
+    detail::send_to(outbox_, {data.view(), /*is_text=*/true, name.view(), id.view()});
 }
 
 Task<bool> NetSocket::flush() const

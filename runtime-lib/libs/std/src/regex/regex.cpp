@@ -179,14 +179,14 @@ bool Regex::is_full_match(String const& text) const
 
 Option<RegexMatch> Regex::find(String const& text) const
 {
-    RegexSearch search(compiled(), text, true);
+    RegexSearch search(compiled(), text, /*needs_groups=*/true);
     return search.advance() ? search.match() : Option<RegexMatch>();
 }
 
 List<RegexMatch> Regex::find_all(String const& text) const
 {
     List<RegexMatch> matches;
-    for (RegexSearch search(compiled(), text, true); search.advance();) {
+    for (RegexSearch search(compiled(), text, /*needs_groups=*/true); search.advance();) {
         matches.push(search.match());
     }
     return matches;
@@ -214,7 +214,7 @@ String Regex::replace(String const& text, String const& replacement,
 List<String> Regex::split(String const& text) const
 {
     List<String> parts;
-    RegexSearch search(compiled(), text, false);
+    RegexSearch search(compiled(), text, /*needs_groups=*/false);
     while (search.advance()) {
         parts.push(String(search.gap()));
     }

@@ -53,7 +53,7 @@ template <class In> void workflow_start(In input)
     }
     if constexpr (requires { bool{input == input}; }) {
         if (*field == input) {
-            return detail::repeat_start(true);
+            return detail::repeat_start(/*has_same_input=*/true);
         }
     }
     // An input with a NaN does not equal itself.

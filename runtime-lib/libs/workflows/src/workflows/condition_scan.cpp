@@ -211,7 +211,8 @@ private:
             // The address is empty if only another version can read the key.
             if (Address const grain = host_.find(type_.name, keys[i], {}); grain.cell != nullptr) {
                 start_function(host_.runtime(),
-                               request_condition_test(grain, outcomes[i].callback()), true);
+                               request_condition_test(grain, outcomes[i].callback()),
+                               /*is_background=*/true);
             } else {
                 outcomes[i].callback()(true);
             }

@@ -237,7 +237,7 @@ struct StepMark final : ReplySlot {
     {}
 
     static void destroy(ReplySlot* slot) noexcept { delete static_cast<StepMark*>(slot); }
-    static constexpr ReplyOperations own_operations{nullptr, &destroy, false};
+    static constexpr ReplyOperations own_operations{nullptr, &destroy, /*is_request=*/false};
 
     String const id;
     Cell& grain;

@@ -181,7 +181,7 @@ bool WorkflowInstance::handle_command(std::uint8_t action)
         finish(error);
     } else if (action == WorkflowCommand::retry && stored().is_paused()) {
         field_.edit().ignored_cancellations = 0;
-        resume(true);
+        resume(/*is_by_operator=*/true);
     } else if (action == WorkflowCommand::retry &&
                stored().is_at(StepKind::run, StepPhase::waiting)) {
         field_.edit().step.due_at = now();

@@ -913,7 +913,7 @@ void start_workflow(std::shared_ptr<void> input, void* field,
 {
     ActiveWorkflow& active = own_workflow_part().active();
     if (active.instance.stored().has_ended()) { // `Cancel` has come first
-        return repeat_start(false);
+        return repeat_start(/*has_same_input=*/false);
     }
     if (encode_outcome(input.get(), workflow_type_of(own_activation().type())->input)
             .error.is_some()) {

@@ -376,9 +376,10 @@ std::int64_t& GrainRows::cached_row_id(StoreKey const& key)
 
 bool GrainRows::try_fast_write(StoreWrite const& write, std::uint64_t owner, bool is_piece)
 {
-    static auto const& plain = *new std::string(fast_update_sql(false));
-    static auto const& indexed = *new std::string(fast_update_sql(true));
-    static auto const& with_pieces = *new std::string(fast_update_sql(false, "bytes = x''"));
+    static auto const& plain = *new std::string(fast_update_sql(/*sets_indexed_fields=*/false));
+    static auto const& indexed = *new std::string(fast_update_sql(/*sets_indexed_fields=*/true));
+    static auto const& with_pieces =
+        *new std::string(fast_update_sql(/*sets_indexed_fields=*/false, "bytes = x''"));
     std::int64_t& row_id = cached_row_id(write.key);
     auto const update_by = [&](std::string const& sql) {
         return write_row(tables_.statement(write.key.type, sql.c_str()).bind(12, row_id), write,

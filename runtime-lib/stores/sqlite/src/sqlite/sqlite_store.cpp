@@ -544,7 +544,8 @@ private:
         } else if (auto const index = violated_index(error)) {
             request.commit_result = refused_as_duplicate(name(), *index);
         } else {
-            fail(Requests(&request, 1), {log_line_for(name(), error), is_permanent(error)}, false);
+            fail(Requests(&request, 1), {log_line_for(name(), error), is_permanent(error)},
+                 /*is_outcome_unknown=*/false);
         }
     }
 

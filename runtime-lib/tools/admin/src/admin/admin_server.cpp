@@ -174,7 +174,7 @@ public:
         Duration const now = milliseconds(runtime_.elapsed_milliseconds());
         if (!runtime_.is_stopping() && !is_waiting_->exchange(true)) {
             waiting_since_ = now;
-            start_function(runtime_, trial_turn(is_waiting_), true);
+            start_function(runtime_, trial_turn(is_waiting_), /*is_background=*/true);
         }
         bool const is_stuck = *is_waiting_ && now - waiting_since_ >= max_wait;
         return is_stuck ? "no worker has taken a turn for a minute" : "";
@@ -240,7 +240,7 @@ public:
         if (server.is_error()) {
             return server.error();
         }
-        start_function(node_.runtime(), serve(*server), true);
+        start_function(node_.runtime(), serve(*server), /*is_background=*/true);
         return server->port();
     }
 

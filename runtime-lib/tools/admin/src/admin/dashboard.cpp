@@ -222,7 +222,7 @@ Task<> migrate_to_member(Inspector& inspector, StoreKey grain, std::string node)
     ActionOutcome const outcome;
     start_function(here.runtime,
                    run_migration(address_for_action(here, grain), String(node), outcome.callback()),
-                   true);
+                   /*is_background=*/true);
     auto waiting = await_outcome(outcome);
     std::string const error = co_await waiting;
     if (error == "not_capable") {
@@ -252,7 +252,7 @@ Task<> repair_dead_letter(Inspector& inspector, StoreKey sender, std::int64_t nu
                               DeadLetterCommand{.number = PostNumber{number},
                                                 .retries = repair == Repair::retry},
                               outcome.callback()),
-                   true);
+                   /*is_background=*/true);
     auto waiting = await_outcome(outcome);
     std::string const error = co_await waiting;
     if (!error.empty() && error != "not_found") {
@@ -290,7 +290,7 @@ Task<> command_workflow(Inspector& inspector, StoreKey workflow, std::string act
     ActionOutcome const outcome;
     start_function(here.runtime,
                    run_repair(address_for_action(here, workflow), command, outcome.callback()),
-                   true);
+                   /*is_background=*/true);
     auto waiting = await_outcome(outcome);
     std::string const error = co_await waiting;
     if (error == "not_found") {

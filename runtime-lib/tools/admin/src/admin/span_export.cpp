@@ -262,7 +262,8 @@ SpanExport::SpanExport(Node& observed, OtlpSettings settings)
 {
     hide_from_debugger(node_.runtime());
     start_function(node_.runtime(),
-                   run_function<void>([this] { return exporter_->run(); }, outcome_), true);
+                   run_function<void>([this] { return exporter_->run(); }, outcome_),
+                   /*is_background=*/true);
 }
 
 SpanExport::~SpanExport()

@@ -285,7 +285,8 @@ Task<json::value> IndexSearch::search(GrainType const& type, ApiParameters param
         throw ApiError(ApiError::unavailable, "this node is stopping; use another one");
     }
     Completion<SearchResult> const outcome;
-    start_function(node_.runtime, run_search(type, index, query, outcome.callback()), true);
+    start_function(node_.runtime, run_search(type, index, query, outcome.callback()),
+                   /*is_background=*/true);
     auto waiting = outcome.wait(deadline_in(search_timeout.millis()));
     if (bool const is_done = co_await waiting; !is_done) {
         throw ApiError(ApiError::unavailable, "this node is too busy to search; use another one");

@@ -173,7 +173,8 @@ private:
             if (json::value const* const other = after.if_contains(member.name)) {
                 compare(place, type.type_of(member), *value, *other);
             } else {
-                add({place.path, place.show(*value), "", false, outer.tag, place.tag});
+                add({place.path, place.show(*value), "", /*is_integer=*/false, outer.tag,
+                     place.tag});
             }
         }
     }

@@ -580,8 +580,9 @@ private:
         for (Version const* const version : {&old_, &new_}) {
             for (Schema const& schema : version->schemas) {
                 std::vector<std::string> unreached;
-                for (std::string const& step : steps_of(schema, false)) {
-                    DirectedPlace const place{true, place_of_step(schema.name(), step)};
+                for (std::string const& step : steps_of(schema, /*includes_retired=*/false)) {
+                    DirectedPlace const place{/*is_upgrade=*/true,
+                                              place_of_step(schema.name(), step)};
                     if (!reached_[version].contains(place.second)) {
                         if (named.insert(place.second).second) {
                             unreached.push_back('"' + step + '"');

@@ -463,9 +463,10 @@ class Rehearsal {
 public:
     explicit Rehearsal(std::span<std::string const> words)
         : plan_(read_plan(words.subspan(6))),
-          old_{false, words[0], words[1], plan_.program_arguments},
-          new_{true, words[3], words[4], plan_.program_arguments}, older_(read_schemas(words[2])),
-          newer_(read_schemas(words[5])), report_(with_full_names(plan_.accepted, older_, newer_))
+          old_{/*is_new=*/false, words[0], words[1], plan_.program_arguments},
+          new_{/*is_new=*/true, words[3], words[4], plan_.program_arguments},
+          older_(read_schemas(words[2])), newer_(read_schemas(words[5])),
+          report_(with_full_names(plan_.accepted, older_, newer_))
     {
         for (json::value const& facts : newer_) {
             new_.schemas.push_back({facts});

@@ -51,7 +51,7 @@ template <class T> T const& value_at(void const* place)
 void write_integer_digits(std::string& out, void const* value, WireType const& type)
 {
     if (type.kind == WireKind::signed_number) {
-        write_signed(out, static_cast<i128>(load_bits(value, type.size, true)));
+        write_signed(out, static_cast<i128>(load_bits(value, type.size, /*is_signed=*/true)));
     } else {
         write_unsigned(out, load_bits(value, type.size));
     }

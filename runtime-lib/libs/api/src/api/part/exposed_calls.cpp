@@ -307,7 +307,8 @@ public:
         if (loaded_) {
             set_caller(loaded_->envelope(), {});
         } else {
-            loaded_ = ExposedMessage::load(grain_.runtime(), grain_.type(), call_.message, false);
+            loaded_ = ExposedMessage::load(grain_.runtime(), grain_.type(), call_.message,
+                                           /*is_view=*/false);
             refusal_of_arguments_ =
                 loaded_ ? loaded_->find_refusal(grain_, call_.message, call_.arguments) : none;
             if (refusal_of_arguments_) {

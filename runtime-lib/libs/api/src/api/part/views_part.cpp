@@ -40,7 +40,7 @@ std::optional<ExposedMessage> authorize_poll(GrainActivation& grain, ApiPoll& po
                                              PollReply& reply)
 {
     Runtime& runtime = grain.runtime();
-    auto message = ExposedMessage::load(runtime, grain.type(), poll.message, true);
+    auto message = ExposedMessage::load(runtime, grain.type(), poll.message, /*is_view=*/true);
     Option<ApiReply> const refusal =
         message ? message->find_refusal(grain, poll.message, poll.arguments) : none;
     if (refusal) {

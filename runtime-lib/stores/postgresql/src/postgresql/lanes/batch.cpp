@@ -307,7 +307,7 @@ void Batch::queue_commits(Group const& commits)
         return;
     }
     for (Request* const one : commits) {
-        one->commit_result = result_of(one->write, false);
+        one->commit_result = result_of(one->write, /*is_written=*/false);
     }
     bool const appends = commits[0]->write.appends;
     queue_writes(appends ? "append_all" : "replace_all", commits, owner_,
@@ -315,7 +315,7 @@ void Batch::queue_commits(Group const& commits)
                      for (int row = 0; row < written.count(); ++row) {
                          Request& one = appends ? request_for(commits, written, row)
                                                 : *commits[written.number(0, row) - 1];
-                         one.commit_result = result_of(one.write, true);
+                         one.commit_result = result_of(one.write, /*is_written=*/true);
                      }
                  });
 }
@@ -333,7 +333,7 @@ void Batch::queue_all_or_none(Group const& commits)
         queue_writes(part[0]->write.appends ? "append_groups" : "replace_groups", part, owners,
                      [part](Rows const&) {
                          for (Request* const one : part) {
-                             one->commit_result = result_of(one->write, true);
+                             one->commit_result = result_of(one->write, /*is_written=*/true);
                          }
                      });
     }

@@ -269,7 +269,7 @@ void Lane::run(Requests requests)
 void Lane::read_snapshot(Requests requests)
 {
     if (!session_.is_open()) {
-        return BatchingStore::fail(requests, session_failure(), false);
+        return BatchingStore::fail(requests, session_failure(), /*is_outcome_unknown=*/false);
     }
     try {
         if (!session_.server().is_in_transaction()) {
@@ -286,7 +286,7 @@ void Lane::read_snapshot(Requests requests)
         run_in_snapshot(requests, look_up_keys(session_.server(), requests));
     } catch (PostgresError const& error) {
         close_session(error);
-        BatchingStore::fail(requests, session_failure(), false);
+        BatchingStore::fail(requests, session_failure(), /*is_outcome_unknown=*/false);
     }
 }
 
@@ -399,7 +399,7 @@ Lane::Requests Lane::provide_tables(Requests requests)
             } else {
                 ++server_->interruptions;
                 std::string const line = log_line_for(server_->group->finder.url(), error);
-                BatchingStore::fail(affected, {line, is_permanent}, false);
+                BatchingStore::fail(affected, {line, is_permanent}, /*is_outcome_unknown=*/false);
             }
         }
     }
@@ -469,7 +469,7 @@ Lane::Requests Lane::admit(Requests requests)
         wanted != 0 && session_.is_open() && wanted != session_.timeline()) {
         BatchingStore::fail(
             requests, {fmt::format("store '{}': a standby has taken over.", context_.store.name())},
-            false);
+            /*is_outcome_unknown=*/false);
         return {};
     }
     return requests;
@@ -490,7 +490,7 @@ void Lane::execute(Requests requests, Locks locks)
         close_session(error);
     }
     if (!session_.is_open() || requests.empty()) {
-        return BatchingStore::fail(requests, session_failure(), false);
+        return BatchingStore::fail(requests, session_failure(), /*is_outcome_unknown=*/false);
     }
     // A transaction of pings would only repeat the check that the watch has just made.
     if (has_reached_server_ && std::ranges::all_of(requests, &is_ping)) {
@@ -598,7 +598,7 @@ void Lane::recover(Requests requests, StoredKeys const& keys, PostgresError cons
     }
     ++server_->interruptions;
     BatchingStore::fail(requests, {log_line_for(server_->group->finder.url(), error), is_permanent},
-                        false);
+                        /*is_outcome_unknown=*/false);
 }
 
 // Narrows an error down to the requests that cause it.
@@ -630,7 +630,7 @@ bool Lane::fail_waiting(std::string_view cause)
 {
     std::vector<Request> waiting = locked_.take_all();
     BatchingStore::fail(waiting, {fmt::format("store '{}': {}.", context_.store.name(), cause)},
-                        false);
+                        /*is_outcome_unknown=*/false);
     report(waiting);
     return !waiting.empty();
 }

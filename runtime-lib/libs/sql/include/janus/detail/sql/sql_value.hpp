@@ -107,7 +107,7 @@ template <class T> constexpr SqlShape sql_shape_of()
         return sql_shape_of<std::remove_cvref_t<decltype(std::declval<T>().value())>>();
     } else if constexpr (ListShape<T>) {
         using Element = std::remove_cvref_t<decltype(*std::declval<T const&>().begin())>;
-        return {sql_shape_of<Element>().element, true};
+        return {sql_shape_of<Element>().element, /*is_list=*/true};
     } else {
         return {std::is_floating_point_v<T>    ? SqlShape::real
                 : std::is_same_v<T, Timestamp> ? SqlShape::time
