@@ -18,26 +18,33 @@ bool works_without_cluster(std::string const& option, ClusterOptions const& clus
 
 std::vector<OptionSpec> describe_cluster_options(Options& options)
 {
+    // These positions put the options before and after --drain in --help.
+    constexpr int joining_position = 60;
+    constexpr int timing_position = 80;
     ClusterOptions& cluster = options.cluster;
     std::vector<OptionSpec> specs{
-        {60, "--cluster", "NAME", "join the cluster with this name through the store",
+        {joining_position, "--cluster", "NAME", "join the cluster with this name through the store",
          &cluster.name},
-        {60, "--connect", "HOST:PORT,...", "host nothing, and be a client of these nodes",
-         &cluster.connect, &address_problem},
-        {60, "--serve", "", "host grains, and do not run main", &cluster.serve},
-        {60, "--node", "NAME", "node name (default: the host name and a number)", &cluster.node},
-        {60, "--zone", "NAME", "zone label, shown by `janusc cluster nodes`", &cluster.zone},
-        {60, "--listen", "HOST:PORT", "cluster address (127.0.0.1:0; PostgreSQL: [::]:7470)",
-         &cluster.listen, &address_problem},
-        {60, "--advertise", "HOST:PORT", "address at which other nodes reach this node",
-         &cluster.advertise, &address_problem},
-        {60, "--tls", "FOLDER", "holds ca.pem, node.pem, node.key or ca.crt, tls.crt, tls.key",
-         &cluster.tls},
-        {60, "--insecure", "", "allow other machines to connect without TLS", &cluster.insecure},
-        {60, "--offers", "NAMES", "comma-separated capabilities for @requires", &cluster.offers},
-        {80, "--drain-delay", "", "how long to keep serving after /readyz starts to fail",
-         &cluster.drain_delay},
-        {.position = 80,
+        {joining_position, "--connect", "HOST:PORT,...",
+         "host nothing, and be a client of these nodes", &cluster.connect, &address_problem},
+        {joining_position, "--serve", "", "host grains, and do not run main", &cluster.serve},
+        {joining_position, "--node", "NAME", "node name (default: the host name and a number)",
+         &cluster.node},
+        {joining_position, "--zone", "NAME", "zone label, shown by `janusc cluster nodes`",
+         &cluster.zone},
+        {joining_position, "--listen", "HOST:PORT",
+         "cluster address (127.0.0.1:0; PostgreSQL: [::]:7470)", &cluster.listen, &address_problem},
+        {joining_position, "--advertise", "HOST:PORT",
+         "address at which other nodes reach this node", &cluster.advertise, &address_problem},
+        {joining_position, "--tls", "FOLDER",
+         "holds ca.pem, node.pem, node.key or ca.crt, tls.crt, tls.key", &cluster.tls},
+        {joining_position, "--insecure", "", "allow other machines to connect without TLS",
+         &cluster.insecure},
+        {joining_position, "--offers", "NAMES", "comma-separated capabilities for @requires",
+         &cluster.offers},
+        {timing_position, "--drain-delay", "",
+         "how long to keep serving after /readyz starts to fail", &cluster.drain_delay},
+        {.position = timing_position,
          .name = "--store-grace-period",
          .help = "how long to serve without the store (60s with asynchronous standbys)",
          .target = &cluster.store_grace_period,
@@ -52,6 +59,7 @@ std::vector<OptionSpec> describe_cluster_options(Options& options)
 void finish_cluster_options(Options& options, SourceOfOption const& source_of)
 {
     ClusterOptions& cluster = options.cluster;
+    // --connect on the command line overrides a `serve` in janus.toml or the environment.
     if (source_of("--connect") == OptionSource::command_line &&
         source_of("--serve") != OptionSource::command_line) {
         cluster.serve = false;
@@ -86,7 +94,7 @@ void finish_cluster_options(Options& options, SourceOfOption const& source_of)
 JANUS_COMPONENT(cluster)
 {
     add_component({.name = "cluster",
-                   .level = 3,
+                   .level = 3, // above `grains`
                    .make_module = &construct_module<ClusterModule>,
                    .describe_options = &describe_cluster_options,
                    .finish_options = &finish_cluster_options});

@@ -28,7 +28,7 @@ class [[nodiscard]] Idling : detail::Waiter {
 public:
     /// Prepares the wait. `where` is the location that is reported if the wait is cancelled.
     explicit Idling(std::source_location where)
-        : Waiter{&Idling::is_ready, false, true}, where_(where)
+        : Waiter{.ready = &Idling::is_ready, .cancellable = true}, where_(where)
     {}
     Idling(Idling const&) = delete;
     Idling& operator=(Idling const&) = delete;

@@ -37,7 +37,8 @@ struct CallOrigin {
 // A caller on another node.
 struct RemoteLink final : ReplySlot {
     static void destroy(ReplySlot* slot) noexcept { delete static_cast<RemoteLink*>(slot); }
-    static constexpr ReplyOperations own_operations{nullptr, &destroy, false};
+    static constexpr ReplyOperations own_operations{
+        .fail = nullptr, .destroy = &destroy, .is_request = false};
 
     explicit RemoteLink(ChainedCaller const& its_caller)
         : ReplySlot(own_operations), caller(its_caller)
@@ -77,7 +78,10 @@ SharedRequest find_departed_request(ChainedCaller const& caller, PeerContext con
     PeerDirectory::Entry const* callee = nullptr;
     if (!is_client_id(caller.callee)) {
         callee = peers.directory().find(caller.callee);
-    } else if (Cell const* const cell = peers.clients().find_actor(caller.callee, 0, false).cell) {
+    } else if (Cell const* const cell =
+                   peers.clients()
+                       .find_actor(caller.callee, /*number=*/0, /*expects_client=*/false)
+                       .cell) {
         callee = &peers.directory().of(*cell);
     }
     return callee != nullptr ? callee->handle.peer->calls().find_open(caller.call)
@@ -225,7 +229,7 @@ void ask_other_nodes(std::shared_ptr<ChainCheck> const& check)
     for (ChainCheck::Question const& question : check->questions) {
         question.peer.post([check, frame = question.frame](Peer& peer) mutable {
             if (!peer.is_member()) {
-                return count_answer(*check, false);
+                return count_answer(*check, /*is_confirmed=*/false);
             }
             frame.number = peer.context().peers.new_number();
             peer.calls().frames().open<CallCheckFrame>(
@@ -235,7 +239,7 @@ void ask_other_nodes(std::shared_ptr<ChainCheck> const& check)
             peer.queue().send_after_all(BulkLane::unordered, to_frame(frame));
         });
     }
-    count_answer(*check, true);
+    count_answer(*check, /*is_confirmed=*/true);
 }
 
 bool are_awaited(std::vector<SharedRequest> const& slots)

@@ -62,7 +62,11 @@ void append_message(std::string& frames, std::string_view head, std::string_view
     append_varint(length, head.size());
     append_fixed(frames, 1 + length.size() + head.size() + content.size(), length_size);
     frames += static_cast<char>(FrameKind::message);
-    head.empty() ? frames += length[0] : frames.append(length).append(head);
+    if (head.empty()) {
+        frames += length[0]; // appending one byte is faster
+    } else {
+        frames.append(length).append(head);
+    }
     frames += content;
 }
 

@@ -178,7 +178,7 @@ Turn Peer::work()
     bool const is_single_call =
         calls_.is_awaited() && calls_.outgoing_count() + calls_.incoming_count() < 2;
     if (link_.unwritten() != 0 && !is_single_call &&
-        pacing_.waits_for_more(cell(), link_.unwritten(), calls_.is_awaited())) {
+        pacing_.try_yield_for_more(cell(), link_.unwritten(), calls_.is_awaited())) {
         return Turn::over;
     }
     link_.flush();

@@ -41,7 +41,8 @@ ActorName PeerReferences::identify(Address actor) const
         name.generation = actor.generation;
         name.node = peers_.home_of(actor);
     }
-    // The generation in the address of a client's actor has a meaning only on this node.
+    // The generation in the address of a client's actor has a meaning only on this node. The client
+    // ignores the generation in the name, which therefore only has to be a valid one.
     if (is_client_id(name.node) && is_elsewhere(actor)) {
         name.generation = 1;
         if (peers_.directory().of(*actor.cell).handle.peer->context().is_of_former_client(actor)) {

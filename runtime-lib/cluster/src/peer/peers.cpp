@@ -129,7 +129,7 @@ private:
             incoming.reader.allow(FrameReader::max_probe_frame);
             probers_[incoming.number] = {std::move(stream)};
             close_silent_probers_later();
-            return reply_to_probes(incoming, false);
+            return reply_to_probes(incoming, /*has_ended=*/false);
         }
         PeerHandle const peer = peers_.directory().of(hello->node).handle;
         incoming.role = peer;

@@ -76,7 +76,7 @@ Duration ActivationTrials::TypeRecord::timeout_for(Failure const& failure) const
 }
 
 // Stored grains have their own allowance, which a caller cannot use up with keys that it invents.
-bool ActivationTrials::TypeRecord::may_begin_trial(Failure const& failure, bool is_target_fit,
+bool ActivationTrials::TypeRecord::try_begin_trial(Failure const& failure, bool is_target_fit,
                                                    Duration now)
 {
     std::string const& key = failure.grain.key();
@@ -115,7 +115,7 @@ NodeId ActivationTrials::on_failure(Placement& placement, Failure const& failure
         return 0;
     }
     if (failure.failed_on.is_empty() &&
-        (next == 0 || !record.may_begin_trial(failure, !reach->is_unfit(next), now))) {
+        (next == 0 || !record.try_begin_trial(failure, !reach->is_unfit(next), now))) {
         return 0;
     }
     record.trials[grain.key()] = {now, failure.is_stored, failure.waited};

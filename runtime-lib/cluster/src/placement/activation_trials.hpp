@@ -65,7 +65,7 @@ private:
 
         bool is_failing() const;
         Duration timeout_for(Failure const& failure) const;
-        bool may_begin_trial(Failure const& failure, bool is_target_fit, Duration now);
+        bool try_begin_trial(Failure const& failure, bool is_target_fit, Duration now);
     };
 
     std::vector<GrainType const*> failing_types();

@@ -63,7 +63,7 @@ PolledTask<> Drain::run()
         std::vector<Address> grains;
         for (std::size_t const limit = free_migrations();
              grains.size() < limit && !to_migrate_.empty(); to_migrate_.pop_front()) {
-            grains.push_back(placement_.host.find(to_migrate_.front(), false));
+            grains.push_back(placement_.host.find(to_migrate_.front(), /*for_message=*/false));
         }
         request_migrations(grains);
         co_await until([this, poll = polls_] { return polls_ != poll; });
@@ -193,7 +193,7 @@ PolledTask<> Drain::deactivate_candidates()
              ++count) {
             Candidate const next = candidates_.front();
             candidates_.pop_front();
-            post_to_route(placement_.host.find(next.generation, false),
+            post_to_route(placement_.host.find(next.generation, /*for_message=*/false),
                           [token = WorkCounter::Token(unloadings_), next](Route& route) {
                               if (Hosting* const here = route.hosting()) {
                                   here->request_unloading(token, next.was_idle);

@@ -118,7 +118,8 @@ StateVersion Hosting::version_with(std::uint32_t revision) const
     return is_own ? StateVersion::of(type_) : StateVersion{revision};
 }
 
-// A starting member does not count, because its `main` may be waiting for this grain.
+// The result is cached for each view. A starting member does not count, because its `main` may be
+// waiting for this grain.
 bool Hosting::has_member_for_layouts()
 {
     auto const membership = context_.placement.membership();
@@ -228,7 +229,7 @@ bool Hosting::may_rebalance() const
            (type_.is_movable || !holds_resources(context_.grain));
 }
 
-bool Hosting::may_migrate(PlacementReason reason)
+bool Hosting::admit_migration(PlacementReason reason)
 {
     // A subscriber that has ignored an earlier revocation would make this attempt time out too.
     bool const has_silent_subscriber =
@@ -274,7 +275,7 @@ bool Hosting::try_begin_migration()
     HostQuery const query{type_, context_.grain.store_shard(), version_with(ownership_->revision),
                           migration_->reason, migration_->target};
     NodeId const target =
-        may_migrate(query.reason) ? placement.chooser.choose(*membership, query) : 0;
+        admit_migration(query.reason) ? placement.chooser.choose(*membership, query) : 0;
     // If this node has just lost its member id, the chooser takes that id for another member.
     if (target != 0 && target != context_.self) {
         migration_->target = target;

@@ -195,7 +195,7 @@ private:
     bool has_member_for_layouts();
     bool may_unload() const;
     bool may_rebalance() const;
-    bool may_migrate(PlacementReason reason);
+    bool admit_migration(PlacementReason reason);
     void report_if_activated();
     // Returns the member that should try the grain next, or 0. See `ActivationTrials::Failure`.
     NodeId choose_trial_target(std::optional<Duration> waited);

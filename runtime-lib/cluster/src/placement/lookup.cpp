@@ -110,7 +110,7 @@ PolledTask<Location> Lookup::run(NodeId hint)
 }
 
 // A subscriber is urgent, because its own node has admitted the work and has begun it.
-bool Lookup::may_use_store()
+bool Lookup::try_acquire_permit()
 {
     return pass_store_gate(context_.grain, permit_, context_.has_pending_subscribers());
 }
@@ -150,7 +150,8 @@ PolledTask<Lookup::Attempt> Lookup::ask_delegate()
     co_await until([&] {
         context_.redirect_subscribers(0);
         StoreGate& gate = context_.placement.host.store_gates().stalled_lookups();
-        return pass_gate(gate, context_.grain, stall_permit_, false) || !context_.is_needed();
+        return pass_gate(gate, context_.grain, stall_permit_, /*is_urgent=*/false) ||
+               !context_.is_needed();
     });
     NodeId const delegate = context_.is_needed() ? choose_delegate() : 0;
     if (delegate == 0) {
@@ -190,7 +191,7 @@ PolledTask<Lookup::Attempt> Lookup::recover(StoreRetry& retry, StoreFailure fail
 // if `request_` has proposed a host whose reply will decide.
 PolledTask<std::optional<LoadResult>> Lookup::find_owner(bool expects_own_row)
 {
-    co_await until([&] { return may_use_store() || !context_.is_needed(); });
+    co_await until([&] { return try_acquire_permit() || !context_.is_needed(); });
     if (!context_.is_needed()) {
         co_return std::nullopt;
     }
@@ -332,7 +333,7 @@ PolledTask<> Lookup::pause_for_host(bool lacks_lease)
         co_await until_end_of(pause);
     }
     release_permits();
-    co_await until([&] { return may_use_store() || !context_.is_needed(); });
+    co_await until([&] { return try_acquire_permit() || !context_.is_needed(); });
 }
 
 void Lookup::subscribe(NodeId node, GrainControl request)
@@ -381,7 +382,7 @@ PolledTask<Lookup::Attempt> Lookup::ask_all_members()
             continue;
         }
         subscribe(member.id, {.kind = GrainControl::subscribe, .only_if_hosted = true});
-        auto subscribing = await_reply(member_timeout, false); // see `recover`
+        auto subscribing = await_reply(member_timeout, /*ends_if_unneeded=*/false); // see `recover`
         Attempt found = co_await subscribing;
         if (std::holds_alternative<Subscription>(found)) {
             co_return found;

@@ -47,7 +47,7 @@ private:
     PolledTask<LoadResult> read_and_place(NodeId chosen);
     PolledTask<std::optional<LoadResult>> claim_unless_owned(LoadResult result, View former_view);
     PolledTask<> pause_for_host(bool lacks_lease);
-    bool may_use_store();
+    bool try_acquire_permit();
     void release_permits() noexcept;
     bool has_open_request() const { return request_.number != 0; }
     void subscribe(NodeId node, GrainControl request);

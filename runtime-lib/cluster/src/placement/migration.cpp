@@ -94,7 +94,9 @@ void follow_messages(Peers& peers, BarrierToken const& token, std::vector<Addres
         if (is_elsewhere(receiver)) {
             peers.keep_until_acked(*receiver.cell, token);
         } else {
-            post_to_route(receiver, [token](Route& route) { route.follow_mailbox(token, false); });
+            post_to_route(receiver, [token](Route& route) {
+                route.follow_mailbox(token, /*flushes=*/false);
+            });
         }
     }
 }
@@ -132,7 +134,8 @@ void on_arrival_frame(Peer& peer, ArrivalFrame const& frame)
     });
     Address const receiver = peer.context().references.import_actor(frame.receiver, {});
     if (receiver.is_grain()) {
-        post_to_route(receiver, [token](Route& route) { route.follow_mailbox(token, true); });
+        post_to_route(receiver,
+                      [token](Route& route) { route.follow_mailbox(token, /*flushes=*/true); });
     } else if (receiver.cell != nullptr && is_elsewhere(receiver)) {
         peer.context().peers.keep_until_acked(*receiver.cell, token);
     }

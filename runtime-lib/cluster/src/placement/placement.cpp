@@ -103,7 +103,7 @@ std::vector<NodeId> choose_scanners(MembershipView const& view, std::string_view
     constexpr std::size_t members_per_scanner = 32;
     std::size_t const wanted = std::max<std::size_t>(view.count_live() / members_per_scanner, 1);
     std::vector<NodeId> scanners;
-    std::tuple<bool, bool, std::uint32_t> best{false, false, 0};
+    std::tuple<bool, bool, std::uint32_t> best; // the highest `rank` so far
     for (Member const& member : view.members) {
         std::uint32_t const revision = member.revision_of(type);
         std::tuple const rank{!lagging.contains(member.id), !member.is_draining, revision};
@@ -249,7 +249,7 @@ std::vector<Address> Placement::next_hosted(std::uint32_t& cursor, std::size_t l
 {
     std::vector<Address> grains;
     for (std::uint32_t const generation : hosted.next(cursor, limit)) {
-        grains.push_back(host.find(generation, false));
+        grains.push_back(host.find(generation, /*for_message=*/false));
     }
     return grains;
 }

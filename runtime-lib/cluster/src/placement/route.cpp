@@ -701,7 +701,7 @@ void Route::resume(std::unique_ptr<CachedLocation> location)
 
 // The receivers must be remembered until they have the grain's messages, because a migration may
 // begin right after the grain has been resumed.
-bool Route::may_hibernate()
+bool Route::prepare_hibernation()
 {
     context_.release_pending_if_empty();
     bool const fits = active_hosting().may_hibernate() && context_.pending_if_any() == nullptr &&

@@ -31,7 +31,7 @@ public:
     Option<String> destination() const override;
     bool is_migrating() const override { return active_hosting().is_migrating(); }
     bool has_watchers() const override { return active_hosting().has_watchers(); }
-    bool may_hibernate() override;
+    bool prepare_hibernation() override;
     std::unique_ptr<HibernatingRoute> hibernate() override;
     RecentReceivers& receivers() override { return context_.receivers; }
     std::unique_ptr<TransferredState>& transferred_state() override { return context_.state; }

@@ -288,7 +288,7 @@ private:
             grains = plan(*reply);
         }
         if (!grains.empty()) {
-            auto checking = is_store_fast(grains.front());
+            auto checking = check_store_speed(grains.front());
             bool const is_fast = co_await checking;
             if (is_fast && may_rebalance(placement_)) {
                 auto migrating = migrate(std::move(grains));
@@ -315,8 +315,9 @@ private:
         }
     }
 
-    // The store has one queue for all requests, so the time to read any row shows its delay.
-    PolledTask<bool> is_store_fast(Address grain)
+    // Yields whether the grain's row can be read within `max_store_delay`. The store has one queue
+    // for all requests, so the time to read any row shows its delay.
+    PolledTask<bool> check_store_speed(Address grain)
     {
         GrainName name = placement_.host.name_of(grain.generation);
         Completion<LoadResult> const reading(notifier());

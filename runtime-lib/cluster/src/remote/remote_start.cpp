@@ -299,7 +299,7 @@ public:
     Behaviour on_start() override
     {
         while (!std::holds_alternative<ThisNode>(chosen_)) {
-            pause_start_timeout(true);
+            set_start_timeout_paused(true);
             if (auto const* const no_node = std::get_if<NoNode>(&chosen_)) {
                 report_waiting(*no_node);
             } else {
@@ -309,7 +309,7 @@ public:
                     return progress().is_accepted || start_->is_decided() || is_halting();
                 });
                 co_await accepting;
-                pause_start_timeout(false);
+                set_start_timeout_paused(false);
                 ConditionWait starting(cell_, plain_wait,
                                        [this] { return start_->is_decided() || is_halting(); });
                 co_await starting;
@@ -333,7 +333,7 @@ public:
             }
             chosen_ = choose_home(cell_, child_);
         }
-        pause_start_timeout(false);
+        set_start_timeout_paused(false);
         replace_by_local_body();
         ConditionWait replacing(cell_, plain_wait, [this] { return is_halting(); });
         co_await replacing;
@@ -457,7 +457,7 @@ private:
         }
     }
 
-    void pause_start_timeout(bool pauses)
+    void set_start_timeout_paused(bool pauses)
     {
         if (std::exchange(is_timeout_paused_, pauses) != pauses) {
             post_signal_about(cell_.cold_state->supervisor,
@@ -565,7 +565,7 @@ Task<Address> spawn_remote(NodeChoice node, ActorType const& type, ActorArgument
             co_return report_failed_spawn(runtime, type, no_node->reason);
         }
         NodeId const host = std::get<NodeId>(chosen);
-        RemoteStart start(cell, peer_of(runtime, host), 0, type, arguments);
+        RemoteStart start(cell, peer_of(runtime, host), /*child=*/0, type, arguments);
         ConditionWait reporting(cell, spawn_report_wait,
                                 [&] { return start.is_decided() || timeout.has_ended(); });
         co_await reporting;

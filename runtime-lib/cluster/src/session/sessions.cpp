@@ -237,7 +237,7 @@ private:
                 end_user();
                 co_return false;
             }
-            while (!service_.knows_all_members(self_)) {
+            while (!service_.refresh_members_under_lease(self_)) {
                 Countdown const pause = countdown(lease_check_interval);
                 co_await until_end_of(pause);
             }
@@ -453,6 +453,7 @@ private:
             drop_copies(former);
         }
         for (;;) {
+            // The lowest bit is set because a CopyId is never 0.
             CopyLocation const next{service_.runtime().random().next() | 1, self_,
                                     service_.choose_backup()};
             PolledTask<bool> installing =
@@ -753,7 +754,7 @@ bool SessionService::refresh_members()
 
 // The view is read after the lease, because no node can join without the confirmation of a node
 // that holds one.
-bool SessionService::knows_all_members(NodeId self)
+bool SessionService::refresh_members_under_lease(NodeId self)
 {
     bool const has_lease = placement.lease.is_held_by(self);
     if (placement.membership() != membership_ ||

@@ -207,8 +207,9 @@ public:
     /// Returns the time since the runtime started.
     Duration now() const { return milliseconds(runtime().elapsed_milliseconds()); }
     MembershipView const& membership() const { return *membership_; }
-    /// Returns whether this node holds a lease as `self`. The view then lists all members.
-    bool knows_all_members(NodeId self);
+    /// Reads the view again if it has changed, and returns whether this node holds a lease as
+    /// `self`. The view then lists all members.
+    bool refresh_members_under_lease(NodeId self);
     bool is_lost(NodeId node) const { return !membership_->is_live(node); }
     /// Returns whether the link to the member has had no working connection for 5 s.
     bool is_silent(NodeId node) const { return silent_.contains(node); }

@@ -50,6 +50,13 @@ constexpr Duration retransmission_timeout = seconds(10);
 // `retransmission_timeout`, because a client on a slow link needs longer to open that window.
 constexpr Duration closed_client_timeout = seconds(60);
 
+// A node that is slow to accept a connection counts as failed, but other hosts may be slow.
+constexpr Duration node_dial_timeout = seconds(2);
+constexpr Duration host_dial_timeout = seconds(30);
+
+// Without a pause, a process that lacks file descriptors would try to accept in a busy loop.
+constexpr Duration accept_retry_delay = milliseconds(20);
+
 std::string text_of(tcp::endpoint const& at)
 {
     std::string const host = at.address().to_string();
@@ -231,8 +238,13 @@ private:
         LockGuard const guard(read_lock_);
         std::array<char, 131'072> buffer; // on the stack, because most connections are idle
         auto const got = ::recv(handle_, buffer.data(), buffer.size(), MSG_DONTWAIT);
-        if ((got < 0 && (errno == EAGAIN || errno == EINTR)) ||
-            (got > 0 ? is_closed_.load(std::memory_order_acquire) : is_closed_.exchange(true))) {
+        if (got < 0 && (errno == EAGAIN || errno == EINTR)) {
+            return;
+        }
+        // The end of the stream and an error close the connection, and are passed on only once.
+        bool const was_closed =
+            got > 0 ? is_closed_.load(std::memory_order_acquire) : is_closed_.exchange(true);
+        if (was_closed) {
             return;
         }
         if (got < 0) {
@@ -367,8 +379,10 @@ public:
         std::string const text = fmt::format(
             "cannot listen on '{}': {}\nChoose another address{}; port 0 selects a free port.",
             address, error.code().message(), peer_kind_ == PeerKind::nodes ? " for --listen" : "");
-        error.code() == asio::error::address_in_use ? throw AddressInUse(text)
-                                                    : throw ClusterError(text);
+        if (error.code() == asio::error::address_in_use) {
+            throw AddressInUse(text);
+        }
+        throw ClusterError(text);
     }
 
     // The port is free at once; the network's thread then ends the pending accept.
@@ -440,15 +454,17 @@ private:
                 accepted(error ? nullptr
                                : std::make_unique<TcpStream>(std::move(socket), peer_kind_));
             }
-            after(error ? 20 : 0, [=, this] { accept(acceptor, accepted); });
+            after(error ? accept_retry_delay.millis() : 0,
+                  [=, this] { accept(acceptor, accepted); });
         });
     }
 
     void dial(tcp::resolver::results_type const& found, Connected const& connected)
     {
         auto const socket = std::make_shared<tcp::socket>(context_);
-        // This is the timeout of the attempt, in milliseconds; see PeerKind.
-        after(peer_kind_ == PeerKind::nodes ? 2'000 : 30'000, [waiting = std::weak_ptr(socket)] {
+        Duration const timeout =
+            peer_kind_ == PeerKind::nodes ? node_dial_timeout : host_dial_timeout;
+        after(timeout.millis(), [waiting = std::weak_ptr(socket)] {
             if (error_code ignored; auto const late = waiting.lock()) {
                 late->close(ignored);
             }

@@ -165,7 +165,7 @@ public:
     {
         plain().on_sent(session_->all_sent = sent);
     }
-    void finish() override { session_->write({}, true); }
+    void finish() override { session_->write({}, /*is_last=*/true); }
     void abort() override { plain().abort(); }
     // A missing close_notify is not a failure, because many clients omit it.
     std::string failure() override
@@ -344,14 +344,14 @@ public:
     std::string listen(std::string const& address, Accepted accepted) override
     {
         return plain_.listen(address, [=, this](std::unique_ptr<Stream> stream) {
-            accepted(secured(std::move(stream), false));
+            accepted(secured(std::move(stream), /*has_dialled=*/false));
         });
     }
     void stop_listening(std::string const& address) override { plain_.stop_listening(address); }
     void connect(std::string const& address, Connected connected) override
     {
         plain_.connect(address, [=, this](std::unique_ptr<Stream> stream, bool is_refused) {
-            connected(secured(std::move(stream), true), is_refused);
+            connected(secured(std::move(stream), /*has_dialled=*/true), is_refused);
         });
     }
     void after(std::int64_t milliseconds, std::function<void()> call) override

@@ -54,18 +54,18 @@ std::vector<CertificateValidity> certificates_of(SSL_CTX* context)
 {
     std::vector<CertificateValidity> found;
     if (X509 const* const own = SSL_CTX_get0_certificate(context)) {
-        found.push_back(validity_of(own, false));
+        found.push_back(validity_of(own, /*is_authority=*/false));
         STACK_OF(X509)* intermediates = nullptr;
         SSL_CTX_get0_chain_certs(context, &intermediates);
         for (int i = 0; i < sk_X509_num(intermediates); ++i) {
-            found.push_back(validity_of(sk_X509_value(intermediates, i), true));
+            found.push_back(validity_of(sk_X509_value(intermediates, i), /*is_authority=*/true));
         }
     }
     // A bundle of public authorities always has some that expire, and that no peer needs.
     constexpr std::size_t max_private_authorities = 16;
     if (auto const trusted = authorities_of(context); trusted.size() <= max_private_authorities) {
         for (auto const& authority : trusted) {
-            found.push_back(validity_of(authority.get(), true));
+            found.push_back(validity_of(authority.get(), /*is_authority=*/true));
         }
     }
     return found;

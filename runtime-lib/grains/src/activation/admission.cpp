@@ -49,7 +49,7 @@ template <class Predicate> void refuse_new_asks_if(Cell& cell, Predicate needs_s
     while (*link != nullptr) {
         link = &(*link)->next;
     }
-    drop_messages_if(cell, link, AskError{AskError::StorageFailed{false}},
+    drop_messages_if(cell, link, AskError{AskError::StorageFailed{.maybe_committed = false}},
                      [&](Envelope& message) { return is_ask(message) && needs_store(message); });
 }
 
@@ -109,7 +109,8 @@ void refuse_new_asks(Cell& cell)
 
 void refuse_all_asks(Cell& cell)
 {
-    drop_messages_if(cell, &cell.queue, AskError{AskError::StorageFailed{false}}, &is_ask);
+    drop_messages_if(cell, &cell.queue, AskError{AskError::StorageFailed{.maybe_committed = false}},
+                     &is_ask);
 }
 
 // A grain that is written in C++ lists no writing messages, so nothing is known about its asks.

@@ -196,7 +196,7 @@ private:
                                        : record.state_as<GrainActivation>() != nullptr;
             };
             if (host_.inspect(generation, is_waiting)) {
-                last = host_.find(generation, false);
+                last = host_.find(generation, /*for_message=*/false);
                 post_call(last, turn);
             }
         }
@@ -294,10 +294,10 @@ ScanNeed scan_need_of(GrainType const* type)
     return type->persist == Persist::never ? ScanNeed::none : need;
 }
 
-// An overdue row is dormant if only another version of the program can do its work. It is left
-// unchanged, so that such a version finds it at once. A damaged row is not dormant, because its
-// activation reports the damage.
-bool is_dormant(GrainHost& host, GrainType const& type, StoreRow& row)
+// Returns whether an overdue row is dormant, which means that only another version of the program
+// can do its work, and logs such work. The row stays stored, so that such a version finds it at
+// once. A damaged row is not dormant, because its activation reports the damage.
+bool check_dormancy(GrainHost& host, GrainType const& type, StoreRow& row)
 {
     if (!StoredState().load(row)) {
         return false;
@@ -336,7 +336,7 @@ Task<std::vector<StoreKey>> without_dormant_rows(GrainHost& host, GrainType cons
             auto waiting = reads[i].wait(no_deadline, WaitsFor::work);
             co_await waiting;
             LoadResult& found = reads[i].result();
-            if (found.status != StoreStatus::done || !is_dormant(host, type, found.row)) {
+            if (found.status != StoreStatus::done || !check_dormancy(host, type, found.row)) {
                 live.push_back(rows[i]);
             }
         }

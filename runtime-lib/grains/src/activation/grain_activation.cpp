@@ -39,7 +39,7 @@ using ListenerEvent = ActivationListeners::Event;
 constexpr Duration min_time_without_cell = seconds(1);
 
 // The waiter of a grain that has hibernated, until its `run` begins.
-constinit Waiter first_wait{nullptr, true};
+constinit Waiter first_wait{.ready = nullptr, .receives = true};
 
 // Returns the time until the state's pending work is due. The state must have such work.
 Duration time_until_work(GrainContext const& grain, GrainState const& state)
@@ -72,7 +72,7 @@ Incarnation::Purpose purpose_of_first_message(GrainContext const& grain)
 
 // Returns true if memory is too short to activate the grain, and fails the asks if waiting would
 // not help. A grain that migrates here is already in memory.
-bool must_wait_for_memory(GrainContext const& grain)
+bool hold_back_for_memory(GrainContext const& grain)
 {
     GrainRoute* const route = grain.route();
     MemoryGuard::Admission const admission = grain.host().memory_guard.admission();
@@ -241,7 +241,7 @@ GrainActivation::Step GrainActivation::begin_incarnation()
     };
     // A grain keeps its store permit while it waits for memory. Other grains then queue at the
     // gate, which pauses their senders.
-    bool const lacks_memory = must_wait_for_memory(*this);
+    bool const lacks_memory = hold_back_for_memory(*this);
     if (is_needed() && ((reads_row() && !pass_store_gate(*this, store_permit_)) || lacks_memory) &&
         is_needed()) {
         return Step::wait;
@@ -284,7 +284,8 @@ bool GrainActivation::try_release()
         return route() != nullptr ? route()->try_release_cell() : host().try_release(cell());
     }
     if (alarm_->has_backed_off() || alarm_->due() - now() < min_time_without_cell ||
-        !host().is_under_memory_pressure() || (route() != nullptr && !route()->may_hibernate())) {
+        !host().is_under_memory_pressure() ||
+        (route() != nullptr && !route()->prepare_hibernation())) {
         return false;
     }
     auto kept = std::make_unique<PendingAlarm>();
@@ -300,7 +301,7 @@ bool GrainActivation::try_release()
 // Success destroys this object. The attempt fails if a message has just arrived.
 bool GrainActivation::hibernate()
 {
-    if (route() != nullptr && !route()->may_hibernate()) {
+    if (route() != nullptr && !route()->prepare_hibernation()) {
         incarnation_->idle().postpone_hibernation();
         return false;
     }
@@ -370,7 +371,7 @@ GrainActivation::Step GrainActivation::before_wait(Wait wait)
 {
     if (wait == Wait::message && turn_began_ns_ != no_turn &&
         incarnation_->scheduler().is_between_handlers()) {
-        note_turn_ended(false);
+        note_turn_ended(/*has_failed=*/false);
     }
     return incarnation_->before_wait(wait);
 }

@@ -22,7 +22,8 @@ namespace {
 
 // Lets the activation see each new message, but never takes one.
 struct EndlessReceive : Waiter {
-    explicit EndlessReceive(Cell& owner) : Waiter{&is_ready, true}, cell(owner) {}
+    explicit EndlessReceive(Cell& owner) : Waiter{.ready = &is_ready, .receives = true}, cell(owner)
+    {}
 
     static bool is_ready(Waiter const&) noexcept { return false; }
     bool await_ready() const noexcept { return false; }

@@ -544,7 +544,7 @@ void GrainHost::sweep(std::int64_t elapsed_milliseconds)
     });
     for_each_cell([&](Cell& cell) { post_call(address_of(cell), sweep); });
     for (std::uint32_t const generation : hibernating()) {
-        post_call(find(generation, false), sweep);
+        post_call(find(generation, /*for_message=*/false), sweep);
     }
 }
 

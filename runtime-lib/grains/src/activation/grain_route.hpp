@@ -92,8 +92,10 @@ public:
     /// Returns whether another node has a monitor on the grain, or a link to it.
     virtual bool has_watchers() const { return false; }
     /// Returns false while a HibernatingRoute cannot hold the route's state, which is temporary.
-    virtual bool may_hibernate() = 0;
-    /// Moves the state out of the route, which must then be destroyed. Requires `may_hibernate`.
+    /// The cell of an inactive grain is then woken to try again.
+    virtual bool prepare_hibernation() = 0;
+    /// Moves the state out of the route, which must then be destroyed. Call it only after
+    /// `prepare_hibernation` has returned true.
     virtual std::unique_ptr<HibernatingRoute> hibernate() = 0;
 
     // -- At any time

@@ -205,7 +205,8 @@ bool MemoryGuard::request_batch(Duration now)
             }
             --unhandled_requests_;
         };
-        post_call(host_.find(candidates_.front().generation, false), make_call(request));
+        post_call(host_.find(candidates_.front().generation, /*for_message=*/false),
+                  make_call(request));
     }
     round_->batch_deadline = now + max_batch_time;
     return count > 0;

@@ -329,7 +329,7 @@ Task<Result<List<Bytes>>> stored_keys(String type, String prefix, std::string af
     end_wait_span(span, query.failure ? "StorageFailed" : "");
     if (query.failure) {
         host.outage().report_permanent(type.to_std() + ".all", *query.failure);
-        co_return AskError{AskError::StorageFailed{false}};
+        co_return AskError{AskError::StorageFailed{.maybe_committed = false}};
     }
     co_return std::move(query.keys);
 }
@@ -360,7 +360,7 @@ constinit ErrorCodec const type_info<detail::QueryError>::codec = error_codec<de
 
 Error detail::query_error(std::string_view name, String text)
 {
-    return Error(String(name), text, ErrorValue(QueryError{}, text, false));
+    return Error(String(name), text, ErrorValue(QueryError{}, text, /*shows_text=*/false));
 }
 
 } // namespace janus

@@ -165,7 +165,8 @@ std::shared_ptr<RoundResult const> run_round(GrainHost& host, ShutdownTimes& tim
             pause_briefly(runtime);
         }
         ++result->resumed;
-        post_call(host.find(generation, false), make_call([round, count_out](Cell& cell) {
+        post_call(host.find(generation, /*for_message=*/false),
+                  make_call([round, count_out](Cell& cell) {
                       deactivate_in_round(round, cell);
                       activation_of(cell).notify_when_inactive(address_of(cell), count_out);
                   }));
@@ -278,7 +279,7 @@ bool abandon_unstored_work(GrainHost& host)
         grains += is_unstored ? 1 : 0;
         messages += waiting;
         if (is_retrying) {
-            commits->stop_retrying(AskError{AskError::StorageFailed{true}});
+            commits->stop_retrying(AskError{AskError::StorageFailed{.maybe_committed = true}});
         }
     }
     if (!example.empty()) {

@@ -349,7 +349,7 @@ void accept_row(GrainContext const& grain, LoadResult& result, GrainState& state
         }
         result.failure = {"a stored state is damaged: it differs from what was written. Restore "
                           "the store from a backup.",
-                          true};
+                          /*is_row_specific=*/true};
     }
     AskError const error{AskError::StorageFailed{.is_permanent = {!result.failure.text.empty()}}};
     if (result.failure.text.empty()) {

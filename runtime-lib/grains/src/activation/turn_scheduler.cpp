@@ -323,8 +323,11 @@ TurnScheduler::Step TurnScheduler::step_to_next_message(bool may_hibernate)
     if (!has_message(cell)) {
         return step_when_idle(may_hibernate);
     }
-    if (grain_.phase() == Phase::draining && has_drained()) [[unlikely]] {
-        return Step::sleep;
+    if (grain_.phase() == Phase::draining) [[unlikely]] {
+        note_stop();
+        if (has_drained()) {
+            return Step::sleep;
+        }
     }
     if (is_for_part(*cell.queue)) [[unlikely]] {
         return step_to_request(); // a request may be denied, so the grain stays idle until its turn
@@ -340,7 +343,7 @@ TurnScheduler::Step TurnScheduler::step_to_next_message(bool may_hibernate)
 
 // A stopped grain handles the messages that were waiting when it noticed the stop. Later messages
 // wait for the next incarnation, so that they cannot delay the stop.
-bool TurnScheduler::has_drained()
+void TurnScheduler::note_stop()
 {
     if (!taken_at_stop_) {
         taken_at_stop_ = taken_messages_;
@@ -348,6 +351,11 @@ bool TurnScheduler::has_drained()
             ++*taken_at_stop_;
         }
     }
+}
+
+// The difference is signed, because the count wraps around.
+bool TurnScheduler::has_drained() const
+{
     return static_cast<std::int32_t>(taken_messages_ - *taken_at_stop_) >= 0;
 }
 

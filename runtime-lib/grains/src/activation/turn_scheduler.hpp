@@ -142,7 +142,8 @@ private:
     Step step_to_next_message(bool may_hibernate);
     bool is_for_part(Envelope& message) const;
     Step step_to_request();
-    bool has_drained();
+    void note_stop();
+    bool has_drained() const;
     Step step_when_idle(bool may_hibernate);
     Decision decide_deactivation();
     bool try_trim_state();

@@ -134,7 +134,7 @@ Bytes store_reply(void const* value, WireType const& type)
 
 Option<Bytes> try_store_reply(void const* value, WireType const& type)
 {
-    std::string const bytes = encode_stored_reply(value, type, true);
+    std::string const bytes = encode_stored_reply(value, type, /*may_fail=*/true);
     return bytes.empty() ? none : Option<Bytes>(Bytes(std::string_view(bytes)));
 }
 

@@ -128,8 +128,9 @@ struct LayoutParser {
         if (written.is_string()) {
             named[string_of(written)] = id;
         }
-        Layout::Node node{form, members_of(definition, form), spell(written, false)};
-        if (std::string outline = spell(written, true); outline != node.name) {
+        Layout::Node node{form, members_of(definition, form),
+                          spell(written, /*lists_members=*/false)};
+        if (std::string outline = spell(written, /*lists_members=*/true); outline != node.name) {
             node.outline = std::move(outline);
         }
         if (form == Form::array) {

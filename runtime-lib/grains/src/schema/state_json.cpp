@@ -64,6 +64,7 @@ public:
         json::object fields;
         for (ByteCursor from(bytes); !from.at_end();) {
             u128 const key = from.varint();
+            // A field's key holds its WireKind in the lowest three bits, and its tag above them.
             auto const tag = static_cast<std::int64_t>(key >> 3);
             Member const* const known = type.find(tag);
             if (known == nullptr && tag == detail::field_tag(detail::error_value_field)) {
@@ -74,6 +75,7 @@ public:
             json::value held = value(known ? type.type_of(*known) : Type(), kind, from);
             bool const is_masked =
                 masks_ && (known ? known->is_secret : type.form() == Form::record);
+            // A patch field whose outer option is null is left out; see `is_patch_field`.
             if (is_masked || kind != WireKind::null || known == nullptr ||
                 !is_patch_field(type, *known)) {
                 fields[known ? known->name : '#' + std::to_string(tag)] =
@@ -106,6 +108,7 @@ private:
 
     json::value value(Type type, WireKind kind, ByteCursor& from)
     {
+        // One level of the encoding can take several calls, because an option adds its own.
         check(++depth_ <= 3 * detail::max_nesting);
         json::value made = type.form() == Form::option ? value(type.element(), kind, from)
                                                        : plain(type, kind, from);
@@ -210,6 +213,7 @@ private:
                 return json::value(secret_mask);
             }
         }
+        // What remains is a string, bytes, or a value that the schema does not describe.
         if (masks_ && form != Form::string && form != Form::bytes && may_hold_grain_ref(bytes)) {
             return json::value(secret_mask);
         }
@@ -235,6 +239,7 @@ private:
 
     json::value sequence(Type type, ByteCursor from)
     {
+        // The header holds the WireKind of the elements in three bits, and their count above.
         u128 const header = from.varint();
         check(header >> 3 <= from.rest().size());
         Type const element = type.element();
@@ -368,6 +373,8 @@ i128 number_of(Type type, json::value const& value)
     expect(value.is_int64() || value.is_uint64(), type, value);
     i128 const number = value.is_int64() ? i128{value.as_int64()} : i128{value.as_uint64()};
     bool const has_sign = kind_of(type, {}) != WireKind::unsigned_number;
+    // Every number of 20 bits is in the range of Unicode. The limit of 100 bits keeps `end` within
+    // an i128, and excludes nothing, because a JSON number has at most 64 bits.
     int const bits = form == Form::character ? 20
                      : type.is_integer()     ? std::min(bits_of_integer(form), 100)
                                              : 64;
@@ -484,8 +491,8 @@ std::string flags_of(Type type, json::value const& value)
         cases.push_back({static_cast<std::uint64_t>(flag.number), flag.tag});
     }
     std::string counted;
-    detail::EnumNames{cases, true}.append(counted,
-                                          static_cast<std::uint64_t>(number_of(type, value)));
+    detail::EnumNames{.cases = cases, .is_flags = true}.append(
+        counted, static_cast<std::uint64_t>(number_of(type, value)));
     return std::string(detail::ByteCursor(counted).counted());
 }
 

@@ -71,7 +71,7 @@ void BatchingStore::commit(StoreWrite write, Committed done)
         std::string const text =
             fmt::format("store '{}': it cannot hold a state of more than {} MiB. Split the grain.",
                         name_, max_value_ >> 20);
-        return done({StoreStatus::unavailable, 0, {text, true}});
+        return done({StoreStatus::unavailable, 0, {.text = text, .is_row_specific = true}});
     }
     enqueue_commit(std::move(write), std::move(done));
 }
@@ -118,7 +118,7 @@ bool BatchingStore::try_refuse_activation(Request& request) const
     if (!takes_grain(request)) {
         return false;
     }
-    fail(Requests(&request, 1), {unfinished_restore_line(name_)}, false);
+    fail(Requests(&request, 1), {unfinished_restore_line(name_)}, /*is_outcome_unknown=*/false);
     return true;
 }
 
@@ -133,7 +133,8 @@ void BatchingStore::report(Requests requests) const
                     ? "a participant of a transaction has given up waiting, or has a new owner"
                     : "another process has written a grain that is active here, or the store has "
                       "lost writes";
-            request.commit_result.failure = {fmt::format("store '{}': {}.", name_, cause), true};
+            request.commit_result.failure = {.text = fmt::format("store '{}': {}.", name_, cause),
+                                             .is_row_specific = true};
         }
         if (request.loaded) {
             request.loaded(std::move(request.load_result));

@@ -54,7 +54,7 @@ std::uint64_t stored_checksum(StoreWrite const& write)
 
 std::uint64_t stored_checksum_of_rewrite(StoreKey const& key, StoreRow const& row)
 {
-    return row.checksum ^ checksum_of_metadata(key, {true, row.etag + 1, row.revision,
+    return row.checksum ^ checksum_of_metadata(key, {/*has_state=*/true, row.etag + 1, row.revision,
                                                      row.stored_at, row.next_reminder});
 }
 

@@ -26,7 +26,7 @@ FencedStore::~FencedStore()
     static_cast<void>(store_.release());
 }
 
-bool FencedStore::refuses(Access needed, Loaded const& done) const
+bool FencedStore::try_refuse(Access needed, Loaded const& done) const
 {
     bool const is_refused = access_ < needed;
     if (is_refused) {
@@ -66,21 +66,21 @@ void FencedStore::on_heartbeat()
 
 void FencedStore::read(StoreKey key, Loaded done)
 {
-    if (!refuses(Access::own_rows, done)) {
+    if (!try_refuse(Access::own_rows, done)) {
         store_->read(key, recording_owner(key, std::move(done)));
     }
 }
 
 void FencedStore::locate(StoreKey key, Loaded done)
 {
-    if (!refuses(Access::all, done)) {
+    if (!try_refuse(Access::all, done)) {
         store_->locate(key, recording_owner(key, std::move(done)));
     }
 }
 
 void FencedStore::claim(StoreClaim claim, Loaded done)
 {
-    if (!refuses(Access::all, done)) {
+    if (!try_refuse(Access::all, done)) {
         store_->claim(claim, recording_owner(claim.key, std::move(done)));
     }
 }

@@ -113,7 +113,7 @@ private:
     void forget_row(StoreKey const& key);
     void verify_own_rows(std::function<void(Verdict)> done);
     bool may_be_former_primary() const;
-    bool refuses(Access needed, Loaded const& done) const;
+    bool try_refuse(Access needed, Loaded const& done) const;
 
     std::atomic<Access> access_{Access::all};
     std::atomic<int> unqueued_commits_{0}; // may have passed `access_`, but are in no queue yet

@@ -242,7 +242,7 @@ CommitResult refused_as_duplicate(std::string_view store, std::string_view index
 {
     std::string text = fmt::format(
         "store '{}': another grain has the same value in the unique index {}.", store, index);
-    return {StoreStatus::duplicate, 0, {std::move(text), true}};
+    return {StoreStatus::duplicate, 0, {.text = std::move(text), .is_row_specific = true}};
 }
 
 CommitResult refused_as_group(std::string_view store)
@@ -250,7 +250,7 @@ CommitResult refused_as_group(std::string_view store)
     std::string text = fmt::format(
         "store '{}': Citus cannot commit several grains at once. Use `post` instead of `enlist`.",
         store);
-    return {StoreStatus::unavailable, 0, {std::move(text), true}};
+    return {StoreStatus::unavailable, 0, {.text = std::move(text), .is_row_specific = true}};
 }
 
 std::string table_name_of(std::string_view type)

@@ -24,9 +24,9 @@ public:
     Turn work() override
     {
         if (yields_ == 0) {
-            pacing_.waits_for_more(cell(), std::size_t{1} << 20, false); // a write, just now
+            pacing_.try_yield_for_more(cell(), std::size_t{1} << 20, false); // a write, just now
         }
-        if (pacing_.waits_for_more(cell(), 100, false)) {
+        if (pacing_.try_yield_for_more(cell(), 100, false)) {
             ++yields_;
             return Turn::over;
         }

@@ -126,7 +126,7 @@ PolledTask<bool> Link::shake_hands(LinkConnection connection)
         has_failed_ = has_been_up_;
         co_return false;
     }
-    co_return is_expected(hello) && resume(std::move(fresh), *hello);
+    co_return accept_reply(hello) && resume(std::move(fresh), *hello);
 }
 
 // PeerAcceptor has already checked the handshake of an offered connection.
@@ -154,7 +154,7 @@ Hello Link::own_hello(std::uint64_t attempt) const
 }
 
 // Checks the reply to this node's handshake, and logs why it is refused.
-bool Link::is_expected(Option<Hello> const& hello) const
+bool Link::accept_reply(Option<Hello> const& hello) const
 {
     std::string reason = hello ? version_conflict(*hello) : "";
     if (reason.empty() &&
@@ -447,7 +447,7 @@ bool Pacing::try_yield(Cell& cell)
     return worker != nullptr;
 }
 
-bool Pacing::waits_for_more(Cell& cell, std::size_t unwritten, bool is_awaited)
+bool Pacing::try_yield_for_more(Cell& cell, std::size_t unwritten, bool is_awaited)
 {
     constexpr std::size_t max_unwritten = std::size_t{128} << 10;
     constexpr Duration max_wait = microseconds(300);

@@ -130,7 +130,7 @@ private:
     PolledTask<bool> dial();
     PolledTask<bool> shake_hands(LinkConnection connection);
     bool accept_offer();
-    bool is_expected(Option<Hello> const& hello) const;
+    bool accept_reply(Option<Hello> const& hello) const;
     bool resume(LinkConnection&& connection, Hello const& hello);
     Hello own_hello(std::uint64_t attempt) const;
     void on_dialled(std::unique_ptr<Stream> stream, bool is_refused);
@@ -174,7 +174,7 @@ public:
     /// Yields like `try_yield` while the worker's other actors may add messages, so that more of
     /// them share one write. It yields only for as long as the number of `unwritten` bytes grows,
     /// and gives up sooner if a caller waits for one of them.
-    bool waits_for_more(Cell& cell, std::size_t unwritten, bool is_awaited);
+    bool try_yield_for_more(Cell& cell, std::size_t unwritten, bool is_awaited);
     /// Makes the worker spin briefly before it sleeps. Call it after sending a request or a reply,
     /// because the next frame often arrives sooner than a thread could wake up.
     static void expect_input();

@@ -318,7 +318,7 @@ public:
     bool try_begin_migration() override { never_active(); }
     Option<String> destination() const override { never_active(); }
     bool is_migrating() const override { never_active(); }
-    bool may_hibernate() override { never_active(); }
+    bool prepare_hibernation() override { never_active(); }
     std::unique_ptr<HibernatingRoute> hibernate() override { never_active(); }
     RecentReceivers& receivers() override { never_active(); }
     std::unique_ptr<TransferredState>& transferred_state() override { never_active(); }

@@ -262,7 +262,7 @@ template <class T> std::string masked_key_text(typename actor_traits<T>::key con
         if (actor_traits<T>::secret_key[at++]) {
             text += secret_mask;
         } else {
-            write_text(text, part, true);
+            write_text(text, part, /*nested=*/true);
         }
     };
     std::apply([&](auto const&... parts) { (write(parts), ...); }, key);
