@@ -290,9 +290,10 @@ namespace {
 
 StoreRow require_fields(StoreRow row)
 {
-    return row.has_fields()
-               ? row
-               : throw Problem("nothing is stored under this type and key; `ls` lists the grains");
+    if (!row.has_fields()) {
+        throw Problem("nothing is stored under this type and key; `ls` lists the grains");
+    }
+    return row;
 }
 
 } // namespace
@@ -315,10 +316,10 @@ int list(Command const& command)
         },
         OpenStore::Rows::with_fields);
     if (!type.empty()) {
-        bool const is_known = !counts.empty() || !schema.facts.is_null();
-        return is_known ? 0
-                        : throw Problem(fmt::format(
-                              "the store has no type '{}'; `ls` lists the types", type));
+        if (counts.empty() && schema.facts.is_null()) {
+            throw Problem(fmt::format("the store has no type '{}'; `ls` lists the types", type));
+        }
+        return 0;
     }
     std::erase_if(counts, [](auto const& one) { return detail::is_runtime_row_type(one.first); });
     for (auto const& [name, count] : counts) {

@@ -259,7 +259,10 @@ int run(std::span<std::string const> words)
 int main(int argc, char** argv)
 try {
     int const code = janus::tool::run(std::vector<std::string>(argv + 1, argv + argc));
-    return std::cout.flush() ? code : throw janus::tool::Problem("cannot write to standard output");
+    if (!std::cout.flush()) {
+        throw janus::tool::Problem("cannot write to standard output");
+    }
+    return code;
 } catch (std::exception const& error) {
     std::cerr << "janusc: error: " << error.what() << std::endl;
     return 2;

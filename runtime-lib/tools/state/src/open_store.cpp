@@ -113,7 +113,10 @@ template <class Result> Result& succeeded(Result& result)
         throw Problem(result.failure.text + "\nThe last write may have happened. Repeating the "
                                             "command is safe.");
     }
-    return result.status == StoreStatus::done ? result : throw Problem(result.failure.text);
+    if (result.status != StoreStatus::done) {
+        throw Problem(result.failure.text);
+    }
+    return result;
 }
 
 // The structure of the store is damaged, and not only one row.
@@ -280,7 +283,10 @@ detail::TableResult OpenStore::exchange(detail::TableRequest request)
     }
     auto const found =
         result_of<detail::TableResult>([&](auto done) { members_->exchange(request, done); });
-    return found.failure.empty() ? found : throw Problem(found.failure);
+    if (!found.failure.empty()) {
+        throw Problem(found.failure);
+    }
+    return found;
 }
 
 Schema OpenStore::schema_of(std::string const& type, StoreRow const& row)

@@ -76,8 +76,11 @@ int manage_quarantine(Command const& command)
         detail::replace_ledger(command.store.engine(), row, ledger, now.millis(),
                                [written](CommitResult const& done) { written->set_value(done); });
         CommitResult const result = written->get_future().get();
+        if (result.status == StoreStatus::done) {
+            return 0;
+        }
         if (result.status != StoreStatus::conflict) {
-            return result.status == StoreStatus::done ? 0 : throw Problem(result.failure.text);
+            throw Problem(result.failure.text);
         }
     }
     throw Problem("the nodes are busy with recovered work; try again");

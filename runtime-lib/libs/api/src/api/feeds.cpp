@@ -318,7 +318,7 @@ private:
     {
         Viewer viewer{std::move(joining.link), joining.id};
         if (joining.resumes) {
-            viewer.base = find_base(*joining.resumes, viewer.link->caller.id);
+            viewer.base = take_base(*joining.resumes, viewer.link->caller.id);
         }
         viewer.position.tag = fmt::format("{:016x}", runtime_.random().next());
         if (latest_ != nullptr && runtime_.should_inject(bugs::serves_cached_view)) {
@@ -337,8 +337,10 @@ private:
         have_callers_changed_ = needs_fresh_value_ = true;
     }
 
-    // The server may not yet have noticed that the former connection has broken.
-    Base find_base(ViewPosition const& position, String const& caller)
+    // Returns the value that a returning viewer already has, or null, and removes it from
+    // `departed_`. The present viewers are searched too, because the server may not yet have
+    // noticed that the former connection has broken.
+    Base take_base(ViewPosition const& position, String const& caller)
     {
         auto const matches = [&](ViewPosition const& known, String const& known_caller) {
             return known.tag == position.tag && known_caller == caller &&

@@ -210,7 +210,8 @@ OriginTrust trust_in_origin(HttpRequest const& request, List<String> const& orig
     return origins.contains("*") ? OriginTrust::any : OriginTrust::refused;
 }
 
-bool is_repeatable(ApiCall& call, AskError const& error)
+// Returns whether the call may be sent again. After `NodeLost` it marks the call as repeated.
+bool try_prepare_retry(ApiCall& call, AskError const& error)
 {
     call.is_repeated |= holds<AskError::NodeLost>(error);
     bool const has_key = !call.key.is_empty();
@@ -219,7 +220,7 @@ bool is_repeatable(ApiCall& call, AskError const& error)
 }
 
 // A read is not repeated after `NodeLost`, because it may have ended that node.
-bool is_repeatable(ApiPoll const&, AskError const& error)
+bool try_prepare_retry(ApiPoll const&, AskError const& error)
 {
     return holds<AskError::Restarting>(error);
 }
@@ -241,7 +242,7 @@ Task<Response> ask_with_retries(Address address, Request request, bool& maybe_ex
         maybe_executed |= failure.maybe_executed;
         Duration const delay = backoff.next(runtime.random());
         time_left = deadline - front_end_time() - delay;
-        if (!failure.is_transient() || !is_repeatable(request, reply.error()) ||
+        if (!failure.is_transient() || !try_prepare_retry(request, reply.error()) ||
             time_left <= backoff.last()) {
             failure.maybe_executed = maybe_executed && std::is_same_v<Request, ApiCall>;
             throw failure;

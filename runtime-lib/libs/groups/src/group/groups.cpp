@@ -453,7 +453,7 @@ struct Relay {
         }
         flush_gap();
         for (Member& member : members) {
-            if (catch_up(member) && has_room(member, level_of(*message))) {
+            if (catch_up(member) && check_capacity(member, level_of(*message))) {
                 post_unlimited(member.actor, type.copy(message->payload()));
                 if (auto* const sim = out.runtime.sim_observer()) [[unlikely]] {
                     sim->member_receives(out.runtime, member.monitor, frame.stamp);
@@ -481,7 +481,7 @@ struct Relay {
         }
     }
     // Marks the member as behind unless its mailbox has this much capacity.
-    bool has_room(Member& member, Level level)
+    bool check_capacity(Member& member, Level level)
     {
         if (has_capacity(member.actor, level)) {
             return true;
@@ -496,7 +496,7 @@ struct Relay {
     }
     void post_gap(Member& member)
     {
-        if (GroupEvent const gap{GroupEvent::Gap{}}; has_room(member, level(gap))) {
+        if (GroupEvent const gap{GroupEvent::Gap{}}; check_capacity(member, level(gap))) {
             post_unlimited(member.actor, make_envelope<GroupEvent>(gap));
             start(member);
         }
@@ -507,7 +507,8 @@ struct Relay {
     {
         if (member.state == Member::behind) {
             auto const& max = member.actor.cell->kind.load(std::memory_order_relaxed)->limits;
-            if (has_room(member, Level{std::max(max.messages / 2, 1U)} << 32 | max.weight / 2)) {
+            if (check_capacity(member,
+                               Level{std::max(max.messages / 2, 1U)} << 32 | max.weight / 2)) {
                 post_gap(member);
             }
         }

@@ -221,8 +221,9 @@ Task<HttpResponse> ClientExchange::read_head()
             span.set_status(reader_->message.status);
             co_return reader_->message;
         }
-        if (has_head || !reader_) { // Skip an interim (1xx) response.
-            reader_.emplace(HttpLimits{.max_head = 1 << 20, .max_body = INT64_MAX});
+        if (has_head || !reader_) {                          // Skip an interim (1xx) response.
+            constexpr std::int64_t max_head_bytes = 1 << 20; // far more than any real head has
+            reader_.emplace(HttpLimits{.max_head = max_head_bytes, .max_body = INT64_MAX});
             reader_->skip(method_ == "HEAD");
         }
         if (!parse()) {

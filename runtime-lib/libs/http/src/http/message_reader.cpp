@@ -85,8 +85,9 @@ void normalise_path(String& path)
 template <bool is_request>
 MessageReader<is_request>::MessageReader(HttpLimits const& limits) : limits_(limits)
 {
+    constexpr std::int64_t max_head_bytes = 1 << 30; // Beast keeps this limit in 32 bits
     this->header_limit(
-        static_cast<std::uint32_t>(std::clamp<std::int64_t>(limits.max_head, 0, 1 << 30)));
+        static_cast<std::uint32_t>(std::clamp<std::int64_t>(limits.max_head, 0, max_head_bytes)));
     this->body_limit(static_cast<std::uint64_t>(std::max<std::int64_t>(limits.max_body, 0)));
 }
 

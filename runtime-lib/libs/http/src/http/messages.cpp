@@ -351,13 +351,14 @@ HttpResponse http_stream(HttpProducer produce, String const& content_type, std::
 
 HttpResponse http_events(NetAccept accept, NetSlow slow, std::int64_t outbox)
 {
+    constexpr std::int64_t ping_ms = 15'000; // keeps proxies from closing a quiet stream
     HttpResponse made{
         200, {{"content-type", "text/event-stream"}, {"cache-control", "no-cache"}}, {}};
     detail::attach_stream(
         made,
         {detail::SocketHandover{
             .framing = [](bool is_chunked) { return std::make_unique<EventStream>(is_chunked); },
-            .settings = {.slow = slow, .outbox = outbox, .ping = 15'000, .was_accepted = true},
+            .settings = {.slow = slow, .outbox = outbox, .ping = ping_ms, .was_accepted = true},
             .accept = std::move(accept)}});
     return unbuffered(made);
 }

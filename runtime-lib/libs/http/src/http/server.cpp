@@ -168,8 +168,10 @@ public:
                 co_return;
             }
             is_between_requests_ = false;
-            if (connection_->unread().empty() &&
-                (connection_->fetch(), connection_->unread().empty())) {
+            if (connection_->unread().empty()) {
+                connection_->fetch();
+            }
+            if (connection_->unread().empty()) {
                 // Close without a response, because curl would take one as the response to its next
                 // request.
                 co_return;
@@ -518,10 +520,12 @@ private:
     {
         connection_->stream().finish();
         connection_->idle_since = runtime_.coarse_milliseconds();
-        Deadline const latest = deadline_in(10'000);
+        constexpr std::int64_t max_wait_ms = 10'000;
+        constexpr std::int64_t max_silence_ms = 1'000;
+        Deadline const latest = deadline_in(max_wait_ms);
         for (bool has_more = true; has_more;) {
             connection_->consume(connection_->unread().size());
-            auto receiving = connection_->receive(std::min(latest, deadline_in(1'000)));
+            auto receiving = connection_->receive(std::min(latest, deadline_in(max_silence_ms)));
             has_more = co_await receiving;
         }
     }
@@ -623,15 +627,21 @@ Task<> serve_all(std::shared_ptr<HttpServer::State> server, HttpHandler handler,
             auto task = detail::serve_connection(
                 std::make_unique<detail::ServerConnection>(serving, std::move(connection)));
             auto work = [own = std::move(task)]() mutable { return std::move(own); };
-            handling == Handling::in_parallel ? connection_tasks.spawn(std::move(work))
-                                              : connection_tasks.spawn_sharing(std::move(work));
+            if (handling == Handling::in_parallel) {
+                connection_tasks.spawn(std::move(work));
+            } else {
+                connection_tasks.spawn_sharing(std::move(work));
+            }
         }
     } catch (...) {
         interrupted = std::current_exception();
         serving->is_over = true;
         // Keep the port open for the next call of `serve`, unless the program is ending.
-        detail::current_runtime().is_ending() ? server->acceptor->stop()
-                                              : server->acceptor->wake_all();
+        if (detail::current_runtime().is_ending()) {
+            server->acceptor->stop();
+        } else {
+            server->acceptor->wake_all();
+        }
     }
     auto finishing = interrupted ? finish_soon(connection_tasks) : finish(connection_tasks);
     co_await finishing;

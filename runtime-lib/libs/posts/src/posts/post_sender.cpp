@@ -497,9 +497,12 @@ void PostSender::clean_up_if_due()
     Duration const now = grain_.now();
     bool const is_done = only_awaits_cleaning();
     bool const has_waited = cleaning_ && cleaning_->has_ended();
-    if (is_done ? has_waited || grain_.runtime().awaits_many() ||
-                      stored.recover_at <= wall_time(grain_).millis()
-                : has_waited && now >= last_post_at_ + outbox_cleaning_interval) {
+    if (is_done && (has_waited || grain_.runtime().awaits_many() ||
+                    stored.recover_at <= wall_time(grain_).millis())) {
+        return clean_up();
+    }
+    // A grain with further work waits until it has not posted for a whole interval.
+    if (has_waited && now >= last_post_at_ + outbox_cleaning_interval) {
         return clean_up();
     }
     Duration const wait_from = has_waited ? last_post_at_ : now;

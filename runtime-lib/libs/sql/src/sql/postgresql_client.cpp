@@ -191,14 +191,15 @@ private:
             fresh.queue(fmt::format("SELECT WHERE {}", setting.is_needed).c_str());
         }
         std::vector<Pipeline::Rows> const found = fresh.run();
-        has_lossy_formats_ = found.at(1).count() != 0;
-        must_reset_role_ = found.at(3).count() != 0;
+        enum : std::size_t { lossy_formats = 1, shorter_timeout, other_role, first_setting };
+        has_lossy_formats_ = found.at(lossy_formats).count() != 0;
+        must_reset_role_ = found.at(other_role).count() != 0;
         settings_.clear();
-        if (found.at(2).count() == 0) { // A shorter timeout of the role stays.
+        if (found.at(shorter_timeout).count() == 0) { // A shorter timeout of the role stays.
             settings_.emplace_back("statement_timeout", fmt::to_string(timeout_ms));
         }
         for (std::size_t index = 0; index < client_settings.size(); ++index) {
-            if (found.at(index + 4).count() != 0) {
+            if (found.at(first_setting + index).count() != 0) {
                 settings_.emplace_back(client_settings[index].name, client_settings[index].value);
             }
         }

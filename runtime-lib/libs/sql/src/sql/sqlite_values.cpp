@@ -155,8 +155,8 @@ std::vector<UniqueKey> unique_keys_in(SqliteTokens definition)
 // several keys have these columns.
 String name_of_unique_key(sqlite3* connection, String const& subject, bool is_primary)
 {
-    if (subject.starts_with("index '")) {
-        return subject.view().substr(7, subject.view().size() - 8);
+    if (constexpr std::string_view prefix = "index '"; subject.view().starts_with(prefix)) {
+        return subject.view().substr(prefix.size(), subject.view().size() - prefix.size() - 1);
     }
     std::string const table(subject.view().substr(0, subject.view().find('.')));
     sqlite3_stmt* schema = nullptr;

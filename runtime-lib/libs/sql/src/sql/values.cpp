@@ -227,7 +227,7 @@ std::optional<std::string_view> problem_of_time(std::optional<SqlTime> const& re
 }
 
 // Returns the hint for the error about a value that does not fit its type.
-std::string_view remedy_for(SqlValue const& value, SqlShape shape, bool is_in_utc)
+std::string_view hint_for_value(SqlValue const& value, SqlShape shape, bool is_in_utc)
 {
     if (auto const* const elements = std::get_if<SqlValue::Elements>(&value.content)) {
         auto const unread = std::ranges::find_if(*elements, [&](SqlValue const& element) {
@@ -235,7 +235,7 @@ std::string_view remedy_for(SqlValue const& value, SqlShape shape, bool is_in_ut
                    (shape.element == SqlShape::time && !holds_sql_time(element));
         });
         if (unread != elements->end()) {
-            return remedy_for(*unread, {shape.element}, is_in_utc);
+            return hint_for_value(*unread, {shape.element}, is_in_utc);
         }
     }
     auto const* const text = std::get_if<String>(&value.content);
@@ -524,7 +524,7 @@ void SqlRowReader::refuse_value(std::size_t row, std::size_t column, SqlShape sh
     throw sql_error<SqlError::Mismatch>(
         "column {} ('{}') of row {} is {} and does not fit into `{}`; {}", column + 1,
         table_.column_name(column), row + 1, kind_of_sql_value(table_.at(row, column)), type.view(),
-        remedy_for(value, shape, table_.is_in_utc));
+        hint_for_value(value, shape, table_.is_in_utc));
 }
 
 } // namespace janus::detail

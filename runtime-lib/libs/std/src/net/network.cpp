@@ -96,6 +96,7 @@ namespace {
 
 // This must be shorter than the idle timeout of servers, which is 5 s in Node.js.
 constexpr std::int64_t max_pooled_ms = 3'000;
+constexpr std::int64_t pool_sweep_interval_ms = 1'000;
 
 std::shared_ptr<Net> net_of(Runtime& runtime)
 {
@@ -183,8 +184,11 @@ Task<std::shared_ptr<Connection>> Network::dial(Destination to, Deadline deadlin
                      done(std::move(stream));
                  });
     auto dialling = dialled.wait(deadline, WaitsFor::server);
-    if (bool const is_over = co_await dialling; !is_over || dialled.result() == nullptr) {
-        is_over ? fail_with(NetError::Unreachable{}) : fail_with(NetError::Timeout{});
+    if (bool const is_over = co_await dialling; !is_over) {
+        fail_with(NetError::Timeout{});
+    }
+    if (dialled.result() == nullptr) {
+        fail_with(NetError::Unreachable{});
     }
     if (certificates == nullptr) {
         co_return Connection::open(net, std::move(dialled.result()), runtime,
@@ -228,7 +232,7 @@ void Network::drop_stale()
         return one.second->has_input() || now - one.second->idle_since >= max_pooled_ms;
     });
     if ((is_sweep_scheduled_ = !pool_.empty())) {
-        net->after(1'000, [this] { drop_stale(); });
+        net->after(pool_sweep_interval_ms, [this] { drop_stale(); });
     }
 }
 
@@ -283,7 +287,8 @@ void Network::remove_socket(Address cell)
 // once.
 void Network::close_sockets()
 {
-    constexpr std::int64_t pause = 20; // milliseconds between two batches
+    constexpr std::int64_t pause = 20;      // milliseconds between two batches
+    constexpr std::int64_t min_batch = 200; // so few reconnections need no pacing
     auto const are_gone = [this] {
         LockGuard const guard(lock_);
         return sockets_.empty();
@@ -294,7 +299,7 @@ void Network::close_sockets()
     std::int64_t const time = runtime.shutdown_milliseconds() / 2;
     Deadline const due = runtime.elapsed_milliseconds() + time;
     // The batches are large enough for the pauses to take at most half of `time`.
-    std::int64_t const batch = 200 + std::ssize(all) / (1 + time / 2 / pause);
+    std::int64_t const batch = min_batch + std::ssize(all) / (1 + time / 2 / pause);
     for (std::int64_t count = 0; auto const& [number, socket] : all) {
         post_signal_about(socket, Signal::Kind::halt, {});
         if (++count % batch == 0) {
@@ -438,7 +443,11 @@ void Acceptor::stop()
         LockGuard const guard(lock_);
         is_stopped_ = true;
         net_->stop_listening(std::exchange(bound_, {}));
-        waiters_.empty() ? waiting_.clear() : wake(*waiters_.front());
+        if (waiters_.empty()) {
+            waiting_.clear();
+        } else {
+            wake(*waiters_.front());
+        }
     }
     wake_all();
 }

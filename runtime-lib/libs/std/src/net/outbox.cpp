@@ -74,7 +74,11 @@ void Outbox::send(Outgoing const& message)
     }
     cell_.cell->runtime->get<NetMetrics>().socket_messages.increment("sent");
     std::size_t const before = bytes_.size();
-    message.is_framed ? void(bytes_ += message.data) : framing->write(bytes_, message);
+    if (message.is_framed) {
+        bytes_ += message.data;
+    } else {
+        framing->write(bytes_, message);
+    }
     if (settings.slow == NetSlow::drop_oldest) {
         sizes_.push_back(bytes_.size() - before);
     }
@@ -90,8 +94,10 @@ void Outbox::send(Outgoing const& message)
     }
     if (waits || flusher_ == nullptr || cell_.cell->runtime->is_stopping()) {
         wake(*cell_.cell);
+    } else if (before == 0) {
+        flusher_->add(shared_from_this());
     } else {
-        before == 0 ? flusher_->add(shared_from_this()) : flusher_->mark_active();
+        flusher_->mark_active();
     }
 }
 
@@ -186,7 +192,11 @@ void Outbox::write_out()
         }
     }
     // A large buffer is freed, so that an idle socket holds little memory.
-    bytes_.capacity() > 2'048 ? std::string().swap(bytes_) : bytes_.clear();
+    if (constexpr std::size_t max_kept_bytes = 2'048; bytes_.capacity() > max_kept_bytes) {
+        std::string().swap(bytes_);
+    } else {
+        bytes_.clear();
+    }
     sizes_ = std::vector<std::size_t>();
     cell_.cell->backlog.store(0, std::memory_order_relaxed);
 }
@@ -227,7 +237,7 @@ void Outbox::finish()
     end({}, /*at_once=*/false);
 }
 
-bool Outbox::is_sent()
+bool Outbox::poll_sent()
 {
     LockGuard const guard(lock_);
     bool const is_empty =

@@ -71,7 +71,7 @@ public:
     void finish();
     bool is_open() const { return is_open_; }
     // Returns whether all data has been sent. If not, the running cell is woken once it has been.
-    bool is_sent();
+    bool poll_sent();
 
     // Writes the queue unless the stream has unsent bytes, in which case the socket's cell writes
     // it later.

@@ -51,7 +51,7 @@ public:
     {
         ++window_->events;
         window_->bytes += bytes_;
-        begin_sending(*slot_, 2);
+        begin_sending(*slot_, /*owners=*/2);
         slot_->listener = this;
         slot_->deadline = no_deadline;
         event.slot =
@@ -170,8 +170,7 @@ public:
         bool const timer_fired = timer_.fired.exchange(false);
         if (stage_ == Stage::lingering) {
             outbox_->flush();
-            return has_finished_lingering(timer_fired) ? end_incarnation(cell(), {})
-                                                       : yield_if_due();
+            return try_finish_lingering(timer_fired) ? end_incarnation(cell(), {}) : yield_if_due();
         }
         std::optional<NetEvent::Closed> const closed = outbox_->flush();
         if (stage_ == Stage::closing && (timer_fired || window_->events == 0)) {
@@ -198,6 +197,14 @@ private:
     // Limits the wait for the owner to handle `Closed`, and for a lingering peer that reads
     // nothing.
     static constexpr std::int64_t close_timeout_ms = 30'000;
+    // A lingering socket checks the progress of its peer at this interval.
+    static constexpr std::int64_t linger_check_ms = 1'000;
+    // `read` returns after this many steps, so that the cell can yield and handle its signals.
+    static constexpr int max_read_steps = 64;
+    // An incomplete message of at most this size is not charged to the node's memory limit.
+    static constexpr std::size_t max_uncharged_bytes = 1'024;
+    // A longer idle timeout is as good as none, and could overflow a deadline.
+    static constexpr std::int64_t max_idle_timeout_ms = std::int64_t{1} << 40;
 
     std::int64_t now() const { return now_milliseconds(cell()); }
     void set_timer(Deadline due)
@@ -229,7 +236,7 @@ private:
 
     void read()
     {
-        for (int steps = 64; steps > 0 && can_read(); --steps) {
+        for (int steps = max_read_steps; steps > 0 && can_read(); --steps) {
             bool const has_more = has_unread_ || connection_->fetch();
             std::string_view const bytes = connection_->unread();
             Framing::Step step{bytes.size()};
@@ -263,7 +270,7 @@ private:
         constexpr std::size_t max_total_bytes = std::size_t{128} << 20; // for all sockets of a node
         std::size_t const bytes =
             outbox_->framing->unfinished() + (has_unread_ ? 0 : connection_->unread().size());
-        if (stage_ != Stage::open || bytes <= 1'024) {
+        if (stage_ != Stage::open || bytes <= max_uncharged_bytes) {
             return;
         }
         if (!unfinished_) {
@@ -326,7 +333,7 @@ private:
         }
         Deadline due = no_deadline;
         if (settings.idle > 0) {
-            due = last_activity_ + std::min<std::int64_t>(settings.idle, 1LL << 40) +
+            due = last_activity_ + std::min<std::int64_t>(settings.idle, max_idle_timeout_ms) +
                   (backlog == Outbox::Backlog::stalled ? 0 : reading_time_ms());
         }
         if (now() >= due) {
@@ -397,12 +404,13 @@ private:
             request_stop(owner_, {});
         }
         last_activity_ = now();
-        set_timer(now() + 1'000);
+        set_timer(now() + linger_check_ms);
     }
 
-    // Lingering continues as long as the peer makes progress in reading. Input that arrived after
-    // the close would reset the connection, and discard what the operating system has buffered.
-    bool has_finished_lingering(bool timer_fired)
+    // Returns true if the socket can end, and otherwise keeps the timer running. Lingering
+    // continues as long as the peer makes progress in reading. Input that arrived after the close
+    // would reset the connection, and discard what the operating system has buffered.
+    bool try_finish_lingering(bool timer_fired)
     {
         if (is_at_end_ &&
             (connection_->stream().unsent() == 0 || !connection_->failure().empty())) {
@@ -413,8 +421,8 @@ private:
         }
         std::size_t const backlog = connection_->backlog();
         last_activity_ = std::exchange(backlog_, backlog) != backlog ? now() : last_activity_;
-        set_timer(now() + 1'000);
-        return now() - last_activity_ >= (backlog == 0 ? 1'000 : close_timeout_ms);
+        set_timer(now() + linger_check_ms);
+        return now() - last_activity_ >= (backlog == 0 ? linger_check_ms : close_timeout_ms);
     }
 
     Network& network_ = Network::of_this_node();
@@ -510,12 +518,13 @@ struct Listening {
 Task<> accept_connection(std::shared_ptr<Listening const> port,
                          std::shared_ptr<Connection> connection)
 {
+    constexpr std::int64_t handshake_timeout_ms = 10'000;
     // Wait for the TLS handshake first, so that no actor is spawned for a client that fails it.
     connection->set_reader(&current_cell());
     connection->idle_since = now_milliseconds(current_cell());
     auto handshake =
         until([&] { return connection->stream().unsent() == 0 || connection->has_ended(); },
-              deadline_in(10'000));
+              deadline_in(handshake_timeout_ms));
     co_await handshake;
     if (connection->stream().unsent() != 0) {
         co_return;
@@ -590,8 +599,8 @@ std::weak_ptr<Cell> mark_effects_of_task()
 Task<bool> flushed(std::shared_ptr<Outbox> outbox)
 {
     std::weak_ptr<Cell> const held = mark_effects_of_task();
-    auto sending = until([&] { return outbox == nullptr || (held.expired() && outbox->is_sent()); },
-                         no_deadline);
+    auto sending = until(
+        [&] { return outbox == nullptr || (held.expired() && outbox->poll_sent()); }, no_deadline);
     co_await sending;
     co_return outbox != nullptr && outbox->is_open();
 }

@@ -68,7 +68,7 @@ public:
     ~RestoreWatch()
     {
         alarm_.stop();
-        if (!find_replaced_file(connection_).empty()) {
+        if (!detach_if_replaced(connection_).empty()) {
             sqlite3_db_config(file_.connection().handle(), SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, 1,
                               nullptr);
         }
@@ -79,8 +79,8 @@ public:
     {
         LockGuard const guard(connection_lock_);
         check_files(connection_);
-        sqlite3_db_release_memory(
-            connection_.handle()); // cached pages would hide a copy over the file
+        // Cached pages would hide a copy over the file.
+        sqlite3_db_release_memory(connection_.handle());
         if (has_lost_counter()) {
             // After a copy over the file, the next process would apply the former log to that copy.
             try_empty_log(connection_);
@@ -116,9 +116,9 @@ public:
     bool is_restore_unfinished() const { return is_restore_unfinished_; }
 
 private:
-    // Returns how the file or its log was replaced, or an empty string. It also keeps the former
-    // log away from a new file.
-    std::string find_replaced_file(SqliteConnection& connection) const
+    // Returns how the file or its log was replaced, or an empty string. If the file was replaced,
+    // it completes the former file, and moves the former log away from the new one.
+    std::string detach_if_replaced(SqliteConnection& connection) const
     {
         bool const has_same_log = FileId::of(log_path_).value_or(log_id_) == log_id_;
         if (FileId::of(path_).value_or(file_id_) == file_id_) {
@@ -137,7 +137,7 @@ private:
 
     void check_files(SqliteConnection& connection) const
     {
-        if (std::string const change = find_replaced_file(connection); !change.empty()) {
+        if (std::string const change = detach_if_replaced(connection); !change.empty()) {
             exit_for_replaced_store(log_, path_, change);
         }
     }
@@ -397,6 +397,9 @@ std::vector<StoredType> types_in(std::string const& path, StoreFile const& file,
 
 // -- the store
 
+// This leaves a margin below the limit of SQLite, which is 1 GB for a row.
+constexpr std::size_t max_sqlite_value = std::size_t{512} << 20;
+
 // Returns whether a retry would fail again. Any other error, such as a full or failing disk, a lock
 // or a lack of memory, may be transient.
 bool is_permanent(SqliteError const& error)
@@ -426,7 +429,7 @@ std::optional<std::string_view> violated_index(SqliteError const& error)
 class SqliteStore final : public BatchingStore, public StoreViews, public StoreDiagnosis {
 public:
     SqliteStore(std::string const& path, StoreFile::Mode mode)
-        : BatchingStore(path, std::size_t{512} << 20), file_(path, mode), rows_(file_, tables_)
+        : BatchingStore(path, max_sqlite_value), file_(path, mode), rows_(file_, tables_)
     {}
 
     ~SqliteStore() override { queue_.stop(); }
@@ -600,8 +603,8 @@ private:
             file_.connection().run(syncs ? "PRAGMA synchronous=FULL" : "PRAGMA synchronous=NORMAL");
             syncs_ = syncs;
         }
-        if (!tables_
-                 .is_known()) { // a damaged list of tables would fail the COMMIT of a transaction
+        // Inside the transaction, a damaged list of tables would fail the COMMIT.
+        if (!tables_.is_known()) {
             tables_.refresh();
         }
         // A batch that only reads, as a backup does, must not block writers.

@@ -313,7 +313,7 @@ void StoreFile::refresh_deleted_logical_time()
 
 void StoreFile::renew_number()
 {
-    std::int64_t const next = own_number_ + (std::int64_t{1} << 32);
+    std::int64_t const next = own_number_ + (process_mask + 1);
     lock_.value().hold(next);
     lock_->release(own_number_.exchange(next));
 }
@@ -321,7 +321,7 @@ void StoreFile::renew_number()
 std::int64_t StoreFile::process_id(std::int64_t number)
 {
     SqliteStatement statement(connection_, "SELECT process_id FROM processes WHERE number = ?");
-    statement.bind(1, number & 0xFFFF'FFFF);
+    statement.bind(1, number & process_mask);
     return statement.step() ? statement.number(0) : 0;
 }
 

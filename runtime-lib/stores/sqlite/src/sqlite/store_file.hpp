@@ -43,7 +43,7 @@ public:
     /// Returns the number that identifies this process in the store.
     std::int64_t own_number() const { return own_number_; }
     /// Returns the key of this process's row in `processes`, which `renew_number` does not change.
-    std::int64_t process_number() const { return own_number_ & 0xFFFF'FFFF; }
+    std::int64_t process_number() const { return own_number_ & process_mask; }
     /// Switches to a new number with the same low 32 bits. Any thread may call it.
     void renew_number();
     /// Returns whether the process with this number still holds its lock.
@@ -59,6 +59,9 @@ public:
     void refresh_deleted_logical_time();
 
 private:
+    // The low bits of a number identify its process, and the others count the renewals.
+    static constexpr std::int64_t process_mask = 0xFFFF'FFFF;
+
     void require_whole(std::string const& path, Mode mode);
     void prepare(std::string const& path, Mode mode);
     void use_write_ahead_log();

@@ -549,7 +549,10 @@ private:
                               }
                               return true;
                           });
-        return is_bare ? out_.size() != start : elements ? elements->finish() : members.finish();
+        if (is_bare) {
+            return out_.size() != start;
+        }
+        return elements ? elements->finish() : members.finish();
     }
 
     bool write_sum(void const* before, void const* after, WireType const& type)

@@ -193,9 +193,13 @@ void write_api(std::string& out, void const* value, WireType const& type, std::s
         reserve_text(out, 0);
         return write_json_enum(out, value, type);
     case WireForm::floating:
-        return type.size == sizeof(float)    ? write_api_float(out, value_at<float>(value))
-               : type.size == sizeof(double) ? write_api_float(out, value_at<double>(value))
-                                             : panic_no_json_form();
+        if (type.size == sizeof(float)) {
+            return write_api_float(out, value_at<float>(value));
+        }
+        if (type.size != sizeof(double)) {
+            panic_no_json_form();
+        }
+        return write_api_float(out, value_at<double>(value));
     case WireForm::string:
         return write_json(out, value_at<String>(value));
     case WireForm::bytes:

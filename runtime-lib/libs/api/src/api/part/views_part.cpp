@@ -91,7 +91,7 @@ public:
         while (changes_.version.activation == 0) {
             changes_.version.activation = grain_.runtime().random().next();
         }
-        if (may_have_changed()) {
+        if (take_possible_change()) {
             ++changes_.version.changes;
             changes_.is_counted = true;
             due_.splice(due_.end(), kept_);
@@ -165,7 +165,8 @@ private:
         return tasks != nullptr && !tasks->is_empty() && grain_.cell().cold_state->strand;
     }
 
-    bool may_have_changed()
+    // Returns whether the state may have changed since the previous call of this function.
+    bool take_possible_change()
     {
         GrainState const& state = grain_.incarnation().state();
         GrainType const& type = grain_.type();

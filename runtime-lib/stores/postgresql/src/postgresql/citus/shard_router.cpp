@@ -146,7 +146,7 @@ public:
     std::optional<PostgresError> first_error() const { return first_error_; }
 
 private:
-    bool wants_session() override
+    bool update_demand() override
     {
         map_ = router_.map();
         return map_->workers.contains(group_);

@@ -22,28 +22,50 @@ constexpr std::size_t max_grouped_bytes = 16'384;
 // Guests can be many and large, and the server limits a message to 1 GiB.
 constexpr std::size_t max_statement_bytes = 1 << 20;
 
+// The columns of the statement "read". `piece` is a part of the state, which has `size` bytes in
+// all, and `place` is the position of the request, from 1.
+struct ReadColumn {
+    enum : int {
+        owner,
+        etag,
+        epoch,
+        write_id,
+        revision,
+        stored_at,
+        checksum,
+        piece,
+        next_reminder,
+        place,
+        indexed_fields,
+        plain_fields,
+        deleted,
+        size
+    };
+};
+
 // Reads one row from the result of the statement "read", and advances `next` past all result rows
 // that hold a piece of its state.
 StoreRow take_row(Pipeline::Rows const& found, int& next)
 {
     int const row = next;
-    std::size_t const size = found.number(13, row);
+    std::size_t const size = found.number(ReadColumn::size, row);
     std::string bytes;
     bytes.reserve(size);
     do {
-        bytes += found.bytes(7, next++);
+        bytes += found.bytes(ReadColumn::piece, next++);
     } while (bytes.size() < size && next < found.count());
-    return {.has_state = !found.is_null(7, row),
+    return {.has_state = !found.is_null(ReadColumn::piece, row),
             .bytes = std::move(bytes),
-            .etag = found.number(1, row),
-            .epoch = found.number(2, row),
-            .write_id = found.number(3, row),
-            .stored_at = found.time(5, row),
-            .revision = static_cast<std::uint32_t>(found.number(4, row)),
-            .checksum = found.number(6, row),
-            .next_reminder = found.time(8, row),
-            .owner = found.number(0, row),
-            .columns = {std::string(found.bytes(10, row)), std::string(found.bytes(11, row))}};
+            .etag = found.number(ReadColumn::etag, row),
+            .epoch = found.number(ReadColumn::epoch, row),
+            .write_id = found.number(ReadColumn::write_id, row),
+            .stored_at = found.time(ReadColumn::stored_at, row),
+            .revision = static_cast<std::uint32_t>(found.number(ReadColumn::revision, row)),
+            .checksum = found.number(ReadColumn::checksum, row),
+            .next_reminder = found.time(ReadColumn::next_reminder, row),
+            .owner = found.number(ReadColumn::owner, row),
+            .columns = {std::string(found.bytes(ReadColumn::indexed_fields, row)),
+                        std::string(found.bytes(ReadColumn::plain_fields, row))}};
 }
 
 Pipeline::Value json_or_null(std::string const& json)
@@ -290,9 +312,10 @@ void Batch::queue_reads(Group const& reads)
         readers.add(one->call == Call::read ? 0 : owner_);
     }
     queue("read", {rows.types, rows.keys, readers}, [this, reads](Rows const& found) {
-        note_deleted(Timestamp::from_microseconds(static_cast<std::int64_t>(found.number(12))));
+        note_deleted(Timestamp::from_microseconds(
+            static_cast<std::int64_t>(found.number(ReadColumn::deleted))));
         for (int row = 0; row < found.count();) {
-            Request& one = *reads[found.number(9, row) - 1];
+            Request& one = *reads[found.number(ReadColumn::place, row) - 1];
             one.load_result.row = take_row(found, row);
             one.load_result.row.checksum = written_checksum(one.write.key, one.load_result.row);
         }

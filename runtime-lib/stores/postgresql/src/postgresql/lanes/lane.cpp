@@ -258,7 +258,7 @@ void Lane::run(Requests requests)
     }
     if (session_.is_usable()) {
         wake_at(next_check_);
-    } else if (wants_session()) {
+    } else if (update_demand()) {
         wake_at(time_since_boot() + reopen_interval);
     }
     report(requests);
@@ -299,7 +299,7 @@ void Lane::run_in_snapshot(Requests requests, StoredKeys const& keys)
 
 void Lane::maintain_session()
 try {
-    if (!wants_session()) {
+    if (!update_demand()) {
         return session_.close();
     }
     if (!session_.is_usable() || owner_ != context_.owner) {
@@ -570,8 +570,10 @@ void Lane::recover(Requests requests, StoredKeys const& keys, PostgresError cons
         }
         Tables const tables = types_.narrow(tables_of(requests[0]), requests[0].write.key.type);
         Requests const others = locked_.hold_locked(session_.server(), tables, keys, requests);
-        return others.size() < requests.size() ? execute(others, locks)
-                                               : execute_halves(requests, Locks::expected);
+        if (others.size() < requests.size()) {
+            return execute(others, locks);
+        }
+        return execute_halves(requests, Locks::expected);
     }
     if (is_from_restore_guard(error)) {
         Requests const others = std::ranges::stable_partition(

@@ -134,8 +134,9 @@ protected:
     Lane(LaneContext& context, std::shared_ptr<RowServer> server,
          BatchQueue::Order order = BatchQueue::Order::arrival);
 
-    /// Returns false if the lane needs no session at present.
-    virtual bool wants_session() { return true; }
+    /// Lets a derived lane update what it knows of its use. Returns false if the lane needs no
+    /// session at present.
+    virtual bool update_demand() { return true; }
     /// Verifies a session that has just been opened. Throws PostgresError.
     virtual void on_opened() = 0;
     /// Is called when the session has been opened and can run requests, or has been closed instead.

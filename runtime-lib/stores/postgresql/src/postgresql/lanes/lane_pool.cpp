@@ -207,7 +207,7 @@ public:
     {}
 
 private:
-    bool wants_session() override { return pool_.is_wanted(index_); }
+    bool update_demand() override { return pool_.try_keep_open(index_); }
     void on_opened() override
     {
         session_.server().queue(spare_connections_query);
@@ -247,7 +247,7 @@ void LanePool::submit(BatchingStore::Request&& request)
         LockGuard const guard(lock_);
         Route& route = routes_[request.route];
         if (route.pending++ == 0) {
-            route.lane = choose_lane() & 0xF;
+            route.lane = choose_lane() & ((1U << lane_bits) - 1);
         }
         Entry& entry = entries_[route.lane];
         ++entry.pending;
@@ -319,7 +319,8 @@ std::vector<Lane*> LanePool::lanes()
     return all;
 }
 
-bool LanePool::is_wanted(std::size_t index)
+// Marks an extra lane as closed if it has been idle for too long. Returns false if it is closed.
+bool LanePool::try_keep_open(std::size_t index)
 {
     Duration const now = time_since_boot();
     LockGuard const guard(lock_);

@@ -83,20 +83,21 @@ private:
         Lane* lane = nullptr;
         State state = State::closed;
         std::size_t pending = 0; // the requests that it has not finished
-        bool was_used = false;   // since the last call of `is_wanted`
+        bool was_used = false;   // since the last call of `try_keep_open`
         Duration last_use = {};
         Duration next_attempt = {}; // to open it
     };
+    static constexpr int lane_bits = 4; // enough for `max_lanes`
     // The lane and the number of unfinished requests of all keys with one hash.
     struct Route {
-        std::uint32_t lane : 4 = 0;
-        std::uint32_t pending : 28 = 0;
+        std::uint32_t lane : lane_bits = 0;
+        std::uint32_t pending : 32 - lane_bits = 0;
     };
 
     std::size_t choose_lane();
     void open_another_lane();
     // These two are called by the extra lanes.
-    bool is_wanted(std::size_t index);
+    bool try_keep_open(std::size_t index);
     void set_state(std::size_t index, State state, Duration pause = {});
 
     LaneContext& context_;
