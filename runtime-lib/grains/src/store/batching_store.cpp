@@ -50,8 +50,9 @@ void BatchingStore::list(StoreKey from, std::size_t limit, Listed done)
 void BatchingStore::due(std::int64_t from, std::int64_t until, std::size_t limit, Listed done)
 {
     enqueue({.call = Call::due,
-             .write = {.key = {}, .next_reminder = RowTime(until)},
-             .from = static_cast<std::uint64_t>(from),
+             .write = {},
+             .due_from = RowTime(from),
+             .due_until = RowTime(until),
              .limit = limit,
              .listed = std::move(done)});
 }

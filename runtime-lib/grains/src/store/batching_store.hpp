@@ -63,13 +63,15 @@ public:
     /// Holds the arguments of a call, and later its result.
     struct Request {
         Call call;
-        /// Every call keeps its key here. `claim` also uses `epoch`, and `due` uses
-        /// `next_reminder`.
+        /// Every call keeps its key here. So that requests stay small, `claim` also keeps its
+        /// `epoch` here, and `due` keeps the end of its range in `next_reminder`.
         StoreWrite write;
-        std::uint64_t from = 0; // used by `due` and `claim`; the next three only by `claim`
+        std::uint64_t from = 0; // only `claim` uses this field and the next three
         std::uint64_t to = 0;
         bool only_if_owner_dead = false;
         std::shared_ptr<FormerOwners const> from_any = {};
+        RowTime due_from = {}; // only `due` uses this field and the next
+        RowTime due_until = {};
         std::uint64_t limit = 0;
         Loaded loaded = {};
         Committed committed = {};
@@ -96,7 +98,8 @@ public:
     static void fail(Requests requests, StoreFailure const& failure, bool is_outcome_unknown);
     /// Returns whether the request could activate a grain. Handing an own row over does not count.
     bool takes_grain(Request const& request) const;
-    /// Fails such a request because a restore is unfinished, and returns false for any other.
+    /// Fails a request for which `takes_grain` holds, because a restore is unfinished. Returns
+    /// false for any other request.
     bool try_refuse_activation(Request& request) const;
     /// Passes the results to the callers. It waits while another thread does the same.
     void report(Requests requests) const;

@@ -422,8 +422,9 @@ public:
                       Listed done) override
     {
         enqueue({.call = Call::due,
-                 .write = {.key = {}, .next_reminder = RowTime(until)},
-                 .from = static_cast<std::uint64_t>(from),
+                 .write = {},
+                 .due_from = RowTime(from),
+                 .due_until = RowTime(until),
                  .limit = limit,
                  .listed = std::move(done),
                  .route = route_of(shard)});

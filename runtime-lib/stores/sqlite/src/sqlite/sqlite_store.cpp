@@ -663,8 +663,8 @@ private:
             request.list_result = rows_.list(write.key, request.limit);
             break;
         case Call::due:
-            request.list_result = rows_.due(static_cast<std::int64_t>(request.from),
-                                            write.next_reminder.millis(), request.limit);
+            request.list_result =
+                rows_.due(request.due_from.millis(), request.due_until.millis(), request.limit);
             break;
         }
     }

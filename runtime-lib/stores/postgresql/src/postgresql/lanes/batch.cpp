@@ -412,7 +412,10 @@ void Batch::queue_alone(Request& request)
     } else if (request.call == Call::list) {
         queue("list", {type, key, request.limit}, take_keys);
     } else if (request.call == Call::due) {
-        queue("due", {request.from, reminder, request.limit}, take_keys);
+        queue("due",
+              {static_cast<std::uint64_t>(request.due_from.millis()),
+               static_cast<std::uint64_t>(request.due_until.millis()), request.limit},
+              take_keys);
     } else if (request.call == Call::ping) {
         request.list_result = {StoreStatus::done};
     }
