@@ -202,6 +202,8 @@ void sync_standard_output()
     }
 }
 
+// Runs one of the forms at the top of this file, and returns the exit code. After `--reveal`, the
+// words are the format, the action and its arguments. The actions in the table open the store.
 int run(std::span<std::string const> words)
 {
     bool const reveals = !words.empty() && words[0] == "--reveal";

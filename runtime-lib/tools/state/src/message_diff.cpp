@@ -136,7 +136,8 @@ Difference describe_member(LayoutDifference const& change)
                               : "is gone; old nodes will use its default");
 }
 
-// Returns whether `stored_types` of the grain has the name of a type, or of one of its fields.
+// Returns whether `stored_types` in the grain's schema lists the type, or the given field of that
+// type. The list writes names with dots, and without type arguments.
 bool lists_stored_type(json::value const& grain, std::string_view name, std::string_view field = {})
 {
     std::string entry(name.substr(0, name.find_first_of("['")));

@@ -217,6 +217,7 @@ FullNames OpenStore::type_names()
     for (Schema const& schema : schemas_) {
         names.insert(schema.name());
     }
+    // Appending the lowest character that text can hold skips all further rows of a type.
     for (std::string from = "\1";;) {
         auto const found =
             result_of<ListResult>([&](auto done) { store_->list({from, {}}, 1, done); });

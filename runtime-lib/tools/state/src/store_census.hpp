@@ -1,7 +1,6 @@
 #pragma once
-// Counts the rows of a store by their revisions and layouts, and its running workflows by where
-// they are and what they have set, and reports how an upgrade affects them. Rows are migrated
-// lazily, so any earlier release may have written them.
+// Lets `janusc schema diff --store` judge an upgrade by what a store really holds. Rows are
+// migrated lazily, so any earlier release may have written them.
 
 #include <map>
 #include <set>
@@ -26,6 +25,8 @@ struct InstancePlace {
     friend auto operator<=>(InstancePlace const&, InstancePlace const&) = default;
 };
 
+/// StoreCensus counts the rows of each grain type by their revision and layout, and the running
+/// instances of each workflow by their InstancePlace. Fill it with `add` or `add_all`.
 class StoreCensus {
 public:
     using Counts = std::map<InstancePlace, std::size_t>;
@@ -36,14 +37,16 @@ public:
     /// Takes the schemas of the new version.
     explicit StoreCensus(json::array const& newer);
 
-    /// Counts the row, whose changes must be folded, or records the schema in it.
+    /// Counts a row, to which `fold_changes` must have been applied. A row that holds a schema is
+    /// not counted, and only shows that a program with that grain type has used the store.
     void add(std::string const& type, StoreRow const& row);
-    /// Counts the rows of each type among the schemas. Throws Problem if the store has never had
-    /// one of its workflows, or if a row is damaged.
+    /// Reads and counts all rows of the grain types that `schemas` describes. Throws Problem if a
+    /// row is damaged, or if `schemas` has a workflow that no program has used with this store.
     void add_all(OpenStore& store, json::array const& schemas);
-    /// Returns the instances that are stored under any name of the type.
+    /// Returns how many running instances of the workflow are at each place.
     Counts instances_of(Schema const& workflow) const;
-    /// Returns nothing if the store has never had the type, because it may be the wrong store.
+    /// Returns how many rows of the grain type have each revision and layout. Returns nothing if
+    /// the store has never had the type, because it may then be the wrong store.
     std::optional<Forms> forms_of(Schema const& grain) const;
 
 private:

@@ -642,6 +642,8 @@ void compare_workflows(Schema const& before, Schema const& now, StoreCensus cons
     compare_stored_types(before, now, all);
     StepComparison const steps(before, now);
     Hazards hazards;
+    // The counts are the running instances that each hazard affects. With a census, a hazard that
+    // affects no instance is only a note.
     std::map<Hazard, std::size_t> counts;
     for (auto const& [instance, count] :
          census != nullptr ? census->instances_of(now) : StoreCensus::Counts()) {

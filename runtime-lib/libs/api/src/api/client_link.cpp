@@ -259,7 +259,8 @@ bool ClientLink::holds_frames()
     return !held_.empty();
 }
 
-// The held frames replace this status when they are released, so the feeds need not know of it.
+// Tells the client why its views are stale. The feeds need not learn of that, because the held
+// frames make the views live again when they are released.
 void ClientLink::report_held(ApiFailure const& reason)
 {
     LockGuard const guard(lock_);

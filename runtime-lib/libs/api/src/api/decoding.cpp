@@ -459,6 +459,8 @@ void check_arguments(ApiCase const& api_case, String const& text)
     decode_arguments(target, parse_part("the arguments", text), text.view().size());
 }
 
+// A call is identified either by Idempotency-Key, or by Janus-Client and Janus-Sequence. The digest
+// of its content later shows whether the client has reused that identity for another call.
 void decode_call_headers(HttpRequest const& request, ApiCall& call)
 {
     Option<String> const key = request.headers.get("idempotency-key");
@@ -491,6 +493,8 @@ void decode_call_headers(HttpRequest const& request, ApiCall& call)
     }
 }
 
+// A frame is an array that begins with its kind; see docs/internals/api.md. A request is `[kind,
+// id, type, key, case, arguments]`, and `[tag, count]` may follow to resume a view.
 ClientFrame decode_client_frame(String const& text)
 {
     Result<JsonValue, JsonError> const parsed = json_parse(text);

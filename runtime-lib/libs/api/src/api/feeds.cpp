@@ -272,7 +272,8 @@ private:
         bool is_live = false;           // it has had a frame since it joined or became stale
         bool is_blocked = false;        // its window was full, and no `Unblock` has come since
         String stale_reason = {};       // the last failure that it was sent, until it is live
-        // The numbers of its last refresh, and of those that a poll and a value have covered.
+        // The number of a refresh passes through these fields: the viewer has asked for it, a poll
+        // has begun since, and that poll has brought a value which the viewer has yet to be sent.
         Option<std::int64_t> refresh_wanted = {}, refresh_polled = {}, refresh_covered = {};
 
         bool is_polled() const { return caller_index >= 0; }
@@ -304,7 +305,7 @@ private:
         } else if (auto const* const refresh = std::get_if<FeedCommand::Refresh>(&command.action)) {
             viewer->second.refresh_wanted = refresh->number;
             needs_fresh_value_ = true;
-        } else if (!runtime_.should_inject(bugs::forgets_slow_viewer)) {
+        } else if (!runtime_.should_inject(bugs::forgets_slow_viewer)) { // the command is `Unblock`
             viewer->second.is_blocked = false;
             if (Deltas deltas; viewer->second.is_admitted) {
                 update(viewer->second, deltas, front_end_time());

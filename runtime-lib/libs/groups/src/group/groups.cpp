@@ -507,6 +507,7 @@ struct Relay {
     {
         if (member.state == Member::behind) {
             auto const& max = member.actor.cell->kind.load(std::memory_order_relaxed)->limits;
+            // A Level has the number of messages in its upper half, and their weight in the lower.
             if (check_capacity(member,
                                Level{std::max(max.messages / 2, 1U)} << 32 | max.weight / 2)) {
                 post_gap(member);
@@ -753,9 +754,11 @@ private:
             resume_if_agreed(home);
         });
     }
-    // A home that already runs need not wait for a node that has just become active, because that
-    // node's first announcement precedes its first publication. A delayed announcement does not
-    // count if the group has had another home since, which may have forwarded later publications.
+    // Resumes a paused home once every active node has announced that this node is the group's
+    // home. A home that already runs need not wait for a node that has just become active, because
+    // that node's first announcement precedes its first publication. A delayed announcement does
+    // not count if the group has had another home since, which may have forwarded later
+    // publications.
     void resume_if_agreed(Home& home)
     {
         auto const is_here = [&](GroupCandidates const& one) {

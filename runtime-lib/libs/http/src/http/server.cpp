@@ -274,7 +274,9 @@ private:
         }
     }
 
-    // A wrapper may have given a streamed response a body, or have turned it into an error.
+    // A wrapper may have given a streamed response a body, or have turned it into an error. The
+    // response then loses its stream, and the headers and the status that describe the stream. A
+    // small file is in `body` too, which an error must not reveal.
     static void drop_replaced_stream(HttpResponse& response)
     {
         WholeFile const* const file = response.streamed_body != nullptr

@@ -319,6 +319,7 @@ private:
             ((first & compressed_bit) && (!parameters_.compresses || is_control || continues))) {
             return "a frame has an unknown opcode or a reserved bit set";
         }
+        // A client must mask its frames, and a server must not.
         if (((second & masked_bit) != 0) == parameters_.is_client) {
             return parameters_.is_client ? "a frame from the server is masked"
                                          : "a frame from the client is not masked";

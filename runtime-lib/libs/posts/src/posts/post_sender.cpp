@@ -151,6 +151,8 @@ PostSequence::PostSequence(PostSender& sender, GrainId const& receiver)
       backoff_(min_delivery_backoff, max_delivery_backoff), task_(deliver_all())
 {}
 
+// Each iteration sends one delivery, handles its receipt, and backs off if the delivery has failed.
+// Before that, it waits for the retry time of a post that has crashed its handler.
 PolledTask<> PostSequence::deliver_all()
 {
     bool is_receiver_full = false;
@@ -460,7 +462,8 @@ void PostSender::remove_handled()
         state_.remove(number);
     }
     progress_.handled.clear();
-    // The present clock would make the deliveries of other senders stale that are under way.
+    // A report has the clock of the last write. With the present clock, the receiver would raise
+    // its floor so far that it refuses the deliveries which other senders have under way.
     for (Reply<PostNumber>& report : progress_.reports) {
         EarlyEffects const planted(grain_.runtime(), bugs::reports_outbox_early);
         report.send(state_.written_clock());
@@ -485,9 +488,10 @@ bool PostSender::only_awaits_cleaning() const
            stored.outbox.len() == std::ssize(progress_.handled);
 }
 
-// A grain that seldom posts waits only for the next tick, because it meanwhile stays in memory and
-// keeps its marks in the rows of its receivers. It does not wait at all on a busy node, whose
-// writes share their transactions anyway, or if the scan for due rows may be waiting for its row.
+// Removes the handled posts from the outbox, or sets the timer for that. A grain that seldom posts
+// waits only for the next tick, because it meanwhile stays in memory and keeps its marks in the
+// rows of its receivers. It does not wait at all on a busy node, whose writes share their
+// transactions anyway, or if the scan for due rows may be waiting for its row.
 void PostSender::clean_up_if_due()
 {
     StoredPosts const& stored = state_.stored();

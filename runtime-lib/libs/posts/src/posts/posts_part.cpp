@@ -39,14 +39,15 @@ namespace {
 
 // A cell that leaves messages in its mailbox is not woken by new ones, so it must look for them.
 constexpr Duration full_mailbox_poll_interval = milliseconds(50);
-// A slow receiver looks like a cycle. The time doubles with each stall that was not worth
-// resolving, so that such an outbox grows only with the logarithm of the time.
+// Deliveries count as stalled after this time without a receipt. A slow receiver looks like a cycle
+// of full outboxes, so the time doubles after each stall whose resolution has not shortened the
+// outbox. Such an outbox thus grows only with the logarithm of the time.
 constexpr Duration min_stall_time = milliseconds(100);
 constexpr Duration max_stall_time = days(1);
 // This many messages pass after a stall if the last attempt has not helped.
 constexpr std::uint32_t small_allowance = 16;
-// The asks of posts' handlers may take the outbox to this multiple of its limits. It is generous
-// because each of them takes the sends before it along.
+// An ask from the handler of a post is admitted until the outbox has reached this multiple of its
+// limits. The factor is generous, because the sends before such an ask must be admitted too.
 constexpr std::int64_t reserve_factor = 16;
 // These stop an endless loop before it uses up the node's memory.
 constexpr std::int64_t max_pending_posts = 1'000'000;
@@ -157,7 +158,8 @@ private:
                !state_.is_full(grain_.type(), reserve_factor);
     }
 
-    // An ask must not overtake the send that is held, so it either fails or takes the send along.
+    // An ask must not overtake the send that is held. It therefore either fails, or is admitted
+    // together with all messages before it.
     void serve_asks_behind_send()
     {
         std::uint32_t position = 0;
@@ -178,6 +180,8 @@ private:
         });
     }
 
+    // Lets messages pass if the mailbox is more than half full and no post has been acknowledged
+    // for the stall time.
     void resolve_stall()
     {
         // Only a full outbox holds messages back, and so may have to exceed its limit.
@@ -472,8 +476,8 @@ private:
         return field != nullptr && field->is_pruning_requested;
     }
 
-    // A grain with another mode has its outbox from another version. Each change of the outbox is
-    // then saved at once.
+    // A grain without `Persist::turn` can have an outbox only because another version has left one.
+    // It sends only between handlers, and saves each change of the outbox at once.
     bool may_send() const
     {
         return grain_.type().persist == Persist::turn ||

@@ -209,7 +209,7 @@ SqlError postgresql_refusal(PostgresError const& error, List<SqlValue> const& pa
 {
     std::string const& code = error.sqlstate();
     if (auto const parts = String(error.what()).split_once(wrong_parameter_prefix);
-        parts && code == "42704") {
+        parts && code == "42704") { // undefined_object
         std::string_view const rest = std::get<1>(*parts).view();
         std::int64_t number = 0;
         char const* const end = std::from_chars(rest.data(), rest.data() + rest.size(), number).ptr;
@@ -231,13 +231,13 @@ SqlError postgresql_refusal(PostgresError const& error, List<SqlValue> const& pa
     }
     String const message =
         fmt::format("{} (SQLSTATE {})", message_without_values(error, parameters), code);
-    if (code == "23505") {
+    if (code == "23505") { // unique_violation
         return {SqlError::Duplicate{message, code, error.constraint()}};
     }
-    if (code.starts_with("23")) {
+    if (code.starts_with("23")) { // any other integrity constraint
         return {SqlError::Constraint{message, code, error.constraint()}};
     }
-    if (code == "57014") {
+    if (code == "57014") { // query_canceled
         return {SqlError::Timeout{message, code}};
     }
     if (error.kind() == PostgresError::Kind::locked) {
@@ -347,6 +347,7 @@ std::optional<SqlValue::Elements> parse_postgresql_array(std::uint32_t type, std
         return std::nullopt;
     }
     SqlValue::Elements elements;
+    // Commas separate the elements. An element may be quoted, and a backslash escapes a character.
     for (std::size_t at = 1; at + 1 < text.size(); ++at) {
         std::string element;
         bool const is_quoted = text[at] == '"';

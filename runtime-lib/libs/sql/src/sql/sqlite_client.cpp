@@ -448,7 +448,7 @@ private:
     {
         int const code = sqlite3_extended_errcode(handle());
         String const message = sqlite3_errmsg(handle());
-        switch (code & 0xFF) {
+        switch (code & 0xFF) { // the low byte of an extended code is its primary code
         case SQLITE_CONSTRAINT:
             return sqlite_violation(handle());
         case SQLITE_AUTH:

@@ -35,6 +35,8 @@ struct SqliteToken {
     std::string_view text; // a part of the statement
 };
 
+// Returns the length of the first token of a text that is not empty. A doubled quote does not end a
+// quoted token, and every byte outside of ASCII counts as a letter.
 std::size_t sqlite_token_length(std::string_view code)
 {
     if (std::string_view("'\"`[").find(code[0]) != code.npos) {

@@ -47,8 +47,9 @@ Turn Flusher::work()
     constexpr std::int64_t max_delay_ns = 4'000'000; // while actors keep sending
     bool const is_active = has_more_.exchange(false, std::memory_order_relaxed);
     std::int64_t const now = clock();
-    // Write eight outboxes per turn, and then only those that are badly overdue, so that other
-    // actors can run without delaying the writes for too long.
+    // Write eight outboxes per turn, and then only the outboxes that have waited for three times
+    // the usual delay, so that other actors can run without delaying the writes for too long. An
+    // outbox waits for that usual delay only while actors keep sending.
     for (int written = 0; auto const outbox = dequeue(now - (written >= 8 ? 3 * max_delay_ns
                                                              : is_active  ? max_delay_ns
                                                                           : 0));

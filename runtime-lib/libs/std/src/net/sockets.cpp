@@ -159,6 +159,7 @@ public:
                (stage_ == Stage::lingering && is_at_end_ && connection_->stream().unsent() == 0);
     }
 
+    // Reads input, writes the outbox, and moves to the next Stage if the present one is over.
     Turn work() override
     {
         if (has_owner_failed()) {
@@ -234,6 +235,8 @@ private:
                (stage_ != Stage::open || !window_->is_full());
     }
 
+    // Passes the input to the framing, one message at a time, until the window is full. Once the
+    // socket is no longer open, the input is discarded.
     void read()
     {
         for (int steps = max_read_steps; steps > 0 && can_read(); --steps) {
@@ -460,6 +463,8 @@ Task<NetSocket> open_socket(std::shared_ptr<Connection> connection,
     Address owner;
     AtExit const hand_over(nullptr, [&](void*) {
         // An actor that was spawned for one client must stop with the socket, or it would leak.
+        // Such an actor has a later number than the socket; the subtraction allows for a
+        // wrap-around.
         bool const is_new = owner.cell != nullptr && !owner.is_grain() &&
                             owner.cell->owner == Owner::none &&
                             static_cast<std::int32_t>(owner.number - own.number) > 0;

@@ -81,7 +81,8 @@ public:
     }
 
 private:
-    // Returns whether an empty match touches the previous match, or divides a character.
+    // Returns whether an empty match touches the previous match, or divides a character. In UTF-8,
+    // the later bytes of a character have the form 10xxxxxx.
     bool skips_empty_match_at(std::size_t at) const
     {
         return (has_matched_ && at == end_) ||

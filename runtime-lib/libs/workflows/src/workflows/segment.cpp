@@ -112,7 +112,9 @@ bool Segment::has_value(String const& name) const
     return stored().variables.contains(name) && !stored().foreign.contains(name);
 }
 
-// A variable that is not in scope at the first step has been declared since.
+// Throws WorkflowStuck if the instance lacks a variable that a step or a deferred block needs. An
+// optional variable that it lacks becomes null, or gets back the value that was set aside. Only the
+// variables in scope at `step_` are checked, because this segment has declared the others itself.
 template <class Place> void Segment::require_variables(Place const& place)
 {
     auto const is_missing = [&](std::string_view name) {
@@ -264,6 +266,7 @@ std::size_t Segment::choose_position()
     restarts_ = step_->kind == StepKind::run ? is_probe()
                                              : step_->can_restart() && repeats_step && !is_probe();
     proof_ = prove_continuation(before_.step.hashes, hashes_at(*step_), restarts_);
+    // `workflow_position` describes how the positions are numbered.
     auto const& steps = type_.table.steps;
     auto const earlier =
         restarts_ ? std::count_if(steps.begin(), step_, std::mem_fn(&WorkflowStep::can_restart))

@@ -38,6 +38,7 @@ struct CodeHashes {
         if (is_registered) {
             after = after * odd_factor + hash;
         }
+        // A run of this version registers exactly the pending blocks that are not retired.
         if (is_registered == is_retired) {
             before = 0;
         }

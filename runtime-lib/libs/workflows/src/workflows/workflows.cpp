@@ -98,7 +98,8 @@ public:
         return are_taken() || (!has_message(grain_.cell()) && taken_messages_of(grain_) == taken);
     }
 
-    // Returns true if they have left the mailbox. No further request may then be taken from it.
+    // Returns true if the noted messages have left the mailbox. No further request may then be
+    // taken from the mailbox before the timeout.
     bool are_taken() const { return taken_messages_of(grain_) - first_ >= count_; }
 
 private:
@@ -300,6 +301,9 @@ public:
 
     void on_leave() override { attempt_.reset(); }
 
+    // Between turns, makes the transitions that run no code of the program, so that the next commit
+    // stores them: it handles commands, resumes a paused workflow, counts an attempt that has its
+    // permit, and passes on the result.
     void before_commit() override
     {
         if (!active_) {
@@ -353,8 +357,9 @@ public:
                try_prepare_segment();
     }
 
-    // All earlier changes are part of a commit by now, so an outcome and its segment share the
-    // next.
+    // Takes the outcome of the present step, and asks for a turn if a segment or a probe can run.
+    // Otherwise it sets the timer for the step. All earlier changes are part of a commit by now, so
+    // an outcome and its segment share the next commit.
     Step next_step(bool is_committing) override
     {
         if (!active_ || !is_between_turns()) {
@@ -638,8 +643,8 @@ private:
         if (stored().is_at(StepKind::sleep, StepPhase::waiting) && workflow.is_due()) {
             workflow.end_step({});
         }
-        // A `Join` that is still in the outbox may have been handled before, and then tells
-        // nothing.
+        // The child may have handled a `Join` that is still in the outbox, and would not notice its
+        // next delivery. The repetition therefore waits until that post has left the outbox.
         bool const repeats_join =
             active_->repeats_join && !workflow.has_pending_call() && !workflow.has_full_outbox();
         active_->repeats_join &= !repeats_join;

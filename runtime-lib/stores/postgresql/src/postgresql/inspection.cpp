@@ -29,7 +29,7 @@ constexpr Duration check_timeout = seconds(3'600);
 
 using TablesVisitor = std::function<void(Pipeline&, Tables)>;
 
-// Runs `select` through a cursor, and calls `visit` with each page and each row number in it.
+// Runs `select` through a cursor. Calls `visit` for each row, with its page and its number there.
 void for_each_result(Pipeline& server, Tables tables, std::string const& select,
                      std::function<void(Pipeline::Rows const&, int)> const& visit)
 {

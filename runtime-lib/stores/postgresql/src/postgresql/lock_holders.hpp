@@ -47,8 +47,8 @@ void terminate_session(Pipeline& server, LockHolder const& holder);
 /// Returns a sentence that names the holder and says what to do about it.
 std::string advice_on(LockHolder const& holder);
 
-/// Observes the holders twice, if there are any, and returns the advice on those that last. It ends
-/// no session. Throws PostgresError.
+/// Observes the holders of locks twice, if there are any, and returns advice for each holder that
+/// is seen both times. It ends no session. Throws PostgresError.
 std::vector<std::string> describe_lasting_holders(Pipeline& server);
 
 } // namespace janus::detail

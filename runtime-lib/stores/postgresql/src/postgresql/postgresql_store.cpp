@@ -314,6 +314,8 @@ private:
             server.queue_prepared("is_synchronous", {});
             all.push_back(server.run().back());
         }
+        // The result of the replacement follows that of the heartbeat, and with version 0 also that
+        // of the INSERT in `queue_replacement`.
         std::size_t const replacement = request.version == 0 ? 2 : 1;
         TableResult result{.was_replaced =
                                !request.document.empty() && all[replacement].count() == 1,
@@ -466,6 +468,7 @@ public:
     std::vector<StoredType> types(StoreUser const&) override
     {
         std::vector<StoredType> found;
+        // Appending the lowest character that text can hold skips all further rows of a type.
         for (std::string from = "\1";; from = found.back().name + '\1') {
             auto const listed = std::make_shared<std::promise<ListResult>>();
             list({from, {}}, 1, [listed](ListResult page) { listed->set_value(std::move(page)); });

@@ -397,9 +397,13 @@ bool GrainRows::try_fast_write(StoreWrite const& write, std::uint64_t owner, boo
         for_row(write.key, "SELECT rowid FROM grains WHERE type = ?1 AND key = ?2");
     std::int64_t const found = find.step() ? find.number(0) : 0;
     find.reset();
+    // A second attempt can succeed only if the cached id was wrong.
     return std::exchange(row_id, found) != found && update();
 }
 
+// First writes the row, on the fast path if possible, which also checks for a conflict. Then it
+// updates the pieces. An append extends the last piece or adds one, after moving the bytes of the
+// row into a first piece. A snapshot drops all pieces, and becomes a piece itself if it is large.
 CommitResult GrainRows::write(StoreWrite const& write, std::uint64_t owner)
 {
     bool const first = write.expect_etag == 0;

@@ -22,7 +22,7 @@ namespace {
 // `handle` is null if opening the connection ran out of memory, or was not attempted.
 SqliteError error_of(sqlite3* handle, int extended_code)
 {
-    int const code = extended_code & 0xFF;
+    int const code = extended_code & 0xFF; // the low byte is the primary code
     if (handle == nullptr) {
         return SqliteError(code, sqlite3_errstr(code));
     }

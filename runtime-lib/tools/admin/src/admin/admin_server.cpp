@@ -174,6 +174,7 @@ public:
         Duration const now = milliseconds(runtime_.elapsed_milliseconds());
         if (!runtime_.is_stopping() && !is_waiting_->exchange(true)) {
             waiting_since_ = now;
+            // The program does not wait for a background actor, so a probe cannot keep it running.
             start_function(runtime_, trial_turn(is_waiting_), /*is_background=*/true);
         }
         bool const is_stuck = *is_waiting_ && now - waiting_since_ >= max_wait;

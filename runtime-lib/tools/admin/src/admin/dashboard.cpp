@@ -239,7 +239,7 @@ Task<> migrate_to_member(Inspector& inspector, StoreKey grain, std::string node)
 
 enum class Repair : std::uint8_t { retry, drop };
 
-// Has the sender post one of its dead letters again, or delete it. This activates the sender.
+// Makes the sender retry or drop the dead letter with this number. This activates the sender.
 Task<> repair_dead_letter(Inspector& inspector, StoreKey sender, std::int64_t number, Repair repair)
 {
     ObservedNode const& here = inspector.node();

@@ -48,8 +48,9 @@ struct NodeReply {
 /// The calls of one request, by node.
 using Inspection = std::map<NodeId, Completion<Result<InspectionFrame>>>;
 
-/// Yields the replies once all calls have ended, or those that there are after `timeout`. The time
-/// is measured on the caller's node, because no call ends while the observed node is stuck.
+/// Yields the replies once all calls have ended, or after `timeout` the replies that have arrived.
+/// The time is measured on the caller's node, because no call ends while the observed node is
+/// stuck.
 Task<std::vector<NodeReply>> replies_to(Inspection inspection, Duration timeout);
 
 // Inspector asks members about themselves over the cluster's links, and replies when another member

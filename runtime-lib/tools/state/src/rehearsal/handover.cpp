@@ -155,7 +155,7 @@ private:
         return true;
     }
 
-    // Equal C++ objects need not have equal archives.
+    // The member `archive` is skipped, because equal C++ objects need not have equal archives.
     void compare_members(ValuePlace const& outer, Type type, json::object const& before,
                          json::object const& after)
     {
@@ -367,8 +367,9 @@ private:
         return defects;
     }
 
-    // Lets `from` load the rows as `to` has encoded them. It has already loaded those that are
-    // unchanged, and most releases change only a few types.
+    // Lets the version `from` load the rows as the version `to` has encoded them. Unchanged rows
+    // keep their result in `before_`, which saves time because most releases change only a few
+    // types.
     StepResult load_again(Snapshot written) const
     {
         LoadedGrains unchanged;
@@ -390,6 +391,9 @@ private:
         return result;
     }
 
+    // Both versions load the snapshot, and `from` then loads what `to` has written. A difference in
+    // the first comparison is a defect of this handover, and one in the second a defect of the way
+    // back.
     void check_loading()
     {
         StepResult control = from.run({Step::load, seed}, snapshot);

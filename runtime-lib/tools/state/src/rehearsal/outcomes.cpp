@@ -1,5 +1,5 @@
-// Hands the workflows of the tests over at each of their steps, and reports those that then do what
-// neither version does alone.
+// Stops each workflow of the tests at each of its steps, and lets the other version continue it.
+// Reports a workflow that then does what neither version does alone.
 
 #include <algorithm>
 #include <array>
@@ -89,6 +89,8 @@ struct TracePair {
         return count;
     }
 
+    // The runs match fully if they have the same actions and end in the same way. They match partly
+    // if one of them has stopped early for a reason that the handover has not caused.
     TraceMatch match() const
     {
         if (equal_actions() < shorter_length()) {
@@ -478,7 +480,9 @@ private:
         }
     }
 
-    // Instances are alike if they take the same steps as each other, in both versions.
+    // Chooses the first few visits of each step and its last visit, for a few instances of each
+    // group that takes the same steps in both versions. A rollback needs a step that the old
+    // version has.
     static std::vector<HandoverPoint> choose_points(Scenario& scenario, Version const& from,
                                                     Version const& to)
     {

@@ -461,6 +461,7 @@ std::vector<std::string> with_full_names(std::vector<std::string> places, json::
 // One rehearsal, which compares the schemas and hands over a store and the tests.
 class Rehearsal {
 public:
+    // The words begin with FOLDER PROGRAM SCHEMAS for the old version, and then for the new one.
     explicit Rehearsal(std::span<std::string const> words)
         : plan_(read_plan(words.subspan(6))),
           old_{/*is_new=*/false, words[0], words[1], plan_.program_arguments},
@@ -536,6 +537,8 @@ private:
         }
     }
 
+    // Checks that the real store belongs to this program, and hands it over and back. Then it
+    // counts the rows for the comparison of the schemas.
     void rehearse_store(Snapshot const& snapshot)
     {
         std::set<std::string> own;

@@ -29,8 +29,9 @@ namespace janus::detail {
 
 namespace {
 
-// Lets the grain's code run between two turns. An arm may promise that it changes nothing, which
-// must not be taken for a promise of the turn whose commit follows. Its reply must not be held.
+// Lets the grain's code run between two turns. That code may promise that it changes nothing, so
+// the destructor restores the promise of the turn whose commit follows. Replies leave at once,
+// instead of waiting for that commit.
 class OutsideTurn {
 public:
     explicit OutsideTurn(GrainState& state) : state_(state), was_untouched_(state.is_untouched()) {}
@@ -369,9 +370,9 @@ public:
 
     void fail(AskError const& error) override { call_.reply.fail(error); }
 
-    // Implements `PartKind::try_deny`. A call that may have run is not denied, because a denial
-    // says that it has had no effect. It needs no hook either, and its caller may have lost its
-    // permission.
+    // Implements `PartKind::try_deny`. A call that may have run gets its recorded outcome without
+    // the hook, because a denial would claim that it has had no effect, and its caller may have
+    // lost the permission since.
     bool try_deny()
     {
         Envelope* const message = load();

@@ -200,10 +200,13 @@ private:
                 kept_.splice(kept_.end(), due_, poll);
             }
         }
+        // A sweep follows only after the list has doubled, so that it takes amortised constant
+        // time.
         if (kept_.size() > next_sweep_) {
             kept_.remove_if(std::mem_fn(&AcceptedPoll::is_abandoned));
             next_sweep_ = 2 * kept_.size() + 16;
         }
+        // A poll that has been kept for `max_wait` gets a reply although nothing has changed.
         while (!kept_.empty() && kept_.front().kept_until <= now) {
             due_.splice(due_.end(), kept_, kept_.begin());
         }

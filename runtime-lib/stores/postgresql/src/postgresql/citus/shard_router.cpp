@@ -554,6 +554,7 @@ void ShardRouter::end_move_if_idle(std::size_t index)
     }
 }
 
+// The upper half is the worker's group, so that the number also changes when the shard moves.
 std::uint64_t ShardRouter::interruptions(std::size_t shard)
 {
     LockGuard const guard(lock_);

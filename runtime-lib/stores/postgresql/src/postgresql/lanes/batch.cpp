@@ -164,6 +164,8 @@ void Batch::queue_each_type()
     tables_ = all_types_;
 }
 
+// Sorts the gathered requests, which have one type and distinct keys, into groups that each share a
+// statement. The reads follow the claims and loads, so that they return the new owners.
 void Batch::queue_gathered()
 {
     Group new_rows, claims, loads, reads, snapshots, changes, edits, scheduling;

@@ -116,7 +116,9 @@ void MainLane::watch_clock(NodeClock& clock)
     }
 }
 
-// A tool has no watch, and a member of a cluster stays on a timeline.
+// The proof shows that the server is still the primary. A tool, which has no `watch_log`, reads
+// without it. A member of a cluster, which has a `wanted_timeline`, needs none, because its
+// heartbeats show the same.
 bool MainLane::needs_proof() const
 {
     return proof_.is_possible() && context_.watch_log != nullptr && context_.wanted_timeline == 0;
