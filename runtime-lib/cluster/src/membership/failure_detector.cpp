@@ -206,6 +206,7 @@ void FailureDetector::tick()
         if (std::min(silence_of(contact), now() - contact.dialled_at) > grant_duration) {
             contact.connection->close();
         }
+        // A member whose grant or confirmation is missing is probed again as soon as it replies.
         bool const needs_reply = contact.received_grant_until < now() ||
                                  (!is_active && now() - contact.confirmed_at >= reply_lifetime);
         bool const must_announce = has_new_view && is_announcer;

@@ -35,7 +35,8 @@ constexpr Duration max_contact_age_for_vote = seconds(2);
 // applies again after one to three times `min_join_backoff`.
 constexpr Duration confirmation_timeout = seconds(10);
 constexpr Duration min_join_backoff = seconds(5);
-// Such a node also waits this long after the attempt of any other, so that a new node goes first.
+// A node that has withdrawn also waits this long after the attempt of any other node, so that a new
+// node goes first.
 constexpr Duration head_start_of_new_nodes = joining_heartbeat_interval * 3;
 
 // A heartbeat that a synchronous standby has confirmed allows queries for this long. The time
@@ -210,7 +211,7 @@ public:
         context_.store.lossy_timeline = table_.view().settings.lossy_timeline;
     }
 
-    // Returns whether a failover since then may have lost commits.
+    // Returns whether a failover since `begin_serving` may have lost commits.
     bool must_drop_grains() const noexcept { return grains_ == Grains::outdated; }
     // Call it when this node has a new member id, under which no former grain can write.
     void forget_grains() noexcept { grains_ = Grains::none; }
@@ -290,7 +291,7 @@ private:
     bool is_timeline_reused_ = false; // the store has returned to an earlier timeline
     bool has_stale_adoption_ = false; // the table's adoption may date from that earlier time
     BootTime may_adopt_at_ = BootTime::forever();
-    BootTime awaits_members_until_; // the end of the former timeline's query leases, until then
+    BootTime awaits_members_until_; // the end of the former timeline's query leases, or `never`
 
     Grains grains_ = Grains::none;
     std::uint64_t judged_timeline_ = 0;

@@ -189,8 +189,9 @@ private:
     void invalidate_view(LogLevel level, std::string_view why);
     template <class Call> void notify_listeners(Call const& call);
 
-    // -- For the FailureDetector, which must not be destroyed in these calls Returns the store
-    // timeline that the view belongs to.
+    // -- For the FailureDetector, which must not be destroyed in these calls
+
+    // Returns the store timeline that the view belongs to.
     std::uint64_t timeline_of_view() const;
     // Returns whether a heartbeat has just succeeded.
     bool reaches_store() const;

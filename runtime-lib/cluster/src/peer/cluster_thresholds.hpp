@@ -44,7 +44,8 @@ struct ClusterThresholds {
     /// As many sessions are maintained at once as can share one transaction of the store. The limit
     /// keeps the loss of a node from overloading the store and the remaining nodes.
     static constexpr Threshold max_maintained_sessions{256, 1, Threshold::pacing};
-    /// This bounds the work of each call in an outage.
+    /// In an outage of the store, one attempt to start maintenance postpones at most this many
+    /// sessions, which bounds its work.
     static constexpr Threshold max_postponed_sessions{32, 1, Threshold::pacing};
 };
 

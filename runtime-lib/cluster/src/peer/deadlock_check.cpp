@@ -109,6 +109,8 @@ void import_callers(ReplySlot& request, List<ChainedCaller> const& callers,
 {
     auto const own_call = std::ranges::find(calls, &request, &ValueReader::Call::slot);
     JANUS_ASSERT(request.parent == nullptr && own_call != calls.end());
+    // Count the callers on other nodes, up to the first caller on this node. From there on, the
+    // chain continues with this node's real slots.
     std::int64_t count = 0;
     for (; count < std::min(callers.len(), max_chain_length); ++count) {
         if (callers[count].actor.node == context.self) {

@@ -78,8 +78,8 @@ private:
         std::uint64_t round_end = 0;
         std::uint64_t last_acked = 0;
         Duration last_progress{};
-        bool is_stalled =
-            false; // no byte had been acknowledged for half a second at the last update
+        // At the last update, no byte had been acknowledged for half a second.
+        bool is_stalled = false;
     };
 
     bool can_send() const noexcept { return link_.stream() != nullptr && !load_.is_stalled; }

@@ -23,7 +23,8 @@ constexpr std::int64_t max_members_per_trial = 4;
 // A grain has one failed trial in this time. Recovered grains also count for this long after the
 // last proof, because there may be no active one with which to probe.
 constexpr Duration trial_memory = minutes(1);
-// A trial of a slow activation is kept beyond that time, so that the node learns its duration.
+// Up to this many trials of slow activations are kept beyond `trial_memory`, so that the node
+// learns how long they take elsewhere.
 constexpr std::size_t max_kept_trials = 256;
 // A type may have 64 failed trials at once, and then one each second.
 constexpr Duration trial_cost = seconds(1);
@@ -176,6 +177,7 @@ void ActivationTrials::advance(Placement& placement)
         LockGuard const guard(lock_);
         bool has_recovered = false;
         for (auto& [name, record] : records_) {
+            // Forget what is outdated.
             std::erase_if(record.trials, [&](auto const& trial) {
                 bool const is_kept = trial.second.waited && record.trials.size() <= max_kept_trials;
                 return !is_kept && now >= trial.second.failed_at + trial_memory;
@@ -183,11 +185,13 @@ void ActivationTrials::advance(Placement& placement)
             if (now >= record.last_proof_at + trial_memory) {
                 record.recovered.clear();
             }
+            // The recovered grains take turns as the probe.
             if (record.recovered.size() >= min_recovered && now >= record.next_probe_at) {
                 record.next_probe_at = now + recovered_probe_interval;
                 std::ranges::rotate(record.recovered, record.recovered.begin() + 1);
                 probes.emplace_back(record.type, record.recovered.back().key);
             }
+            // Log when the type begins or ceases to fail.
             if (std::exchange(record.is_logged, record.is_failing()) != record.is_failing()) {
                 runtime.log().write(record.is_logged ? LogLevel::error : LogLevel::warning,
                                     record.is_logged
@@ -198,6 +202,7 @@ void ActivationTrials::advance(Placement& placement)
         }
         has_recovered_.store(has_recovered, std::memory_order_relaxed);
     }
+    // A probe asks the grain's host to migrate the grain back to this node.
     if (placement.lease.is_held() && !placement.is_draining && !placement.host.is_stopping()) {
         for (auto const& [type, key] : probes) {
             placement.host.tell(placement.host.find(*type, key), {.kind = GrainControl::migrate,

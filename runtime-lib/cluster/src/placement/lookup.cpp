@@ -109,7 +109,8 @@ PolledTask<Location> Lookup::run(NodeId hint)
     co_return Unlocated{};
 }
 
-// A subscriber is urgent, because its own node has admitted the work and has begun it.
+// Returns whether the lookup holds a permit for the store. A subscriber is urgent, because its own
+// node has admitted the work and has begun it.
 bool Lookup::try_acquire_permit()
 {
     return pass_store_gate(context_.grain, permit_, context_.has_pending_subscribers());

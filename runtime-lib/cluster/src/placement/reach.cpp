@@ -199,6 +199,8 @@ void ReachMonitor::compare(Part& part, MembershipView const& view)
         is_confirmed ? std::optional(part.outdone_since.value_or(now())) : std::nullopt;
 }
 
+// Builds this node's report, one shard at a time. A shard is confirmed if another member has a gap
+// in it, and this node's proofs for all such contested parts are recent.
 ReachReport ReachMonitor::summarise() const
 {
     ReachReport report;
@@ -223,6 +225,7 @@ ReachReport ReachMonitor::summarise() const
             report.confirmed.push(gap.shard);
         }
         if (static_cast<std::size_t>(gap.types.len()) == type_count_) {
+            // A gap that lists no types covers all types.
             report.gaps.push({.shard = gap.shard});
         } else if (!gap.types.is_empty()) {
             report.gaps.push(std::move(gap));
@@ -263,6 +266,8 @@ void ReachMonitor::log_readiness(bool is_active)
     }
 }
 
+// Computes this node's report and its readiness, and gives the placement a new ReachTable if any
+// report has changed.
 void ReachMonitor::publish()
 {
     auto const view = placement_.membership();
@@ -295,6 +300,7 @@ void ReachMonitor::publish()
         table->reports = others_;
         table->reports[self_] = own_;
         for (auto const& [id, report] : table->reports) {
+            // See `ReachTable::lagging`.
             if (report.is_unfit || (id == self_ ? is_outdone : report.lacks_more_than(own_))) {
                 table->lagging.insert(id);
             }

@@ -672,12 +672,14 @@ bool Route::try_give_up_row(bool row_stays)
         return false;
     }
     if (Hosting* const here = hosting(); here != nullptr && row_stays) {
+        // Only the bytes change, so the next activation just has to read them again.
         here->forget_row();
     } else if (here != nullptr) {
         if (context_.now() < context_.retain_until || here->has_watchers() ||
             !context_.receivers.are_reached()) {
             return false;
         }
+        // The subscribers must release the grain first, so only a later call can succeed.
         if (here->has_subscribers()) {
             here->revoke_subscriptions();
             return false;

@@ -344,7 +344,8 @@ private:
             Countdown const pause = countdown(RouteContext::poll_interval);
             co_await until_end_of(pause);
         }
-        // The next sample of a grain that has stayed corrects this.
+        // The history assumes that all these grains have left. If one has stayed, its next sample
+        // corrects that.
         update_history();
         for (Address const grain : grains) {
             history_.set_host(grain, exchange_.node);

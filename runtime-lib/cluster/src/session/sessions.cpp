@@ -105,10 +105,9 @@ public:
             return false;
         }
         end_user();
-        service_.copies().remove_if(key_, [this](SessionCopy& copy) {
+        service_.copies().for_each(key_, [this](SessionCopy& copy) {
             copy.used_at = service_.now();
             copy.not_checked_before = copy.used_at + session_takeover_time;
-            return false;
         });
         return true;
     }
@@ -542,6 +541,8 @@ private:
         return awaits_another || may_rejoin(location.primary) || may_rejoin(location.backup);
     }
 
+    // Returns whether a lost holder of a copy may still come back under a new id. One that has
+    // announced this, and has no successor at its address yet, is awaited for longer.
     bool may_rejoin(NodeId node) const
     {
         Member const* const member = service_.membership().find(node);

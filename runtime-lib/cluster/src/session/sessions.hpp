@@ -103,7 +103,17 @@ public:
         }
         return nullptr;
     }
-    /// Deletes the session's copies for which `is_removed` returns true. It may change the others.
+    /// Calls `visit` for each copy of the session.
+    template <class Visit> void for_each(std::string_view key, Visit visit)
+    {
+        if (auto const found = copies_.find(key); found != copies_.end()) {
+            for (SessionCopy& copy : found->second) {
+                visit(copy);
+            }
+        }
+    }
+
+    /// Deletes the session's copies for which `is_removed` returns true.
     template <class Predicate> void remove_if(std::string_view key, Predicate is_removed)
     {
         auto const found = copies_.find(key);

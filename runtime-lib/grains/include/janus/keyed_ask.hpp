@@ -18,11 +18,13 @@ namespace detail {
 // Encodes the message and frees its envelope at once. The task yields the encoded reply.
 JANUS_NEEDS_GRAINS Task<Result<Bytes>> call_with_key(Address grain, Envelope* message, String key,
                                                      Duration timeout);
-// Does the same for a thread that runs no actor. Ending the request ends the repetitions.
+// Works like `call_with_key` for a thread that runs no actor. Ending the request ends the
+// repetitions.
 JANUS_NEEDS_GRAINS void post_call_with_key(std::shared_ptr<RequestFor<Bytes>> const& request,
                                            Address grain, Envelope* message, String key,
                                            Duration timeout);
-// A browser gets only the fields that this version knows, whatever the others hold.
+// Says who gets a stored reply. For a browser, the fields that this version does not know are
+// skipped.
 enum class ReplyFor : bool { program, browser };
 // Returns the caller's error if the bytes are not a value of that type.
 Option<AskError> load_reply(std::string_view bytes, void* value, WireType const& type,

@@ -32,14 +32,16 @@ void refuse_asks_if(Cell& cell, AskError const& error,
 /// Fails the first message, which must be an ask, without waiting for a commit.
 void refuse_first_ask(Cell& cell, AskError const& error);
 /// Returns true if an inactive grain has a message for which it must be activated. A request with
-/// the role `query` activates no grain. If one comes first, all of them fail with `ActorDead`.
+/// `RequestRole::query` activates no grain, so if such a request is the first message, all such
+/// requests fail with `ActorDead`.
 bool refuse_queries_and_find_message(Cell& cell);
 
 /// Turns the sends in the mailbox into dead letters, except those of timers.
 void drop_all_sends(GrainContext const& grain, AskError const& error);
 
 /// Examines the new messages of a grain that is retrying a request to the store. New asks fail with
-/// `StorageFailed` if `is_store_away`. Otherwise they stay, and later calls leave them alone.
+/// `StorageFailed` if `is_store_away`; see `StoreOutage::is_away`. Otherwise the asks stay in the
+/// mailbox, and later calls no longer count them as new.
 void admit_while_stalled(Cell& cell, bool is_store_away);
 
 /// Refuses the new asks whose handlers may write, if the store is away for writing.

@@ -121,10 +121,13 @@ Task<> wait_for_due_batch(GrainHost& host, Address last)
     for (Duration stalled; stalled < max_time_without_progress && !host.is_stopping();) {
         bool const is_away = host.outage().is_away(StoreAccess::write, shard);
         Duration const now = nanoseconds(host.runtime().elapsed_nanoseconds());
-        if (shard_count > 1 &&
-            (is_away || gate.load().stalled_time(now) >= max_time_without_progress)) {
+        bool const delays_other_shards =
+            shard_count > 1 &&
+            (is_away || gate.load().stalled_time(now) >= max_time_without_progress);
+        if (delays_other_shards) {
             break;
         }
+        // At most one batch is left of the requests that were in line, or of all requests.
         if (!is_away && (completed + batch >= end || requests_in_line(gate) <= batch)) {
             break;
         }
@@ -517,6 +520,7 @@ private:
         if (!recent_.cursor.is_at_start()) {
             co_return;
         }
+        // A pass has ended. If it has met many dormant rows, its due times join the backlog.
         if (Pass const pass = std::exchange(recent_, {});
             pass.dormant_rows >= GrainThresholds::min_dormant_rows()) {
             if (!backlog_) {

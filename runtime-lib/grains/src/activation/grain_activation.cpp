@@ -167,6 +167,7 @@ GrainActivation::Step GrainActivation::try_activate()
     if (route() != nullptr) {
         place = route()->locate(is_activation_requested_);
     } else if (handover_) {
+        // The grain stays inactive while a tool has its row. A request that is late is dropped.
         if ((handover_->has_begun() || !handover_->is_late()) && !handover_->poll()) {
             place = GrainRoute::Place::unknown;
         } else {
@@ -231,7 +232,6 @@ GrainActivation::Step GrainActivation::begin_incarnation()
     if (host().is_stopping()) {
         leave();
     }
-    // The gate may refuse or drop the messages for which the grain is needed.
     auto const is_needed = [this] {
         return refuse_queries_and_find_message(cell()) || is_activation_requested_ ||
                (alarm_ && alarm_->has_fired());
@@ -242,9 +242,12 @@ GrainActivation::Step GrainActivation::begin_incarnation()
     // A grain keeps its store permit while it waits for memory. Other grains then queue at the
     // gate, which pauses their senders.
     bool const lacks_memory = hold_back_for_memory(*this);
-    if (is_needed() && ((reads_row() && !pass_store_gate(*this, store_permit_)) || lacks_memory) &&
-        is_needed()) {
-        return Step::wait;
+    if (is_needed()) {
+        bool const lacks_permit = reads_row() && !pass_store_gate(*this, store_permit_);
+        // The gate may refuse or drop the messages for which the grain was needed.
+        if ((lacks_permit || lacks_memory) && is_needed()) {
+            return Step::wait;
+        }
     }
     if (!is_needed()) {
         release_store_permit();
@@ -283,6 +286,7 @@ bool GrainActivation::try_release()
     if (!alarm_) {
         return route() != nullptr ? route()->try_release_cell() : host().try_release(cell());
     }
+    // A PendingAlarm takes the place of the cell, but it cannot remember a backoff.
     if (alarm_->has_backed_off() || alarm_->due() - now() < min_time_without_cell ||
         !host().is_under_memory_pressure() ||
         (route() != nullptr && !route()->prepare_hibernation())) {

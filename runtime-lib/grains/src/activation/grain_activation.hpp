@@ -161,7 +161,7 @@ private:
     bool settle_former_commits();
     Step begin_incarnation();
     void set_alarm(std::optional<Duration> delay, bool has_failed);
-    void leave();
+    void leave(); // drops the alarm, and what the parts keep for the next activation
 
     std::unique_ptr<GrainRoute> own_route_;
     std::unique_ptr<ActivationAlarm> alarm_;

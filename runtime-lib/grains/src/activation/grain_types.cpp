@@ -169,9 +169,12 @@ std::map<GrainType const*, StateTypes> compute_state_types()
             if (name == type->name || name == type->name.substr(0, type->name.find('['))) {
                 schema::Schema described{schema::parse(json)};
                 // Each module that instantiates a generic grain has a schema with its arguments.
-                // There is none for an instance that C++ code has made.
-                if (name != type->name &&
-                    bind_type_arguments(described, type->name.substr(name.size()))) {
+                // A schema that has this type's arguments replaces any earlier one. An instance
+                // that C++ code has made has no such schema, and keeps the first.
+                bool const has_bound_arguments =
+                    name != type->name &&
+                    bind_type_arguments(described, type->name.substr(name.size()));
+                if (has_bound_arguments) {
                     all.erase(type);
                 }
                 all.try_emplace(type, described);
@@ -181,7 +184,9 @@ std::map<GrainType const*, StateTypes> compute_state_types()
     return all;
 }
 
-// After a rollback, the tools must use the names of the version that runs again.
+// Stores an unchanged schema again if another version has been stored after it, which gives it the
+// latest `stored_at`. Tools use the latest schema, and after a rollback that must be the schema of
+// the version that runs again.
 void renew_if_superseded(Store& store, StoreWrite write, RowTime published_at)
 {
     constexpr std::size_t max_versions = 10'000;

@@ -51,7 +51,7 @@ std::string_view schema_of(std::string_view type);
 /// Returns null if the program has no schema for the type, as for a grain that is written in C++.
 StateTypes const* state_types_of(GrainType const& type);
 /// Stores the schemas that the store lacks, without waiting. Each version of a schema has its own
-/// row, which never changes. If that fails, tools show tags instead of field names.
+/// row, whose bytes never change. If that fails, tools show tags instead of field names.
 void publish_schemas(Store& store, std::int64_t now_milliseconds);
 
 /// Warns of stored state that has become unreachable, because a grain's type or file was renamed,

@@ -126,10 +126,14 @@ TurnScheduler::Step TurnScheduler::between_messages()
 
 TurnScheduler::Step TurnScheduler::step_for_maintenance(bool is_wanted)
 {
-    GrainParts const& parts = grain_.parts;
+    auto const parts_have_work = [this] {
+        return grain_.parts.need(PartNeed::to_reply) ||
+               (grain_.parts.need(PartNeed::to_stay_active) && !idle_.is_deactivation_requested());
+    };
     auto const needs_code = [&] {
         return is_wanted || has_message(grain_.cell()) || needs_hooks();
     };
+    // The parts do their bookkeeping, and it is committed before anything else is decided.
     state_.promise_no_change();
     if (!needs_code()) {
         poll_parts(Moment::at_rest);
@@ -143,15 +147,15 @@ TurnScheduler::Step TurnScheduler::step_for_maintenance(bool is_wanted)
         return Step::wait;
     }
     if (grain_.phase() != Phase::running) {
-        return Step::proceed;
+        return Step::proceed; // the grain is being stopped, which ends the incarnation anyway
     }
-    if (needs_code()) {
-        if (!grain_.host().is_stopping()) {
-            grain_.request_reactivation();
-        }
-    } else if (parts.need(PartNeed::to_reply) ||
-               (parts.need(PartNeed::to_stay_active) && !idle_.is_deactivation_requested())) {
-        return Step::proceed;
+    bool const must_run_code = needs_code();
+    if (!must_run_code && parts_have_work()) {
+        return Step::proceed; // the grain waits until its cell is woken again
+    }
+    // This incarnation ends now. If the grain's code is needed, the next one runs it.
+    if (must_run_code && !grain_.host().is_stopping()) {
+        grain_.request_reactivation();
     }
     return idle_.is_deactivation_requested() ? Step::sleep : deactivate(DeactivationReason::idle);
 }

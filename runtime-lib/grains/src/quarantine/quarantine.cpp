@@ -161,7 +161,8 @@ bool is_effect(AttemptRequest const& request)
     return static_cast<WorkKind>(request.entry.kind) == WorkKind::effect;
 }
 
-// Removes the suspicion from the first work of `done`, and from the earlier posts of its sequence.
+// Removes the suspicion from the work `done`. If that is a range of posts, this clears only its
+// first post and the earlier posts of the same sequence.
 void clear_suspicion(AttemptLedger& ledger, LedgerEntry const& done, Timestamp now)
 {
     for (LedgerEntry& entry : ledger) {
@@ -183,8 +184,8 @@ void remove_stale_entries(AttemptLedger& ledger, AttemptQueue::Times const& now)
     });
 }
 
-// Returns the entry that counts for the first of `work`. Shortens `work` to what that applies to.
-// The ledger must be sorted by subject.
+// Returns the ledger's entry for `work`, or for its first post if it is a range of posts. That
+// range is shortened to the posts for which the result holds. The ledger must be sorted by subject.
 std::optional<LedgerEntry> match_entry(AttemptLedger const& ledger, LedgerEntry& work,
                                        Timestamp now)
 {
@@ -243,6 +244,7 @@ AttemptVerdict judge(AttemptRequest& request, AttemptLedger& ledger, AttemptQueu
     if (found && is_within_backoff(work, *found, now)) {
         return AttemptVerdict::queued;
     }
+    // A process has ended while it ran no other suspect, so this work is the culprit.
     if (state == LedgerEntry::isolated) {
         clear_suspicion(ledger, work, now.wall);
         auto const place =
@@ -256,6 +258,7 @@ AttemptVerdict judge(AttemptRequest& request, AttemptLedger& ledger, AttemptQueu
         return AttemptVerdict::quarantined;
     }
     request.group_size = found ? found->group_size : AttemptRequest::unlimited;
+    // Work that the ledger does not list waits only for `max_takeover_backoff`.
     Timestamp const takeover =
         std::min(now.last_loss, Timestamp::from_milliseconds(work.at) + max_takeover_backoff);
     return !found && now.wall < takeover ? AttemptVerdict::queued : AttemptVerdict::run;
@@ -688,7 +691,7 @@ namespace {
 // A message does not wake a grain that is loading.
 constexpr Duration caller_poll_interval = milliseconds(200);
 
-// Says why a grain is needed. If there are several reasons, the last of these counts.
+// Says why a grain is needed. If there are several causes, the highest value counts.
 enum class ActivationCause : std::uint8_t { runtime, recovered_request, caller };
 
 ActivationCause cause_in_mailbox(GrainContext const& grain)
@@ -739,9 +742,9 @@ public:
             return Step::proceed;
         }
         Expiry const& expiry = grain_.incarnation().committer().expiry();
-        // A hook that has committed a post before it ended its process runs again after the
-        // delivery. The activation for that delivery says nothing about the hook. Nor does one
-        // that has only denied a request.
+        // Two kinds of activation run no hook of an expiry, and so must not clear it of suspicion.
+        // One has only denied a request. The other delivers a post that the hook committed before
+        // it ended its process, and the hook runs again after that delivery.
         if (grain_.incarnation().is_screening() ||
             (!grain_.is_in_use() && expiry.is_past_deadline())) {
             std::ranges::for_each(attempts_, &Attempt::abandon);

@@ -57,7 +57,7 @@ struct GrainThresholds {
     static constexpr Threshold max_recent_sequences{512, 1, Threshold::pacing};
     /// The receiver stores this many turns with one write.
     static constexpr Threshold max_delivery_posts{256, 1, Threshold::pacing};
-    /// This keeps a link responsive.
+    /// A larger delivery of posts would hold up the other messages on its link.
     static constexpr Threshold max_delivery_bytes{256 << 10, 1, Threshold::pacing};
     /// Recovered posts share a record, and all of them become suspects if the process ends.
     static constexpr Threshold max_posts_per_attempt{32, 1, Threshold::pacing};
@@ -95,8 +95,8 @@ struct GrainThresholds {
 
     /// Smaller copies are not worth the cell that the grain keeps until it has freed them.
     static constexpr Threshold min_trimmed_bytes{16 << 10, 1};
-    /// A grain frees them after this idle time, and another millisecond for each kilobyte. Making
-    /// them again then takes a negligible share of the time.
+    /// A grain frees the copies after this idle time, and another millisecond for each kilobyte.
+    /// Making the copies again then takes a negligible share of the time.
     static constexpr Threshold min_trim_delay_ms{10'000, 0};
 };
 

@@ -19,8 +19,8 @@ struct Metadata {
     RowTime next_reminder;
 };
 
-// The result is in the upper half, so that damage to the metadata cannot cancel a checksum of the
-// bytes. It stays a positive number for SQL.
+// The 32 bits of the result are shifted to the bits 31 to 62, so that damage to the metadata cannot
+// cancel a checksum of the bytes. Bit 63 stays clear, because SQL needs a positive number.
 std::uint64_t checksum_of_metadata(StoreKey const& key, Metadata const& row)
 {
     std::array<std::uint64_t, 6> numbers{row.has_state,

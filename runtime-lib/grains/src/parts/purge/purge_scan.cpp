@@ -38,7 +38,8 @@ namespace {
 
 // -- one row
 
-// An edit may hold a copy of its row. This is twice as much as the scan reads at once.
+// This limits the memory of the requests that are open in the store, each of which may hold a copy
+// of its row. It is twice `max_row_bytes_at_once`.
 constexpr std::size_t max_open_request_bytes = std::size_t{64} << 20;
 constexpr std::size_t bytes_per_request = 1'024; // roughly, and without a row
 // A node with a copy of a session takes its row over within seconds, unless the node is cut off.
@@ -127,7 +128,7 @@ public:
     RowPurge(RowPurge const&) = delete;
     RowPurge& operator=(RowPurge const&) = delete;
 
-    // The task yields false if it skips the row, because that is in use or the store has failed.
+    // The task yields false if it skips the row, because the row is in use or the store has failed.
     PolledTask<bool>& task() { return task_; }
     // Returns the size of the row, or 0 until it has been read.
     std::size_t row_bytes() const { return row_bytes_; }
@@ -207,12 +208,14 @@ private:
         }
         StoredPosts posts = *std::move(loaded);
         remove_expired_replies(*replies);
+        // The remains of a grain are a row that has nothing left but its clocks and its marks.
         bool const is_remains = !row.has_fields() && !row.next_reminder.is_set() &&
                                 posts.outbox.is_empty() && posts.dead_letters.is_empty() &&
                                 replies->is_empty();
         bool const is_old = row.stored_at + period_ <= now_;
         prunes_marks_ = posts.has_outcomes();
-        PolledTask<> settling = remove_settled_marks(posts, !(is_remains && is_old));
+        bool const only_with_outcome = !(is_remains && is_old);
+        PolledTask<> settling = remove_settled_marks(posts, only_with_outcome);
         co_await settling;
         if (posts.has_outcomes()) {
             row.purge_at = row.purge_at.or_earlier(now_ + context_.period.cleanup_interval());
@@ -220,6 +223,7 @@ private:
         if (plan_.kind == RowEdit::Kind::rewrite) {
             seal_folded_row(row);
         }
+        // The rest decides when to delete the remains. Marks that are still needed prevent that.
         if (!is_remains || (is_old && !posts.marks.is_empty())) {
             co_return;
         }
@@ -455,6 +459,7 @@ public:
             wake(cell);
         };
         while (!context_.host.is_stopping()) {
+            // The store is polled, unless it can report the next write that leaves a candidate.
             Completion<bool> const written;
             bool const is_polled =
                 context_.host.routes != nullptr ||
@@ -529,6 +534,7 @@ private:
                 [&](auto done) { purging_.list_candidates(query, done); });
             CandidatePage page = co_await listing;
             round_.skipped += page.status == StoreStatus::done ? 0 : 1;
+            // Without polling, the page also has rows that are not due. They only set the timer.
             for (; !page.rows.empty() && page.rows.back().position.purge_at > now;
                  page.rows.pop_back()) {
                 round_.next_due = page.rows.back().position.purge_at.timestamp();
@@ -558,11 +564,7 @@ private:
                 break;
             }
             GrainOfRow grain = GrainOfRow::find(context_.host, row.key);
-            if (row.key.type == handover_row_type
-                    ? !row.is_owner_alive
-                    : grain.type != nullptr && take_charge_of(row, *grain.type) &&
-                          (is_time_for_active(row, *grain.type) ||
-                           !grain.is_active_on(context_.host))) {
+            if (select_for_purge(row, grain)) {
                 running.emplace_back(context_, std::move(grain), row);
             } else {
                 ++round_.skipped;
@@ -576,6 +578,16 @@ private:
         }
         Task<> finishing = finish_rows(running);
         co_await finishing;
+    }
+
+    // Returns whether this process purges the row in this round.
+    bool select_for_purge(PurgeCandidate const& row, GrainOfRow const& grain)
+    {
+        if (row.key.type == handover_row_type) {
+            return !row.is_owner_alive; // its owner is the tool that waits for the handover
+        }
+        return grain.type != nullptr && take_charge_of(row, *grain.type) &&
+               (is_time_for_active(row, *grain.type) || !grain.is_active_on(context_.host));
     }
 
     Task<> finish_rows(std::list<RowPurge>& running)

@@ -420,8 +420,9 @@ private:
         failure.until = now() + quarantined_reminder_pause.millis();
     }
 
-    // A hook that commits a successor with a new name before it ends its process would otherwise
-    // produce culprits faster than they are quarantined.
+    // The whole hook counts as quarantined once two reminders are. A hook that commits a successor
+    // with a new name before it ends its process would otherwise produce culprits faster than they
+    // are quarantined.
     bool is_hook_quarantined() const
     {
         auto const is_still_listed = [this](String const& name) { return is_quarantined(name); };

@@ -101,9 +101,11 @@ struct GrainType {
     ExposedType const* exposed = nullptr; // null unless the type has `@index`, `@column` or `@view`
     bool has_secret_key = false;          // the key may be shown only through `key_text`
     void (*show_key)(PartVisitor& visitor) = nullptr; // passes a default key to `element`
-    /// Two activations may compute different values for a stored field, for example from the clock,
-    bool initial_state_varies = false;  // if the grain has no stored state
-    bool upgraded_state_varies = false; // if that state lacks a field or has an older revision
+    /// Two activations without a stored state may compute different values for a stored field, for
+    /// example from the clock.
+    bool initial_state_varies = false;
+    /// The values may differ if the stored state lacks a field or has an older revision.
+    bool upgraded_state_varies = false;
     bool has_migration_hook = false;
     bool has_deactivation_hook = false; // `on_deactivate` or `on_stop`
     PartCode const* part_code = nullptr;
