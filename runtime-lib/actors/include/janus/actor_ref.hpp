@@ -108,7 +108,7 @@ public:
         auto* slot = detail::open_slot<T>(detail::current_cell(), timeout);
         std::int64_t const deadline = slot->deadline;
         detail::post_request(address_, make_request(std::forward<P>(payload), *slot), *slot);
-        return Asking<T>(slot, deadline, true);
+        return Asking<T>(slot, deadline, /*is_request=*/true);
     }
 
     /// Sends a request from any thread and returns at once. `callback` is later called exactly once

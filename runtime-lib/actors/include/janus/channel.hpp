@@ -96,7 +96,7 @@ public:
     /// Starts to receive from the channel.
     Receiving(detail::ChannelShare const& channel, std::source_location where)
     {
-        begin(channel, false, &value_, where);
+        begin(channel, /*sends=*/false, &value_, where);
     }
     ~Receiving() { withdraw(); }
     /// Returns the value, or `ChannelClosed`. Throws `Cancelled` if the task was cancelled.
@@ -119,7 +119,7 @@ public:
     SendingInto(detail::ChannelShare const& channel, T value, std::source_location where)
         : value_(std::move(value))
     {
-        begin(channel, true, &value_, where);
+        begin(channel, /*sends=*/true, &value_, where);
     }
     ~SendingInto() { withdraw(); }
     /// Returns success, or `ChannelClosed`. Throws `Cancelled` if the task was cancelled.
@@ -139,7 +139,9 @@ private:
 template <class T> class ReceiveCase {
 public:
     /// Prepares the case. Use `Channel::receive_case` instead.
-    explicit ReceiveCase(detail::ChannelQueue& channel) : operation(channel, false, &value_) {}
+    explicit ReceiveCase(detail::ChannelQueue& channel)
+        : operation(channel, /*is_send=*/false, &value_)
+    {}
     /// Returns the received value. Call it only after this case was chosen.
     T take() { return *std::move(value_); }
 
@@ -156,7 +158,7 @@ template <class T> class SendCase {
 public:
     /// Prepares the case. Use `Channel::send_case` instead.
     SendCase(detail::ChannelQueue& channel, T value)
-        : value_(std::move(value)), operation(channel, true, &value_)
+        : value_(std::move(value)), operation(channel, /*is_send=*/true, &value_)
     {}
 
 private:
@@ -202,14 +204,14 @@ public:
     /// Sends without waiting. Returns false, and drops the value, if the channel is full or closed.
     [[nodiscard]] bool try_send(T value) const
     {
-        detail::ChannelOperation operation(*state_, true, &value);
+        detail::ChannelOperation operation(*state_, /*is_send=*/true, &value);
         return state_->attempt(operation);
     }
     /// Receives without waiting. Returns `none` if no value is available.
     Option<T> try_recv() const
     {
         std::optional<T> value;
-        detail::ChannelOperation operation(*state_, false, &value);
+        detail::ChannelOperation operation(*state_, /*is_send=*/false, &value);
         if (!state_->attempt(operation)) {
             return none;
         }

@@ -72,7 +72,9 @@ public:
     class Receive : detail::MessageWaiter {
     public:
         /// Used by `Mailbox::receive`.
-        explicit Receive(detail::Cell& cell) : MessageWaiter{{nullptr, true}}, cell_(cell) {}
+        explicit Receive(detail::Cell& cell)
+            : MessageWaiter{{.ready = nullptr, .receives = true}}, cell_(cell)
+        {}
 
         /// Finishes the previous message. Returns true if the next one can be handled at once.
         bool await_ready() noexcept
@@ -149,7 +151,7 @@ public:
     public:
         /// Used by `Mailbox::receive_for`.
         ReceiveFor(detail::Cell& cell, Duration time)
-            : Waiter{&ReceiveFor::is_ready, true}, cell_(cell), time_(time)
+            : Waiter{.ready = &ReceiveFor::is_ready, .receives = true}, cell_(cell), time_(time)
         {}
 
         /// Finishes the previous message. Returns true if the next one can be handled at once.

@@ -57,7 +57,7 @@ public:
     template <class F>
     auto spawn(F function, std::source_location where = std::source_location::current()) const
     {
-        return detail::spawn_in_group(std::move(function), group_, false, where);
+        return detail::spawn_in_group(std::move(function), group_, /*shares=*/false, where);
     }
     /// Spawns a task that shares variables or actor state with its spawner. Both run on one strand,
     /// so they never run at the same time.
@@ -65,7 +65,7 @@ public:
     auto spawn_sharing(F function,
                        std::source_location where = std::source_location::current()) const
     {
-        return detail::spawn_in_group(std::move(function), group_, true, where);
+        return detail::spawn_in_group(std::move(function), group_, /*shares=*/true, where);
     }
     /// Cancels the block and all its tasks. Each notices the cancellation at its next wait.
     void cancel() const noexcept;

@@ -183,11 +183,12 @@ private:
     // `bits_` holds the address of the slot, with these flags in its two low bits.
     static constexpr std::uintptr_t waiting_end = 1;
     static constexpr std::uintptr_t already_sent = 2;
+    static constexpr std::uintptr_t flag_bits = waiting_end | already_sent;
 
-    bool has_slot() const { return (bits_ & ~std::uintptr_t{3}) != 0; }
+    bool has_slot() const { return (bits_ & ~flag_bits) != 0; }
     detail::ReplySlot* slot() const
     {
-        return reinterpret_cast<detail::ReplySlot*>(bits_ & ~std::uintptr_t{3});
+        return reinterpret_cast<detail::ReplySlot*>(bits_ & ~flag_bits);
     }
 
     // Returns false if the reply is empty or the request was already completed.

@@ -11,8 +11,10 @@ namespace janus {
 
 namespace detail {
 
-// The address of this variable identifies a struct of settings.
-template <class T> inline char settings_key = 0;
+// A SettingsKey identifies a struct `T` of settings. It is the address of `settings_key<T>`.
+struct SettingsTag {};
+using SettingsKey = SettingsTag const*;
+template <class T> inline SettingsTag settings_key;
 
 } // namespace detail
 
@@ -31,12 +33,12 @@ public:
     }
 
     /// Used by the runtime. Works like `set` for the type that `key` identifies.
-    void set(void const* key, std::shared_ptr<void const> value);
+    void set(detail::SettingsKey key, std::shared_ptr<void const> value);
     /// Used by the runtime. Works like `find` for the type that `key` identifies.
-    void const* find(void const* key) const;
+    void const* find(detail::SettingsKey key) const;
 
 private:
-    std::vector<std::pair<void const*, std::shared_ptr<void const>>> values_;
+    std::vector<std::pair<detail::SettingsKey, std::shared_ptr<void const>>> values_;
 };
 
 } // namespace janus

@@ -46,11 +46,13 @@ std::string readable(char const* symbol)
     std::string name = status == 0 ? demangled.get() : symbol;
     constexpr std::string_view unnamed = "(anonymous namespace)";
     for (std::size_t at = name.find(unnamed); at != std::string::npos; at = name.find(unnamed)) {
-        name.replace(at, unnamed.size() + 2, "");
+        name.replace(at, unnamed.size() + 2, ""); // with the `::` that follows
     }
+    constexpr std::string_view deduced = "decltype(auto) ";
+    // Keep the last word before the parameters, without its template arguments.
     std::string plain;
     int depth = 0;
-    for (char const letter : name.substr(name.starts_with("decltype(auto) ") ? 15 : 0)) {
+    for (char const letter : name.substr(name.starts_with(deduced) ? deduced.size() : 0)) {
         depth += letter == '<' ? 1 : 0;
         if (depth == 0 && letter == '(') {
             break;
@@ -81,7 +83,8 @@ void ignore(void*, char const*, int) {}
 
 backtrace_state* state()
 {
-    static backtrace_state* const made = ::backtrace_create_state(nullptr, 1, &ignore, nullptr);
+    static backtrace_state* const made =
+        ::backtrace_create_state(nullptr, /*threaded=*/1, &ignore, nullptr);
     return made;
 }
 

@@ -120,7 +120,7 @@ private:
         }
     }
 
-    static constexpr ReplyOperations own_operations{nullptr, &destroy, false};
+    static constexpr ReplyOperations own_operations{nullptr, &destroy, /*is_request=*/false};
 
     Address to_;
     Envelope* envelope_;

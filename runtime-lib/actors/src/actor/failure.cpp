@@ -108,7 +108,7 @@ FailureText describe_failure(std::exception_ptr const& failure)
     } catch (ActivationRefused const& refused) {
         String const& name = refused.error().name();
         return FailureText{ExitReason{ExitReason::error{name}}, refused.error(),
-                           refusal_text(refused.error()), true};
+                           refusal_text(refused.error()), /*refused=*/true};
     } catch (ReportedError const& error) {
         String const& name = error.error().name();
         FailureText described{ExitReason{ExitReason::error{name}}, error.error(),

@@ -228,7 +228,7 @@ Spawning::Spawning(Runtime& runtime)
       outer_strand_(this_thread().strand)
 {
     if (runtime.sim_observer() != nullptr && outer_ != nullptr) [[unlikely]] {
-        runtime.sim_observer()->spawns(*outer_, *cell_, true);
+        runtime.sim_observer()->spawns(*outer_, *cell_, /*is_actor=*/true);
     }
     this_thread().cell = cell_;
 }

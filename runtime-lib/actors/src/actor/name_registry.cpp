@@ -26,7 +26,7 @@ bool register_address(String const& name, Address address, Protocols protocols)
     if (names.entries.size() >= names.next_sweep) {
         std::erase_if(names.entries,
                       [](auto const& entry) { return !is_alive(entry.second.address); });
-        names.next_sweep = std::max<std::size_t>(64, names.entries.size() * 2);
+        names.next_sweep = std::max(NameRegistry::min_sweep, names.entries.size() * 2);
     }
     names.entries.insert_or_assign(name.to_std(),
                                    NameRegistry::Entry{address, std::move(protocols)});

@@ -17,9 +17,11 @@ struct NameRegistry {
         Protocols protocols;
     };
 
+    static constexpr std::size_t min_sweep = 64; // a smaller table is not worth sweeping
+
     Lock lock;
     std::map<std::string, Entry> entries;
-    std::size_t next_sweep = 64; // the size at which the entries of dead actors are removed
+    std::size_t next_sweep = min_sweep; // the size at which dead actors are removed
 };
 
 } // namespace janus::detail

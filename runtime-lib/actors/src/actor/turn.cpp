@@ -124,12 +124,12 @@ bool has_urgent_signal(Cell const& cell) noexcept
            !has_only_trim_signal(cell);
 }
 
-Turn park_or_continue(Cell& cell, bool receives) noexcept
+Turn park_or_continue(Cell& cell, InboxTag how) noexcept
 {
-    if (park(cell, receives ? receiving : waiting)) {
+    if (park(cell, how)) {
         return Turn::over;
     }
-    if (!receives && has_only_trim_signal(cell)) [[unlikely]] {
+    if (how == waiting && has_only_trim_signal(cell)) [[unlikely]] {
         requeue(cell);
         return Turn::over;
     }
@@ -224,9 +224,9 @@ std::optional<Turn> settle_grain(Cell& cell, ColdState& cold_state)
     case Activation::Step::proceed:
         break;
     case Activation::Step::wait:
-        return park_or_continue(cell, false);
+        return park_or_continue(cell, waiting);
     case Activation::Step::wait_for_message:
-        return park_or_continue(cell, true);
+        return park_or_continue(cell, receiving);
     case Activation::Step::failed:
         return crash(cell, cold_state.grain->failure());
     case Activation::Step::begin_turn:
@@ -296,7 +296,7 @@ Turn yield_turn(Cell& cell)
         if (waiter.receives && phase == Phase::draining) {
             return begin_stop(cell);
         }
-        return park_or_continue(cell, waiter.receives);
+        return park_or_continue(cell, waiter.receives ? receiving : waiting);
     }
     if (waiter.receives && has_urgent_signal(cell)) [[unlikely]] {
         return Turn::continues; // checking for a message may have posted a signal
@@ -371,7 +371,7 @@ Turn wait_step(Cell& cell)
             return Turn::continues;
         }
         if (cold_state.task_effects != nullptr && cold_state.task_effects->must_pause(cell)) {
-            return park_or_continue(cell, false);
+            return park_or_continue(cell, waiting);
         }
         if (cold_state.grain != nullptr) {
             if (std::optional<Turn> const outcome = settle_grain(cell, cold_state)) {
@@ -399,7 +399,7 @@ Turn wait_step(Cell& cell)
         }
         if (waiter.receives && cold_state.full_target.cell != nullptr) {
             if (!capacity_or_wait(cell, cold_state.full_target)) {
-                return park_or_continue(cell, false);
+                return park_or_continue(cell, waiting);
             }
             cold_state.full_target = {};
         }
@@ -413,9 +413,9 @@ Turn step_inactive(Cell& cell, Activation& grain)
     case Activation::Step::proceed:
         return Turn::continues;
     case Activation::Step::wait:
-        return park_or_continue(cell, false);
+        return park_or_continue(cell, waiting);
     default:
-        return grain.try_release() ? Turn::over : park_or_continue(cell, true);
+        return grain.try_release() ? Turn::over : park_or_continue(cell, receiving);
     }
 }
 
@@ -447,9 +447,9 @@ Turn step_inactive(Cell& cell, Activation& grain)
         return step_inactive(cell, *cell.cold_state->grain);
     }
     if (SignalBody* const body = signal_body_of(cell)) {
-        return body->has_work() ? body->work() : park_or_continue(cell, false);
+        return body->has_work() ? body->work() : park_or_continue(cell, waiting);
     }
-    return park_or_continue(cell, false);
+    return park_or_continue(cell, waiting);
 }
 
 // -- the turn

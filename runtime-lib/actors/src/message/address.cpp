@@ -23,7 +23,7 @@ bool is_alive(Address address) noexcept
     // A grain also closes its inbox when it releases the cell, and only the directory can tell that
     // from the end of the node.
     return (address.cell->inbox.load(std::memory_order_acquire) & closed) == 0 ||
-           (address.is_grain() && present_address(address, true).cell != nullptr);
+           (address.is_grain() && present_address(address, /*for_message=*/true).cell != nullptr);
 }
 
 Address present_address(Address grain, bool for_message) noexcept

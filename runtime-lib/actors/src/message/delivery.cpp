@@ -201,7 +201,7 @@ Delivery deliver(Address to, Envelope* envelope, Limit limit) noexcept
     }
     Delivery outcome = deliver_there(to, envelope, limit);
     while (outcome == Delivery::dead && to.is_grain()) {
-        to = present_address(to, true);
+        to = present_address(to, /*for_message=*/true);
         if (to.cell == nullptr) {
             break;
         }

@@ -36,6 +36,7 @@ void RecentReceivers::note_released()
                                                 : Key{0, receiver.generation};
         last_[key] = {receiver, runtime_.coarse_milliseconds()};
     }
+    // Cleaning up only when the map has doubled, and is not tiny, takes amortised constant time.
     if (last_.size() > 2 * kept_ + 8) {
         forget_arrived();
     }
@@ -144,7 +145,7 @@ void EffectBuffer::hold_slot(ReplySlot& slot, bool is_sending)
 {
     slot.state.store(ReplySlot::held_back, std::memory_order_release);
     slot.owners.fetch_add(1, std::memory_order_relaxed);
-    add(Effect{{}, nullptr, &slot, false, is_sending});
+    add(Effect{{}, nullptr, &slot, /*is_admitted=*/false, is_sending});
 }
 
 bool EffectBuffer::holds_message() const

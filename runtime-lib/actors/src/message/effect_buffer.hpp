@@ -45,7 +45,7 @@ private:
         }
     }
     static void destroy(ReplySlot* slot) noexcept { delete static_cast<AfterCommit*>(slot); }
-    static constexpr ReplyOperations own_operations{&drop, &destroy, false};
+    static constexpr ReplyOperations own_operations{&drop, &destroy, /*is_request=*/false};
 
     std::function<void()> const work_;
     std::function<void()> const on_drop_;
@@ -132,10 +132,10 @@ public:
         }
     }
     // Holds back a reply that is already stored in the slot, and keeps the slot alive.
-    void hold_reply(ReplySlot& slot) { hold_slot(slot, false); }
+    void hold_reply(ReplySlot& slot) { hold_slot(slot, /*is_sending=*/false); }
     /// Works like `hold_reply` for an AfterCommit that sends a message, such as a publication. It
     /// counts for `holds_message`, so that a grain commits and releases it before a wait.
-    void hold_sending(ReplySlot& sending) { hold_slot(sending, true); }
+    void hold_sending(ReplySlot& sending) { hold_slot(sending, /*is_sending=*/true); }
     // Moves the other buffer's effects to the end of this buffer.
     void append(EffectBuffer& other);
     /// Takes over the effects of a buffer with the same `clock`, and orders all effects by it.

@@ -165,7 +165,8 @@ Cell& Runtime::allocate_cell()
     bool const ours = worker != nullptr && worker->scheduler == this;
     if (ours && worker->free == nullptr) {
         LockGuard guard(cells_lock_);
-        for (int i = 0; i < 32 && free_cells_ != nullptr; ++i) {
+        constexpr int batch = 32; // spreads the cost of the lock over many cells
+        for (int i = 0; i < batch && free_cells_ != nullptr; ++i) {
             Runnable* const cell = free_cells_;
             free_cells_ = cell->link;
             cell->link = worker->free;
@@ -211,12 +212,13 @@ Cell& Runtime::allocate_unused_cell(std::uint32_t number)
 // closed. A new occupant would forward the message, but possibly after that sender's next message.
 void Runtime::release_cell_later(Cell& cell) noexcept
 {
+    constexpr std::int64_t reuse_delay_ms = 500; // far longer than a usual preemption
     std::int64_t const now = coarse_milliseconds();
     LockGuard guard(cells_lock_);
     for (; !retired_.empty() && retired_.front().second <= now; retired_.pop_front()) {
         retired_.front().first->link = std::exchange(free_cells_, retired_.front().first);
     }
-    retired_.emplace_back(&cell, now + 500);
+    retired_.emplace_back(&cell, now + reuse_delay_ms);
 }
 
 void Runtime::release_cell(Cell& cell) noexcept

@@ -44,7 +44,8 @@ struct EndMarker final : ReplySlot {
         post_signal(marker->watcher, std::move(marker->signal));
     }
 
-    static constexpr ReplyOperations own_operations{[](ReplySlot&, AskError) {}, &destroy, false};
+    static constexpr ReplyOperations own_operations{[](ReplySlot&, AskError) {}, &destroy,
+                                                    /*is_request=*/false};
 
     Address watcher;
     std::unique_ptr<Signal> signal;

@@ -254,7 +254,8 @@ void stop_actors(Node& node)
 {
     Runtime& runtime = node.runtime();
     auto const outcome = std::make_shared<Outcome<void>>();
-    start_function(runtime, run_function<void>([&node] { return stop_all(node); }, outcome), true);
+    start_function(runtime, run_function<void>([&node] { return stop_all(node); }, outcome),
+                   /*is_background=*/true);
     wait_until(runtime, outcome->done);
 }
 

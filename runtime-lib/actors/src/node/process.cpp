@@ -94,7 +94,7 @@ std::int64_t time_now_micros()
 
 std::int64_t time_now_nanos()
 {
-    return read_clock(true);
+    return read_clock(/*wall=*/true);
 }
 
 std::int64_t time_monotonic_millis()
@@ -104,7 +104,7 @@ std::int64_t time_monotonic_millis()
 
 std::int64_t time_monotonic_nanos()
 {
-    return read_clock(false);
+    return read_clock(/*wall=*/false);
 }
 
 // -- conversions and the calendar

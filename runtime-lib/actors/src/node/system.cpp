@@ -202,7 +202,7 @@ namespace {
 // Waits until the program is asked to end, or the caller is cancelled.
 class EndRequest : detail::Waiter {
 public:
-    EndRequest() : Waiter{&EndRequest::is_ready, false, true} {}
+    EndRequest() : Waiter{.ready = &EndRequest::is_ready, .cancellable = true} {}
     EndRequest(EndRequest const&) = delete;
     EndRequest& operator=(EndRequest const&) = delete;
 

@@ -359,7 +359,7 @@ private:
         std::string text;
         for (std::size_t i = 0; i < names.size(); ++i) {
             text += fmt::format("{}{}=\"{}\"", i == 0 ? "" : ",", names[i],
-                                escaped(values[i], true).view());
+                                escaped(values[i], /*escapes_quotes=*/true).view());
         }
         return text;
     }

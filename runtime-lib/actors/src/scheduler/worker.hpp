@@ -93,8 +93,8 @@ public:
     static constexpr std::int64_t min_backoff = 20'000'000;
     static constexpr int max_doublings = 5;
     static constexpr double min_gain = 1.2;
-    static constexpr double cheap = 500; // turns and messages per millisecond
-    static constexpr std::int64_t worth = 20'000;
+    static constexpr double cheap = 500; // fewer turns and messages per millisecond are heavy work
+    static constexpr std::int64_t worth = 20'000; // the least queued work that is stolen eagerly
 
 private:
     // Returns the turns and messages per millisecond between two samples.

@@ -154,6 +154,8 @@ public:
         // Unlike the time of modification, which reproducible builds fix, the change time cannot be
         // set.
         timespec const changed = platform::change_time(status);
+        // The nanoseconds fit into 30 bits. The lowest bit of the result is set, because 0 means
+        // that there is no file.
         std::uint64_t const time = static_cast<std::uint64_t>(changed.tv_sec) << 30 |
                                    static_cast<std::uint64_t>(changed.tv_nsec);
         return (time + 2 * static_cast<std::uint64_t>(status.st_ino)) | 1;

@@ -6,7 +6,8 @@ namespace janus::detail {
 
 void Lock::lock_slowly() noexcept
 {
-    for (int spins = 0; spins < 100; ++spins) {
+    constexpr int max_spins = 100; // a short wait costs less than going to sleep
+    for (int spins = 0; spins < max_spins; ++spins) {
         std::uint32_t expected = 0;
         if (state_.load(std::memory_order_relaxed) == 0 &&
             state_.compare_exchange_strong(expected, 1, std::memory_order_acquire,
@@ -23,8 +24,9 @@ void Lock::lock_slowly() noexcept
 
 void SpinLock::wait() const noexcept
 {
+    constexpr unsigned max_spins = 200; // after that, the holder has probably been preempted
     for (unsigned spins = 0; is_held_.load(std::memory_order_relaxed); ++spins) {
-        if (spins >= 200) {
+        if (spins >= max_spins) {
             yield_thread();
         }
     }

@@ -188,7 +188,7 @@ void NodeClock::begin_with(ClockReading first)
     mode_ = Mode::steady;
     difference_ = lead_over(first, boot_time_);
     usual_lead_ = difference_;
-    report(difference_, false);
+    report(difference_, /*has_machine_jumped=*/false);
 }
 
 void NodeClock::compare(ClockReading reading)

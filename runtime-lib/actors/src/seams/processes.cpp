@@ -337,8 +337,8 @@ void ChildProcess::run()
             report_end();
             return;
         }
-        read_some(output_, false);
-        read_some(errors_, true);
+        read_some(output_, /*is_error=*/false);
+        read_some(errors_, /*is_error=*/true);
         // Do not wait for the end of the pipes, because a daemon may hold them open.
         if (has_group_ended && output_.kept.empty() && errors_.kept.empty()) {
             report_end();

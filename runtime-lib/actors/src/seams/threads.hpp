@@ -150,13 +150,13 @@ public:
             --to_skip_;
             return false;
         }
-        auto const limit = Clock::now() + std::chrono::microseconds(80);
+        auto const limit = Clock::now() + max_spin_time;
         bool const has_found = poll([limit] {
             yield_thread();
             return Clock::now() < limit;
         });
-        misses_ = has_found && Clock::now() < limit ? 0 : std::min(misses_ + 1, 8U);
-        to_skip_ = (1U << misses_) / 4;
+        misses_ = has_found && Clock::now() < limit ? 0 : std::min(misses_ + 1, max_misses);
+        to_skip_ = (1U << misses_) / 4; // the first miss skips nothing
         return has_found;
     }
 
@@ -171,6 +171,8 @@ public:
 
 private:
     using Clock = std::chrono::steady_clock;
+    static constexpr std::chrono::microseconds max_spin_time{80};
+    static constexpr std::uint32_t max_misses = 8; // at most 64 calls in a row are skipped
 
     std::uint32_t misses_ = 0;
     std::uint32_t to_skip_ = 0;

@@ -51,6 +51,7 @@ ThresholdScope::Choice ThresholdScope::current() noexcept
     if (drawn == DrawnThresholds::none || (kind_ == pacing && drawn != DrawnThresholds::all)) {
         return real_;
     }
+    // The shifts give the seed, the real value and the line mostly separate bits.
     return draw_threshold((threshold_choice.seed << 32) + (real_ << 10) + line_, min_, real_);
 }
 

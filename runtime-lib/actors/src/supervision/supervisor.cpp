@@ -446,7 +446,7 @@ private:
         child.stop_waiters.push_back(std::move(waiter));
         index(child);
         if (child.state == State::down) {
-            child_is_gone(child, false);
+            child_is_gone(child, /*by_itself=*/false);
         } else if (child.state != State::stopping) {
             stop(child);
         }
@@ -518,7 +518,7 @@ private:
         trace(TraceEvent::Kind::child_ended, &child, &reason);
         bool const stays_down = child.spec.restart_policy() == Restart::temporary;
         if (child.stop_ordered || (before == State::stopping && !stopping_ && stays_down)) {
-            child_is_gone(child, false);
+            child_is_gone(child, /*by_itself=*/false);
         } else if (before == State::stopping || stopping_) {
             announce_restart(child);
             publish(child);
@@ -538,7 +538,7 @@ private:
     void child_failed(ChildRecord& child, ExitReason const& reason, bool was_starting)
     {
         if (was_starting && child.start_waiter) {
-            child_is_gone(child, false); // a pool member whose first start fails is not restarted
+            child_is_gone(child, /*by_itself=*/false); // a pool member's first start has failed
             return;
         }
         if (initial_) {
@@ -558,7 +558,7 @@ private:
             return;
         }
         if (!wanted || (pledge && !child.spec.restarts_on_pledge())) {
-            child_is_gone(child, true);
+            child_is_gone(child, /*by_itself=*/true);
             return;
         }
         // The supervisors of all nodes see the crashes of a grain, and would all give up together.
@@ -883,7 +883,7 @@ private:
         for (EarlyExit const& exit : std::exchange(early_exits_, {})) {
             auto const found = children_.find(exit.child);
             if (found != children_.end() && !found->second.ended && !stopping_) {
-                child_failed(found->second, exit.reason, false);
+                child_failed(found->second, exit.reason, /*was_starting=*/false);
                 dirty_ = true;
             }
         }

@@ -274,8 +274,8 @@ bool Context::has(List<String> const& capabilities) const
 Context Context::only(List<String> const& capabilities) const
 {
     List<String> kept = capabilities.filter([&](String const& one) { return state_->has(one); });
-    return Context(
-        std::make_shared<State const>(State{false, std::move(kept), state_->token.child()}));
+    return Context(std::make_shared<State const>(
+        State{/*everything=*/false, std::move(kept), state_->token.child()}));
 }
 
 Context Context::with_deadline(Timestamp deadline) const

@@ -352,7 +352,7 @@ Selecting::Wait::Wait()
     }
     if (has_default_) {
         detail::Selection selection;
-        selection.begin(cell, operations_, false, false);
+        selection.begin(cell, operations_, /*waits=*/false, /*closed_ends=*/false);
         selection.decide(none_ready);
         chosen_ = selection.outcome();
     }

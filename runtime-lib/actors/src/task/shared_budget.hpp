@@ -223,8 +223,9 @@ private:
     // The caller of these methods holds `lock_`.
     static Rank rank_of(Share const& share, std::int64_t now_ms)
     {
-        Rank rank{false, share.site_->second.amount, share.client_->second.amount,
-                  share.state_ == State::evictable ? Standing::in_use : Standing::pinned, 0};
+        Rank rank{/*is_unused=*/false, share.site_->second.amount, share.client_->second.amount,
+                  share.state_ == State::evictable ? Standing::in_use : Standing::pinned,
+                  /*idle_ms=*/0};
         if (rank.standing == Standing::in_use && share.idle_since_ != nullptr) {
             if (std::int64_t const since = *share.idle_since_; since < now_ms - idle_after_ms) {
                 rank.standing = Standing::idle;
@@ -238,8 +239,8 @@ private:
     Share& choose_loser(Share& requester, std::int64_t now_ms)
     {
         Share* loser = &requester;
-        Rank greatest{false, requester.site_->second.amount, requester.client_->second.amount,
-                      Standing::requesting, 0};
+        Rank greatest{/*is_unused=*/false, requester.site_->second.amount,
+                      requester.client_->second.amount, Standing::requesting, /*idle_ms=*/0};
         bool const samples = shares_.size() > max_candidates_;
         for (std::size_t i = 0; i < std::min(shares_.size(), max_candidates_); ++i) {
             Share* const share = shares_[samples ? random_() % shares_.size() : i];

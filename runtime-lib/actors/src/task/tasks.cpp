@@ -400,7 +400,7 @@ public:
 
 private:
     static void destroy(ReplySlot* slot) noexcept { delete static_cast<TaskLink*>(slot); }
-    static constexpr ReplyOperations own_operations{nullptr, &destroy, false};
+    static constexpr ReplyOperations own_operations{nullptr, &destroy, /*is_request=*/false};
 };
 
 std::shared_ptr<TaskGroup> loose_group(Cell& cell)
@@ -586,7 +586,7 @@ Address start_task(Behaviour behaviour, std::shared_ptr<TaskRecord> record,
         end_if_undone(*effects->atomic, record, address, shares);
     }
     if (SimulationObserver* const observer = cell.runtime->sim_observer()) [[unlikely]] {
-        observer->spawns(record->group_->parent(), cell, false);
+        observer->spawns(record->group_->parent(), cell, /*is_actor=*/false);
     }
     // Other threads may start the task as soon as it is in the group.
     if (record->group_->enter(*record)) {

@@ -36,10 +36,10 @@ concept SettingValue =
     ScalarSetting<T> || ((OptionShape<T> || ListShape<T>) && ScalarSetting<typename T::value_type>);
 
 // `key` is the struct's `settings_key`. The following calls of `declare_setting` add its fields.
-void declare_settings(void const* key, std::shared_ptr<void> (*make_defaults)());
+void declare_settings(SettingsKey key, std::shared_ptr<void> (*make_defaults)());
 void declare_setting(DeclaredSetting const& field);
 // Returns null if the caller's node has no value for the struct, which then has no required field.
-JANUS_NEEDS_PROGRAM void const* find_settings(void const* key, std::source_location where);
+JANUS_NEEDS_PROGRAM void const* find_settings(SettingsKey key, std::source_location where);
 
 } // namespace detail
 

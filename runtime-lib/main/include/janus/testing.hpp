@@ -78,9 +78,9 @@ template <class Left, class Right>
                                     std::source_location where = std::source_location::current())
 {
     std::string shown = "assertion failed: " + std::string(text) + "\n    left:  ";
-    detail::write_text(shown, left, true);
+    detail::write_text(shown, left, /*nested=*/true);
     shown += "\n    right: ";
-    detail::write_text(shown, right, true);
+    detail::write_text(shown, right, /*nested=*/true);
     panic("P004", shown, where);
 }
 

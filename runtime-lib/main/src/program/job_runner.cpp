@@ -137,7 +137,7 @@ try {
 
 int exit_status(std::int64_t code)
 {
-    return static_cast<int>(code & 0xFF);
+    return static_cast<int>(code & 0xFF); // the parent process sees only the lowest byte
 }
 
 } // namespace

@@ -39,7 +39,7 @@ struct SettingField : DeclaredSetting {
 };
 
 struct SettingsStruct {
-    void const* key = nullptr; // see `settings_key`
+    SettingsKey key = nullptr;
     std::shared_ptr<void> (*make_defaults)() = nullptr;
     std::vector<SettingField> fields;
 };
@@ -54,7 +54,7 @@ std::vector<SettingsStruct>& declared_settings()
     return all;
 }
 
-std::vector<std::string_view> required_settings_of(void const* key)
+std::vector<std::string_view> required_settings_of(SettingsKey key)
 {
     std::vector<std::string_view> names;
     for (SettingsStruct const& declared : declared_settings()) {
@@ -69,7 +69,7 @@ std::vector<std::string_view> required_settings_of(void const* key)
 
 } // namespace
 
-void declare_settings(void const* key, std::shared_ptr<void> (*make_defaults)())
+void declare_settings(SettingsKey key, std::shared_ptr<void> (*make_defaults)())
 {
     declared_settings().push_back({key, make_defaults, {}});
 }
@@ -79,7 +79,7 @@ void declare_setting(DeclaredSetting const& field)
     declared_settings().back().fields.push_back({field});
 }
 
-void const* find_settings(void const* key, std::source_location where)
+void const* find_settings(SettingsKey key, std::source_location where)
 {
     Cell const* const cell = current().cell;
     if (cell == nullptr) {
@@ -424,7 +424,7 @@ std::string SettingOptions::printed_lines(OptionSources const& sources) const
 
 SettingValues SettingOptions::values() const
 {
-    std::set<void const*> incomplete;
+    std::set<SettingsKey> incomplete;
     for (Entry const& entry : entries_) {
         if (entry.field->is_required && !entry.is_given) {
             if (use_ == Use::whole_program) {

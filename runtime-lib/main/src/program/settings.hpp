@@ -45,7 +45,7 @@ public:
 
 private:
     struct Entry {
-        void const* key;
+        SettingsKey key;
         std::shared_ptr<void> record;
         SettingField const* field;
         CLI::Option const* option;

@@ -43,7 +43,7 @@ public:
         : name_(std::move(name)), text_(std::move(text)), value_(std::move(value))
     {}
     /// Converts an error of a declared type.
-    Error(AskError const& error) : name_(error.name()), value_(error, {}, false) {}
+    Error(AskError const& error) : name_(error.name()), value_(error, {}, /*shows_text=*/false) {}
     template <ErrorType E>
         requires(!std::is_same_v<E, AskError>)
     Error(E const& error) : Error(detail::declared_error(error))

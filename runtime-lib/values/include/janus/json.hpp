@@ -309,7 +309,7 @@ template <class T> void write_json(std::string& out, T const& value)
         parts.key(value.is_ok() ? "Ok" : "Err");
         value.is_ok() ? write_json(out, *value) : write_json(out, value.error());
     } else if constexpr (std::is_same_v<T, Bytes>) {
-        write_json_text(out, base64_encode(value, false).view());
+        write_json_text(out, base64_encode(value, /*for_url=*/false).view());
     } else if constexpr (std::is_same_v<T, Duration>) {
         write_json_duration(out, value);
     } else if constexpr (std::is_same_v<T, Timestamp>) {

@@ -205,7 +205,7 @@ public:
     /// Returns whether there is a content for which `holds` is true.
     template <class F> auto is_some_and(F holds) const
     {
-        return if_some(holds, detail::Becomes<bool>{}, false);
+        return if_some(holds, detail::Becomes<bool>{}, /*otherwise=*/false);
     }
     /// Returns this option if it has a content, and otherwise `other()`.
     template <class F> auto or_else(F other) const

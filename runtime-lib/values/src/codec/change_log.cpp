@@ -298,7 +298,7 @@ bool try_replace_field(std::string& stored, std::uint32_t tag, std::string_view 
 {
     std::string operations;
     append_replace(operations, {&tag, 1}, field);
-    return fold_changes(stored += change_of(operations, false)) != Folded::damaged;
+    return fold_changes(stored += change_of(operations, /*supersedes=*/false)) != Folded::damaged;
 }
 
 // -- finding the changes of a state
@@ -516,7 +516,7 @@ void Baseline::restart_journals(LiveState& state, std::string_view folded,
                 position = former->second.at(static_cast<std::size_t>(position));
             }
         }
-        known->baseline = part.begin_journal(part.value, true);
+        known->baseline = part.begin_journal(part.value, /*renumber=*/true);
         known->field = stored->empty() ? field : std::string();
         known->numbers = StoredNumbers(*std::move(stored));
     });

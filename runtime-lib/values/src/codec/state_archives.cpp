@@ -553,7 +553,7 @@ void StateReader::read_sequence(std::string_view body, void* value, Type const& 
 {
     make_empty_part(value, type, detail::no_part);
     bool const saw_unknown_before = std::exchange(saw_unknown_, false);
-    StateWriter stored_order(1);
+    StateWriter stored_order(/*depth=*/1);
     std::size_t const count =
         read_elements(body, value, type, type.is_ordered ? &stored_order : nullptr);
     saw_unknown_ = saw_unknown_ || saw_unknown_before;

@@ -152,7 +152,7 @@ String crypto_token(Index bytes)
         panic("", "a token needs at least 16 random bytes, so that it cannot be guessed",
               bytes.where);
     }
-    return base64_encode(crypto_random(bytes), true);
+    return base64_encode(crypto_random(bytes), /*for_url=*/true);
 }
 
 String uuid_v4()

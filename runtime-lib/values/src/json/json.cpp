@@ -224,7 +224,7 @@ std::shared_ptr<JsonNode const> read_json(std::string_view text, std::size_t& re
     boost::json::parse_options options;
     options.max_depth = max_json_depth;
     boost::json::basic_parser<JsonBuilder> parser(options, *document, text.size());
-    read = parser.write_some(false, text.data(), text.size(), error);
+    read = parser.write_some(/*more=*/false, text.data(), text.size(), error);
     if (!error && read < text.size()) {
         error = boost::json::error::extra_data;
     }

@@ -64,7 +64,8 @@ void JsonPlace::is_not(std::string_view expected) const
         fail(fmt::format("expected {}, found {}", expected, secret_mask));
     }
     String const text = value.to_text();
-    fail(text.len() <= 40
+    constexpr std::int64_t max_quoted_bytes = 40; // keeps the message on one line
+    fail(text.len() <= max_quoted_bytes
              ? fmt::format("expected {}, found {}", expected, text.view())
              : fmt::format("expected {}, found a long {}", expected, value.kind().view()));
 }
@@ -155,7 +156,7 @@ i128 JsonPlace::integer(std::size_t bytes, bool is_signed) const
     i128 number = whole.unwrap_or(0);
     if (api != nullptr) {
         if (whole.is_none() || !api->can_write(*whole)) {
-            number = static_cast<i128>(wide_integer(true));
+            number = static_cast<i128>(wide_integer(/*is_signed=*/true));
         }
     } else if (whole.is_none()) {
         std::string const text = value.to_text().to_std();
@@ -219,7 +220,9 @@ Option<i128> parse_milliseconds(std::string_view text)
     }
     std::string const digits =
         fmt::format("{}{:0<{}}", text.substr(0, point), decimals, millisecond_decimals);
-    return parse_wide_integer(digits, true).map([](u128 bits) { return static_cast<i128>(bits); });
+    return parse_wide_integer(digits, /*is_signed=*/true).map([](u128 bits) {
+        return static_cast<i128>(bits);
+    });
 }
 
 /// Rounds milliseconds to the finest unit that an `f64` of their size keeps, and returns the result

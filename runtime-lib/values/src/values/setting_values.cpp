@@ -4,13 +4,13 @@
 
 namespace janus {
 
-void SettingValues::set(void const* key, std::shared_ptr<void const> value)
+void SettingValues::set(detail::SettingsKey key, std::shared_ptr<void const> value)
 {
     std::erase_if(values_, [key](auto const& entry) { return entry.first == key; });
     values_.emplace_back(key, std::move(value));
 }
 
-void const* SettingValues::find(void const* key) const
+void const* SettingValues::find(detail::SettingsKey key) const
 {
     for (auto const& [known, value] : values_) {
         if (known == key) {

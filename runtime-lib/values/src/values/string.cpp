@@ -157,7 +157,8 @@ char lower(char byte)
 detail::Decoded first_character(std::string_view text)
 {
     auto const byte = static_cast<unsigned char>(text.front());
-    return characters::is_ascii(byte) ? detail::Decoded{byte, 1, true} : detail::decode_utf8(text);
+    return characters::is_ascii(byte) ? detail::Decoded{byte, 1, /*valid=*/true}
+                                      : detail::decode_utf8(text);
 }
 
 // Returns the length in bytes of the white space character that `text` starts with, or 0.

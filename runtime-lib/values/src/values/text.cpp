@@ -172,6 +172,15 @@ struct Spec {
     char type = 0;
 };
 
+// The number of decimals if the specifier has none, as in `printf`.
+constexpr int default_decimals = 6;
+
+// In UTF-8, each further byte of a character has the form 10xxxxxx.
+bool begins_character(char byte)
+{
+    return (static_cast<unsigned char>(byte) & 0xC0) != 0x80;
+}
+
 bool is_align(char c)
 {
     return c == '<' || c == '>' || c == '^';
@@ -226,7 +235,7 @@ String padded(std::string text, Spec const& spec, char natural_align)
 {
     std::size_t size = 0;
     for (char const byte : text) {
-        size += (static_cast<unsigned char>(byte) & 0xC0) != 0x80 ? 1 : 0;
+        size += begins_character(byte) ? 1 : 0;
     }
     if (size >= spec.width) {
         return String(text);
@@ -288,7 +297,8 @@ String format_integer(bool negative, u128 magnitude, std::string_view text)
 {
     Spec const spec = parse_spec(text);
     if (spec.type == 'f' || spec.type == 'e' || spec.digits >= 0) {
-        std::size_t const decimals = spec.digits >= 0 ? static_cast<std::size_t>(spec.digits) : 6;
+        std::size_t const decimals =
+            static_cast<std::size_t>(spec.digits >= 0 ? spec.digits : default_decimals);
         std::string const digits = digits_of(magnitude, 10, "0123456789");
         std::string const number = spec.type == 'e' ? with_exponent(digits, decimals)
                                                     : with_decimals(digits, "", decimals);
@@ -307,13 +317,17 @@ String format_float(double value, std::string_view text)
     Spec const spec = parse_spec(text);
     if (!std::isfinite(value)) {
         return padded(to_text(value).to_std(),
-                      Spec{spec.fill, spec.align, false, spec.width, -1, 0}, '>');
+                      Spec{.fill = spec.fill, .align = spec.align, .width = spec.width}, '>');
     }
     if (spec.type == 'e') {
-        return padded(fmt::format("{:.{}e}", value, spec.digits >= 0 ? spec.digits : 6), spec, '>');
+        return padded(
+            fmt::format("{:.{}e}", value, spec.digits >= 0 ? spec.digits : default_decimals), spec,
+            '>');
     }
     if (spec.digits >= 0 || spec.type == 'f') {
-        return padded(fmt::format("{:.{}f}", value, spec.digits >= 0 ? spec.digits : 6), spec, '>');
+        return padded(
+            fmt::format("{:.{}f}", value, spec.digits >= 0 ? spec.digits : default_decimals), spec,
+            '>');
     }
     return padded(to_text(value).to_std(), spec, '>');
 }
@@ -325,8 +339,7 @@ String format_string(std::string_view value, std::string_view text)
     if (spec.digits >= 0) {
         std::size_t size = 0;
         for (int left = spec.digits; size < value.size(); ++size) {
-            bool const starts = (static_cast<unsigned char>(value[size]) & 0xC0) != 0x80;
-            if (starts && left-- == 0) {
+            if (begins_character(value[size]) && left-- == 0) {
                 break;
             }
         }

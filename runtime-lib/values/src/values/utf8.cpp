@@ -49,9 +49,9 @@ Decoded decode_utf8(std::string_view text) noexcept
 {
     auto const first = static_cast<unsigned char>(text[0]);
     if (first < 0x80) {
-        return {first, 1, true};
+        return {first, 1, /*valid=*/true};
     }
-    Decoded const wrong{0xFFFD, 1, false};
+    Decoded const wrong{0xFFFD, 1, /*valid=*/false};
     Lead const lead = read_lead(first);
     if (lead.size == 0 || lead.size > text.size()) {
         return wrong;
@@ -67,7 +67,7 @@ Decoded decode_utf8(std::string_view text) noexcept
     if (character < lead.least || !is_unicode_scalar(character)) {
         return wrong;
     }
-    return {character, lead.size, true};
+    return {character, lead.size, /*valid=*/true};
 }
 
 void write_char(std::string& out, char32_t value)

@@ -102,7 +102,7 @@ EncodedReply encode_reply(ReplySlot const& slot, ReplyWireType const& type, Refe
     writer.finish();
     if (writer.failed()) {
         table.report_unsent_reply(writer.reason());
-        return encode_error(AskError{AskError::NoReply{}}, false, table);
+        return encode_error(AskError{AskError::NoReply{}}, /*was_dropped=*/false, table);
     }
     return {writer.take_bytes(), writer.take_calls()};
 }
@@ -143,7 +143,7 @@ ReplySlot* open_remote_caller(std::uint64_t call, ReplyWireType const& type, Ref
 
 void send_error(std::uint64_t call, AskError const& error, ReferenceTable& table)
 {
-    table.send_reply(call, encode_error(error, true, table));
+    table.send_reply(call, encode_error(error, /*was_dropped=*/true, table));
 }
 
 } // namespace janus::detail

@@ -64,7 +64,7 @@ constexpr std::size_t levels_of(WireType const& type)
 /// exhausting its memory, a receiver allocates only in proportion to the size of a message.
 constexpr std::size_t memory_allowed_for(std::size_t message_bytes)
 {
-    return (std::size_t{1} << 20) + 64 * message_bytes;
+    return (std::size_t{1} << 20) + 64 * message_bytes; // any message may use 1 MiB
 }
 
 /// Returns the size to which a sender pads a message whose collections and boxes use `memory`
@@ -89,7 +89,7 @@ public:
     explicit ValueWriter(ReferenceTable& table, std::size_t start_depth = 0)
         : table_(table), depth_(start_depth)
     {
-        bytes_.reserve(200);
+        bytes_.reserve(200); // a small message then needs only one allocation
     }
 
     void field(std::string_view name, void* value, WireType const& type) override;

@@ -99,7 +99,7 @@ private:
     void secret_field(std::string_view name, std::string_view key, void* value,
                       WireType const& type) override
     {
-        add_field(name, key, visit(value, type), true);
+        add_field(name, key, visit(value, type), /*is_secret=*/true);
     }
 
     void add_field(std::string_view name, std::string_view key, Layout::Id type,
@@ -356,14 +356,14 @@ void TypeHash::add(std::string_view text)
 {
     add(std::uint64_t{text.size()});
     for (char const letter : text) {
-        value_ = (value_ ^ static_cast<unsigned char>(letter)) * 1099511628211u;
+        value_ = (value_ ^ static_cast<unsigned char>(letter)) * fnv_prime;
     }
 }
 
 void TypeHash::add(std::uint64_t number)
 {
     for (int shift = 0; shift < 64; shift += 8) {
-        value_ = (value_ ^ ((number >> shift) & 0xFF)) * 1099511628211u;
+        value_ = (value_ ^ ((number >> shift) & 0xFF)) * fnv_prime;
     }
 }
 

@@ -36,7 +36,8 @@ public:
     std::uint64_t value() const { return value_; }
 
 private:
-    std::uint64_t value_ = 14695981039346656037u;
+    static constexpr std::uint64_t fnv_prime = 1099511628211u;
+    std::uint64_t value_ = 14695981039346656037u; // the offset basis of FNV
 };
 
 /// Hashes the cases of a message type and the names and types of its fields, recursively. The hash

@@ -254,7 +254,8 @@ std::optional<AskError> MailboxAdmission::judge(Address to, Envelope& ask)
         }
     }
     if (to.is_grain() && runtime.grains->lacks_store(to.generation)) {
-        return AskError{AskError::StorageFailed{false}}; // the outage has been logged
+        // The outage has been logged already.
+        return AskError{AskError::StorageFailed{/*maybe_committed=*/false}};
     }
     auto const receiver = [&] { return name_for_log(to, kind.name); };
     runtime.overload.add(OverloadReport::Queue::mailbox, kind.name, receiver, [&] {
@@ -370,7 +371,8 @@ void end_probe(Cell const& cell, ReplySlot& probe) noexcept
 namespace {
 
 constexpr ReplyOperations admitted_operations{[](ReplySlot&, AskError) {},
-                                              [](ReplySlot* slot) noexcept { delete slot; }, false};
+                                              [](ReplySlot* slot) noexcept { delete slot; },
+                                              /*is_request=*/false};
 constexpr ReplyOperations withdrawal_operations = admitted_operations; // differs by its address
 
 ReplySlot& add_mark(Envelope& envelope, ReplyOperations const& operations)

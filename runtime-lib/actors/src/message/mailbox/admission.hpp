@@ -206,6 +206,8 @@ private:
     {
         return reinterpret_cast<std::uintptr_t>(&cell) / sizeof(Cell);
     }
+    // Combines the cell and the deadline. The shift keeps two cells apart unless their deadlines
+    // differ by hours.
     static std::uint64_t stamp_of(Cell const& cell, std::int64_t deadline) noexcept
     {
         return (std::uint64_t{number_of(cell)} << 24) + static_cast<std::uint64_t>(deadline);

@@ -47,8 +47,9 @@ namespace {
 // An actor that keeps sending to itself would otherwise extend one trace forever.
 constexpr std::uint8_t max_trace_hops = 100;
 
-constexpr ReplyOperations trace_mark_operations{
-    [](ReplySlot&, AskError) {}, [](ReplySlot* slot) noexcept { delete slot; }, false};
+constexpr ReplyOperations trace_mark_operations{[](ReplySlot&, AskError) {},
+                                                [](ReplySlot* slot) noexcept { delete slot; },
+                                                /*is_request=*/false};
 
 OwnedTrace make_trace(SpanContext context)
 {

@@ -15,9 +15,9 @@ namespace janus {
 template <class Loop> [[gnu::flatten]] inline void versioned(bool in_bounds, Loop loop)
 {
     if (in_bounds) [[likely]] {
-        loop(true);
+        loop(/*in_bounds=*/true);
     } else {
-        loop(false);
+        loop(/*in_bounds=*/false);
     }
 }
 

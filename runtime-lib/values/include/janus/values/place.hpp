@@ -291,7 +291,8 @@ public:
     template <class Key> auto at_secret(Key const& key) &&
     {
         using Stored = typename Value::key_type;
-        return step(detail::EntryRoute<Route>{std::move(route_), static_cast<Stored>(key), true});
+        return step(detail::EntryRoute<Route>{std::move(route_), static_cast<Stored>(key),
+                                              /*is_secret=*/true});
     }
 
     /// Returns the part, or null if it no longer exists.

@@ -39,7 +39,7 @@ void print_error(std::string_view text);
 template <class... Arguments> std::string joined_text(Arguments const&... arguments)
 {
     std::string out;
-    (write_text(out, arguments, false), ...);
+    (write_text(out, arguments, /*nested=*/false), ...);
     return out;
 }
 

@@ -68,7 +68,7 @@ public:
     {}
 
     constexpr Iterator begin() const { return Iterator(first_, last_, empty_); }
-    constexpr Iterator end() const { return Iterator(last_, last_, true); }
+    constexpr Iterator end() const { return Iterator(last_, last_, /*at_end=*/true); }
     /// Returns whether the range has no numbers.
     constexpr bool is_empty() const { return empty_; }
     /// Used by the runtime's codec to send the range to another node.
@@ -121,7 +121,7 @@ template <Integer T> constexpr Range<T> range(T first, std::type_identity_t<T> l
 /// Returns `first..<end`, which excludes `end`.
 template <Integer T> constexpr Range<T> range_until(T first, std::type_identity_t<T> end)
 {
-    return end <= first ? Range<T>() : Range<T>(first, static_cast<T>(end - 1), false);
+    return end <= first ? Range<T>() : Range<T>(first, static_cast<T>(end - 1), /*is_empty=*/false);
 }
 
 } // namespace janus

@@ -72,7 +72,7 @@ template <class T> void write_elements(std::string& out, T const& elements, char
     for (auto const& element : elements) {
         out += first ? "" : ", ";
         first = false;
-        write_text(out, element, true);
+        write_text(out, element, /*nested=*/true);
     }
     out += close;
 }
@@ -84,9 +84,9 @@ template <class T> void write_map(std::string& out, T const& entries)
     for (auto const& [key, value] : entries) {
         out += first ? "" : ", ";
         first = false;
-        write_text(out, key, true);
+        write_text(out, key, /*nested=*/true);
         out += ": ";
-        write_text(out, value, true);
+        write_text(out, value, /*nested=*/true);
     }
     out += '}';
 }
@@ -98,7 +98,7 @@ template <class T> void write_tuple(std::string& out, T const& tuple)
     auto const write = [&](auto const& part) {
         out += first ? "" : ", ";
         first = false;
-        write_text(out, part, true);
+        write_text(out, part, /*nested=*/true);
     };
     std::apply([&](auto const&... parts) { (write(parts), ...); }, tuple);
     out += ')';
@@ -113,7 +113,7 @@ public:
     template <class T> TextFields& operator&(boost::serialization::nvp<T> const& field)
     {
         begin(field.name());
-        detail::write_text(out_, field.const_value(), true);
+        detail::write_text(out_, field.const_value(), /*nested=*/true);
         return *this;
     }
     template <class T> TextFields& operator&(SecretField<T> const& field)
@@ -200,9 +200,9 @@ template <class T> void write_result(std::string& out, T const& result)
 {
     out += result.is_ok() ? "Ok(" : "Err(";
     if (result.is_ok()) {
-        write_text(out, *result, true);
+        write_text(out, *result, /*nested=*/true);
     } else {
-        write_text(out, result.error(), true);
+        write_text(out, result.error(), /*nested=*/true);
     }
     out += ')';
 }
@@ -238,7 +238,7 @@ template <class T> void write_text(std::string& out, T const& value, bool nested
     } else if constexpr (OptionShape<T>) {
         if (value.is_some()) {
             out += "Some(";
-            write_text(out, *value, true);
+            write_text(out, *value, /*nested=*/true);
             out += ')';
         } else {
             out += "null";
@@ -268,11 +268,11 @@ template <class T> void write_text(std::string& out, T const& value, bool nested
 /// Writes a part of an interpolated string. The overload serves literals of every length.
 template <class T> void write_part(std::string& out, T const& part)
 {
-    detail::write_text(out, part, false);
+    detail::write_text(out, part, /*nested=*/false);
 }
 inline void write_part(std::string& out, char const* literal)
 {
-    detail::write_text(out, std::string_view(literal), false);
+    detail::write_text(out, std::string_view(literal), /*nested=*/false);
 }
 
 /// Returns the text that an Error keeps: `Other { code: 5 }`, or the result of the type's
@@ -290,7 +290,7 @@ template <class E> String describe_error(E const& error)
 template <class K> [[noreturn]] void panic_key(K const& key, std::source_location where)
 {
     std::string text = "key not found: ";
-    write_text(text, key, true);
+    write_text(text, key, /*nested=*/true);
     panic("P001", text, where);
 }
 
@@ -302,7 +302,7 @@ template <class T> String to_text(T const& value)
         return value;
     } else {
         std::string out;
-        detail::write_text(out, value, false);
+        detail::write_text(out, value, /*nested=*/false);
         return String(out);
     }
 }
@@ -323,7 +323,7 @@ template <class Self, class T> String Sequence<Self, T>::join(String const& sepa
         detail::reserve_text(out, separator.view().size());
         out += first ? std::string_view() : separator.view();
         first = false;
-        detail::write_text(out, element, false);
+        detail::write_text(out, element, /*nested=*/false);
     }
     return String(out);
 }

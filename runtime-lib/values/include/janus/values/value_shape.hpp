@@ -90,7 +90,7 @@ public:
         requires std::is_invocable_v<Function&, std::string_view, T&, bool>
     FieldVisitor& operator&(SecretField<T> const& field)
     {
-        function_(std::string_view(field.name()), field.value(), true);
+        function_(std::string_view(field.name()), field.value(), /*is_secret=*/true);
         return *this;
     }
 

@@ -80,7 +80,7 @@ Behaviour call_on_down([[maybe_unused]] T& actor, [[maybe_unused]] Pid const& pi
     } else if constexpr (requires { actor.on_down(); }) {
         return call_hook([&] { return actor.on_down(); });
     } else {
-        JANUS_CHECK_HOOK(T, on_down, false, "(Pid, ExitReason), (Pid) or ()");
+        JANUS_CHECK_HOOK(T, on_down, /*is_callable=*/false, "(Pid, ExitReason), (Pid) or ()");
         return {};
     }
 }
@@ -94,7 +94,7 @@ void call_on_crash([[maybe_unused]] T& actor, [[maybe_unused]] Error const& erro
         } else if constexpr (requires { actor.on_crash(); }) {
             return actor.on_crash();
         } else {
-            JANUS_CHECK_HOOK(T, on_crash, false, "(Error) or ()");
+            JANUS_CHECK_HOOK(T, on_crash, /*is_callable=*/false, "(Error) or ()");
         }
     };
     static_assert(std::is_void_v<decltype(hook())>, "`on_crash` cannot wait, and must return void");
@@ -124,7 +124,7 @@ public:
         if constexpr (requires { actor_.on_start(); }) {
             return call_hook([this] { return actor_.on_start(); });
         } else {
-            JANUS_CHECK_HOOK(T, on_start, false, "()");
+            JANUS_CHECK_HOOK(T, on_start, /*is_callable=*/false, "()");
             return {};
         }
     }
@@ -135,7 +135,7 @@ public:
         } else if constexpr (requires { actor_.on_stop(); }) {
             return call_hook([this] { return actor_.on_stop(); });
         } else {
-            JANUS_CHECK_HOOK(T, on_stop, false, "(ExitReason) or ()");
+            JANUS_CHECK_HOOK(T, on_stop, /*is_callable=*/false, "(ExitReason) or ()");
             return {};
         }
     }

@@ -54,7 +54,7 @@ private:
 template <class F>
 Confined<F> confined(F function, std::source_location where = std::source_location::current())
 {
-    return Confined<F>(std::move(function), false, where);
+    return Confined<F>(std::move(function), /*is_of_actor=*/false, where);
 }
 
 /// Confines a function that refers to the state of the running actor. Calling it panics unless the
@@ -63,7 +63,7 @@ template <class F>
 Confined<F> confined_to_actor(F function,
                               std::source_location where = std::source_location::current())
 {
-    return Confined<F>(std::move(function), true, where);
+    return Confined<F>(std::move(function), /*is_of_actor=*/true, where);
 }
 
 } // namespace janus

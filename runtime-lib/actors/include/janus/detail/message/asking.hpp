@@ -170,7 +170,8 @@ template <class T> Asking<T> Reply<T>::wait(Duration timeout) const
     }
     Slot& target = static_cast<Slot&>(*slot());
     target.owners.fetch_add(1, std::memory_order_relaxed);
-    return Asking<T>(&target, detail::request_deadline(*target.waiter, timeout), false);
+    return Asking<T>(&target, detail::request_deadline(*target.waiter, timeout),
+                     /*is_request=*/false);
 }
 
 } // namespace janus

@@ -70,7 +70,8 @@ template <class L, class Row, class... Indices> struct ListToHoist {
 
     [[gnu::always_inline]] auto load(auto const& strips) const
     {
-        LocalList<Hoisted<L, is_row>, sizeof...(Indices) != 0> local{look_up(), false};
+        LocalList<Hoisted<L, is_row>, sizeof...(Indices) != 0> local{look_up(),
+                                                                     /*in_bounds=*/false};
         local.in_bounds = has_indices(local.value, strips, std::index_sequence_for<Indices...>());
         return local;
     }
@@ -116,9 +117,9 @@ template <class View, class Body, class... Locals>
     if constexpr (!(Locals::checks_bounds || ...)) {
         iterate_strip(strips, body, locals.value...);
     } else if ((locals.in_bounds && ...)) [[likely]] {
-        iterate_strip(strips, body, locals.value..., true);
+        iterate_strip(strips, body, locals.value..., /*in_bounds=*/true);
     } else {
-        iterate_strip(strips, body, locals.value..., false);
+        iterate_strip(strips, body, locals.value..., /*in_bounds=*/false);
     }
     (locals.store(), ...);
 }

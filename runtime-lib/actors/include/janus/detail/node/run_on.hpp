@@ -96,8 +96,8 @@ template <class F> auto run_on(Runtime& runtime, F function)
 {
     using T = TaskValue<std::invoke_result_t<F&>>;
     auto const outcome = std::make_shared<Outcome<T>>();
-    Address const main =
-        start_function(runtime, run_function<T>(std::move(function), outcome), false);
+    Address const main = start_function(runtime, run_function<T>(std::move(function), outcome),
+                                        /*is_background=*/false);
     bool const ended = wait_for_main(runtime, main, outcome->done);
     if (ended && outcome->failure) {
         std::rethrow_exception(std::exchange(outcome->failure, nullptr));

@@ -29,7 +29,7 @@ private:
     void lock_slowly() noexcept;
     void wake_one() noexcept;
 
-    std::atomic<std::uint32_t> state_{0};
+    std::atomic<std::uint32_t> state_{0}; // 0 is free, 1 held, and 2 held with possible sleepers
 };
 
 // A lock for critical sections of a few dozen instructions. It costs one atomic operation, and

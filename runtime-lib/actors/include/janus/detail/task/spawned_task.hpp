@@ -120,7 +120,7 @@ auto spawn_in_group(F function, std::shared_ptr<TaskGroup> group, bool shares,
 template <class F>
 auto spawn_task(F function, std::source_location where = std::source_location::current())
 {
-    return detail::spawn_in_group(std::move(function), nullptr, false, where);
+    return detail::spawn_in_group(std::move(function), nullptr, /*shares=*/false, where);
 }
 
 /// Like `spawn_task`, for a function that shares variables or state with its spawner. Both run on
@@ -129,7 +129,7 @@ auto spawn_task(F function, std::source_location where = std::source_location::c
 template <class F>
 auto spawn_sharing_task(F function, std::source_location where = std::source_location::current())
 {
-    return detail::spawn_in_group(std::move(function), nullptr, true, where);
+    return detail::spawn_in_group(std::move(function), nullptr, /*shares=*/true, where);
 }
 
 } // namespace janus
