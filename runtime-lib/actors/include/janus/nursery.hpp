@@ -34,7 +34,7 @@ public:
     NurseryOutcome await_resume();
 
 private:
-    static bool is_ready(Waiter const& waiter) noexcept;
+    static bool poll_tasks(Waiter const& waiter) noexcept;
 
     std::shared_ptr<detail::TaskGroup> group_;
     BlockExit& exit_;

@@ -317,14 +317,18 @@ Turn yield_turn(Cell& cell)
 }
 
 // Checking for a message drops the end markers ahead of it, and each of them posts a signal.
-bool has_reached_end_marker(Cell& cell) noexcept
+// Returns whether a signal must now be handled.
+
+bool drop_end_markers(Cell& cell) noexcept
 {
     has_message(cell);
     return has_urgent_signal(cell);
 }
 
-// Returns whether the caller of the request being handled has abandoned it, before the reply.
-bool is_request_abandoned(Cell& cell) noexcept
+// Returns whether the caller of the request being handled has abandoned it, before the reply. Also
+// arranges for the cell to be woken if the caller does so later.
+
+bool listen_for_abandonment(Cell& cell) noexcept
 {
     if ((cell.cold_state != nullptr && cell.cold_state->shields > 0) ||
         cell.phase.load(std::memory_order_relaxed) == Phase::starting) {
@@ -355,7 +359,7 @@ Turn wait_step(Cell& cell)
         return yield_turn(cell);
     }
     Phase const phase = cell.current_phase();
-    if (waiter.asks && cell.request != 0 && is_request_abandoned(cell)) [[unlikely]] {
+    if (waiter.asks && cell.request != 0 && listen_for_abandonment(cell)) [[unlikely]] {
         return interrupt_wait(cell);
     }
     if (cell.cold_state != nullptr) [[unlikely]] {
@@ -366,11 +370,11 @@ Turn wait_step(Cell& cell)
         if (cold_state.stop_grace != nullptr && poll_stop_grace(cell, cold_state)) {
             return interrupt_wait(cell);
         }
-        if (waiter.receives && !cold_state.awaiting_marker.empty() &&
-            has_reached_end_marker(cell)) {
+        if (waiter.receives && !cold_state.awaiting_marker.empty() && drop_end_markers(cell)) {
             return Turn::continues;
         }
-        if (cold_state.task_effects != nullptr && cold_state.task_effects->must_pause(cell)) {
+        if (cold_state.task_effects != nullptr &&
+            cold_state.task_effects->pause_if_queue_is_full(cell)) {
             return park_or_continue(cell, waiting);
         }
         if (cold_state.grain != nullptr) {

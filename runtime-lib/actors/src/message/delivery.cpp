@@ -326,7 +326,7 @@ Delivery hold(Address to, Envelope* envelope, Limit limit, EffectBuffer& effects
 }
 
 // Charges one send to the sender's turn. Returns true if the sender must now yield.
-bool ends_loop(Cell* sender, Address& full) noexcept
+bool charge_send(Cell* sender, Address& full) noexcept
 {
     if (sender == nullptr) {
         return false;
@@ -360,7 +360,7 @@ bool ends_loop(Cell* sender, Address& full) noexcept
 [[gnu::noinline]] bool ready_in_loop(Cell& cell, Address& full) noexcept
 {
     make_ready(cell);
-    return ends_loop(this_thread().cell, full);
+    return charge_send(this_thread().cell, full);
 }
 
 [[gnu::always_inline]] inline Delivery post_within(Address to, Envelope* envelope, Limit limit,
@@ -404,8 +404,8 @@ bool ends_loop(Cell* sender, Address& full) noexcept
         full = Address{};
         return !spend_iteration(*sender);
     }
-    bool const ends = ends_loop(sender, full);
-    if (awaited.cell != nullptr && pauses_for(sender, awaited)) {
+    bool const ends = charge_send(sender, full);
+    if (awaited.cell != nullptr && decide_to_pause(sender, awaited)) {
         full = awaited;
         return true;
     }
@@ -458,10 +458,10 @@ bool post_in_loop(Address to, Envelope* envelope, Address& full)
 {
     switch (deliver_fast(to, envelope)) {
     case FastPath::delivered:
-        return ends_loop(this_thread().cell, full);
+        return charge_send(this_thread().cell, full);
     case FastPath::delivered_to_few:
         return ++this_thread().sent_to_few % few_for_one == 0 &&
-               ends_loop(this_thread().cell, full);
+               charge_send(this_thread().cell, full);
     case FastPath::delivered_to_parked:
         return ready_in_loop(*to.cell, full);
     case FastPath::not_taken:

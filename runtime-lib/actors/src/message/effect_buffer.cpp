@@ -42,7 +42,7 @@ void RecentReceivers::note_released()
     }
 }
 
-bool RecentReceivers::are_reached()
+bool RecentReceivers::poll_arrival()
 {
     note_released();
     forget_arrived();
@@ -365,7 +365,7 @@ void TaskEffects::mark_earlier_commits(Cell& task)
     after_commits(effects);
 }
 
-bool TaskEffects::must_pause(Cell& task)
+bool TaskEffects::pause_if_queue_is_full(Cell& task)
 {
     constexpr std::size_t max_queued_task_effects =
         1'024; // bounds the queue while the store is slow

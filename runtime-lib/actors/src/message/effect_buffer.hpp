@@ -66,7 +66,7 @@ public:
     void note_released();
     // Returns whether all messages have arrived. Call it and `take` only while the sender holds
     // no message back.
-    bool are_reached();
+    bool poll_arrival();
     // Removes and returns the remaining receivers, with one representative for each remote node.
     std::vector<Address> take();
 
@@ -276,7 +276,7 @@ public:
     /// Implements `EffectBuffer::held_for`.
     Level held_for(Address receiver);
     /// Returns true if the queue is full. The task's cell is then woken when it may continue.
-    bool must_pause(Cell& task);
+    bool pause_if_queue_is_full(Cell& task);
     /// These implement `wait_for_earlier_commits`. Later commits do not prolong the wait.
     void mark_earlier_commits(Cell& task);
     EarlierCommits earlier_commits() const

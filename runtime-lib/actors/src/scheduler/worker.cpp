@@ -91,7 +91,7 @@ Runnable* Worker::pick() noexcept
         return nullptr;
     }
     if (count % clock_interval == 0) [[unlikely]] {
-        if (gives_back()) {
+        if (undo_unprofitable_steal()) {
             return nullptr;
         }
         look_at_clock();
@@ -161,7 +161,7 @@ Runnable* Worker::pick_own() noexcept
     return runnable != nullptr ? runnable : pop_ring();
 }
 
-bool Worker::gives_back() noexcept
+bool Worker::undo_unprofitable_steal() noexcept
 {
     if (!trial.runs() || !trial.is_due(scheduler->elapsed_nanoseconds()) ||
         trial.judge(scheduler->work_done()) == StealTrial::Verdict::paid) {

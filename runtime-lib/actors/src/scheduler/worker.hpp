@@ -302,7 +302,7 @@ private:
     Runnable* take_lifo() noexcept;
     void look_at_clock() noexcept;
     // If a steal did not pay off, moves this worker's queue to the shared queue and returns true.
-    bool gives_back() noexcept;
+    bool undo_unprofitable_steal() noexcept;
     Runnable* pop_ring() noexcept;
     void push_elsewhere(Runnable& runnable) noexcept;
     void wake_deferred(std::uint32_t count) noexcept;

@@ -686,7 +686,7 @@ bool Nursery::is_cancelled() const noexcept
 }
 
 Closing::Closing(std::shared_ptr<detail::TaskGroup> group, BlockExit& exit)
-    : Waiter{.ready = &Closing::is_ready, .joins = true}, group_(std::move(group)), exit_(exit)
+    : Waiter{.ready = &Closing::poll_tasks, .joins = true}, group_(std::move(group)), exit_(exit)
 {}
 
 bool Closing::await_ready() noexcept
@@ -707,7 +707,7 @@ NurseryOutcome Closing::await_resume()
     return group_->close(exit_);
 }
 
-bool Closing::is_ready(Waiter const& waiter) noexcept
+bool Closing::poll_tasks(Waiter const& waiter) noexcept
 {
     detail::TaskGroup& group = *static_cast<Closing const&>(waiter).group_;
     // If the block's own task is cancelled, pass that on, but still wait for every task.

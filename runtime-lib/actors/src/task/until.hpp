@@ -72,7 +72,7 @@ inline Deadline deadline_in(std::int64_t time_ms)
 template <class F> class [[nodiscard]] ActorUntil : Waiter {
 public:
     ActorUntil(F holds, Deadline deadline, WaitsFor what)
-        : Waiter{.ready = &ActorUntil::is_ready, .cancellable = true, .waits_for = what},
+        : Waiter{.ready = &ActorUntil::poll_condition, .cancellable = true, .waits_for = what},
           deadline_(deadline), holds_(std::move(holds))
     {}
 
@@ -93,7 +93,7 @@ public:
     }
 
 private:
-    static bool is_ready(Waiter const& waiter) noexcept
+    static bool poll_condition(Waiter const& waiter) noexcept
     {
         auto const& self = static_cast<ActorUntil const&>(waiter);
         return (self.has_held_ = self.holds_()) || self.timer_.fired;

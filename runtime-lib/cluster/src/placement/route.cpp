@@ -617,7 +617,7 @@ bool Route::try_release_cell()
     if (!is_settled() || context_.is_needed() || has_signal) {
         return false;
     }
-    if (!context_.receivers.are_reached()) {
+    if (!context_.receivers.poll_arrival()) {
         context_.wake_within(milliseconds(RecentReceivers::max_transit_ms));
         return false;
     }
@@ -676,7 +676,7 @@ bool Route::try_give_up_row(bool row_stays)
         here->forget_row();
     } else if (here != nullptr) {
         if (context_.now() < context_.retain_until || here->has_watchers() ||
-            !context_.receivers.are_reached()) {
+            !context_.receivers.poll_arrival()) {
             return false;
         }
         // The subscribers must release the grain first, so only a later call can succeed.
@@ -707,7 +707,7 @@ bool Route::prepare_hibernation()
 {
     context_.release_pending_if_empty();
     bool const fits = active_hosting().may_hibernate() && context_.pending_if_any() == nullptr &&
-                      !context_.state && !is_lost() && context_.receivers.are_reached();
+                      !context_.state && !is_lost() && context_.receivers.poll_arrival();
     if (!fits && !grain().is_active()) {
         context_.wake_within(milliseconds(RecentReceivers::max_transit_ms));
     }

@@ -442,8 +442,10 @@ std::int64_t Baseline::StoredNumbers::of(Journal::Number number) const
     return number < 0 ? begin_ + number : by_position_[static_cast<std::size_t>(number)];
 }
 
-// Takes `encoded` over if it matches a digest, because comparing is faster than hashing.
-bool Baseline::Known::has_encoding(std::string& encoded)
+// Returns whether the part is unchanged. Takes `encoded` over if it matches a digest, because
+// comparing is faster than hashing.
+
+bool Baseline::Known::match_encoding(std::string& encoded)
 {
     if (std::string const* const whole = std::get_if<std::string>(&field)) {
         return *whole == encoded;
@@ -605,7 +607,7 @@ std::optional<std::string> Baseline::changes(LiveState& state, std::size_t max_f
         std::string field = written_field(all_unknown, path, part);
         failed = field.empty();
         trimmable_bytes_ += part.is_string || part.is_bytes ? 0 : field.size();
-        if (known.has_encoding(field)) {
+        if (known.match_encoding(field)) {
             return;
         }
         failed = failed || field.size() > max_field_bytes;

@@ -129,7 +129,7 @@ private:
     enum class Digest : std::uint64_t {};
 
     struct Known {
-        bool has_encoding(std::string& encoded);
+        bool match_encoding(std::string& encoded);
 
         std::uint64_t baseline = 0; // the baseline of the part's journal, or 0 if it has none
         // A part without a journal has its encoding, the digest of that, or a copy of its text.

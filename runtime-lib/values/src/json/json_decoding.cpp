@@ -54,7 +54,7 @@ void JsonPlace::fail(String problem) const
         DecodeError::Invalid{path.substr(path.starts_with('.') ? 1 : 0), std::move(problem)}};
 }
 
-void JsonPlace::is_not(std::string_view expected) const
+void JsonPlace::fail_expecting(std::string_view expected) const
 {
     // A refusal is logged, and a value of the wrong form may be a secret in the wrong place.
     if (api != nullptr) {
@@ -73,14 +73,14 @@ void JsonPlace::is_not(std::string_view expected) const
 std::int64_t JsonPlace::length(std::int64_t exactly) const
 {
     if (value.kind() != "array" || (exactly >= 0 && value.len() != exactly)) {
-        is_not(exactly < 0 ? "an array" : fmt::format("an array of {}", exactly));
+        fail_expecting(exactly < 0 ? "an array" : fmt::format("an array of {}", exactly));
     }
     return value.len();
 }
 
-void JsonPlace::is_no_case(std::span<std::string_view const> names) const
+void JsonPlace::fail_expecting_case(std::span<std::string_view const> names) const
 {
-    is_not(fmt::format("one of {}", fmt::join(names, ", ")));
+    fail_expecting(fmt::format("one of {}", fmt::join(names, ", ")));
 }
 
 JsonValue JsonPlace::parse_key(String const& text) const
@@ -102,7 +102,7 @@ void JsonPlace::refuse_unknown_members(std::span<std::string_view const> known) 
         return;
     }
     if (value.kind() != "object") {
-        is_not("an object");
+        fail_expecting("an object");
     }
     auto const is_given = [this](std::string_view name) { return value.get(name).is_some(); };
     if (std::ranges::count_if(known, is_given) + (tag ? 1 : 0) == value.len()) {
@@ -135,7 +135,7 @@ double JsonPlace::number() const
     }
     double const finite = expect(value.as_number(), "a number");
     if (std::isinf(finite)) {
-        is_not("a number in the range of f64");
+        fail_expecting("a number in the range of f64");
     }
     return finite;
 }
@@ -145,7 +145,7 @@ float JsonPlace::single_precision() const
     double const exact = number();
     auto const rounded = static_cast<float>(exact);
     if (std::isinf(rounded) && !std::isinf(exact)) {
-        is_not("a number in the range of f32");
+        fail_expecting("a number in the range of f32");
     }
     return rounded;
 }
@@ -163,14 +163,14 @@ i128 JsonPlace::integer(std::size_t bytes, bool is_signed) const
         std::uint64_t large = 0;
         auto const [end, error] = std::from_chars(text.data(), text.data() + text.size(), large);
         if (error != std::errc() || *end != '\0') {
-            is_not("an integer");
+            fail_expecting("an integer");
         }
         number = large;
     }
     i128 const limit = i128{1} << (bytes * 8 - (is_signed ? 1 : 0));
     if (i128 const lowest = is_signed ? -limit : 0; number >= limit || number < lowest) {
-        is_not(fmt::format("an integer from {} to {}", to_text(lowest).view(),
-                           to_text(limit - 1).view()));
+        fail_expecting(fmt::format("an integer from {} to {}", to_text(lowest).view(),
+                                   to_text(limit - 1).view()));
     }
     // Only an `i64` is written as a number and can be too large for that.
     return bytes == 8 && is_signed ? writable(static_cast<std::int64_t>(number)) : number;
@@ -317,7 +317,7 @@ Duration JsonPlace::duration() const
 {
     Option<i128> const count = read_milliseconds(value);
     if (count.is_none() || !fits<std::int64_t>(*count)) {
-        is_not("a number of milliseconds, at most 292 years");
+        fail_expecting("a number of milliseconds, at most 292 years");
     }
     return nanoseconds(static_cast<std::int64_t>(*count));
 }
@@ -405,7 +405,7 @@ void read_json_fields(void* record, WireType const& type, JsonPlace const& from)
         } else if (Option<JsonValue> const found = from.value.get(key)) {
             read_json_into(field.value, field.type, {*found, &from, key, -1, field.is_secret});
         } else if (from.value.kind() != "object") {
-            from.is_not("an object");
+            from.fail_expecting("an object");
         } else if (!has_json_default(type, case_index, field.name)) {
             read_missing_json_field(field.value, field.type, {{}, &from, key});
         } else if (field.computed_default != nullptr) {
@@ -430,7 +430,7 @@ void read_json_record(void* into, WireType const& type, JsonPlace const& from)
             read_json_into(part.value, part.type, from.at(position++));
         });
     } else if (from.value.kind() != "object") {
-        from.is_not("an object");
+        from.fail_expecting("an object");
     } else {
         read_json_fields(into, type, from);
     }
@@ -461,7 +461,7 @@ public:
                 return index;
             }
         }
-        from.is_no_case(all());
+        from.fail_expecting_case(all());
     }
     /// Returns the position of the case that is written as "Name" or as {"Name": …}.
     std::size_t wrapped(JsonPlace const& from) const
@@ -521,7 +521,7 @@ void read_json_case(void* sum, WireType const& type, std::size_t index, JsonPlac
 void read_json_tagged(void* into, WireType const& type, JsonPlace const& from)
 {
     if (from.value.kind() != "object") {
-        from.is_not("an object");
+        from.fail_expecting("an object");
     }
     Option<JsonValue> const found = from.value.get(type.json->tag);
     JsonPlace const tag{found.unwrap_or(JsonValue()), &from, type.json->tag};

@@ -43,12 +43,12 @@ struct JsonPlace {
     /// Fails with `problem` and the path of this value.
     [[noreturn]] void fail(String problem) const;
     /// Fails because this value is not what `expected` describes, such as "a string".
-    [[noreturn]] void is_not(std::string_view expected) const;
-    /// Returns the content of `found`, or calls `is_not`.
+    [[noreturn]] void fail_expecting(std::string_view expected) const;
+    /// Returns the content of `found`, or calls `fail_expecting`.
     template <class T> T expect(Option<T> found, std::string_view expected) const
     {
         if (found.is_none()) {
-            is_not(expected);
+            fail_expecting(expected);
         }
         return *std::move(found);
     }
@@ -65,7 +65,7 @@ struct JsonPlace {
     /// Reads a number and rounds it. One that would become infinite is an error.
     float single_precision() const;
     /// Fails because this value is none of the cases with these names.
-    [[noreturn]] void is_no_case(std::span<std::string_view const> names) const;
+    [[noreturn]] void fail_expecting_case(std::span<std::string_view const> names) const;
     /// Parses a key of this object as JSON. A key that is not valid JSON stands for itself.
     JsonValue parse_key(String const& text) const;
     /// Fails if a client has sent a member other than `known` and the tag, or no object.

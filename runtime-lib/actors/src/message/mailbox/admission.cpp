@@ -239,7 +239,7 @@ std::optional<AskError> MailboxAdmission::judge(Address to, Envelope& ask)
     Runtime& runtime = *to.cell->runtime;
     Duration const now = nanoseconds(runtime.elapsed_nanoseconds());
     std::optional<Duration> const delay =
-        find_excessive_delay(to, request, messages_of(level), now);
+        probe_or_predict_delay(to, request, messages_of(level), now);
     if (!delay) {
         return std::nullopt;
     }
@@ -264,10 +264,13 @@ std::optional<AskError> MailboxAdmission::judge(Address to, Envelope& ask)
     return AskError{AskError::Overloaded{}};
 }
 
-// If no probe is waiting, the ask becomes the probe and is admitted. Otherwise an outdated
-// measurement could refuse all the asks that would correct it.
-std::optional<Duration> MailboxAdmission::find_excessive_delay(Address to, ReplySlot& request,
-                                                               std::uint32_t messages, Duration now)
+// Returns the predicted delay if the ask must be refused. If no probe is waiting, the ask becomes
+// the probe and is admitted, so that an outdated measurement cannot refuse all the asks that would
+// correct it.
+
+std::optional<Duration> MailboxAdmission::probe_or_predict_delay(Address to, ReplySlot& request,
+                                                                 std::uint32_t messages,
+                                                                 Duration now)
 {
     // Releasing a request may run the program's destructors, so these two outlive the lock.
     Mailboxes unused;

@@ -214,8 +214,8 @@ private:
     }
     Shard& shard_of(Cell const& cell) noexcept { return shards_[number_of(cell) % shards_.size()]; }
     static Mailboxes take_unused(Shard& shard, Duration now);
-    std::optional<Duration> find_excessive_delay(Address to, ReplySlot& request,
-                                                 std::uint32_t messages, Duration now);
+    std::optional<Duration> probe_or_predict_delay(Address to, ReplySlot& request,
+                                                   std::uint32_t messages, Duration now);
 
     std::array<std::atomic<std::uint64_t>, 256> quick_{};
     std::array<Shard, 16> shards_;

@@ -92,8 +92,10 @@ void post_search(Address caller, Address sender, Address target)
 }
 
 // Returns whether a pause would keep the target from ever gaining capacity, because the target
-// waits for a reply from the sender or from one of the sender's callers.
-bool blocks_reply(Cell& sender, Address target) noexcept
+// waits for a reply from the sender or from one of the sender's callers. Also arranges for the
+// sender to be woken if such a request is found later.
+
+bool watch_for_blocked_reply(Cell& sender, Address target) noexcept
 {
     if (watch_for_requests(sender) && find_blocking_request(sender, target) != nullptr) {
         return true;
@@ -168,7 +170,7 @@ bool has_capacity(Address address, Level more) noexcept
     }
 }
 
-bool pauses_for(Cell const* sender, Address target) noexcept
+bool decide_to_pause(Cell const* sender, Address target) noexcept
 {
     if (sender == nullptr || sender == target.cell) {
         return false;
@@ -192,7 +194,8 @@ bool pauses_for(Cell const* sender, Address target) noexcept
 
 bool capacity_or_wait(Cell& sender, Address target) noexcept
 {
-    if (has_capacity(target) || !pauses_for(&sender, target) || blocks_reply(sender, target)) {
+    if (has_capacity(target) || !decide_to_pause(&sender, target) ||
+        watch_for_blocked_reply(sender, target)) {
         return true;
     }
     // Release our own senders only now. If they were released earlier, they could keep refilling
@@ -240,7 +243,7 @@ Address awaited_after_send(Address to, Delivery outcome) noexcept
 void pause_before_next_message(Address target) noexcept
 {
     Cell* const sender = this_thread().cell;
-    if (pauses_for(sender, target)) {
+    if (decide_to_pause(sender, target)) {
         sender->runtime->life().pause_before_next_message(*sender, target);
     }
 }
@@ -268,7 +271,7 @@ namespace janus {
 void Sending::await_suspend(std::coroutine_handle<> caller, std::source_location where)
 {
     detail::Cell& sender = detail::current_cell();
-    Pause pause{detail::YieldWaiter(&Sending::is_ready), full_, &sender};
+    Pause pause{detail::YieldWaiter(&Sending::poll_capacity), full_, &sender};
     std::construct_at(&pause.last_yield, detail::Yield{where});
     // A grain only yields, because a wait would commit the first part of its turn.
     if (!detail::is_buffer_of_grain(detail::current().effects)) {
@@ -279,7 +282,7 @@ void Sending::await_suspend(std::coroutine_handle<> caller, std::source_location
     detail::suspend(sender, caller, late_, pause);
 }
 
-bool Sending::is_ready(detail::Waiter const& waiter) noexcept
+bool Sending::poll_capacity(detail::Waiter const& waiter) noexcept
 {
     auto const& pause = static_cast<Pause const&>(waiter);
     if (pause.yields) {

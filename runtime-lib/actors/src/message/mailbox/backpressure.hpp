@@ -15,7 +15,7 @@ namespace janus::detail {
 // Returns whether a sender that has overfilled the target must wait for capacity. If it must not,
 // because the target is waiting for this sender, the target is woken too. Otherwise the target
 // would stay paused while it is flooded.
-bool pauses_for(Cell const* sender, Address target) noexcept;
+bool decide_to_pause(Cell const* sender, Address target) noexcept;
 
 // Returns the actor for whose capacity `actor` has paused, the one for which that has, and so on.
 std::vector<Address> stages_after(Address actor);

@@ -314,7 +314,7 @@ inline Envelope* take_fetched(Cell& cell, Envelope* envelope) noexcept
 }
 
 // Finishes the current message. Returns false if the coroutine must suspend before the next one.
-bool may_receive(Cell& cell) noexcept
+bool prepare_to_receive(Cell& cell) noexcept
 {
     if (cell.request != 0) [[unlikely]] {
         complete_message(cell);
@@ -332,12 +332,12 @@ inline Envelope* take_wanted(Cell& cell) noexcept
 
 [[gnu::noinline]] Envelope* begin_receive_slow(Cell& cell) noexcept
 {
-    return may_receive(cell) ? take_wanted(cell) : nullptr;
+    return prepare_to_receive(cell) ? take_wanted(cell) : nullptr;
 }
 
 [[gnu::noinline]] Envelope* begin_next_slow(Cell& cell) noexcept
 {
-    if (!may_receive(cell)) {
+    if (!prepare_to_receive(cell)) {
         return nullptr;
     }
     Envelope* const sent = newest(cell.inbox.load(std::memory_order_acquire));

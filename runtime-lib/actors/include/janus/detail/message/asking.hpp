@@ -71,7 +71,7 @@ public:
     /// Takes over the waiting end. With `is_request`, this is the only wait for the reply.
     /// Otherwise the slot belongs to a `Reply`, which may be waited for again.
     Asking(detail::ReplySlotOf<T>* slot, std::int64_t deadline, bool is_request)
-        : Waiter{.ready = &Asking::is_ready,
+        : Waiter{.ready = &Asking::poll_reply,
                  .cancellable = true,
                  .asks = true,
                  .waits_for = detail::WaitsFor::others},
@@ -110,7 +110,7 @@ public:
     }
 
 private:
-    static bool is_ready(Waiter const& waiter) noexcept
+    static bool poll_reply(Waiter const& waiter) noexcept
     {
         auto const& self = static_cast<Asking const&>(waiter);
         if (self.slot_->has_reply() || self.timer_.fired.load(std::memory_order_acquire)) {
@@ -145,7 +145,7 @@ private:
     detail::ReplySlotOf<T>* slot_;
     std::int64_t deadline_;
     bool is_request_;
-    // These are mutable because `is_ready` sets the timer.
+    // These are mutable because `poll_reply` sets the timer.
     mutable TimerState timer_state_ = TimerState::unset;
     mutable detail::Timer timer_;
 };

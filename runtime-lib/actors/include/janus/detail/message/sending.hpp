@@ -40,7 +40,7 @@ private:
         detail::Address to;
         detail::Cell* sender;
     };
-    static bool is_ready(detail::Waiter const& waiter) noexcept;
+    static bool poll_capacity(detail::Waiter const& waiter) noexcept;
 
     union {
         detail::Address full_; // initialised only if pauses_ is set
