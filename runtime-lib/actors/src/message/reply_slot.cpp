@@ -140,8 +140,11 @@ void abandon(ReplySlot& slot) noexcept
     report_crossing_asks(slot); // first, so that one of two crossing requests still sees the other
     slot.abandoned.store(true, std::memory_order_seq_cst);
     if (Cell* const handler = slot.handler.load(std::memory_order_seq_cst)) {
-        is_elsewhere({handler}) ? handler->runtime->remote_actors->request_abandoned(*handler)
-                                : wake(*handler);
+        if (is_elsewhere({handler})) {
+            handler->runtime->remote_actors->request_abandoned(*handler);
+        } else {
+            wake(*handler);
+        }
     }
 }
 

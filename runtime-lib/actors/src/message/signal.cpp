@@ -141,7 +141,11 @@ void post_signal_about(Address to, Signal::Kind kind, Address actor, std::uint64
     signal->pid = pid_of(actor);
     signal->monitor = monitor;
     signal->reason = std::move(reason);
-    (kind == Signal::Kind::down ? post_down : post_signal)(to, std::move(signal));
+    if (kind == Signal::Kind::down) {
+        post_down(to, std::move(signal));
+    } else {
+        post_signal(to, std::move(signal));
+    }
 }
 
 void post_call(Address to, std::shared_ptr<Call> work) noexcept

@@ -145,7 +145,11 @@ void EventCount::sleep_for(std::uint32_t seen, std::int64_t microseconds) noexce
 void EventCount::wake_one() noexcept
 {
     epoch_.fetch_add(1, std::memory_order_seq_cst);
-    wake_batch != nullptr ? wake_batch->add(*this) : wake(1);
+    if (wake_batch != nullptr) {
+        wake_batch->add(*this);
+    } else {
+        wake(1);
+    }
 }
 
 void EventCount::wake_all() noexcept

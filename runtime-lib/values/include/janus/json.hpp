@@ -299,7 +299,11 @@ template <class T> void write_json(std::string& out, T const& value)
     } else if constexpr (std::is_same_v<T, None> || std::is_same_v<T, Unit>) {
         out += "null";
     } else if constexpr (OptionShape<T>) {
-        value.is_some() ? write_json(out, *value) : void(out += "null");
+        if (value.is_some()) {
+            write_json(out, *value);
+        } else {
+            out += "null";
+        }
     } else if constexpr (UniqueShape<T>) {
         write_json(out, value.value());
     } else if constexpr (BoxShape<T>) {

@@ -474,12 +474,20 @@ namespace detail {
 // JSON cannot represent infinities or NaN, so they become null.
 void write_json_float(std::string& out, double value)
 {
-    std::isfinite(value) ? write_float(out, value) : void(out += "null");
+    if (std::isfinite(value)) {
+        write_float(out, value);
+    } else {
+        out += "null";
+    }
 }
 
 void write_json_float(std::string& out, float value)
 {
-    std::isfinite(value) ? write_float(out, value) : void(out += "null");
+    if (std::isfinite(value)) {
+        write_float(out, value);
+    } else {
+        out += "null";
+    }
 }
 
 JsonValue parse_written_json(std::string_view text, std::source_location where)

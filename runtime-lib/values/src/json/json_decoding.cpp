@@ -399,7 +399,11 @@ void read_json_fields(void* record, WireType const& type, JsonPlace const& from)
         std::string_view const key = json_name(*type.json, case_name, field.name);
         if (is_positional_field(field.name)) {
             count = count != 0 ? count : static_cast<std::int64_t>(count_fields(record, type));
-            JsonPlace place = count == 1 ? from : (from.length(count), from.at(position++));
+            // A single unnamed field is written as itself, and several as an array.
+            if (count != 1) {
+                from.length(count); // fails for any other length
+            }
+            JsonPlace place = count == 1 ? from : from.at(position++);
             place.is_secret = place.is_secret || field.is_secret;
             read_json_into(field.value, field.type, place);
         } else if (Option<JsonValue> const found = from.value.get(key)) {
@@ -651,9 +655,13 @@ void read_json_into(void* into, WireType const& type, JsonPlace const& from)
     case WireForm::integer:
         return read_json_integer(into, type, from);
     case WireForm::floating:
-        return type.size == sizeof(float)    ? assign_decoded(into, from.single_precision())
-               : type.size == sizeof(double) ? assign_decoded(into, from.number())
-                                             : assign_decoded<long double>(into, from.number());
+        if (type.size == sizeof(float)) {
+            return assign_decoded(into, from.single_precision());
+        }
+        if (type.size == sizeof(double)) {
+            return assign_decoded(into, from.number());
+        }
+        return assign_decoded<long double>(into, from.number());
     case WireForm::string:
         return assign_decoded(into, from.expect(from.value.as_string(), "a string"));
     case WireForm::bytes: {

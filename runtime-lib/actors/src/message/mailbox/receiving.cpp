@@ -128,7 +128,11 @@ template <bool is_long> Envelope* reverse(Cell& cell, Envelope* top, Envelope* i
     Level taken = 0;
     for (Envelope* envelope = top; envelope != in_place;) {
         Envelope* const older = envelope->next;
-        is_long ? fetch_soon(envelope->ahead) : __builtin_prefetch(envelope->ahead);
+        if constexpr (is_long) {
+            fetch_soon(envelope->ahead);
+        } else {
+            __builtin_prefetch(envelope->ahead);
+        }
         if (envelope->generation != generation) [[unlikely]] {
             envelope = take_foreign(cell, envelope);
             continue;

@@ -222,7 +222,11 @@ template <class T> void write_text(std::string& out, T const& value, bool nested
         write_enum(out, value);
     } else if constexpr (detail::Converts<T const&, std::string_view>) {
         reserve_text(out, std::string_view(value).size());
-        nested ? write_quoted(out, value) : void(out += std::string_view(value));
+        if (nested) {
+            write_quoted(out, value);
+        } else {
+            out += std::string_view(value);
+        }
     } else if constexpr (std::is_same_v<T, Unit>) {
         out += "()";
     } else if constexpr (std::is_same_v<T, None>) {
