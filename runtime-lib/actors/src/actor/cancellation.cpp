@@ -145,6 +145,8 @@ bool poll_stop_grace(Cell& cell, ColdState& cold_state) noexcept
         stop_grace.since = StopGrace::none;
         return true;
     }
+    // Check again when the allowance is used up, unless the limit ends the actor at about that
+    // time.
     if (rest < stop_grace.limit - now - min_gain_ms) {
         disarm(stop_grace.timer);
         arm(stop_grace.timer, cell, now + rest);

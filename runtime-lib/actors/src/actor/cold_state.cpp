@@ -94,7 +94,8 @@ void Home::check(std::source_location where) const
 
 namespace {
 
-// A plain function with a small frame gets about as deep.
+// This is about the depth that a plain function with a small frame reaches on the stack.
+
 constexpr std::size_t max_call_depth = 250'000;
 // A large frame counts as one call for each KiB, which limits the memory of a recursion.
 constexpr std::size_t frame_bytes_per_call = 1'024;

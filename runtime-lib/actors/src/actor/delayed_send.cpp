@@ -207,6 +207,7 @@ DelayedSend* send_later(Duration time, Address to, Envelope* envelope)
 void cancel_delayed(DelayedSend* sending) noexcept
 {
     EffectBuffer* const effects = current().effects;
+    // An atomic turn may still be undone, so its cancellation is deferred with its other effects.
     if (effects == nullptr || effects->atomic == nullptr) {
         return sending->cancel();
     }

@@ -418,6 +418,7 @@ Turn crash(Cell& cell, std::exception_ptr const& failure)
     if (grain != nullptr && grain->repeats_turn()) {
         return end_incarnation(cell, ExitReason{ExitReason::error{String(repeated_turn_failed)}});
     }
+    // An error of the grain itself must not look like an exit that supervisors do not count.
     bool const is_own = grain != nullptr && !described.reported &&
                         holds<AskError::ActorCrashed>(grain->error_for_callers());
     return end_incarnation(cell, is_own ? as_own_failure(described.reason) : described.reason);

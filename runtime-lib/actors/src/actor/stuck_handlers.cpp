@@ -29,9 +29,14 @@ namespace {
 constexpr Duration stack_sample_timeout = milliseconds(250);
 // Optimised code has instructions that belong to no line, so one sample may not be enough.
 constexpr int max_stack_samples = 5;
-// A loop may wait several times in one iteration. A loop in a free function never yields.
+// An overdue handler is asked this often to yield, which reveals its line. Several requests are
+// needed because a loop may wait several times in one iteration. There is a limit because a loop in
+// a free function never yields.
+
 constexpr int max_yield_requests = 4;
-// A younger handler may pass its age on to the next message, which saves a suspension.
+// A handler that is younger than this may take the next message without suspending, although that
+// message then inherits the handler's age.
+
 constexpr Duration max_inherited_age = milliseconds(10);
 // A handler that has waited this long, while messages pile up, is reported as blocked.
 constexpr Duration min_blocked_time = minutes(1);

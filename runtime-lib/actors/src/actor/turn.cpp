@@ -90,6 +90,8 @@ bool park(Cell& cell, InboxTag how) noexcept
     if (how == receiving && cell.queue != nullptr) {
         return false;
     }
+    // A wake-up that has arrived meanwhile, or a message for a receiving cell, prevents the
+    // parking.
     std::uintptr_t word = cell.inbox.load(std::memory_order_relaxed);
     for (;;) {
         if ((word & notified) != 0) {
@@ -261,6 +263,8 @@ Turn yield_turn(Cell& cell)
         return crash_for_held_messages(cell);
     }
     bool const is_sliced = now.worker != nullptr && !has_own_limit(cell);
+    // The waiter is ready in the first turn after the yield. Otherwise the iterations have just run
+    // out, and the turn ends unless the worker extends it.
     if (cell.waiter->ready(*cell.waiter)) {
         if (is_sliced) {
             now.worker->begin_slice();
@@ -390,6 +394,8 @@ Turn wait_step(Cell& cell)
                 return *outcome;
             }
         }
+        // A stop takes effect between two messages. Once its time is over, it also ends a handler
+        // or a hook.
         bool const late = cold_state.stop_limit.fired.load(std::memory_order_acquire);
         if (waiter.receives && (phase == Phase::halting || (phase == Phase::draining && late))) {
             return begin_stop(cell);
@@ -398,6 +404,8 @@ Turn wait_step(Cell& cell)
             report_unfinished_stop(cell);
             return end_incarnation(cell, cold_state.exit_reason);
         }
+        // The next message waits for notifications, and for a receiver that the actor has
+        // overfilled.
         if (waiter.receives && phase == Phase::running && !cold_state.postponed.empty()) {
             return deliver_down(cell);
         }
@@ -470,6 +478,7 @@ Turn step_inactive(Cell& cell, Activation& grain)
         if (cell.queue == nullptr) {
             Envelope* const in_place = cell.in_place;
             Envelope* const sent = newest(cell.inbox.load(std::memory_order_acquire));
+            // Park if no new message has arrived.
             if (sent == in_place) {
                 if (in_place != nullptr && this_thread().consumed.level == 0 &&
                     park_after_in_place(cell, receiving)) {
@@ -482,6 +491,7 @@ Turn step_inactive(Cell& cell, Activation& grain)
             }
             taken = waiter.keeps ? take_in_place(cell, in_place, sent) : nullptr;
         }
+        // The message could not be handled in place, so it comes from the private queue.
         if (taken == nullptr) {
             if (cell.messages_left.load(std::memory_order_relaxed) == 0) {
                 requeue(cell);

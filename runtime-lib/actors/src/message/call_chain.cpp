@@ -84,7 +84,9 @@ ReplySlot const* post_served_by(ReplySlot const* request) noexcept
     return nullptr;
 }
 
-// A grain's mailbox may be full because its outbox is, and the outbox because this very ask fails.
+// Refusing such an ask could block the grain forever, because its mailbox may be full until its
+// posts are delivered, and their delivery waits for this ask.
+
 // There are only as many such asks as there are running handlers of posts.
 bool may_exceed_limit(Cell const& cell, Envelope const& envelope) noexcept
 {
@@ -111,7 +113,8 @@ String cycle_text(ReplySlot const& request, Address to)
 
 void report_crossing_asks(ReplySlot const& request)
 {
-    // An outer caller with the same deadline may cancel the request just before that.
+    // An outer caller with the same deadline may cancel the request just before it times out.
+
     constexpr Duration tolerance = milliseconds(100);
     Current const& now = this_thread();
     if (now.cell == nullptr || now.cell != request.waiter || now.effects == nullptr ||

@@ -112,6 +112,8 @@ Delivery push(Cell& cell, Envelope* envelope, Limit limit) noexcept
         Level const level = level_with(word, *envelope);
         Level const total = level + cell.backlog.load(std::memory_order_relaxed);
         outcome = Delivery::delivered;
+        // A mailbox that looks full is measured again, without its exposed requests. The
+        // measurement is valid only if the inbox has not changed meanwhile.
         if (kind.limits.are_exceeded_by(total)) {
             Level const limited = limited_level(cell, level);
             std::uintptr_t const again = reload_inbox(cell);
@@ -332,6 +334,7 @@ bool charge_send(Cell* sender, Address& full) noexcept
         return false;
     }
     std::uint8_t const left = sender->messages_left.load(std::memory_order_relaxed);
+    // A long handler that may take no further message has its budget for sends in `sends_left`.
     if (left <= kept_from_senders) {
         if (left != 0 && this_thread().sends_left > kept_from_senders) {
             --this_thread().sends_left;

@@ -168,7 +168,7 @@ private:
     // Either a worker or the thread that stops the node begins the drain.
     struct Drain {
         Lock stop_lock;                                  // makes a second `stop` wait for the first
-        Lock lock;                                       // is also held while its end is set
+        Lock lock;                                       // guards `deadlines` and `end_of_drain_`
         std::map<NodeModule const*, Duration> deadlines; // of the modules that have begun
         bool is_simulated = false;                       // see `simulate_signal`
     };

@@ -179,10 +179,12 @@ void Scheduler::sleep(std::uint32_t epoch, std::optional<Duration> timeout)
     }
 }
 
+// Sleeps once, and returns the work that the idle worker has found, or null.
 Runnable* Scheduler::watch(Worker& worker, Watch& state)
 {
     std::uint32_t const epoch = work_.epoch();
     bool const others_run = active_.load(std::memory_order_seq_cst) > 0;
+    // One idle worker becomes the watcher for as long as other workers are busy.
     if (others_run && !state.watching) {
         state.watching = !watched_.exchange(true, std::memory_order_seq_cst);
         state.calm = work_done();
@@ -191,6 +193,7 @@ Runnable* Scheduler::watch(Worker& worker, Watch& state)
         watched_.store(false, std::memory_order_seq_cst);
     }
     std::int64_t const looked = elapsed_nanoseconds();
+    // A worker whose last steal did not pay off leaves new work to the busy workers for a while.
     bool const rests = others_run && worker.trial.rests(looked);
     if (state.watching && !rests && worker.trial.is_eager(looked)) {
         if (Runnable* const stolen = steal_eagerly(worker, looked + eager_look)) {
@@ -217,6 +220,7 @@ Runnable* Scheduler::watch(Worker& worker, Watch& state)
     if (found != nullptr || !state.watching) {
         return found;
     }
+    // The watcher naps longer while all queues are empty, and steals once work has kept waiting.
     bool const waiting = std::any_of(workers_.begin(), workers_.end(),
                                      [](Worker const* other) { return other->queued() > 0; });
     StealTrial::Sample const now = work_done();

@@ -20,9 +20,13 @@ constexpr int endless_niceness = 10;
 constexpr int niceness_per_halving = 3;
 // A turn that is blocked, or has merely been preempted, uses less CPU time than this.
 constexpr Duration min_spinning_time = milliseconds(1);
-// A burst says little about code that has not been stuck, which keeps a sixteenth of its time.
+// A burst of stuck turns says little about other code. The replacement delay of such code is
+// therefore quartered at most twice; see `replacement_delay`.
+
 constexpr std::size_t max_sets_for_other_code = 2;
-// A lone worker gives up its queue too, so that the shared queue is in order of age for its spare.
+// After this time even the only worker of a node hands its queue over, so that its spare finds the
+// shared queue in order of age.
+
 constexpr Duration max_lone_queue_wait = milliseconds(100);
 constexpr Duration start_retry_interval = milliseconds(500);
 
@@ -101,6 +105,7 @@ bool TurnWatch::look_at(Worker& worker, Seen& seen, std::int64_t now)
 {
     Runnable* const runnable = worker.running.load(std::memory_order_acquire);
     std::uint64_t const pick = worker.picks.load(std::memory_order_relaxed);
+    // Start over if the turn that was seen last has ended.
     if (runnable == nullptr || runnable != seen.runnable || pick != seen.pick) {
         if (seen.runnable != nullptr) {
             std::erase(burst_, &worker);

@@ -102,6 +102,7 @@ Runnable* Worker::pick() noexcept
             }
         }
     }
+    // The most recently woken actor runs next, unless it has had its share or others must go first.
     bool const fair = others_first.load(std::memory_order_relaxed);
     if (Runnable* const runnable = take_lifo()) {
         if (++lifo_runs < lifo_limit && !fair) [[likely]] {
@@ -110,6 +111,7 @@ Runnable* Worker::pick() noexcept
         push_back(*runnable);
     }
     lifo_runs = 0;
+    // After a long turn, input from sockets and the shared queue have waited longest.
     if (fair) [[unlikely]] {
         others_first.store(false, std::memory_order_relaxed);
         scheduler->poll_if_due();
@@ -121,6 +123,7 @@ Runnable* Worker::pick() noexcept
         }
     }
     if (Runnable* const runnable = pop_ring()) {
+        // Work has queued up here, so an idle worker should watch for a chance to steal it.
         if (!called_watcher) [[unlikely]] {
             called_watcher = true;
             scheduler->call_watcher();

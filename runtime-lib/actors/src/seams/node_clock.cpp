@@ -207,6 +207,8 @@ void NodeClock::compare(ClockReading reading)
     std::int64_t const present = wall_nanoseconds_at_boot(machine_);
     Duration const jump = clock_difference(present, boot_time_);
     difference_ = lead_over(reading, present);
+    // The node follows a jump of the machine's clock if that brings it closer to the server's
+    // clock.
     bool const is_confirmed =
         size_of_difference(jump) >= min_clock_jump && is_plausible(difference_) &&
         size_of_difference(difference_) < size_of_difference(lead_over(reading, boot_time_));

@@ -306,6 +306,7 @@ void ChildProcess::run()
             writes = input_fd_ >= 0 && !pending_input_.empty();
             over = over || abandoned_;
         }
+        // A pipe is not read while the listener refuses its data. `poll` ignores the descriptor -1.
         bool const kept = !output_.kept.empty() || !errors_.kept.empty();
         std::array<pollfd, 5> fds{{
             {woken_fd_, POLLIN, 0},
@@ -314,6 +315,8 @@ void ChildProcess::run()
             {errors_.kept.empty() ? errors_.fd : -1, POLLIN, 0},
             {writes ? input_fd_ : -1, POLLOUT, 0},
         }};
+        // No event reports the end of the group or a listener that accepts data again, nor the end
+        // of the child if there is no process descriptor.
         bool const asks_again = over || kept || process_fd_ < 0;
         ::poll(fds.data(), fds.size(), asks_again ? retry_milliseconds : -1);
         std::array<char, 256> wakes; // one byte for each call of `wake`

@@ -98,7 +98,7 @@ void* run_program_thread(void* argument)
 // cycle once and then the calls that have led to it.
 std::vector<void*> distinct_return_addresses()
 {
-    constexpr std::size_t max_frames = std::size_t{1} << 20; // fill 16 MiB at their smallest
+    constexpr std::size_t max_frames = std::size_t{1} << 20; // 16 MiB of the smallest frames
     std::unique_ptr<void*[]> const all(new void*[max_frames]);
     int const count = ::backtrace(all.get(), static_cast<int>(max_frames));
     std::unordered_set<void*> seen;

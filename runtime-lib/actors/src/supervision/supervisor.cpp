@@ -308,6 +308,7 @@ public:
             for (ChildOrder const order : lone_restarts_.reached(time)) {
                 start(children_.at(order));
             }
+            // A group starts once its members have stopped and its delay is over.
             if (!stop_some() && time >= group_due_ && !start_group()) {
                 children_have_started();
             }
@@ -317,6 +318,7 @@ public:
             children_.erase(order);
         }
         ended_members_.clear();
+        // A planned restart keeps the node from counting as idle.
         bool const pending = !group_.empty() || lone_restarts_.earliest() != ChildRecord::never;
         if (pending && !pending_) {
             cell().runtime->begin_pending();

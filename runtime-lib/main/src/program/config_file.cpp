@@ -75,6 +75,7 @@ std::optional<std::vector<std::string>> values_of(toml::node const& node, Config
         return Values{node.as_string()->get()};
     }
     if (type == ConfigType::any) {
+        // Only the presence of such a value matters, so it becomes one empty string.
         return Values(node.is_array() && node.as_array()->empty() ? 0 : 1);
     }
     if (!node.is_array() || type != ConfigType::list) {

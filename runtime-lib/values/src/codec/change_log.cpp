@@ -55,7 +55,7 @@ struct FieldChanges {
     std::string_view replaced;                         // empty if the snapshot's field is kept
     std::map<std::int64_t, std::string_view> elements; // an empty view marks a removal
     std::map<u128, FieldChanges> fields;
-    std::vector<std::int64_t>* numbers = nullptr; // receives those of the elements that are written
+    std::vector<std::int64_t>* numbers = nullptr; // receives the numbers of the written elements
 
     // Adds the operations of one change. This and the `write_` methods return false for damaged
     // bytes.
@@ -140,6 +140,8 @@ struct FieldChanges {
     bool write_collection(std::string& out, std::string_view collection)
     {
         ByteCursor from(collection);
+        // The three low bits of the header are the kind of the elements, and the rest is their
+        // count.
         u128 const header = from.varint();
         auto const kind = static_cast<WireKind>(header & 7);
         if (header >> 3 > from.rest().size()) {
@@ -160,6 +162,7 @@ struct FieldChanges {
             return passed(before, from);
         };
         auto unread = static_cast<std::int64_t>(header >> 3);
+        // Elements that already have numbers of their own join the changes, which take precedence.
         if (numbers != nullptr && !numbers->empty()) {
             JANUS_ASSERT(std::ssize(*numbers) == unread);
             for (std::int64_t const number : std::exchange(*numbers, {})) {
@@ -167,6 +170,7 @@ struct FieldChanges {
             }
             unread = 0;
         }
+        // Otherwise the position of an element is its number.
         auto changed = elements.begin();
         for (std::int64_t number = 0; number < unread; ++number) {
             std::string_view const element = next_element();
@@ -587,6 +591,8 @@ std::optional<std::string> Baseline::changes(LiveState& state, std::size_t max_f
             }
             return;
         }
+        // A part without a journal is replaced as a whole. Strings and bytes are compared directly,
+        // and all else by its encoding.
         if (auto* const string = std::get_if<String>(&known.field);
             string != nullptr && part.is_string && is_same_text(*string, text_of<String>(part))) {
             if (string->view().data() != text_of<String>(part).view().data()) {

@@ -444,6 +444,7 @@ private:
         bool const is_nested = content.form() == LayoutForm::option || outer == LayoutForm::option;
         bool const changes_key =
             use_ == LayoutUse::key && (is_nested || family_of(outer) == LayoutForm::list);
+        // `wrapping` is the effect of reading a value as an option, and `unwrapping` the reverse.
         ReadEffect const wrapping = changes_key ? ReadEffect::conflict : ReadEffect::none;
         ReadEffect const unwrapping =
             is_nested ? ReadEffect::refuses_all : ReadEffect::refuses_some;
@@ -550,6 +551,8 @@ private:
                               current_});
             return;
         }
+        // Only one version has the member. `unknown` is the effect on a reader that lacks it, and
+        // `missing` the effect on a reader that expects it.
         bool const is_new = step.is != nullptr;
         Member const& member = is_new ? *step.is : *step.was;
         LayoutType const owner = is_new ? step.reader : step.written;
@@ -559,6 +562,8 @@ private:
         ReadEffect const missing = is_field && use_ == LayoutUse::message && !member.has_default
                                        ? ReadEffect::refuses_all
                                        : ReadEffect::none;
+        // A field of a case is reported under the name of the union, which is two steps further
+        // out.
         Step const& holder = steps_[steps_[step.outer].outer];
         LayoutType const around = is_new ? holder.reader : holder.written;
         bool const is_in_case = is_field && around.form() == LayoutForm::sum;

@@ -90,7 +90,9 @@ bool keeps_empty_box(void const* value, detail::WireType const& type)
     return is_found;
 }
 
-// Panics if a default inside the initial value of a field does.
+// Evaluates the defaults inside the initial value of a field, so that a default that panics is
+// noticed.
+
 void run_defaults_in(void const* initial, detail::WireType const& type)
 {
     if (type.run_defaults != nullptr) {
@@ -594,7 +596,8 @@ std::size_t StateReader::read_elements(std::string_view body, void* value, Type 
     UnknownFields below; // the unknown fields of one element
     UnknownFields* const outer = std::exchange(kept_, &below);
     auto const note_order = [&](void const* part) {
-        if (outer->elements.empty()) { // The earlier elements have none, so any order serves.
+        if (outer->elements.empty()) {
+            // The earlier elements have no unknown fields, so their order does not matter.
             detail::visit_elements(value, type, [&](void const* earlier) {
                 stored_order->write_element(earlier, *type.element);
             });

@@ -508,6 +508,7 @@ std::string indented_json(std::string_view compact)
     auto const line = [&] { out += '\n' + std::string(depth * 2, ' '); };
     for (std::size_t i = 0; i < compact.size(); ++i) {
         char const letter = compact[i];
+        // An empty array or object stays on one line.
         bool const empty =
             i + 1 < compact.size() && (compact[i + 1] == '}' || compact[i + 1] == ']');
         out += letter;
@@ -567,6 +568,7 @@ std::string name_of_enum_value(void const* value, WireType const& type)
 std::string_view json_name(JsonNames const& owner, std::string_view case_name,
                            std::string_view name)
 {
+    // An entry is named `Case.field` for the field of a case, and has no dot otherwise.
     for (RenamedInJson const& renamed : owner.renamed) {
         std::size_t const dot = renamed.name.find('.');
         if (renamed.name.substr(0, dot == name.npos ? 0 : dot) == case_name &&

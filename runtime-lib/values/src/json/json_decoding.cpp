@@ -172,7 +172,8 @@ i128 JsonPlace::integer(std::size_t bytes, bool is_signed) const
         fail_expecting(fmt::format("an integer from {} to {}", to_text(lowest).view(),
                                    to_text(limit - 1).view()));
     }
-    // Only an `i64` is written as a number and can be too large for that.
+    // Only an `i64` is sent as a JSON number and may have more digits than JavaScript can hold.
+
     return bytes == 8 && is_signed ? writable(static_cast<std::int64_t>(number)) : number;
 }
 

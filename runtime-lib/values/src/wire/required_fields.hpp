@@ -13,7 +13,8 @@
 
 namespace janus::detail {
 
-/// Ends the reason why a reader has refused a value with a required field.
+/// The last part of the reason with which a reader refuses a value whose required field it lacks.
+
 inline constexpr std::string_view lacks_required_field =
     "has a field that only another version of the program knows";
 

@@ -139,7 +139,9 @@ private:
             type.show(value, *this);
             // In a stored value, an empty record may be a struct that will gain fields.
             Layout::Node& node = layout_.node_of(id);
-            if (node.members.empty() ? makes_parts_ : type.variety == WireVariety::tuple) {
+            bool const is_tuple =
+                node.members.empty() ? makes_parts_ : type.variety == WireVariety::tuple;
+            if (is_tuple) {
                 node.form = LayoutForm::tuple;
             }
         } else if (type.form == WireForm::sum && !makes_parts_) {

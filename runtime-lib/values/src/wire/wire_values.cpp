@@ -97,6 +97,7 @@ EntryParts parts_of_entry(void const* entry, WireType const& type)
 {
     EntryParts parts{};
     visit_fields(entry, type, [&](WireField const& part) {
+        // The entry has two fields, so the second visit moves the first field to the key.
         parts = {parts.value, parts.value_type, part.value, &part.type};
     });
     return parts;

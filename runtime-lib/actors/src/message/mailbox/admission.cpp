@@ -243,7 +243,9 @@ std::optional<AskError> MailboxAdmission::judge(Address to, Envelope& ask)
     if (!delay) {
         return std::nullopt;
     }
-    // The callers who have filled the mailbox are refused, and not whoever comes after them.
+    // Refuse only the callers that have filled the mailbox. An ask is admitted if it would be well
+    // in time when the callers took turns.
+
     if (ExposedRequests* const exposed = exposed_requests_of(*to.cell)) {
         std::int64_t const all = messages_of(level);
         std::int64_t const excess = exposed->count_beyond_share(to.generation, ask);

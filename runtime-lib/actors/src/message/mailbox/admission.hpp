@@ -73,7 +73,9 @@ public:
     /// round, and at least `waited`, which is how long the oldest item has waited if the owner
     /// knows that.
     Duration predict(std::uint64_t items, Duration now, Duration waited = {}) const noexcept;
-    /// Returns the same delay if at least `gone` have left in the current round.
+    /// Works like `predict`, but extrapolates from the `gone` items that have left the queue in the
+    /// current round.
+
     Duration predict_from_progress(std::uint64_t items, std::uint64_t gone,
                                    Duration now) const noexcept;
     /// Returns whether an ask may enter the queue, and remembers a refusal. For a second after a

@@ -17,7 +17,9 @@ namespace janus::detail {
 // would stay paused while it is flooded.
 bool decide_to_pause(Cell const* sender, Address target) noexcept;
 
-// Returns the actor for whose capacity `actor` has paused, the one for which that has, and so on.
+// Returns the chain of full mailboxes that holds `actor` up. It begins with the receiver for which
+// `actor` has paused, and each further actor is the receiver for which the previous one has paused.
+
 std::vector<Address> stages_after(Address actor);
 // Returns whether the mailbox can take `more` within its limits, or the actor is gone.
 bool has_capacity(Address address, Level more = one_message) noexcept;

@@ -185,6 +185,7 @@ void absorb(Cell& cell) noexcept
     publish_inbox_change();
     Envelope* const in_place = std::exchange(cell.in_place, nullptr);
     std::uint32_t const generation = cell.generation.load(std::memory_order_relaxed);
+    // The common case is a single ordinary message, which needs no reversal.
     if (Envelope* const only = newest(word);
         only != nullptr && only->next == nullptr && in_place == nullptr && cell.queue == nullptr &&
         only->generation == generation && only->operations != &stop_marker) [[likely]] {

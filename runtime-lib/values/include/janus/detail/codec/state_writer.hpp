@@ -67,6 +67,7 @@ template <class T> void check_storable([[maybe_unused]] T const* value)
 /// Returns the WireType of `T`, and does not compile if `T` cannot be stored.
 template <class T> WireType const& stored_type()
 {
+    // The call only instantiates the checks.
     if (false) {
         detail::check_storable<T>(nullptr);
     }
