@@ -1,6 +1,5 @@
 #pragma once
-// The threads of a real system, including the blocking pool, and the primitives with which they
-// sleep and wake each other.
+// The threads of a real system, and the primitives with which they sleep and wake each other.
 
 #include <algorithm>
 #include <atomic>
@@ -200,17 +199,5 @@ private:
     std::atomic<bool> stopping_{false};
     std::thread thread_;
 };
-
-// -- the blocking pool
-// The pool runs functions that block their thread, such as file access, so that no worker has to
-// wait. The threads start on demand, are never joined, and end with the process. Any thread may
-// submit work.
-
-// Runs `work` on the pool. Up to `max_blocking_threads` functions run at a time, and the others
-// queue. Whenever the queue has not moved for half a second, the pool adds a thread. `work` must
-// not throw.
-void run_on_blocking_pool(std::function<void()> work);
-
-inline constexpr int max_blocking_threads = 32;
 
 } // namespace janus::detail

@@ -7,8 +7,8 @@
 
 #include "actor/cold_state.hpp"
 #include "message/runtime.hpp"
+#include "seams/blocking_pool.hpp"
 #include "seams/lock.hpp"
-#include "seams/threads.hpp"
 #include "task/until.hpp"
 
 namespace janus::detail {

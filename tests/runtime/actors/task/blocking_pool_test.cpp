@@ -3,6 +3,7 @@
 #include <future>
 #include <memory>
 
+#include "seams/blocking_pool.hpp"
 #include "seams/threads.hpp"
 
 TEST_CASE("the blocking pool runs work although all of its threads are stuck", "[task]")

@@ -10,8 +10,8 @@
 
 #include "message/observation/request_trace.hpp"
 #include "passwords/hash_queue.hpp"
+#include "seams/blocking_pool.hpp"
 #include "seams/real_world.hpp"
-#include "seams/threads.hpp"
 #include "task/shared_budget.hpp"
 #include "task/until.hpp"
 #include "values/assertion.hpp"

@@ -6,7 +6,7 @@
 
 #include "activation/grain_host.hpp"
 #include "actor/pledge.hpp"
-#include "seams/threads.hpp"
+#include "seams/blocking_pool.hpp"
 #include "sqlite/sqlite_connection.hpp"
 #include "sqlite/sqlite_views.hpp"
 #include "store/view/view_request.hpp"
