@@ -10,7 +10,7 @@ import gdb
 JANUS_RECEIVING, JANUS_WAITING, JANUS_TAGS = 1, 2, 15
 JANUS_MAX_MESSAGES = 1000  # the maximum number of messages to inspect in one mailbox
 
-# Describes what an actor waits for, keyed by the class of its waiter's `is_ready` function.
+# Describes what an actor waits for, keyed by the class of its waiter's `ready` function.
 JANUS_WAITS = {
     "Asking": "a reply",
     "Sleeping": "the end of a sleep",
@@ -40,7 +40,7 @@ def janus_vector(vector):
 
 
 def janus_symbol(pointer):
-    """Returns a name such as `janus::Asking<long>::is_ready`, or "" if symbols were stripped."""
+    """Returns a name such as `janus::Asking<long>::poll_reply`, or "" if symbols were stripped."""
     found = re.search("<(.*)>", pointer.format_string(raw=True, symbols=True), re.DOTALL)
     return found[1] if found else ""
 
@@ -166,7 +166,8 @@ class JanusActors:
         waiter = cell["waiter"]
         if not waiter or not waiter["ready"]:
             return "a message"
-        ready = re.search(r"(\w+)(<.*>)?::is_ready", janus_symbol(waiter["ready"]), re.DOTALL)
+        symbol = janus_symbol(waiter["ready"])
+        ready = re.search(r"(\w+)(<.*>)?::(is_ready|poll_\w+)", symbol, re.DOTALL)
         what = JANUS_WAITS.get(ready[1] if ready else "", "something else")
         asked = self.asked.get(int(cell))
         if what == "a reply" and asked is not None:

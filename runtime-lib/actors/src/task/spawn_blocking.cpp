@@ -61,11 +61,11 @@ bool BlockingWait::await_suspend(std::coroutine_handle<> caller)
     job_->wait_in(cell);
     mark_earlier_commits(cell);
     suspend(cell, caller, *this);
-    start_and_poll(*this);
+    poll_job(*this);
     return true;
 }
 
-bool BlockingWait::start_and_poll(Waiter const& waiter) noexcept
+bool BlockingWait::poll_job(Waiter const& waiter) noexcept
 {
     auto const& self = static_cast<BlockingWait const&>(waiter);
     if (!self.has_started_) {

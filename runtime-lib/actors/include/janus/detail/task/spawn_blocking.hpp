@@ -92,7 +92,7 @@ private:
 class [[nodiscard]] BlockingWait : Waiter {
 public:
     explicit BlockingWait(std::shared_ptr<BlockingJob> job, WaitsFor what = WaitsFor::work)
-        : Waiter{.ready = &BlockingWait::start_and_poll, .cancellable = true, .waits_for = what},
+        : Waiter{.ready = &BlockingWait::poll_job, .cancellable = true, .waits_for = what},
           job_(std::move(job))
     {}
     BlockingWait(BlockingWait const&) = delete;
@@ -104,7 +104,7 @@ public:
     void await_resume() const;
 
 private:
-    static bool start_and_poll(Waiter const& waiter) noexcept;
+    static bool poll_job(Waiter const& waiter) noexcept;
 
     std::shared_ptr<BlockingJob> job_;
     mutable bool has_started_ = false;
