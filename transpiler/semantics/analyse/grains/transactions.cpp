@@ -2,7 +2,8 @@
 //
 // The runtime decides by the case of a message whether a turn is a transaction, before any guard
 // runs. The pass therefore works on cases too: a case is atomic if it can reach an `@atomic` arm.
-// It follows calls of named functions and enters closures. The runtime checks the rest.
+// It sees the messages whose case is written in the call, and follows calls of named functions.
+// The runtime checks the rest.
 
 #include "semantics/analyse/grains/passes.hpp"
 
@@ -17,8 +18,6 @@
 namespace janus::semantics {
 
 namespace {
-
-// -- grains and messages
 
 std::optional<Diagnostic> find_unfit_grain(Actor const& actor, Span span)
 {
@@ -59,7 +58,7 @@ std::optional<Diagnostic> find_unstorable_field(Case const& message, Span span)
     return std::nullopt;
 }
 
-std::optional<Diagnostic> find_unfit_participant(IntrinsicCall const& enlist)
+std::optional<Diagnostic> find_unfit_enlist(IntrinsicCall const& enlist, Case const* message)
 {
     Expr const& target = *without_conversions(enlist.arguments[0]);
     Actor const* const receiver = named_receiver(enlist);
@@ -71,141 +70,64 @@ std::optional<Diagnostic> find_unfit_participant(IntrinsicCall const& enlist)
         return diagnostic(Code::S3003, target.span, "a workflow cannot be enlisted")
             .suggest("write `post`; the transaction commits its posts too");
     }
-    return receiver ? find_unfit_grain(*receiver, target.span) : std::nullopt;
+    if (auto problem = receiver ? find_unfit_grain(*receiver, target.span) : std::nullopt) {
+        return problem;
+    }
+    Span const span = message_of(enlist).span;
+    if (message && message->reply_field >= 0) {
+        return diagnostic(Code::S3003, span, "a message with a `Reply` cannot be enlisted")
+            .suggest("`ask` for the value first, and enlist a message that contains it; its arm "
+                     "can reply with an error if the value has changed");
+    }
+    return message ? find_unstorable_field(*message, span) : std::nullopt;
 }
 
 std::optional<Diagnostic> find_unfit_arm(Actor const& actor, Arm const& arm)
 {
-    if (auto problem = find_unfit_grain(actor, *arm.atomic)) {
-        return problem;
-    }
     if (arm.reentrant) {
         return diagnostic(Code::S3003, *arm.atomic, "an `@atomic` arm cannot be `@reentrant`")
             .suggest("remove `@reentrant`; no other turn may run during a transaction");
     }
-    if (actor.protocols.empty()) {
-        return diagnostic(Code::S3003, *arm.atomic, "an `@atomic` arm needs a message type")
-            .suggest(fmt::format("declare `message {0}Msg {{ … }}`, and write `implements {0}Msg`",
-                                 actor.name));
-    }
-    return std::nullopt;
+    return find_unfit_grain(actor, *arm.atomic);
 }
 
-/// Returns the cases of one protocol, or of several. `type` may be null.
-std::vector<Case const*> cases_of(TypeRef type)
+/// Returns the `@unique` field that the statement gives a value, or null. Clearing a field frees
+/// its value, which no index refuses.
+Local const* unique_field_set_by(Actor const& actor, Stmt const& statement)
 {
-    std::vector<Case const*> cases;
-    if (type && type->kind == TypeKind::one_of) {
-        for (TypeRef const protocol : type->arguments) {
-            std::ranges::copy(cases_of(protocol), std::back_inserter(cases));
-        }
-    } else if (type && type->kind == TypeKind::variants) {
-        for (Case const& one : type->variants->cases) {
-            cases.push_back(&one);
-        }
+    if (statement.kind != StmtKind::assign || as<Assign>(statement).value->kind == ExprKind::none) {
+        return nullptr;
     }
-    return cases;
+    Local const* const field = changed_local(*as<Assign>(statement).target);
+    auto const covers_field = [&](GrainIndex const& index) {
+        return index.is_unique && std::ranges::count(index.fields, field->name) != 0;
+    };
+    bool const is_state = field && field->kind == LocalKind::state;
+    return is_state && std::ranges::any_of(actor.indexes, covers_field) ? field : nullptr;
 }
 
-// -- code outside transactions
-
-/// Reports what needs a transaction in code that runs without one. It visits each function once.
-class MisplacedCode final : public Visitor {
-public:
-    /// Explains why the code is not in a transaction.
-    struct Cause {
-        Span span;
-        std::string explanation;
-        std::string help;
+/// Returns the only actor that implements the protocol, or null if there are none or several.
+Actor const* only_implementer(Program const& program, TypeRef protocol)
+{
+    auto const implements = [&](Actor const& actor) {
+        return std::ranges::count(actor.protocols, protocol->variants, &Type::variants) != 0;
     };
+    return std::ranges::count_if(program.actors, implements) == 1
+               ? &*std::ranges::find_if(program.actors, implements)
+               : nullptr;
+}
 
-    MisplacedCode(Program const& program, Diagnostics& diagnostics) : diagnostics_(diagnostics)
-    {
-        for (Actor const& grain : program.actors) {
-            for (GrainIndex const& index : grain.indexes) {
-                for (Local const* const field : grain.state_locals) {
-                    if (index.is_unique && std::ranges::count(index.fields, field->name) != 0) {
-                        unique_fields_.insert(field);
-                    }
-                }
-            }
-        }
-    }
-
-    void check(std::vector<Expr*> roots, Cause cause)
-    {
-        cause_ = std::move(cause);
-        open_ = std::move(roots);
-        while (!open_.empty()) {
-            Expr* code = open_.back();
-            open_.pop_back();
-            if (code && visited_.insert(code).second) {
-                visit(code);
-            }
-        }
-    }
-
-    using Visitor::visit;
-    void visit(Expr*& slot) override
-    {
-        if (as_intrinsic(*slot, Intrinsic::enlist)) {
-            report(slot->span, "`enlist` needs an `@atomic` arm");
-        } else if (Function const* const callee = called_or_named_function(*slot)) {
-            open_.push_back(callee->body);
-        }
-        for (Expr const* const argument : changed_arguments(*slot)) {
-            check_change(*argument);
-        }
-        for_each_child(*slot, *this);
-    }
-    void visit(Stmt*& slot) override
-    {
-        // Clearing a field frees its value, which no index refuses.
-        if (slot->kind == StmtKind::assign && as<Assign>(*slot).value->kind != ExprKind::none) {
-            check_change(*as<Assign>(*slot).target);
-        }
-        for_each_child(*slot, *this);
-    }
-
-private:
-    void check_change(Expr const& place)
-    {
-        if (Local const* const field = changed_local(place); unique_fields_.contains(field)) {
-            report(place.span, fmt::format("only an `@atomic` arm can set `{}`, because it is in a "
-                                           "`@unique` index",
-                                           field->name));
-        }
-    }
-
-    void report(Span span, std::string message)
-    {
-        diagnostics_.add(Diagnostic{Code::S3003, span, std::move(message)}
-                             .at(cause_.span, cause_.explanation)
-                             .suggest(cause_.help));
-    }
-
-    Diagnostics& diagnostics_;
-    std::unordered_set<Local const*> unique_fields_;
-    std::unordered_set<Expr const*> visited_;
-    std::vector<Expr*> open_;
-    Cause cause_;
-};
-
-// -- the whole program
+constexpr char const* help_outside_grains =
+    "`ask` a grain that has an `@atomic` arm, and enlist the other grains there";
 
 class TransactionChecker {
 public:
     TransactionChecker(Program& program, Diagnostics& diagnostics)
-        : program_(program), diagnostics_(diagnostics), misplaced_(program, diagnostics)
+        : program_(program), diagnostics_(diagnostics)
     {}
 
     void run()
     {
-        for (Actor const& actor : program_.actors) {
-            for (Case const* const message : cases_of(actor.message)) {
-                implementers_[message].push_back(&actor);
-            }
-        }
         for_each_expression(program_, [&](Expr const& node) {
             if (node.kind == ExprKind::intrinsic && is_messaging(as<IntrinsicCall>(node))) {
                 check_call(as<IntrinsicCall>(node));
@@ -214,17 +136,14 @@ public:
         std::ranges::for_each(program_.actors, [&](Actor& actor) { check_actor(actor); });
         for (Function const& function : program_.functions) {
             if (is_main_or_test(function)) {
-                misplaced_.check({function.body},
-                                 {function.span, "this code runs outside any grain",
-                                  "`ask` a grain that has an `@atomic` arm, and "
-                                  "enlist the other grains there"});
+                check_plain_code(nullptr, {function.body},
+                                 {function.span, "this code runs outside any grain"},
+                                 help_outside_grains);
             }
         }
     }
 
 private:
-    using Actors = std::vector<Actor const*>;
-
     void report(std::optional<Diagnostic> problem)
     {
         if (problem) {
@@ -238,36 +157,20 @@ private:
         Case const* const message =
             value.kind == ExprKind::construct_case ? as<ConstructCase>(value).case_ : nullptr;
         if (call.intrinsic == Intrinsic::enlist) {
-            report(find_unfit_participant(call));
-            std::ranges::copy(message ? std::vector{message} : cases_of(value.type),
-                              std::inserter(enlisted_, enlisted_.end()));
-            if (message && message->reply_field >= 0) {
-                report(diagnostic(Code::S3003, value.span,
-                                  "a message with a `Reply` cannot be enlisted")
-                           .suggest("`ask` for the value first, and enlist a message that contains "
-                                    "it; its arm "
-                                    "can reply with an error if the value has changed"));
-            } else if (message) {
-                report(find_unstorable_field(*message, value.span));
-            }
-        } else if (message) {
-            check_direct_call(call, *message);
+            enlisted_.insert(message);
+            return report(find_unfit_enlist(call, message));
         }
-    }
-
-    void check_direct_call(IntrinsicCall const& call, Case const& message)
-    {
         Actor const* const named = named_receiver(call);
-        Actors const receivers = named ? Actors{named} : implementers_[&message];
-        if (receivers.size() == 1) {
-            called_directly_.emplace(receivers.front(), &message);
+        Actor const* const receiver = named ? named : only_implementer(program_, value.type);
+        if (!receiver || !message) {
+            return;
         }
+        called_directly_.emplace(receiver, message);
         bool const is_send = call.intrinsic != Intrinsic::ask && call.intrinsic != Intrinsic::post;
-        auto const is_atomic = [&](Actor const* one) { return atomic_arm_of(*one, message); };
-        if (is_send && !receivers.empty() && std::ranges::all_of(receivers, is_atomic)) {
+        if (Arm const* const atomic = is_send ? atomic_arm_of(*receiver, *message) : nullptr) {
             report(diagnostic(Code::S3003, call.span, "`{}` is atomic, so it cannot be sent",
-                              message.name)
-                       .at(*atomic_arm_of(*receivers.front(), message)->atomic, "declared here")
+                              message->name)
+                       .at(*atomic->atomic, "declared here")
                        .note("repeating the turn after a conflict would break the order of sends")
                        .suggest("write `ask`, or `post` if the sender is a grain"));
         }
@@ -275,48 +178,77 @@ private:
 
     void check_actor(Actor const& actor)
     {
-        std::string const help =
-            actor.grain ? "move this into an `@atomic` arm, and `post` its message from here"
-                        : "`ask` a grain that has an `@atomic` arm, and enlist the others there";
         for (Arm const& arm : actor.arms) {
             if (arm.atomic) {
                 report(find_unfit_arm(actor, arm));
-            } else if (!actor.grain || actor.protocols.empty()) {
-                misplaced_.check({arm.guard, arm.body}, {arm.head, "this arm is not atomic", help});
             }
         }
-        for (Case const* const message : cases_of(actor.message)) {
-            if (Arm const* const atomic = atomic_arm_of(actor, *message)) {
-                report(find_unstorable_field(*message, *atomic->atomic));
-            } else if (bool const is_enlisted = enlisted_.contains(message);
-                       !is_enlisted || called_directly_.contains({&actor, message})) {
-                std::string const cause =
-                    fmt::format("`{}` is {}", message->name,
-                                is_enlisted ? "not atomic, and is also used without `enlist`"
-                                            : "neither atomic nor enlisted anywhere");
-                for (Arm const* const arm : arms_reached_by(actor, *message)) {
-                    misplaced_.check({arm->guard, arm->body},
-                                     {arm->head, cause, "write `@atomic` before the arm"});
-                }
+        for (TypeRef const protocol : actor.protocols) {
+            for (Case const& message : protocol->variants->cases) {
+                check_message(actor, message);
             }
         }
         for (Hook const& hook : actor.hooks) {
-            misplaced_.check({hook.body},
-                             {hook.span, "a hook does not run in a transaction",
-                              hook.kind == ast::HookKind::on_run
-                                  ? "move this into an `@atomic` arm of a grain, and call that "
-                                    "with `step.ask`"
-                                  : help});
+            char const* const help =
+                hook.kind == ast::HookKind::on_run
+                    ? "move this into an `@atomic` arm of a grain, and call that with `step.ask`"
+                : actor.grain ? "move this into an `@atomic` arm, and `post` its message from here"
+                              : help_outside_grains;
+            check_plain_code(&actor, {hook.body},
+                             {hook.span, "a hook does not run in a transaction"}, help);
         }
-        misplaced_.check({actor.message_body, actor.after_body},
-                         {actor.span, "this actor runs the code outside any arm", help});
+    }
+
+    void check_message(Actor const& actor, Case const& message)
+    {
+        if (Arm const* const atomic = atomic_arm_of(actor, message)) {
+            return report(find_unstorable_field(message, *atomic->atomic));
+        }
+        bool const is_enlisted = enlisted_.contains(&message) || enlisted_.contains(nullptr);
+        if (is_enlisted && !called_directly_.contains({&actor, &message})) {
+            return;
+        }
+        std::string const cause =
+            fmt::format("`{}` is {}", message.name,
+                        is_enlisted ? "not atomic, and is also used without `enlist`"
+                                    : "neither atomic nor enlisted anywhere");
+        for (Arm const* const arm : arms_reached_by(actor, message)) {
+            check_plain_code(&actor, {arm->guard, arm->body}, {arm->head, cause},
+                             actor.grain ? "write `@atomic` before the arm" : help_outside_grains);
+        }
+    }
+
+    /// Reports what needs a transaction in code that runs without one. `actor` may be null.
+    void check_plain_code(Actor const* actor, std::vector<Expr*> const& code,
+                          diagnostics::Place const& cause, std::string const& help)
+    {
+        if (enlisted_.empty() && (!actor || actor->indexes.empty())) {
+            return; // Most programs need no search.
+        }
+        auto const refuse = [&](Diagnostic problem) {
+            report(std::move(problem).at(cause.span, cause.text).suggest(help));
+        };
+        find_reached({program_, Reach::named_calls, actor}, code, [&](ReachedNode reached) {
+            Expr const& node = *reached.node;
+            if (as_intrinsic(node, Intrinsic::enlist)) {
+                refuse({Code::S3003, node.span, "`enlist` needs an `@atomic` arm"});
+            } else if (actor && node.kind == ExprKind::block) {
+                for (Stmt const* const statement : as<Block>(node).statements) {
+                    if (Local const* const field = unique_field_set_by(*actor, *statement)) {
+                        refuse(diagnostic(Code::S3003, as<Assign>(*statement).target->span,
+                                          "only an `@atomic` arm can set `{}`, because it is in a "
+                                          "`@unique` index",
+                                          field->name));
+                    }
+                }
+            }
+            return false;
+        });
     }
 
     Program& program_;
     Diagnostics& diagnostics_;
-    MisplacedCode misplaced_;
-    std::unordered_map<Case const*, Actors> implementers_;
-    std::unordered_set<Case const*> enlisted_;
+    std::set<Case const*> enlisted_; // Null stands for a message whose case is not written.
     std::set<std::pair<Actor const*, Case const*>> called_directly_;
 };
 
