@@ -466,7 +466,9 @@ public:
         for (Arm& arm : grain.arms) {
             if (Arm const* const atomic = arm.body ? atomic_arm_of(grain, arm) : nullptr) {
                 report(TurnWalker(grain, functions).effects_of(arm.body), *atomic->atomic,
-                       "a transaction is committed or undone as a whole");
+                       "a transaction is committed or undone as a whole",
+                       "to change another grain in this transaction, write `enlist`; to read "
+                       "from it, `ask` before any change");
             } else if (IntrinsicCall const* const call =
                            arm.body ? find_call(grain, arm) : nullptr) {
                 report(TurnWalker(grain, functions).effects_of(arm.body), call->span,
@@ -508,7 +510,8 @@ private:
                                      [&](Actor const& one) { return handles(one, message); });
     }
 
-    void report(TurnEffects const& effects, Span cause, std::string explanation)
+    void report(TurnEffects const& effects, Span cause, std::string explanation,
+                std::string help = "do every `ask` first, and then change the state and post")
     {
         if (effects.receive) {
             diagnostics_.add(
@@ -523,7 +526,7 @@ private:
                            "this would commit a change in the middle of an atomic turn")
                     .at(*effects.change_before_it, "a retry would repeat this change")
                     .at(cause, std::move(explanation))
-                    .suggest("do every `ask` first, and then change the state and post"));
+                    .suggest(std::move(help)));
         }
     }
 
