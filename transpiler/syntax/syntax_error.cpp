@@ -73,6 +73,10 @@ public:
                              "write `@atomic` before an arm of a grain's `receive`, and `enlist` "
                              "the other grains there");
         }
+        if (kind(at_) == T::at && is_name(kind(at_ + 1)) && text(at_, at_ + 1) == "@atomic") {
+            return Diagnostic(Code::P0010, span(at_, at_ + 1), "`@atomic` is not valid here")
+                .suggest("write it before the `|` of each arm that begins a transaction");
+        }
         if (auto block = foreign_block()) {
             return block;
         }

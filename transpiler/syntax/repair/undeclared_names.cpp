@@ -126,6 +126,9 @@ public:
             if (kind == T::equal && token > first + 1) {
                 add(token - 1); // `int x = 5`
             }
+            if (kind == T::keyword_do && token > 1 && list_.kinds[token - 2] == T::fat_arrow) {
+                add(token - 1); // `=> atomic do`
+            }
         }
     }
 
