@@ -72,7 +72,7 @@ public:
         if (actor_.row) {
             fill_row();
         }
-        std::erase_if(actor_.indexes, [&](GrainIndex const& index) { return !check_index(index); });
+        std::ranges::for_each(actor_.indexes, [&](GrainIndex const& one) { check_index(one); });
     }
 
 private:
@@ -135,33 +135,28 @@ private:
                                   annotation.name.text == "unique"});
     }
 
-    /// Returns false if the index names something that the rows do not have.
-    bool check_index(GrainIndex const& index)
+    void check_index(GrainIndex const& index)
     {
-        if (!actor_.row) {
-            refuse(index.span, fmt::format("`{}` has no field with `@column`", actor_.name),
-                   "write `@column` before each field of the index; it needs at least one field");
-            return false;
-        }
         for (std::string_view const name : index.fields) {
-            auto const field = std::ranges::find(actor_.row->fields, name, &Field::name);
-            bool const is_key = std::ranges::count(actor_.parameters, name, &Local::name) != 0;
-            if (field == actor_.row->fields.end()) {
-                if (is_key || std::ranges::count(actor_.columns, name, &ExposedField::name) != 0) {
-                    return false; // `add_to_row` has reported it.
+            auto const key = std::ranges::find(actor_.parameters, name, &Local::name);
+            if (key == actor_.parameters.end()) {
+                if (std::ranges::count(actor_.columns, name, &ExposedField::name) == 0) {
+                    return refuse(index.span,
+                                  fmt::format("`{}` is neither a column nor a parameter of `{}`",
+                                              name, actor_.name),
+                                  fmt::format("declare the field as `@column var {}`", name));
                 }
-                refuse(index.span,
-                       fmt::format("`{}` is neither a column nor a parameter of `{}`", name,
-                                   actor_.name),
-                       fmt::format("declare the field as `@column var {}`", name));
-                return false;
-            }
-            if (is_key && field->type->kind != TypeKind::error && !is_column_type(field->type)) {
+            } else if ((*key)->type->kind != TypeKind::error && !is_column_type((*key)->type)) {
                 refuse(index.span,
                        fmt::format("a parameter of type `{}` cannot be in an index",
-                                   to_string(field->type)),
+                                   to_string((*key)->type)),
                        "keep the value that you search by in a field with `@column`");
             }
+        }
+        if (!actor_.row) {
+            return refuse(
+                index.span, fmt::format("`{}` has no field with `@column`", actor_.name),
+                "write `@column` before each field of the index; it needs at least one field");
         }
         if (index.is_unique &&
             std::ranges::find_first_of(index.fields, null_at_first_) == index.fields.end()) {
@@ -172,7 +167,6 @@ private:
                     .suggest("declare the field without an initial value, as in `var name: "
                              "?String`, and set it in an `@atomic` arm"));
         }
-        return true;
     }
 
     void field(ast::StateField const& syntax, ast::Annotation const& annotation)

@@ -305,6 +305,20 @@ Expr* Methods::stored_keys(Actor const& grain, ast::Call const& expression, ast:
                                                nullptr, {key});
 }
 
+static std::string help_for_unknown_function(Actor const& actor, std::string_view function)
+{
+    if (!actor.grain) {
+        return fmt::format("start the actor with `spawn {}(…)` and send it messages", actor.name);
+    }
+    if (function.starts_with("count")) {
+        return fmt::format("count grains by a field with `@index`, as in `{}.count_by_{}(…)`",
+                           actor.name, actor.indexes.empty() ? "city" : actor.indexes[0].name);
+    }
+    return fmt::format("call one grain as `{0}(key).ask(…)`, or find grains with `{0}.all(…)` or, "
+                       "by a field with `@index`, `{0}.by_…`",
+                       actor.name);
+}
+
 /// Checks a call on the name of an actor, grain or supervisor, such as `Name.spawn(…)`,
 /// `Name.get(…)` or `Name.start(…)`.
 Expr* Methods::start_declared(ActorClass const& named, ast::Call const& expression, ast::Name name)
@@ -332,11 +346,9 @@ Expr* Methods::start_declared(ActorClass const& named, ast::Call const& expressi
         if (actor.grain && name.text == "all") {
             return stored_keys(actor, expression, name);
         }
-        return fail(
-            diagnostic(Code::S0002, name.span, "actor `{}` has no function `{}`", actor.name,
-                       name.text)
-                .suggest(fmt::format("start the actor with `spawn {}(…)` and send it messages",
-                                     actor.name)));
+        return fail(diagnostic(Code::S0002, name.span, "{} `{}` has no function `{}`",
+                               actor.grain ? "grain" : "actor", actor.name, name.text)
+                        .suggest(help_for_unknown_function(actor, name.text)));
     }
     if (name.text == "start" || name.text == "spawn" || name.text == "start_link") {
         return parts_.spawning.start_supervisor(*base.supervisor, expression.arguments,

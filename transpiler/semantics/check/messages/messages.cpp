@@ -527,7 +527,11 @@ Expr* Queries::query(Actor& actor, ast::Call const& expression, ast::Name name)
     auto const index = std::ranges::find(actor.indexes, name.text.substr(prefix_of(name).size()),
                                          &GrainIndex::name);
     if (index != actor.indexes.end()) {
-        return call(actor, *index, expression, name);
+        // An index on anything but the fields of the rows has been reported at its declaration.
+        bool const is_valid = std::ranges::all_of(index->fields, [&](std::string_view field) {
+            return actor.row && std::ranges::count(actor.row->fields, field, &Field::name) != 0;
+        });
+        return is_valid ? call(actor, *index, expression, name) : error_node(expression.span);
     }
     // For a grain without a key, this may be a function that takes the reference to the grain.
     if (actor.parameters.empty() && body_.context.scope->find(name.text)) {
@@ -596,7 +600,12 @@ static std::optional<Diagnostic> find_misplaced_value(GrainIndex const& index, N
             .suggest(fmt::format("name this argument: {}",
                                  option_choices({named.begin() + 1, named.end()})));
     }
-    return find_naming_error(quoted(name.text), named, call.arguments.subspan(fields - 1));
+    auto problem = find_naming_error(quoted(name.text), named, call.arguments.subspan(fields - 1));
+    if (problem && problem->code == Code::S0001 && problem->help.empty()) {
+        problem->suggest(fmt::format("pass the values of the fields without names, and then {}",
+                                     option_choices({named.begin() + 1, named.end()})));
+    }
+    return problem;
 }
 
 Expr* Queries::call(Actor& grain, GrainIndex const& index, ast::Call const& expression,
