@@ -1,6 +1,6 @@
 #pragma once
 // The grain types of a program: their list, their stored schemas, the types that only other
-// versions have, and the checks for names that clash or have changed.
+// versions have, and the check for names that clash.
 
 #include <cstdint>
 #include <functional>
@@ -53,9 +53,5 @@ StateTypes const* state_types_of(GrainType const& type);
 /// Stores the schemas that the store lacks, without waiting. Each version of a schema has its own
 /// row, whose bytes never change. If that fails, tools show tags instead of field names.
 void publish_schemas(Store& store, std::int64_t now_milliseconds);
-
-/// Warns of stored state that has become unreachable, because a grain's type or file was renamed,
-/// or the type of its key has changed. Call it when the store has been opened.
-void warn_of_unread_state(Log& log, Store& store, std::string const& program);
 
 } // namespace janus::detail
