@@ -644,10 +644,7 @@ Turn begin_interleaved(Cell& cell, Envelope* envelope)
         outer.untouched = cold_state.grain->begin_interleaved();
     }
     cold_state.interrupted.push_back(outer);
-    count_taken(cell, level_of(*envelope));
-    envelope->next = cell.queue;
-    cell.queue = envelope;
-    set_near_end(cell, nullptr);
+    put_first(cell, envelope);
     end_turn_soon(cell); // so that the run stops at its first receive
     try {
         cell.root = cell.body->run_interleaved().release();

@@ -11,8 +11,8 @@
 #include "activation/incarnation.hpp"
 #include "actor/cancellation.hpp"
 #include "commit/grain_bugs.hpp"
+#include "commit/outgoing_check.hpp"
 #include "delivery/stored_message.hpp"
-#include "message/mailbox/inbox_level.hpp"
 #include "message/mailbox/receiving.hpp"
 #include "message/observation/request_trace.hpp"
 #include "message/observation/simulation_observer.hpp"
@@ -55,10 +55,7 @@ public:
         if (SimulationObserver* const sim_observer = cell.runtime->sim_observer()) {
             sim_observer->overtakes(*envelope);
         }
-        count_taken(cell, level_of(*envelope));
-        envelope->next = cell.queue;
-        cell.queue = envelope;
-        set_near_end(cell, nullptr);
+        put_first(cell, envelope);
     }
 
     InjectedAsk(InjectedAsk const&) = delete;
@@ -208,6 +205,19 @@ void leave_turn(GrainActivation& grain, GrainTurn const& turn, TurnResult result
     }
 }
 
+// The commit would be too late for this check, because a transaction may store the turn earlier.
+// Without a caller, the reply is for the step of a workflow.
+void verify_outgoing(GrainActivation& grain, TurnOutcome const& outcome, ReplySlot const* caller)
+{
+    OutgoingCheck* const check = grain.incarnation().committer().outgoing_check();
+    if (check != nullptr && outcome.refusal() == nullptr) [[unlikely]] {
+        if (Bytes const* const reply = outcome.reply()) {
+            check->add_reply(reply->view(), caller == nullptr || is_from_grain(*caller));
+        }
+        check->verify();
+    }
+}
+
 // Suspends `follow_turn` until the grain resumes it.
 struct NextPhase : std::suspend_always, OwnAwaiter {};
 
@@ -230,12 +240,14 @@ Behaviour follow_turn(GrainActivation& grain, GrainTurn turn)
             message->wants_reply = true; // an error in it undoes the turn
             holder->begin_handler(turn);
         }
+        ReplySlot const* const caller = message->caller;
         InjectedAsk const ask(grain.cell(), std::move(*message));
         co_await NextPhase{}; // until the handler has returned
         result.outcome = ask.outcome();
         if (!wants_reply && result.outcome.reply() != nullptr) {
             result.outcome = {};
         }
+        verify_outgoing(grain, result.outcome, caller);
     } else {
         co_await NextPhase{}; // until the grain runs this coroutine
         try {

@@ -61,29 +61,6 @@ void compare_pending_work(Schema const& before, Schema const& now, std::vector<D
     }
 }
 
-// The compiler refuses a `send` to an atomic arm, but the old version was compiled without it.
-void compare_atomic_messages(Schema const& before, Schema const& now, std::vector<Difference>& all)
-{
-    auto const atomic_of = [](Schema const& grain) {
-        json::value const* const listed = grain.facts.as_object().if_contains("atomic");
-        return listed != nullptr ? listed->as_array() : json::array();
-    };
-    Layout const layout = before.messages();
-    Type const protocols(layout);
-    for (json::value const& message : atomic_of(now)) {
-        std::string const name = string_of(message);
-        if (std::ranges::count(atomic_of(before), message) == 0 &&
-            std::ranges::any_of(protocols.members(), [&](Member const& protocol) {
-                return protocols.type_of(protocol).find_named(name) != nullptr;
-            })) {
-            all.push_back({false, fmt::format("{}.{}", now.name(), name),
-                           "becomes `@atomic`, so new nodes drop each `send` of it from an old "
-                           "node; if the old version sends it, change that to `ask` or `post` in "
-                           "an earlier release"});
-        }
-    }
-}
-
 void compare_states(Schema const& before, Schema const& now, StoreCensus const* census,
                     std::vector<Difference>& all)
 {
@@ -157,7 +134,6 @@ void compare_grain(Schema const& before, Schema const& now, StoreCensus const* c
         compare_sessions(before, now, all);
     }
     compare_messages(now.name(), before.messages(), now.messages(), all, program);
-    compare_atomic_messages(before, now, all);
 }
 
 // Each instance of a generic grain has rows of its own, and its arguments are part of its types.

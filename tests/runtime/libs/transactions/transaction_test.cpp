@@ -35,6 +35,12 @@ void enlist(std::int64_t key, Script script)
     teller(key).enlist(TellerMsg::Plain{number_of(std::move(script))});
 }
 
+// The compiler refuses such a send, but an older version may have had no `@atomic` on the arm.
+void send_atomic(std::int64_t key, Script script)
+{
+    janus::grain<Teller>(key).send(TellerMsg::Atomic{number_of(std::move(script))});
+}
+
 Script deposit(std::int64_t amount)
 {
     return {[amount](Teller& self) { self.balance += amount; }};
@@ -161,6 +167,15 @@ struct Bank : world_test::Cluster {
         std::int64_t const number = number_of(std::move(script));
         plain(99, {[=](Teller&) { teller(receiver).post(TellerMsg::Atomic{number}); }});
     }
+    void migrate(std::int64_t grain, char const* node)
+    {
+        world.node(0).run([=]() -> janus::Task<> {
+            auto migrating =
+                janus::cluster::migrate(janus::grain<Teller>(grain), janus::String(node));
+            auto const result = co_await migrating;
+            CHECK(result.is_ok());
+        });
+    }
 
     static janus::StoreKey key_of(std::int64_t grain)
     {
@@ -262,17 +277,71 @@ TEST_CASE("a transaction that cannot run stores nothing, not even its key", "[cl
     CHECK(bank.row(100).etag != 0);
 }
 
-TEST_CASE("only an atomic arm can enlist or set a unique field, and it takes no send", "[cluster]")
+TEST_CASE("only an atomic arm can enlist or set a unique field", "[cluster]")
 {
     Bank bank(1);
     CHECK(bank.plain(1, pay(2)) == "ActorCrashed");
     CHECK(bank.plain(1, set_name("ann")) == "ActorCrashed");
-    bank.plain(2, {[](Teller&) {
-                   janus::grain<Teller>(1).send(TellerMsg::Atomic{number_of(deposit(5))});
-               }});
-    bank.pass(seconds(1));
     CHECK(bank.balances() == Balances{0, 0});
     CHECK(bank.stored(1).name.is_none());
+}
+
+TEST_CASE("a send to an atomic arm runs in its order, or becomes a dead letter", "[cluster]")
+{
+    Bank bank(GENERATE(1u, 3u));
+    std::int64_t seen = 0;
+    bank.plain(3, {[&](Teller&) {
+                   send_atomic(1, pay(2));
+                   send_atomic(1, pay(2, refuse_with(closed)));
+                   send_atomic(1, pay(2));
+                   janus::grain<Teller>(1).send(
+                       TellerMsg::Plain{number_of({[&](Teller& self) { seen = self.balance; }})});
+               }});
+    bank.pass(seconds(2));
+    CHECK(seen == -2);
+    CHECK(bank.balances() == Balances{-2, 2});
+    CHECK(bank.log.has("dead letter: TellerMsg.Atomic to Teller(1), which failed with Closed"));
+    CHECK(!bank.log.has("whose commit has failed"));
+
+    std::int64_t const script = number_of(pay(2));
+    CHECK(bank.world.node(0).run([=]() -> janus::Task<std::int64_t> {
+        auto const reply = janus::Reply<std::int64_t>::create();
+        janus::grain<Teller>(1).send(TellerMsg::Atomic{script, reply});
+        auto waiting = reply.wait(seconds(20));
+        janus::Result<std::int64_t> const balance = co_await waiting;
+        co_return balance.is_ok() ? *balance : 0;
+    }) == -3);
+}
+
+TEST_CASE("sends to an atomic arm are repeated after conflicts", "[cluster]")
+{
+    Bank bank(GENERATE(1u, 3u));
+    bank.plain(3, {[](Teller&) {
+                   for (int call = 0; call < 20; ++call) {
+                       Script script = pay(2 - call % 2, deposit(2));
+                       script.delay = milliseconds(5);
+                       send_atomic(1 + call % 2, script);
+                   }
+               }});
+    bank.pass(seconds(10));
+    CHECK(bank.balances() == Balances{10, 10});
+    CHECK(bank.count_of("conflict") > 0);
+}
+
+TEST_CASE("sends to an atomic arm migrate in their order", "[cluster]")
+{
+    Bank bank(3);
+    std::vector<int> order;
+    bank.plain(3, {[&](Teller&) {
+                   for (int call = 0; call < 8; ++call) {
+                       send_atomic(
+                           1, {[&, call](Teller&) { order.push_back(call); }, milliseconds(250)});
+                   }
+               }});
+    bank.migrate(1, "node-2");
+    bank.migrate(1, "node-3");
+    bank.pass(seconds(5));
+    CHECK(order == std::vector{0, 1, 2, 3, 4, 5, 6, 7});
 }
 
 TEST_CASE("a post makes a transaction happen once, or comes back", "[cluster]")
@@ -436,11 +505,7 @@ TEST_CASE("a client's plain ask starts a transaction, which a migration waits fo
     for (char const* const node : {"node-2", "node-3"}) {
         bank.begin(1, pay(2, slow));
         bank.pass(milliseconds(200));
-        bank.world.node(0).run([=]() -> janus::Task<> {
-            auto migrating = janus::cluster::migrate(janus::grain<Teller>(1), janus::String(node));
-            auto const result = co_await migrating;
-            CHECK(result.is_ok());
-        });
+        bank.migrate(1, node);
         bank.pass(seconds(5));
     }
     CHECK(bank.replies == std::deque<std::string>{"-2", "-3"});

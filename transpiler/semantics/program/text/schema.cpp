@@ -718,19 +718,6 @@ std::string work_of(Program const& program, Actor const& grain)
     return json_array(work);
 }
 
-std::string atomic_member(Actor const& grain)
-{
-    Texts messages;
-    for (TypeRef const protocol : grain.protocols) {
-        for (Case const& one : protocol->variants->cases) {
-            if (atomic_arm_of(grain, one) != nullptr) {
-                messages.push_back(json_string(one.name));
-            }
-        }
-    }
-    return messages.empty() ? "" : fmt::format("\n  \"atomic\": {},", json_array(messages));
-}
-
 /// `more` holds further members of the JSON object, each followed by a comma.
 std::string grain_schema(Program const& program, Actor const& actor, SchemaWriter& writer,
                          std::string more)
@@ -813,9 +800,8 @@ std::string schema_with_messages_of(Program const& program, Actor const& grain,
     return grain_schema(program, grain, writer,
                         fmt::format("\n  \"stores\": {}, \"work\": {}, \"messages\": {},",
                                     stores_something(grain), work_of(program, grain), messages) +
-                            atomic_member(grain) + instances_member(program, grain) + stored_types +
-                            workflow + places_member("edited", grain.edited) +
-                            writer.errors_member(program));
+                            instances_member(program, grain) + stored_types + workflow +
+                            places_member("edited", grain.edited) + writer.errors_member(program));
 }
 
 } // namespace janus::semantics

@@ -4,7 +4,7 @@
 //!   schema   = {name, revision, migrates: [from], key: type, state: type,
 //!               secret_key: [position of a secret part of the key…],
 //!               stores: bool, messages: ["actor", protocol…], session: type, types,
-//!               work: ["reminders" | "posts" | "posted_to"…], atomic: [name of a case…],
+//!               work: ["reminders" | "posts" | "posted_to"…],
 //!               view: {name, columns: [[name, column type, role, since, origin, stored_as]…],
 //!                      indexes: [["index" | "unique", name of a column…]…]},
 //!               steps: [step…], refuses_unknown: true, unpublished: true,
@@ -21,7 +21,7 @@
 //!            | ["tuple", type…] | ["struct" | "union", member…] | ["actor", protocol…]
 //!            | ["enum" | "flags", [name, number, stored name]…]
 //!   member   = [name, type] | [name, type, stored name, flag…]
-//!   flag     = "default" | "secret"
+//!   flag     = "default" | "secret" | "nonzero"
 //!   protocol = [type, name, former name…]
 //!
 //! `work` accompanies `messages`. It says whether the grain can handle reminders and posts, and

@@ -36,6 +36,14 @@ inline void set_near_end(Cell& cell, Envelope* envelope) noexcept
     }
 }
 
+/// Makes the envelope the cell's next message. Call it in the cell's turn.
+inline void put_first(Cell& cell, Envelope* envelope) noexcept
+{
+    count_taken(cell, level_of(*envelope));
+    envelope->next = std::exchange(cell.queue, envelope);
+    set_near_end(cell, nullptr);
+}
+
 /// Returns a waiting request that is still wanted and for which `matches(slot)` is true, or null.
 /// It takes linear time, so it is only for rare events. Call it in the cell's turn.
 template <class F> ReplySlot* find_waiting_request(Cell const& cell, F matches)

@@ -1,6 +1,8 @@
-// The call keeps the caller's envelope, and gives the handler a decoded copy for each run.
+// The call keeps the original envelope, and gives the handler a decoded copy for each run.
 
 #include "transactions/atomic_asks.hpp"
+
+#include <fmt/format.h>
 
 #include <janus/detail/wire/wire_message.hpp>
 #include <janus/keyed_ask.hpp>
@@ -8,8 +10,7 @@
 
 #include "activation/admission.hpp"
 #include "activation/incarnation.hpp"
-#include "message/delivery.hpp"
-#include "message/mailbox/inbox_level.hpp"
+#include "message/mailbox/receiving.hpp"
 #include "parts/keys/call_queue.hpp"
 #include "turn/turn_runner.hpp"
 
@@ -17,31 +18,46 @@ namespace janus::detail {
 
 namespace {
 
-class PendingAtomicAsk final : public PendingCall {
+// A `send` gets a request that no caller waits for, and that never times out.
+SharedRequest request_of(GrainContext const& grain, Envelope const& message)
+{
+    if (is_ask(message)) {
+        return share(*request_slot(message.slot));
+    }
+    SharedRequest request(new ReplySlotOf<void>);
+    request->deadline = (grain.now() + max_timer_delay).millis();
+    return request;
+}
+
+class PendingAtomicCall final : public PendingCall {
 public:
-    PendingAtomicAsk(GrainContext const& grain, OwnedEnvelope ask)
-        : grain_(grain), ask_(std::move(ask)), request_(*request_slot(ask_->slot))
+    PendingAtomicCall(GrainContext const& grain, Envelope* original)
+        : grain_(grain), original_(original), request_(request_of(grain, *original)),
+          reply_(is_ask(*original) ? request_.get() : nullptr)
     {
         ReplyFieldFinder found;
-        if (WireMessage const* const wire = ask_->operations->wire; wire && wire->type.show) {
-            wire->type.show(ask_->payload(), found);
+        if (WireMessage const* const wire = original->operations->wire; wire && wire->type.show) {
+            wire->type.show(original->payload(), found);
         }
-        if (wants_acknowledgement(ask_->slot)) {
+        ReplySlot* const in_field = found.reply != nullptr && found.reply_type->begin != nullptr
+                                        ? found.reply_type->slot_of(found.reply)
+                                        : nullptr;
+        if (in_field == nullptr || (reply_ != nullptr && reply_ != in_field)) {
             encode();
-        } else if (found.reply != nullptr && found.reply_type->begin != nullptr &&
-                   found.reply_type->slot_of(found.reply) == &request_) {
-            // A `Reply` cannot be encoded, and the handler gets one of its own.
-            reply_type_ = found.reply_type;
-            add_sender(request_);
-            reply_type_->put(found.reply, nullptr);
-            encode();
-            reply_type_->put(found.reply, &request_);
+            return;
         }
+        // A `Reply` cannot be encoded, and the handler gets one of its own.
+        reply_ = in_field;
+        reply_type_ = found.reply_type;
+        add_sender(*reply_);
+        reply_type_->put(found.reply, nullptr);
+        encode();
+        reply_type_->put(found.reply, reply_);
     }
 
     CallTerms terms() const override
     {
-        return {.request = &request_,
+        return {.request = request_.get(),
                 .message = &message_,
                 .key = none,
                 .retention = {},
@@ -63,27 +79,33 @@ public:
     void reply(TurnOutcome outcome) override
     {
         if (AskError const* const error = outcome.refusal()) {
-            request_.operations->fail(request_, *error);
-        } else if (begin_reply(request_)) {
+            report(*error);
+        } else if (reply_ == nullptr) {
+            std::string const text = fmt::format("{} to {}, whose commit has failed",
+                                                 text_of_message(message_), grain_.text());
+            current().effects->hold_reply(
+                *new AfterCommit([] {}, [&node = grain_.runtime(),
+                                         text] { report_dead_letter(node, "failed", text); }));
+        } else if (begin_reply(*reply_)) {
             Option<AskError> const unreadable = load_reply(
-                outcome.reply()->view(), reply_type_->begin(request_), *reply_type_->content);
+                outcome.reply()->view(), reply_type_->begin(*reply_), *reply_type_->content);
             if (unreadable.is_none()) {
-                return publish_reply(request_);
+                return publish_reply(*reply_);
             }
-            request_.state.store(ReplySlot::open, std::memory_order_release);
-            request_.operations->fail(request_, *unreadable);
+            reply_->state.store(ReplySlot::open, std::memory_order_release);
+            report(*unreadable);
         }
     }
-    void refuse(CallRefusal) override { fail(AskError{AskError::TransactionNotSupported{}}); }
+    void refuse(CallRefusal) override { report(AskError{AskError::TransactionNotSupported{}}); }
 
-    // `Restarting` means that the incarnation has ended between two runs. A plain ask is not
-    // repeated by its caller, so it returns to the mailbox.
+    // `Restarting` means that the incarnation has ended before a run. The sender does not repeat
+    // its message, which therefore returns to the mailbox.
     void fail(AskError const& error) override
     {
         if (holds<AskError::Restarting>(error)) {
-            post_unlimited(address_of(grain_.cell()), ask_.release());
+            put_first(grain_.cell(), original_.release());
         } else {
-            request_.operations->fail(request_, error);
+            report(error);
         }
     }
 
@@ -91,18 +113,28 @@ private:
     // A message that cannot be stored stays empty, and is then refused as unreadable.
     void encode()
     {
-        std::uintptr_t const slot = std::exchange(ask_->slot, 0);
+        std::uintptr_t const slot = std::exchange(original_->slot, 0);
         try {
-            message_ = store_message(*ask_, SIZE_MAX);
+            message_ = store_message(*original_, SIZE_MAX);
         } catch (Panic const&) {
             message_ = {};
         }
-        ask_->slot = slot;
+        original_->slot = slot;
+    }
+
+    void report(AskError const& error)
+    {
+        if (reply_ != nullptr) {
+            reply_->operations->fail(*reply_, error);
+        } else {
+            refuse_message(grain_, original_.release(), error);
+        }
     }
 
     GrainContext const& grain_;
-    OwnedEnvelope ask_;
-    ReplySlot& request_;
+    OwnedEnvelope original_;
+    SharedRequest const request_;
+    ReplySlot* reply_; // null for a `send` without a `Reply`, whose error makes a dead letter
     ReplyWireType const* reply_type_ = &reply_wire_type<void>;
     StoredMessage message_;
     OwnedEnvelope loaded_;
@@ -110,9 +142,9 @@ private:
 
 } // namespace
 
-// Like a call with a key, the ask waits in the mailbox until it is next, so that admission control
-// sees it.
-void take_atomic_ask(GrainActivation& grain)
+// Like a call with a key, the message waits in the mailbox until it is next, so that admission
+// control sees it.
+void take_atomic_message(GrainActivation& grain)
 {
     Cell& cell = grain.cell();
     refuse_late_writes(grain, grain.has_unstored_turns());
@@ -124,11 +156,7 @@ void take_atomic_ask(GrainActivation& grain)
     count_out(cell, *message);
     end_probe_if_any(cell, *message);
     grain.incarnation().scheduler().count_taken_message();
-    if (is_ask(*message)) {
-        add_call(grain, std::make_unique<PendingAtomicAsk>(grain, OwnedEnvelope(message)));
-    } else { // repeating its turn would break the order of sends
-        refuse_message(grain, message, AskError{AskError::TransactionNotSupported{}});
-    }
+    add_call(grain, std::make_unique<PendingAtomicCall>(grain, message));
 }
 
 } // namespace janus::detail

@@ -372,7 +372,7 @@ public:
             return;
         }
         if (grain_.phase() == Phase::running && grain_.is_in_use()) {
-            take_atomic_ask(grain_); // also passes a request at the front to `accept`
+            take_atomic_message(grain_); // also passes a request at the front to `accept`
         }
         waiting_.remove_if([this](Waiting& next) {
             std::optional<TransactionVerdict> verdict = examine(next);
@@ -785,6 +785,7 @@ void add_to_transaction(GrainId const& receiver, Envelope* message)
     if (receiver.type.is_empty()) {
         panic("P004", "this `GrainRef` refers to no grain; assign a grain to it before `enlist`");
     }
+    note_outgoing(*message);
     part->enlist(receiver, *message);
 }
 
