@@ -88,6 +88,11 @@ std::optional<Diagnostic> find_unfit_arm(Actor const& actor, Arm const& arm)
         return diagnostic(Code::S3003, *arm.atomic, "an `@atomic` arm cannot be `@reentrant`")
             .suggest("remove `@reentrant`; no other turn may run during a transaction");
     }
+    if (actor.grain && actor.protocols.empty()) {
+        return diagnostic(Code::S3003, *arm.atomic, "an `@atomic` arm needs a message type")
+            .suggest(fmt::format("declare `message {0}Msg {{ … }}`, and write `implements {0}Msg`",
+                                 actor.name));
+    }
     return find_unfit_grain(actor, *arm.atomic);
 }
 
