@@ -64,7 +64,7 @@ public:
     struct Request {
         Call call;
         /// Every call keeps its key here. So that requests stay small, `claim` also keeps its
-        /// `epoch` here, and `due` keeps the end of its range in `next_reminder`.
+        /// `epoch` here.
         StoreWrite write;
         std::uint64_t from = 0; // only `claim` uses this field and the next three
         std::uint64_t to = 0;
