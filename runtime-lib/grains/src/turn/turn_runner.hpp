@@ -47,13 +47,18 @@ struct ReplyFieldFinder final : PartVisitor {
 };
 
 /// What a TurnHolder remembers of a message between the runs of its turn.
-struct TurnRepetition {
-    Timestamp first_run;
+struct TurnHistory {
+    Timestamp first_run = {};
     std::uint64_t tie_breaker = 0;
-    std::uint32_t count = 0;
+    std::uint32_t repetitions = 0;
     std::uint32_t timeouts = 0;
     std::uint32_t refused_writes = 0;
-    bool has_lost_node = false;
+    bool has_lost_node = false; ///< An earlier run may have ended a process.
+};
+
+/// Stays with a message that waits for the next run of its turn.
+struct TurnRepetition {
+    TurnHistory history;
     std::optional<Countdown> pause = {}; ///< Wakes the grain's cell.
     std::uint32_t place = 0;             ///< The `taken_messages` after which the next run is due.
     std::uint32_t turns_begun = 0;       ///< When the pause was last extended.

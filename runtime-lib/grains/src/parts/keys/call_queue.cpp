@@ -140,14 +140,11 @@ public:
         }
         auto const* const field = state().hidden.find<ReplyState>();
         RowTime const time(field != nullptr ? field->next_expiry() : 0);
-        if (commit.is_preview) {
-            commit.row->purge_at = commit.row->purge_at.or_earlier(
-                !written_purge_at_.is_set() || time < written_purge_at_ ? time : RowTime());
-        } else if (!time.is_set()) {
-            written_purge_at_ = {}; // the row may be erased
-        } else if (!written_purge_at_.is_set() || time < written_purge_at_) {
-            written_purge_at_ = time;
+        if (!written_purge_at_.is_set() || time < written_purge_at_) {
             commit.row->purge_at = commit.row->purge_at.or_earlier(time);
+            if (!commit.is_preview) {
+                written_purge_at_ = time; // is not set without replies, as the row may be erased
+            }
         }
     }
 

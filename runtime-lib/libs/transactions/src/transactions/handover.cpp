@@ -73,63 +73,6 @@ std::shared_ptr<std::vector<GuestWrite>> to_guests(List<HandedWrite> const& writ
     return guests;
 }
 
-// -- The verdict arrives, or does not
-
-// The limit doubles so that a slow transaction ends too. Conflicts do not count, because many of
-// them can pass in a short time.
-Duration hold_limit_of(TransactionRequest const& request)
-{
-    return is_hold_limit_off ? days(1)
-                             : exponential_delay(seconds(1), minutes(1), request.timeouts);
-}
-
-// The next grain marks the request as executed before its handler runs.
-HeardVerdict interpret_reply(Result<TransactionVerdict> const* reply)
-{
-    if (reply != nullptr && reply->is_ok()) {
-        return {**reply};
-    }
-    AskError const error = reply != nullptr ? reply->error() : AskError{AskError::Timeout{}};
-    bool const has_crashed = holds<AskError::ActorCrashed>(error);
-    return {{has_crashed ? TransactionVerdict::failed : TransactionVerdict::again, error,
-             is_unstorable(error)},
-            error.maybe_executed()};
-}
-
-PolledTask<HeardVerdict> await_verdict(GrainContext const& grain,
-                                       AwaitedReply<TransactionVerdict> reply, Duration limit)
-{
-    Countdown const deadline(grain.cell(), limit);
-    bool const has_reply = co_await until([&] { return reply.result() != nullptr; }, deadline);
-    HeardVerdict heard = interpret_reply(reply.result());
-    if (!has_reply && grain.runtime().should_inject(bugs::timeout_undoes_turn)) {
-        heard.is_in_doubt = false;
-    }
-    co_return heard;
-}
-
-// Settling waits out a failure of the store, and finds out whether a conflict was this row's own.
-PolledTask<HeardVerdict> commit_group(GrainContext const& grain, StoreWrite write,
-                                      std::shared_ptr<std::vector<GuestWrite>> guests,
-                                      String unique_field)
-{
-    write.guests = std::move(guests);
-    Completion<CommitResult> writing(grain.cell());
-    grain.storage().store().commit(std::move(write), writing.callback());
-    CommitResult const result = co_await writing;
-    bool const is_duplicate = result.status == StoreStatus::duplicate;
-    if (result.status == StoreStatus::done ||
-        (is_duplicate && grain.runtime().should_inject(bugs::keeps_duplicate_turn))) {
-        grain.note_store_success(StoreAccess::write);
-        co_return HeardVerdict{{TransactionVerdict::done}};
-    }
-    if (is_duplicate) {
-        AskError const violation{AskError::UniqueViolation{std::move(unique_field)}};
-        co_return HeardVerdict{{.error = violation, .is_unstorable = true}};
-    }
-    co_return HeardVerdict{{.is_unstorable = !is_transient(result)}, true};
-}
-
 // -- Doubt is removed
 
 namespace {
@@ -154,12 +97,14 @@ StoreWrite unchanged_write_of(GrainContext const& grain, StoreRow row, std::uint
             .columns = std::move(row.columns)};
 }
 
-// Writes the row back unchanged until that succeeds, and sets `write_id` to the row's. This raises
-// the etag, so the write that was handed over has either been stored or never can be. Unlike a
+// Writes the row back unchanged until that succeeds. This raises the etag, so the write that was
+// handed over has either been stored or never can be, and the row's `write_id` says which. Unlike a
 // read, it also waits for a synchronous standby.
-PolledTask<CommitResult> settle_row(GrainContext const& grain, std::uint64_t epoch,
-                                    std::uint64_t& write_id)
+PolledTask<CommitResult> settle_row(GrainContext const& grain, Handover& handover)
 {
+    grain.runtime().get<TransactionMetrics>().events.increment("settled");
+    StoreWrite const& write = handover.write;
+    std::uint8_t const kind_unless_stored = handover.verdict.kind;
     Store& store = grain.storage().store();
     StoreRetry retry(grain, StoreAccess::write);
     for (std::optional<std::uint64_t> refused_etag;;) {
@@ -168,16 +113,20 @@ PolledTask<CommitResult> settle_row(GrainContext const& grain, std::uint64_t epo
         LoadResult found = co_await reading;
         CommitResult result{found.status, found.row.etag, std::move(found.failure)};
         if (std::uint64_t const etag = found.row.etag; found.status == StoreStatus::done) {
-            if (refused_etag == etag || (etag != 0 && found.row.epoch != epoch)) {
+            bool const is_stored = found.row.write_id == write.write_id;
+            if (refused_etag == etag || (etag != 0 && found.row.epoch != write.epoch)) {
                 co_return CommitResult{
                     StoreStatus::unknown, 0, {"another process has taken the row over", true}};
             }
-            write_id = found.row.write_id;
+            handover.verdict.kind = kind_unless_stored;
+            if (is_stored && !grain.runtime().should_inject(bugs::settling_always_undoes)) {
+                handover.verdict.kind = TransactionVerdict::done;
+            }
             if (grain.runtime().should_inject(bugs::settling_only_reads)) {
                 co_return result;
             }
             Completion<CommitResult> writing(grain.cell());
-            store.commit(unchanged_write_of(grain, std::move(found.row), epoch),
+            store.commit(unchanged_write_of(grain, std::move(found.row), write.epoch),
                          writing.callback());
             result = co_await writing;
             if (result.status == StoreStatus::done) {
@@ -200,25 +149,69 @@ PolledTask<CommitResult> settle_row(GrainContext const& grain, std::uint64_t epo
 
 } // namespace
 
-PolledTask<CommitResult> resolve_write(GrainContext const& grain, StoreWrite write,
-                                       PolledTask<HeardVerdict> attempt,
-                                       std::shared_ptr<TransactionVerdict> verdict)
+// -- The verdict arrives, or does not
+
+// The limit doubles so that a slow transaction ends too. Conflicts do not count, because many of
+// them can pass in a short time.
+Duration hold_limit_of(TransactionRequest const& request)
 {
-    HeardVerdict const heard = co_await attempt;
-    *verdict = heard.verdict;
-    if (!heard.is_in_doubt) {
-        bool const is_stored = verdict->kind == TransactionVerdict::done;
-        co_return CommitResult{StoreStatus::done, write.expect_etag + (is_stored ? 1 : 0)};
+    return is_hold_limit_off ? days(1)
+                             : exponential_delay(seconds(1), minutes(1), request.timeouts);
+}
+
+TransactionVerdict verdict_in(Result<TransactionVerdict> const* reply)
+{
+    if (reply != nullptr && reply->is_ok()) {
+        return **reply;
     }
-    grain.runtime().get<TransactionMetrics>().events.increment("settled");
-    std::uint64_t last_write_id = 0;
-    PolledTask<CommitResult> settling = settle_row(grain, write.epoch, last_write_id);
-    CommitResult result = co_await settling;
-    if (last_write_id == write.write_id &&
-        !grain.runtime().should_inject(bugs::settling_always_undoes)) {
-        verdict->kind = TransactionVerdict::done;
+    AskError const error = reply != nullptr ? reply->error() : AskError{AskError::Timeout{}};
+    bool const has_crashed = holds<AskError::ActorCrashed>(error);
+    return {has_crashed ? TransactionVerdict::failed : TransactionVerdict::again, error,
+            is_unstorable(error)};
+}
+
+// The next grain marks the request as executed before its handler runs.
+PolledTask<CommitResult> await_verdict(GrainContext const& grain,
+                                       std::shared_ptr<Handover> handover,
+                                       AwaitedReply<TransactionVerdict> reply, Duration limit)
+{
+    Countdown const deadline(grain.cell(), limit);
+    co_await until([&] { return reply.result() != nullptr; }, deadline);
+    Result<TransactionVerdict> const* const result = reply.result();
+    handover->verdict = verdict_in(result);
+    if (result != nullptr ? result->is_ok() || !result->error().maybe_executed()
+                          : grain.runtime().should_inject(bugs::timeout_undoes_turn)) {
+        bool const is_stored = handover->verdict.kind == TransactionVerdict::done;
+        co_return CommitResult{StoreStatus::done,
+                               handover->write.expect_etag + (is_stored ? 1 : 0)};
     }
-    co_return result;
+    PolledTask<CommitResult> settling = settle_row(grain, *handover);
+    CommitResult settled = co_await settling;
+    co_return settled;
+}
+
+// Settling waits out a failure of the store, and finds out whether a conflict was this row's own.
+PolledTask<CommitResult> commit_group(GrainContext const& grain, std::shared_ptr<Handover> handover,
+                                      String unique_field)
+{
+    Completion<CommitResult> writing(grain.cell());
+    grain.storage().store().commit(handover->write, writing.callback());
+    CommitResult const result = co_await writing;
+    bool const is_duplicate = result.status == StoreStatus::duplicate;
+    if (result.status == StoreStatus::done ||
+        (is_duplicate && grain.runtime().should_inject(bugs::keeps_duplicate_turn))) {
+        grain.note_store_success(StoreAccess::write);
+        handover->verdict.kind = TransactionVerdict::done;
+        co_return CommitResult{StoreStatus::done, handover->write.expect_etag + 1};
+    }
+    handover->verdict.is_unstorable = is_duplicate || !is_transient(result);
+    if (is_duplicate) {
+        handover->verdict.error = {AskError::UniqueViolation{std::move(unique_field)}};
+        co_return CommitResult{StoreStatus::done, handover->write.expect_etag};
+    }
+    PolledTask<CommitResult> settling = settle_row(grain, *handover);
+    CommitResult settled = co_await settling;
+    co_return settled;
 }
 
 } // namespace janus::detail

@@ -26,29 +26,24 @@ HandedWrite to_handed_write(GrainContext const& grain, StoreWrite const& write);
 /// Returns null if there are no writes.
 std::shared_ptr<std::vector<GuestWrite>> to_guests(List<HandedWrite> const& writes);
 
-/// What a held grain has heard of its transaction.
-struct HeardVerdict {
-    TransactionVerdict verdict;
-    /// The grain's write may have been stored, or may still be. `verdict` applies if it is not.
-    bool is_in_doubt = false;
-};
-
 /// Returns how long a grain waits for the verdict of this attempt.
 Duration hold_limit_of(TransactionRequest const& request);
 /// Interprets the reply to a request. `reply` is null after the hold limit.
-HeardVerdict interpret_reply(Result<TransactionVerdict> const* reply);
-/// Waits for the reply, at most for `limit`.
-PolledTask<HeardVerdict> await_verdict(GrainContext const& grain,
+TransactionVerdict verdict_in(Result<TransactionVerdict> const* reply);
+
+/// A held turn shares this with one of the two tasks below. Each task removes any doubt about the
+/// write, sets the verdict, and yields what `CommitQueue::await` expects.
+struct Handover {
+    StoreWrite write;
+    TransactionVerdict verdict;
+};
+
+/// Waits for the reply to the request that has the write, at most for `limit`.
+PolledTask<CommitResult> await_verdict(GrainContext const& grain,
+                                       std::shared_ptr<Handover> handover,
                                        AwaitedReply<TransactionVerdict> reply, Duration limit);
 /// Sends the write with its guests to the store, once. A duplicate is blamed on `unique_field`.
-PolledTask<HeardVerdict> commit_group(GrainContext const& grain, StoreWrite write,
-                                      std::shared_ptr<std::vector<GuestWrite>> guests,
+PolledTask<CommitResult> commit_group(GrainContext const& grain, std::shared_ptr<Handover> handover,
                                       String unique_field);
-
-/// Runs `attempt`, and removes any doubt about `write`. It then sets
-/// `verdict`, and yields what `CommitQueue::await` expects.
-PolledTask<CommitResult> resolve_write(GrainContext const& grain, StoreWrite write,
-                                       PolledTask<HeardVerdict> attempt,
-                                       std::shared_ptr<TransactionVerdict> verdict);
 
 } // namespace janus::detail

@@ -10,7 +10,7 @@
 #include <janus/list.hpp>
 #include <janus/reply.hpp>
 
-#include "delivery/stored_posts.hpp"
+#include "turn/turn_runner.hpp"
 #include "wire/record_fields.hpp"
 
 namespace janus::detail {
@@ -72,14 +72,8 @@ struct EnlistedMessage {
 };
 
 /// Asks the receiver of the first message to run it, and to continue the transaction.
-struct TransactionRequest {
-    GrainId initiator;
-    /// These four are those of the initiator's `TurnRepetition`.
-    Timestamp first_run = {};
-    std::uint64_t tie_breaker = 0;
-    std::uint32_t repetitions = 0;
-    std::uint32_t timeouts = 0;
-    bool has_lost_node = false;       ///< An earlier attempt may have ended a process.
+struct TransactionRequest : TurnHistory {
+    GrainId initiator = {};
     std::uint64_t lossy_timeline = 0; ///< The initiator's `GrainHost::lossy_timeline`.
     List<EnlistedMessage> messages = {};
     HandedWrites writes = {};

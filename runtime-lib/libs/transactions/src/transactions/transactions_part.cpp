@@ -57,6 +57,19 @@ ColumnValues exposed_values(GrainActivation const& grain)
     return values;
 }
 
+// The footprint of a whole list would only be estimated from its first elements.
+bool is_too_large(TransactionRequest const& request)
+{
+    std::size_t bytes = footprint(request.initiator);
+    for (HandedWrite const& write : request.writes.rows) {
+        bytes += footprint(write);
+    }
+    for (EnlistedMessage const& message : request.messages) {
+        bytes += footprint(message);
+    }
+    return bytes > max_transaction_bytes;
+}
+
 TransactionRequest* request_in(Envelope& message)
 {
     return message.operations == &payload_operations<TransactionRequest>
@@ -108,7 +121,11 @@ public:
             co_return {failed, *error};
         }
         if (!unique_values_.empty()) {
-            PolledTask<TransactionVerdict> checking = check_unique();
+            if (request_.writes.unique_field.is_empty()) {
+                request_.writes.unique_field = String(
+                    field_list(grain_.type().exposed->view.indexes[unique_values_[0].index]));
+            }
+            PolledTask<TransactionVerdict> checking = check_unique_values(grain_, unique_values_);
             TransactionVerdict verdict = co_await checking;
             if (verdict.kind != done) {
                 co_return verdict;
@@ -188,56 +205,17 @@ private:
         return none;
     }
 
-    bool is_too_large() const
-    {
-        std::size_t bytes = 0;
-        for (HandedWrite const& write : request_.writes.rows) {
-            bytes += write.grain.key.view().size() + write.bytes.view().size() +
-                     write.indexed_columns.view().size() + write.plain_columns.view().size();
-        }
-        for (EnlistedMessage const& next : request_.messages) {
-            bytes += next.receiver.key.view().size() + next.message.bytes.view().size();
-        }
-        return bytes + request_.initiator.key.view().size() > max_transaction_bytes;
-    }
-
-    PolledTask<TransactionVerdict> check_unique()
-    {
-        GrainView const& view = grain_.type().exposed->view;
-        if (request_.writes.unique_field.is_empty()) {
-            request_.writes.unique_field =
-                String(field_list(view.indexes[unique_values_[0].index]));
-        }
-        PolledTask<UniqueCheck> checking = check_unique_values(
-            grain_.cell(), grain_.storage().store(), view, grain_.key(), unique_values_);
-        UniqueCheck const check = co_await checking;
-        String const field(check.field);
-        switch (check.outcome) {
-        case UniqueCheck::Outcome::free:
-            co_return {done};
-        case UniqueCheck::Outcome::taken:
-            co_return {refused, {AskError::UniqueViolation{field}}};
-        case UniqueCheck::Outcome::invalid:
-            co_return {refused, {AskError::InvalidValue{field}}};
-        case UniqueCheck::Outcome::not_ready:
-            co_return {failed, {AskError::NotReady{}}};
-        case UniqueCheck::Outcome::unavailable:
-            break;
-        }
-        co_return {again};
-    }
-
     // Sends the request to the next grain, or the writes back to the initiator. The deadline
     // outlasts the hold, so that a handler's own ask cannot time out while the verdict is wanted.
     AwaitedReply<TransactionVerdict> forward()
     {
         WithoutCommit const at_once;
         hold_deadline_ = hold_deadline_.value_or(grain_.now() + hold_limit_of(request_));
-        TransactionRequest next = request_;
-        request_.to_initiator = {};
+        TransactionRequest next = std::exchange(request_, {TurnHistory(request_)});
+        request_.writes.reply = std::move(next.writes.reply);
         AwaitedReply<TransactionVerdict> reply(grain_.cell(), next.writes.reply,
                                                time_left() + default_ask_timeout);
-        if (is_too_large()) {
+        if (is_too_large(next)) {
             next.writes.reply.send(TransactionVerdict{failed, {AskError::TransactionTooLarge{}}});
             return reply;
         }
@@ -271,10 +249,9 @@ private:
         auto const has_writes = [&] { return writes.result() && writes.result()->is_ok(); };
         co_await until([&] { return has_writes() || reply.result() != nullptr; }, limit);
         if (!has_writes()) {
-            co_return interpret_reply(reply.result()).verdict;
+            co_return verdict_in(reply.result());
         }
         reply.let_finish();
-        request_.messages.clear();
         request_.writes = std::move(**writes.result());
         co_return {done};
     }
@@ -295,8 +272,8 @@ private:
         if (stages) {
             turn.stage(&outcome);
         }
-        StoreWrite write = committer().preview_write();
-        write.bytes.share();
+        auto const handover = std::make_shared<Handover>();
+        StoreWrite& write = handover->write = committer().preview_write();
         write.expect_etag += committer().is_committing() ? 1U : 0U; // only with a planted bug
         if (runtime.should_inject(bugs::omits_unchanged_write) && !is_last() &&
             !grain_.incarnation().state().has_changed(Moment::mid_turn)) {
@@ -304,27 +281,26 @@ private:
         } else if (!is_last()) {
             request_.writes.rows.push(to_handed_write(grain_, write));
         }
-        PolledTask<HeardVerdict> attempt = start_attempt(write);
+        PolledTask<CommitResult> attempt = start_attempt(handover);
         co_await until(is_settled);
-        auto const verdict = std::make_shared<TransactionVerdict>();
-        committer().await_write(resolve_write(grain_, write, std::move(attempt), verdict));
+        committer().await_write(std::move(attempt));
         co_await until(is_settled);
-        if (verdict->kind == done) {
+        if (handover->verdict.kind == done) {
             stored = std::move(write);
         } else if (stages) {
             turn.stage(nullptr);
         }
-        co_return *verdict;
+        co_return handover->verdict;
     }
 
-    PolledTask<HeardVerdict> start_attempt(StoreWrite const& write)
+    PolledTask<CommitResult> start_attempt(std::shared_ptr<Handover> const& handover)
     {
         if (is_last()) {
-            return commit_group(grain_, write, to_guests(request_.writes.rows),
-                                request_.writes.unique_field);
+            handover->write.guests = to_guests(request_.writes.rows);
+            return commit_group(grain_, handover, request_.writes.unique_field);
         }
         AwaitedReply<TransactionVerdict> reply = forward();
-        return await_verdict(grain_, std::move(reply), time_left());
+        return await_verdict(grain_, handover, std::move(reply), time_left());
     }
 
     GrainActivation& grain_;
@@ -424,7 +400,7 @@ public:
             PolledTask<TransactionVerdict> running = turn_->run(turn, result.outcome);
             co_await until([&] { return poll_hold(running); });
             verdict_ = final_verdict(running.take(), turn);
-            end_hold(turn, result);
+            end_hold(result);
             if (verdict_.kind != done) {
                 span.fail(verdict_.error.name().view());
             }
@@ -557,21 +533,12 @@ private:
         return std::nullopt;
     }
 
-    void begin_request(GrainTurn& turn)
+    void begin_request(GrainTurn const& turn)
     {
-        if (!turn.repetition) {
-            turn.repetition = std::make_unique<TurnRepetition>();
-            turn.repetition->first_run = wall_time(grain_);
-            turn.repetition->tie_breaker = grain_.runtime().random().next();
-        }
-        TurnRepetition const& earlier = *turn.repetition;
-        turn_->request() = {.initiator = id_of(grain_),
-                            .first_run = earlier.first_run,
-                            .tie_breaker = earlier.tie_breaker,
-                            .repetitions = earlier.count,
-                            .timeouts = earlier.timeouts,
-                            .has_lost_node = earlier.has_lost_node,
-                            .lossy_timeline = grain_.host().lossy_timeline()};
+        TurnHistory const history =
+            turn.repetition ? turn.repetition->history
+                            : TurnHistory{wall_time(grain_), grain_.runtime().random().next()};
+        turn_->request() = {history, id_of(grain_), grain_.host().lossy_timeline()};
     }
 
     // Returns the span of the hold, which only the initiator has.
@@ -647,7 +614,7 @@ private:
             return verdict;
         }
         bool const is_post = turn.cause == TurnCause::post;
-        if (verdict.is_unstorable && ++turn.repetition->refused_writes == max_refused_writes) {
+        if (verdict.is_unstorable && ++turn_->request().refused_writes == max_refused_writes) {
             // After a race, the repetition finds the value that is taken. It has not, so two
             // grains of the transaction have set the same value.
             if (holds<AskError::UniqueViolation>(verdict.error)) {
@@ -670,7 +637,7 @@ private:
         }
     }
 
-    void end_hold(GrainTurn& turn, TurnResult& result)
+    void end_hold(TurnResult& result)
     {
         using Ending = TurnResult::Ending;
         leave_hold();
@@ -679,7 +646,7 @@ private:
             result.ending = verdict_.kind == refused ? Ending::decided : Ending::failed;
             if (verdict_.kind == again && turn_->is_initiator()) {
                 result.ending = Ending::repeated;
-                result.repetition = std::move(turn.repetition);
+                result.repetition = std::make_unique<TurnRepetition>();
                 pause_before(*result.repetition);
             }
             return;
@@ -697,15 +664,16 @@ private:
     }
 
     // The pause is random, so that two transactions do not meet again in the same way.
-    void pause_before(TurnRepetition& next)
+    void pause_before(TurnRepetition& repetition)
     {
+        TurnHistory& next = repetition.history = turn_->request();
         next.timeouts += holds<AskError::Timeout>(verdict_.error) ? 1U : 0U;
         next.has_lost_node |= holds<AskError::NodeLost>(verdict_.error);
-        Duration const max = next.count < max_short_pauses ? milliseconds(100) : seconds(1);
+        Duration const max = next.repetitions < max_short_pauses ? milliseconds(100) : seconds(1);
         auto const choices = static_cast<std::uint64_t>(
-            exponential_delay(milliseconds(1), max, next.count++).millis());
+            exponential_delay(milliseconds(1), max, next.repetitions++).millis());
         auto const chosen = static_cast<std::int64_t>(grain_.runtime().random().next() % choices);
-        begin_pause(grain_, next, milliseconds(1 + chosen));
+        begin_pause(grain_, repetition, milliseconds(1 + chosen));
     }
 
     GrainActivation& grain_;

@@ -2,62 +2,15 @@
 
 #include <algorithm>
 
+#include "commit/grain_context.hpp"
 #include "message/runtime.hpp"
 #include "seams/backoff.hpp"
 #include "store/view/columns.hpp"
 #include "store/view/view_request.hpp"
 #include "task/until.hpp"
+#include "transactions/transaction_messages.hpp"
 
 namespace janus::detail {
-
-namespace {
-
-// Returns the name of a field whose text the index would confuse with other texts.
-std::optional<std::string> find_invalid_field(GrainView const& view, UniqueValue const& value)
-{
-    for (std::size_t i = 0; i < value.values.size(); ++i) {
-        if (is_long_text(value.values[i]) || as_storable(value.values[i]) != value.values[i]) {
-            return std::string(view.indexes[value.index].fields[i]);
-        }
-    }
-    return std::nullopt;
-}
-
-PolledTask<UniqueCheck::Outcome> check_unique_value(Cell& cell, Store& store, GrainView const& view,
-                                                    std::string const& key,
-                                                    UniqueValue const& value)
-{
-    using enum UniqueCheck::Outcome;
-    ColumnValues values;
-    std::ranges::transform(value.values, std::back_inserter(values), as_indexed);
-    SelectPage const page{.index = value.index,
-                          .equals = values.back(),
-                          .limit = 1,
-                          .leading = {values.begin(), values.end() - 1},
-                          .purpose = SelectPage::Purpose::unique_check};
-    Countdown const deadline(cell, readiness_timeout);
-    for (RetryBackoff backoff(min_query_backoff, max_query_backoff);;) {
-        Completion<ViewResult> selecting(cell);
-        store.features().views->use_view({view, page}, selecting.callback());
-        ViewResult const found = co_await selecting;
-        if (found.status == StoreStatus::done) {
-            co_return found.rows.empty() || found.rows[0].key == key ? UniqueCheck::Outcome::free
-                                                                     : taken;
-        }
-        if (found.refusal != ViewResult::Refusal::not_ready) {
-            co_return unavailable;
-        }
-        if (IndexWait& wait = cell.runtime->get<IndexWait>();
-            wait.has_timed_out || deadline.has_ended()) {
-            wait.has_timed_out = true;
-            co_return not_ready;
-        }
-        Countdown const pause(cell, backoff.next(cell.runtime->random()));
-        co_await until_end_of(pause);
-    }
-}
-
-} // namespace
 
 std::vector<UniqueValue> new_unique_values(GrainView const& view, ColumnValues const& before,
                                            ColumnValues const& after)
@@ -98,22 +51,50 @@ std::optional<DuplicateFinder::Duplicate> DuplicateFinder::add(GrainView const& 
     return duplicate;
 }
 
-PolledTask<UniqueCheck> check_unique_values(Cell& cell, Store& store, GrainView const& view,
-                                            std::string key, std::vector<UniqueValue> wanted)
+PolledTask<TransactionVerdict> check_unique_values(GrainContext const& grain,
+                                                   std::vector<UniqueValue> wanted)
 {
-    for (UniqueValue const& value : wanted) {
-        if (std::optional<std::string> field = find_invalid_field(view, value)) {
-            co_return UniqueCheck{UniqueCheck::Outcome::invalid, *std::move(field)};
+    using enum TransactionVerdict::Kind;
+    GrainView const& view = grain.type().exposed->view;
+    for (auto& [index, values] : wanted) {
+        for (std::size_t i = 0; i < values.size(); ++i) {
+            // The index would confuse such a text with other texts.
+            if (is_long_text(values[i]) || as_storable(values[i]) != values[i]) {
+                co_return {refused,
+                           {AskError::InvalidValue{String(view.indexes[index].fields[i])}}};
+            }
+            values[i] = as_indexed(values[i]);
         }
     }
-    for (UniqueValue const& value : wanted) {
-        auto checking = check_unique_value(cell, store, view, key, value);
-        UniqueCheck::Outcome const outcome = co_await checking;
-        if (outcome != UniqueCheck::Outcome::free) {
-            co_return UniqueCheck{outcome, field_list(view.indexes[value.index])};
+    Countdown const deadline(grain.cell(), readiness_timeout);
+    RetryBackoff backoff(min_query_backoff, max_query_backoff);
+    std::atomic<bool>& has_timed_out = grain.runtime().get<IndexWait>().has_timed_out;
+    for (auto next = wanted.begin(); next != wanted.end();) {
+        SelectPage const page{.index = next->index,
+                              .equals = next->values.back(),
+                              .limit = 1,
+                              .leading = {next->values.begin(), next->values.end() - 1},
+                              .purpose = SelectPage::Purpose::unique_check};
+        Completion<ViewResult> selecting(grain.cell());
+        grain.storage().store().features().views->use_view({view, page}, selecting.callback());
+        ViewResult const found = co_await selecting;
+        if (found.status == StoreStatus::done) {
+            if (!found.rows.empty() && found.rows[0].key != grain.key()) {
+                String const fields(field_list(view.indexes[next->index]));
+                co_return {refused, {AskError::UniqueViolation{fields}}};
+            }
+            ++next;
+        } else if (found.refusal != ViewResult::Refusal::not_ready) {
+            co_return {again};
+        } else if (has_timed_out || deadline.has_ended()) {
+            has_timed_out = true;
+            co_return {failed, {AskError::NotReady{}}};
+        } else {
+            Countdown const pause(grain.cell(), backoff.next(grain.runtime().random()));
+            co_await until_end_of(pause);
         }
     }
-    co_return UniqueCheck{};
+    co_return {done};
 }
 
 } // namespace janus::detail

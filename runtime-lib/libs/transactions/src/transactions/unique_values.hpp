@@ -4,7 +4,6 @@
 // its batches, and makes sure that the unique index exists. See docs/internals/queries.md.
 
 #include <atomic>
-#include <cstdint>
 #include <map>
 #include <optional>
 #include <string>
@@ -13,13 +12,13 @@
 
 #include <janus/detail/store/column_value.hpp>
 #include <janus/grain_view.hpp>
-#include <janus/store.hpp>
 
 #include "task/polled_task.hpp"
 
 namespace janus::detail {
 
-struct Cell;
+class GrainContext;
+struct TransactionVerdict;
 
 /// The values of all fields of one unique index, none of which is null.
 struct UniqueValue {
@@ -57,24 +56,9 @@ struct IndexWait {
     std::atomic<bool> has_timed_out{false};
 };
 
-/// The outcome of `check_unique_values`.
-struct UniqueCheck {
-    enum class Outcome : std::uint8_t {
-        free,       ///< No other grain had any of the values, and the database enforces the rule.
-        taken,      ///< Another stored grain has a value.
-        invalid,    ///< A text is too long for the index, has a NUL or is not UTF-8.
-        not_ready,  ///< The index is missing, invalid or incomplete.
-        unavailable ///< The store has failed, is overloaded or has timed out.
-    };
-
-    Outcome outcome = Outcome::free;
-    /// Names the invalid field, or else all fields of the index, as in "author, slug".
-    std::string field = {};
-};
-
-/// Checks the values for the grain with the encoded `key`, whose own row never counts as another
-/// grain. Poll the task in the turns of `cell`, which it wakes. `store` and `view` must outlive it.
-PolledTask<UniqueCheck> check_unique_values(Cell& cell, Store& store, GrainView const& view,
-                                            std::string key, std::vector<UniqueValue> wanted);
+/// Yields `done` if no other grain has any of the values, and the database enforces the rule. The
+/// verdict is `again` if the store has failed. Poll the task in the grain's turns.
+PolledTask<TransactionVerdict> check_unique_values(GrainContext const& grain,
+                                                   std::vector<UniqueValue> wanted);
 
 } // namespace janus::detail
