@@ -76,7 +76,7 @@ static void add_state_parts(Environment& environment, Actor& actor, Pattern& pat
     };
     if (pattern.kind == PatternKind::binding && !as<BindingPattern>(pattern).inner) {
         Local const& name = *as<BindingPattern>(pattern).local;
-        Field field{name.name, name.span, name.type, value, false};
+        Field field{name.name, name.span, name.type, value, /*mutable_=*/false};
         field.transient = true;
         add_state(environment, actor, field);
     } else if (pattern.kind == PatternKind::tuple) {
@@ -197,7 +197,8 @@ public:
             body.parts.patterns.declaration(syntax.pattern, written ? written : value->type);
         body.finish();
         Field whole{environment_.keep("parts_" + std::to_string(actor_.state.size())),
-                    syntax.pattern->span, written ? written : value->type, value, false};
+                    syntax.pattern->span, written ? written : value->type, value,
+                    /*mutable_=*/false};
         whole.transient = true;
         auto* all = environment_.make<LocalRef>();
         all->kind = ExprKind::local;

@@ -77,8 +77,8 @@ Function& WaitingVariants::copy(Function& original, WaitingParameters const& wai
         Local& parameter = environment_.program.locals.emplace_back(*made.parameters[at]);
         if (waiting[at]) {
             auto const parts = parameter.type->arguments;
-            parameter.type = environment_.types.composite(TypeKind::function,
-                                                          {parts.begin(), parts.end()}, true);
+            parameter.type = environment_.types.composite(
+                TypeKind::function, {parts.begin(), parts.end()}, /*suspends=*/true);
         }
         made.parameters[at] = &parameter;
     }

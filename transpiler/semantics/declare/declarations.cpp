@@ -331,13 +331,13 @@ public:
             }
             if (auto const parts = module_parts(environment_, *let); !parts.empty()) {
                 for (ast::Let const* part : parts) {
-                    this->statement(*part, false, false);
+                    this->statement(*part, /*entry=*/false, /*script=*/false);
                 }
                 return;
             }
         }
         if (auto const* var = ast::get_if<ast::Var>(&statement)) {
-            return global(statement, var->name, true, var->visible);
+            return global(statement, var->name, /*mutable_=*/true, var->visible);
         }
         if (std::optional<Diagnostic> misspelt = misspelt_declaration(statement, scope_)) {
             return environment_.report(std::move(*misspelt));
@@ -632,7 +632,7 @@ private:
         Declarer declarer{environment_, declarations_, namespace_scope(syntax.name), tests_};
         for (ast::Item const& item : syntax.items) {
             if (item.kind == ast::ItemKind::statement) {
-                declarer.statement(*item.statement, false, false);
+                declarer.statement(*item.statement, /*entry=*/false, /*script=*/false);
             }
         }
     }
@@ -666,9 +666,9 @@ ModuleScope& inner_scope(Environment& environment, ModuleScope& around)
 void declare_nested(Environment& environment, Declarations& declarations, ModuleScope& scope,
                     std::vector<ast::Stmt const*> const& statements)
 {
-    Declarer declarer{environment, declarations, scope, false};
+    Declarer declarer{environment, declarations, scope, /*tests=*/false};
     for (ast::Stmt const* statement : statements) {
-        declarer.statement(*statement, false, false);
+        declarer.statement(*statement, /*entry=*/false, /*script=*/false);
     }
 }
 

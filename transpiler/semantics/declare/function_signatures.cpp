@@ -88,7 +88,8 @@ static TypeRef implicit_parameter(Environment& environment, std::vector<TypePara
     while (std::ranges::count(generics, name, &TypeParameter::name) != 0) {
         name = environment.keep(fmt::format("A{}", name));
     }
-    TypeRef const type = environment.types.parameter(name, environment.next_identity++, {}, true);
+    TypeRef const type =
+        environment.types.parameter(name, environment.next_identity++, {}, /*implicit=*/true);
     generics.push_back({name, type});
     return type;
 }

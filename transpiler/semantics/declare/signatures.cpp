@@ -576,7 +576,8 @@ private:
         // The methods of an unknown trait are attached too, so that calling them causes no more
         // errors.
         for (ast::Function const* syntax : declared.syntax->methods) {
-            Function* function = method(*syntax, *declared.scope, context, made.type, false);
+            Function* function =
+                method(*syntax, *declared.scope, context, made.type, /*builtin=*/false);
             made.methods.push_back(function);
             attach(made.type, function, syntax->name.span);
         }
@@ -625,7 +626,7 @@ private:
             TypeContext own_context =
                 syntax == inherited.syntax ? inside_trait(context, made.as_trait) : context;
             own_context.scope = scope;
-            Function* function = method(*syntax, *scope, own_context, made.type, false);
+            Function* function = method(*syntax, *scope, own_context, made.type, /*builtin=*/false);
             function->implements = made.trait;
             function->name = wanted->name; // A misspelt name is reported once, below.
             // A default method is compiled in the impl's module.
@@ -706,7 +707,7 @@ private:
             return;
         }
         context.self = made.type;
-        Function* function = method(syntax, *declared.scope, context, made.type, false);
+        Function* function = method(syntax, *declared.scope, context, made.type, /*builtin=*/false);
         made.methods.push_back(function);
         attach(made.type, function, syntax.name.span);
     }

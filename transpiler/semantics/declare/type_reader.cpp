@@ -121,9 +121,7 @@ TypeRef TypeReader::read_parameter(ast::Type const* type)
         return read(type);
     }
     TypeRef const inner = read(ast::as<ast::WrappedType>(*type).inner);
-    return inner->kind == TypeKind::error
-               ? inner
-               : environment_.types.composite(TypeKind::reference, {inner}, true);
+    return inner->kind == TypeKind::error ? inner : environment_.types.mutable_reference(inner);
 }
 
 TypeRef TypeReader::read_tagged(ast::Type const* type, MemoryTag& tag)
@@ -187,7 +185,7 @@ TypeRef TypeReader::read_named(ast::NamedType const& type)
         TypeRef const found = find_named(type.path[0].text, arguments, type.span);
         return found ? found : unknown(type.path[0].text, type.path[0].span);
     }
-    Symbol const symbol = find_path(type.path, true);
+    Symbol const symbol = find_path(type.path, /*reports_private=*/true);
     if (symbol.is_type()) {
         return apply(symbol, std::move(arguments), type.span);
     }
@@ -509,7 +507,7 @@ TypeRef TypeReader::trait(ast::Type const& type)
         return nullptr;
     }
     ast::Path const path = named->path;
-    Symbol const symbol = find_path(path, true);
+    Symbol const symbol = find_path(path, /*reports_private=*/true);
     if (symbol.kind != SymbolKind::trait) {
         return nullptr;
     }
@@ -530,7 +528,7 @@ TypeRef TypeReader::trait(ast::Type const& type)
 TypeRef TypeReader::read_dyn(ast::DynType const& type)
 {
     ast::Path const path = type.trait->path;
-    Symbol const symbol = find_path(path, true);
+    Symbol const symbol = find_path(path, /*reports_private=*/true);
     std::string const name{path.back().text};
     if (symbol.kind != SymbolKind::trait) {
         if (symbol) {
@@ -629,7 +627,7 @@ TypeRef TypeReader::read_result(ast::ResultType const& type)
 // Resolves qualified names, and reads expressions that denote types, such as the first part of
 // `Map[String, i64].new()`.
 
-Symbol TypeReader::find_path(ast::Path path, bool use)
+Symbol TypeReader::find_path(ast::Path path, bool reports_private)
 {
     if (!context_.scope->find(path[0].text)) {
         Symbol const found = find_in_library(path);
@@ -649,7 +647,7 @@ Symbol TypeReader::find_path(ast::Path path, bool use)
     Symbol const found =
         path.size() == 1 ? scope->find(path[0].text) : scope->find_own(path.back().text);
     record_symbol(environment_, path.back().span, found);
-    if (use) {
+    if (reports_private) {
         report_hidden(environment_, *context_.scope, *scope, found, path.back());
     }
     return found;
@@ -687,7 +685,7 @@ Symbol TypeReader::symbol_of(ast::Expr const* expression)
         return {};
     }
     path.insert(path.begin(), first->name);
-    return find_path(path, true);
+    return find_path(path, /*reports_private=*/true);
 }
 
 TypeRef TypeReader::from_expression(ast::Expr const* expression)
@@ -763,6 +761,10 @@ using Number = std::optional<std::int64_t>;
 constexpr std::int64_t max_array_size = 1 << 20;
 /// Bounds the recursion, because constants may be defined in terms of each other.
 constexpr int max_size_depth = 32;
+/// A number up to `max_array_size` can be shifted this far without an overflow.
+constexpr std::int64_t max_size_shift = 40;
+/// Keeps each literal well within the range of `std::int64_t`.
+constexpr std::uint64_t max_size_literal = (std::uint64_t{1} << 62) - 1;
 
 Number combine(ast::BinaryOp op, std::int64_t left, std::int64_t right)
 {
@@ -777,8 +779,9 @@ Number combine(ast::BinaryOp op, std::int64_t left, std::int64_t right)
     case ast::BinaryOp::divide:
         return right <= 0 ? Number{} : left / right;
     case ast::BinaryOp::shift_left:
-        return left < 0 || right < 0 || right > 40 || left > max_array_size ? Number{}
-                                                                            : left << right;
+        return left < 0 || right < 0 || right > max_size_shift || left > max_array_size
+                   ? Number{}
+                   : left << right;
     default:
         return {};
     }
@@ -797,7 +800,7 @@ public:
             return {};
         }
         if (auto const* literal = ast::get_if<ast::IntLiteral>(value)) {
-            return literal->too_large || literal->high || literal->low >> 62
+            return literal->too_large || literal->high || literal->low > max_size_literal
                        ? Number{}
                        : static_cast<std::int64_t>(literal->low);
         }

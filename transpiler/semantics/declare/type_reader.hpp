@@ -43,8 +43,8 @@ public:
     TypeRef resolve_alias(AliasEntity& alias, Span span);
     /// Returns the type called `name`. Returns null, silently, if there is none.
     TypeRef find_named(std::string_view name, std::vector<TypeRef> const& arguments, Span span);
-    /// Returns the symbol that `a.b.Name` refers to. With `use`, reports a private name.
-    Symbol find_path(ast::Path path, bool use = false);
+    /// Returns the symbol that `a.b.Name` refers to. It reports a private name only if asked.
+    Symbol find_path(ast::Path path, bool reports_private = false);
 
     /// Reads an expression such as `Map[String, i64]` as a type. Returns null if it is not a type.
     TypeRef from_expression(ast::Expr const* expression);

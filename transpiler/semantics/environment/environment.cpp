@@ -74,16 +74,16 @@ void note_use(Environment& environment, Function& function)
 CheckingBody::CheckingBody(Environment& environment, CheckedBody& body)
     : environment_(environment), body_(body), outer_(*std::exchange(environment.body, &body))
 {
-    show_lost_names(outer_, false);
-    show_lost_names(body_, true);
+    show_lost_names(outer_, /*is_shown=*/false);
+    show_lost_names(body_, /*is_shown=*/true);
     exchange_state();
 }
 
 CheckingBody::~CheckingBody()
 {
     exchange_state();
-    show_lost_names(body_, false);
-    show_lost_names(outer_, true);
+    show_lost_names(body_, /*is_shown=*/false);
+    show_lost_names(outer_, /*is_shown=*/true);
     environment_.body = &outer_;
     body_.found.problems = diagnostics_.take();
 }
@@ -130,7 +130,7 @@ Target target_of(Symbol const& symbol)
 void record_name(Environment& environment, Span span, Target target, TypeRef owner)
 {
     if (FileIndex* const index = recording(environment); index && !span.empty()) {
-        index->references.push_back({span, target, false, owner});
+        index->references.push_back({span, target, /*is_definition=*/false, owner});
     }
 }
 
@@ -144,7 +144,7 @@ void record_symbol(Environment& environment, Span span, Symbol const& symbol)
 void record_type_parameter(Environment& environment, Span span, TypeRef type)
 {
     if (FileIndex* const index = recording(environment)) {
-        index->references.push_back({span, type, true, nullptr});
+        index->references.push_back({span, type, /*is_definition=*/true, nullptr});
         environment.type_parameter_names.emplace(type, span);
     }
 }

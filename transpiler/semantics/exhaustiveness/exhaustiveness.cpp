@@ -134,16 +134,16 @@ std::optional<Interval> interval_of(TypeRef type, Pattern const& pattern)
         return std::nullopt;
     }
     if (pattern.kind != PatternKind::range) {
-        return Interval{*low, *low, false};
+        return Interval{*low, *low, /*empty=*/false};
     }
     auto high = literal.high ? ordinal(type, literal.high) : std::nullopt;
     if (!high) {
         return std::nullopt;
     }
     if (literal.exclusive ? *high <= *low : *high < *low) {
-        return Interval{*low, *low, true};
+        return Interval{*low, *low, /*empty=*/true};
     }
-    return Interval{*low, literal.exclusive ? *high - 1 : *high, false};
+    return Interval{*low, literal.exclusive ? *high - 1 : *high, /*empty=*/false};
 }
 
 bool is_null(Expr const* value)
@@ -847,7 +847,7 @@ static bool lacks_case(TypeRef scrutinee, std::vector<ArmPattern> arms, Case con
     whole.type = scrutinee;
     whole.case_ = &case_;
     whole.elements = ignored;
-    arms.push_back({&whole, false});
+    arms.push_back({&whole, /*has_guard=*/false});
     return std::ranges::count(check_coverage(scrutinee, arms).unreachable, arms.size() - 1) == 0;
 }
 

@@ -137,7 +137,7 @@ private:
     template <class Named> void define(Named const& target, TypeRef owner = nullptr)
     {
         if (is_here(target.span)) {
-            index_.references.push_back({target.span, &target, true, owner});
+            index_.references.push_back({target.span, &target, /*is_definition=*/true, owner});
         }
     }
 

@@ -360,7 +360,7 @@ void declare_prelude(Environment& environment, Declarations& declarations)
                                         "workflows",
                                         "api"}) {
         declare_module(environment, declarations, environment.prelude,
-                       parse_part(environment, part), false, false);
+                       parse_part(environment, part), /*entry=*/false, /*tests=*/false);
     }
     find_builtins(environment);
     resolve_signatures(environment, declarations);

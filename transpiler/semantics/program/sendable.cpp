@@ -214,12 +214,12 @@ bool is_local_object(TypeRef type)
 
 std::optional<std::string> why_not_sendable(TypeRef type)
 {
-    return SendabilityCheck{false}.of(type);
+    return SendabilityCheck{/*storable=*/false}.of(type);
 }
 
 std::optional<std::string> why_not_storable(TypeRef type)
 {
-    return SendabilityCheck{true}.of(type);
+    return SendabilityCheck{/*storable=*/true}.of(type);
 }
 
 std::optional<std::string> why_not_encodable(TypeTable& types, TypeRef type)
@@ -361,13 +361,15 @@ std::optional<std::string> why_not_json_decodable(TypeTable& types, TypeRef type
 static bool fits_sql_column(TypeRef type, bool is_optional = false, bool is_element = false)
 {
     if (type->kind == TypeKind::option) {
-        return !is_optional && fits_sql_column(type->arguments[0], true, is_element);
+        return !is_optional &&
+               fits_sql_column(type->arguments[0], /*is_optional=*/true, is_element);
     }
     if (type->kind == TypeKind::unique) {
         return fits_sql_column(type->arguments[0], is_optional, is_element);
     }
     if (is_library_type(type, {"List"})) {
-        return !is_element && fits_sql_column(type->arguments[0], false, true);
+        return !is_element &&
+               fits_sql_column(type->arguments[0], /*is_optional=*/false, /*is_element=*/true);
     }
     if (type->kind == TypeKind::variants) {
         return type->variants->payload_free && type->variants->kind != VariantsKind::flags;

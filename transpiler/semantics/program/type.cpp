@@ -129,7 +129,7 @@ std::string reference_text(Type const& type)
     if (inner->kind == TypeKind::dyn) { // a trait object prints its own `&`
         return to_string(inner);
     }
-    return (type.flag ? "&mut " : "&") + enclosed(inner, true);
+    return (type.flag ? "&mut " : "&") + enclosed(inner, /*function_too=*/true);
 }
 
 std::string anonymous_struct_text(TypeRef type)
@@ -146,16 +146,17 @@ std::string composite_text(Type const& type)
 {
     switch (type.kind) {
     case TypeKind::option:
-        return "?" + enclosed(type.arguments[0], true);
+        return "?" + enclosed(type.arguments[0], /*function_too=*/true);
     case TypeKind::result:
-        return fmt::format("{} ! {}", enclosed(type.arguments[0], true),
-                           enclosed(type.arguments[1], true));
+        return fmt::format("{} ! {}", enclosed(type.arguments[0], /*function_too=*/true),
+                           enclosed(type.arguments[1], /*function_too=*/true));
     case TypeKind::tuple:
         return fmt::format("({})", joined(type.arguments, ", "));
     case TypeKind::array:
-        return fmt::format("[{}]{}", type.number, enclosed(type.arguments[0], true));
+        return fmt::format("[{}]{}", type.number,
+                           enclosed(type.arguments[0], /*function_too=*/true));
     case TypeKind::slice:
-        return "[]" + enclosed(type.arguments[0], true);
+        return "[]" + enclosed(type.arguments[0], /*function_too=*/true);
     case TypeKind::function:
         return function_text(type);
     case TypeKind::one_of:

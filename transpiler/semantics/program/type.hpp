@@ -130,6 +130,10 @@ public:
     TypeRef structure(Struct* structure, std::vector<TypeRef> arguments = {});
     TypeRef variants(Variants* variants, std::vector<TypeRef> arguments = {});
     TypeRef composite(TypeKind kind, std::vector<TypeRef> arguments, bool flag = false);
+    TypeRef mutable_reference(TypeRef to)
+    {
+        return composite(TypeKind::reference, {to}, /*flag=*/true);
+    }
     TypeRef array(TypeRef element, std::uint64_t length);
     /// Returns the type of a trait object. Bounds and impls use it too, for a trait with arguments.
     TypeRef dyn(Trait* trait, std::vector<TypeRef> arguments = {});

@@ -157,7 +157,9 @@ public:
                                 [&](TypeRef part) { return finds(part, is_declared); })) {
             return true;
         }
-        auto const in_field = [&](Field const& field) { return finds(field.type, true); };
+        auto const in_field = [&](Field const& field) {
+            return finds(field.type, /*is_declared=*/true);
+        };
         if (type->kind == TypeKind::structure) {
             return enter(type->structure) && std::ranges::any_of(type->structure->fields, in_field);
         }
@@ -201,7 +203,7 @@ bool may_be_same(TypeRef left, TypeRef right)
 
 bool any_part(TypeRef type, std::function<bool(TypeRef)> const& predicate)
 {
-    return ContainmentSearch(predicate).finds(type, false);
+    return ContainmentSearch(predicate).finds(type, /*is_declared=*/false);
 }
 
 bool may_contain(TypeRef whole, TypeRef part)
@@ -220,8 +222,8 @@ bool holds_secret(Local const* parameter)
                    : part->kind == TypeKind::variants &&
                          std::ranges::any_of(part->variants->cases, any_is_secret);
     };
-    return parameter->is_secret ||
-           ContainmentSearch(declares_one, true).finds(parameter->type, false);
+    return parameter->is_secret || ContainmentSearch(declares_one, /*skips_protocols=*/true)
+                                       .finds(parameter->type, /*is_declared=*/false);
 }
 
 bool reaches_secret_key(TypeRef message)
@@ -236,7 +238,7 @@ bool holds_reply(TypeRef type)
     std::function<bool(TypeRef)> const is_reply = [](TypeRef part) {
         return is_library_type(part, {"Reply"});
     };
-    return ContainmentSearch(is_reply, true).finds(type, false);
+    return ContainmentSearch(is_reply, /*skips_protocols=*/true).finds(type, /*is_declared=*/false);
 }
 
 bool may_hold_reply(TypeRef type)
@@ -245,7 +247,8 @@ bool may_hold_reply(TypeRef type)
         return is_library_type(part, {"Reply"}) || part->kind == TypeKind::function ||
                part->kind == TypeKind::dyn || part->kind == TypeKind::parameter;
     };
-    return ContainmentSearch(is_candidate, true).finds(type, false);
+    return ContainmentSearch(is_candidate, /*skips_protocols=*/true)
+        .finds(type, /*is_declared=*/false);
 }
 
 } // namespace janus::semantics

@@ -377,7 +377,7 @@ private:
                                [&](Expr* literal) { return value(*literal); });
         calls_.add_implicit_code(literals.empty() ? std::vector<TypeRef>()
                                                   : std::vector{pattern->type},
-                                 false, operands);
+                                 /*runs_defaults=*/false, operands);
         if (label != 0 && (no || !is_plain_data(pattern->type))) {
             GraphNode* const test = out_.act(label, operands);
             operands = {out_.result_of(test)};
@@ -526,7 +526,7 @@ private:
             } else if (TypeRef const from = node.operand->type->arguments[1];
                        from != caller_->result->arguments[1]) {
                 Terms parts{error};
-                calls_.add_implicit_code({from}, false, parts);
+                calls_.add_implicit_code({from}, /*runs_defaults=*/false, parts);
                 error =
                     out_.operation(label_of_widening(from, caller_->result->arguments[1]), parts);
             }

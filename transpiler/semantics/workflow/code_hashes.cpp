@@ -327,7 +327,7 @@ private:
             own.callees.push_back(callee);
             return CalledCodeSummary{digest_of("callee", own.callees.size())};
         });
-        Inclusion const all = everything(true);
+        Inclusion const all = everything(/*has_effects=*/true);
         GraphNode const* const first = &graph.nodes.front();
         own.summary.digest = PartHasher(graph, all, reachable(graph, all, first), first).run();
         for (GraphNode const& node : graph.nodes) {
@@ -354,11 +354,11 @@ public:
     {
         hash_code_before();
         if (step_.restart) {
-            Inclusion const all = everything(false);
+            Inclusion const all = everything(/*has_effects=*/false);
             described_.is_in_step = reachable(graph_, all, nodes_.reached, nodes_.entered);
             described_.step_hash = hash_from(nodes_.reached, all, described_.is_in_step);
         }
-        described_.is_after = reachable(graph_, everything(false), nodes_.resumed);
+        described_.is_after = reachable(graph_, everything(/*has_effects=*/false), nodes_.resumed);
         for (GraphNode const& node : graph_.nodes) {
             bool const is_after = described_.is_after[node.number];
             if (is_after || (step_.restart && described_.is_in_step[node.number])) {
@@ -422,7 +422,7 @@ private:
 /// The code after a retired step counts too, although the beginning does not lead to it.
 Digest hash_whole_code(Machine const& machine, CodeGraph const& graph)
 {
-    Inclusion const all = everything(true);
+    Inclusion const all = everything(/*has_effects=*/true);
     NodeSet const from_start = reachable(graph, all, &graph.nodes.front());
     auto const hash_from = [&](GraphNode const* first, State const* state) {
         NodeSet const members = reachable(graph, all, first);

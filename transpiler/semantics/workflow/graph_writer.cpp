@@ -207,7 +207,7 @@ void GraphVariables::declare(Local const* local, Term const* first)
 
 GraphVariable* GraphVariables::add_named(Digest name)
 {
-    return &out_.graph.variables.emplace_back(GraphVariable{name, true});
+    return &out_.graph.variables.emplace_back(GraphVariable{name, /*is_shared=*/true});
 }
 
 GraphVariable* GraphVariables::of(Local const& local)
@@ -343,7 +343,7 @@ Term const* GraphCalls::iteration_of(Term const* collection, TypeRef type)
     Insight const insight = insight_of_iteration(type);
     Terms parts{collection};
     if (insight != Insight::none) {
-        add_implicit_code({type}, false, parts);
+        add_implicit_code({type}, /*runs_defaults=*/false, parts);
     }
     return out_.operation(with_declarations(digest_of("items"), {type}, insight), parts);
 }

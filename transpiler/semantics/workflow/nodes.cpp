@@ -193,7 +193,8 @@ Expr* Nodes::if_(Expr* condition, Expr* then, Expr* otherwise)
 
 Match* Nodes::match(Expr* value, std::vector<MatchArm> const& arms)
 {
-    return add(Match{{ExprKind::match, {}, type(TypeKind::void_)}, value, list(arms), true});
+    return add(Match{
+        {ExprKind::match, {}, type(TypeKind::void_)}, value, list(arms), /*exhaustive=*/true});
 }
 
 Expr* Nodes::return_(Expr* value)

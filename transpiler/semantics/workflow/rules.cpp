@@ -372,7 +372,7 @@ Failure const* find_uncompensated_failure(Machine const& machine, Deferred const
         Point point;
         bool has_left; // The path has passed a state in which the block is not pending.
     };
-    std::vector<Visit> open{{deferred.registered_at, false}};
+    std::vector<Visit> open{{deferred.registered_at, /*has_left=*/false}};
     std::set<std::pair<State const*, bool>> seen;
     for (std::size_t at = 0; at < open.size(); ++at) {
         auto const [point, has_left] = open[at];
@@ -573,7 +573,7 @@ void check_subject(Expr const& subject, Problems& problems)
             check_subject(*part, problems);
         }
     } else if (subject.is_matched_in_place) {
-        check_borrow(subject, true, problems);
+        check_borrow(subject, /*is_matched=*/true, problems);
     }
 }
 

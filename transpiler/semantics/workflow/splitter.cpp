@@ -85,11 +85,11 @@ Expr* Splitter::split_operand(Expr* value)
         return value;
     }
     if (step == value) {
-        return split_call(as<Call>(*value), false);
+        return split_call(as<Call>(*value), /*is_propagated=*/false);
     }
     if (value->kind == ExprKind::propagate && step == as<Propagate>(*value).operand &&
         !as<Propagate>(*value).option) {
-        return split_call(as<Call>(*as<Propagate>(*value).operand), true);
+        return split_call(as<Call>(*as<Propagate>(*value).operand), /*is_propagated=*/true);
     }
     if (has_step_in_branch(value)) {
         if (!has_value(value->type)) {
@@ -155,7 +155,8 @@ void Splitter::split_into(Expr* value, Destination to)
     if (std::holds_alternative<Return>(to) && value->type->kind == TypeKind::result &&
         users_.find_step(value) == value) {
         // `return f()` passes an error on, as `return f()?` does.
-        value = nodes_.convert(Conversion::ok, split_call(as<Call>(*value), true), value->type);
+        value = nodes_.convert(Conversion::ok, split_call(as<Call>(*value), /*is_propagated=*/true),
+                               value->type);
     }
     if (!has_step_in_branch(value)) {
         return append_plain(flow_, deliver(split_operand(value), to));
@@ -541,7 +542,7 @@ void Splitter::split_for(For& loop)
         flow_.append(nodes_.add(Assign{{StmtKind::assign, {}},
                                        nodes_.read(index),
                                        nodes_.integer(1, index->type),
-                                       true,
+                                       /*compound=*/true,
                                        BinaryOp::add}));
     });
     flow_.pop(outer);
@@ -883,7 +884,8 @@ void SavedOperands::save_side_effects()
         return reached.effects.has({EffectKind::sends, EffectKind::changes_grain,
                                     EffectKind::starts_actor, EffectKind::starts_task});
     };
-    CodeSearch const search{flow_.nodes.environment.program, Reach::possible_calls, nullptr, false};
+    CodeSearch const search{flow_.nodes.environment.program, Reach::possible_calls, nullptr,
+                            /*includes_unseen_code=*/false};
     std::size_t const count = count_until_last([&](Expr* value) {
         return !is_always_available(*value) &&
                (leaves(*value) || writes_anything(accesses_of(*value)) ||

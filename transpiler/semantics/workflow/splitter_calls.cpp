@@ -154,7 +154,7 @@ Expr* Splitter::inline_function(Call& call, bool is_propagated)
                 append_plain(flow_, nodes_.let(parameters.emplace_back(parameter), argument));
             }
         } else if (is_fixed_place(*argument)) {
-            check_borrow(*argument, false, machine_.problems);
+            check_borrow(*argument, /*is_matched=*/false, machine_.problems);
             cloner.replace(declared, argument);
         } else {
             return refuse(
@@ -492,9 +492,9 @@ void Splitter::await_condition(Call& call)
     Expr* const test = nodes_.add(Logical{{ExprKind::and_, {}, boolean},
                                           nodes_.runtime("workflow_is_waiting", {}, boolean),
                                           closure->body});
-    Expr* const holds = leaves(*test)
-                            ? inline_body({.name = "condition", .result = boolean}, test, {}, false)
-                            : adapt_plain(flow_, test);
+    Expr* const holds = leaves(*test) ? inline_body({.name = "condition", .result = boolean}, test,
+                                                    {}, /*is_propagated=*/false)
+                                      : adapt_plain(flow_, test);
     Expr* const is_over = nodes_.runtime("workflow_reached", {holds}, boolean);
     flow_.append(nodes_.if_(nodes_.negate(is_over), nodes_.return_()));
 }

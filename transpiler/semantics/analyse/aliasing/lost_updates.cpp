@@ -214,7 +214,7 @@ private:
             return;
         }
         found.places.insert(place);
-        ReadThenWait order{place, false};
+        ReadThenWait order{place, /*is_read=*/false};
         for (Expr*& argument : call.arguments.subspan(1)) {
             order.visit(argument);
         }
@@ -337,7 +337,7 @@ public:
     std::vector<ConcurrentCode> finish()
     {
         if (!branches_.empty()) {
-            branches_.push_back({nullptr, std::move(found), false, {}});
+            branches_.push_back({nullptr, std::move(found), /*many=*/false, {}});
         }
         return std::move(branches_);
     }
@@ -416,14 +416,14 @@ public:
     void visit(Expr*& slot) override
     {
         if (slot->kind == ExprKind::nursery) {
-            check_tasks(as<NurseryBlock>(*slot).body, true);
+            check_tasks(as<NurseryBlock>(*slot).body, /*in_nursery=*/true);
         }
         for_each_child(*slot, *this);
     }
     void visit_function(Function& function) override
     {
         if (function.body) {
-            check_tasks(function.body, false);
+            check_tasks(function.body, /*in_nursery=*/false);
         }
         Visitor::visit_function(function);
     }
@@ -435,7 +435,7 @@ public:
         std::vector<ConcurrentCode> branches(1);
         std::set<ChangedPlace> by_reentrant;
         auto const add_tasks = [&](Expr*& code) {
-            TaskCollector collector{functions_, false};
+            TaskCollector collector{functions_, /*in_nursery=*/false};
             collector.visit(code);
             for (ConcurrentCode& branch : collector.finish()) {
                 if (branch.task) {
@@ -460,10 +460,10 @@ public:
             add(arm.body, arm.reentrant);
         }
         for (Hook& hook : actor.hooks) {
-            add(hook.body, false);
+            add(hook.body, /*reentrant=*/false);
         }
-        add(actor.message_body, false);
-        add(actor.after_body, false);
+        add(actor.message_body, /*reentrant=*/false);
+        add(actor.after_body, /*reentrant=*/false);
         for (Function* function : actor.functions) {
             if (function->body) {
                 add_tasks(function->body);

@@ -256,9 +256,10 @@ public:
                 }
                 Span const target = assignment.target->span;
                 if (is_through_view) {
-                    check_writes(accesses_during(assignment), target, true);
+                    check_writes(accesses_during(assignment), target, /*is_through_view=*/true);
                 } else {
-                    check_writes(Accesses{{{*path, Access::Kind::write}}}, target, false);
+                    check_writes(Accesses{{{*path, Access::Kind::write}}}, target,
+                                 /*is_through_view=*/false);
                 }
             }
             assigned_ = changed_local(*assignment.target);
@@ -349,12 +350,13 @@ private:
                     report(call.span, "this would change a copy that is dropped",
                            "put the value into a `var` first", nullptr);
                 } else {
-                    check_writes({{{*path, Access::Kind::write}}}, argument->span, false);
+                    check_writes({{{*path, Access::Kind::write}}}, argument->span,
+                                 /*is_through_view=*/false);
                 }
             } else if (argument->type->kind == TypeKind::slice ||
                        argument->type->kind == TypeKind::dyn) {
                 Accesses const accesses = accesses_through(call, *argument);
-                check_writes(accesses, argument->span, true);
+                check_writes(accesses, argument->span, /*is_through_view=*/true);
                 if (argument->kind == ExprKind::call && call.type->kind == TypeKind::void_ &&
                     std::ranges::count(accesses.places, Access::Kind::write, &Access::kind) != 0) {
                     check_returned_copy(as<Call>(*argument));

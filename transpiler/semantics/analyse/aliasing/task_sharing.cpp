@@ -508,7 +508,7 @@ private:
         case Intrinsic::start_supervisor:
             for (Expr* argument : call.arguments) {
                 if (argument) {
-                    reject_escape(argument, "sent", true);
+                    reject_escape(argument, "sent", /*numbers=*/true);
                 }
             }
             return;

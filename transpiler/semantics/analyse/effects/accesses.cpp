@@ -458,7 +458,7 @@ public:
     {
         auto const* const let = slot->kind == StmtKind::let ? &as<Let>(*slot) : nullptr;
         if (let && let->local && let->value && let->local->reference) {
-            views.push_back({let->local->type, let->value, true});
+            views.push_back({let->local->type, let->value, /*is_reference=*/true});
         } else if (let && let->local && !let->local->mutable_ &&
                    let->local->type->kind == TypeKind::slice) {
             let->local->view_of = let->value;

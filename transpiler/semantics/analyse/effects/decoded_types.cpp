@@ -186,7 +186,10 @@ private:
         }
     }
 
-    CodeSearch code_search() const { return {program_, Reach::possible_calls, actor_, false}; }
+    CodeSearch code_search() const
+    {
+        return {program_, Reach::possible_calls, actor_, /*includes_unseen_code=*/false};
+    }
 
     void report(void const* culprit, Span span, std::string message, char const* hint)
     {

@@ -68,7 +68,7 @@ public:
         if (code->kind == ExprKind::call && position.ends_arm) {
             as<Call>(*code).is_refusal = is_refusal(as<Call>(*code), position);
         } else if (code->kind == ExprKind::return_) {
-            search(as<Jump>(*code).value, {true, position.outcome});
+            search(as<Jump>(*code).value, {.ends_arm = true, .outcome = position.outcome});
         } else if (code->kind == ExprKind::block) {
             search_block(as<Block>(*code), position);
         } else if (code->kind == ExprKind::match) {
@@ -125,7 +125,7 @@ private:
                     position.outcome = let.local;
                     continue;
                 }
-                search(let.value, {false, position.outcome});
+                search(let.value, {.ends_arm = false, .outcome = position.outcome});
             }
             if (!has_no_effect(statement)) {
                 return;

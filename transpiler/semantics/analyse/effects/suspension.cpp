@@ -910,7 +910,7 @@ private:
     {
         Expr const& node = **value.slot;
         bool closure = node.kind == ExprKind::closure;
-        std::string async_type = quoted(to_string(with_flag(node.type, true)));
+        std::string async_type = quoted(to_string(with_flag(node.type, /*suspends=*/true)));
         std::string subject = closure ? "a closure" : quoted(value.function->name);
         std::string place = value.passed_to
                                 ? fmt::format("{} passed to `{}`", subject, value.passed_to->name)
@@ -976,7 +976,7 @@ private:
         call.function = version;
         for (std::size_t at = 0; at < waiting.size(); ++at) {
             if (waiting[at]) {
-                call.arguments[at]->type = with_flag(call.arguments[at]->type, true);
+                call.arguments[at]->type = with_flag(call.arguments[at]->type, /*suspends=*/true);
             }
         }
         return true;

@@ -208,7 +208,7 @@ TurnState joined(TurnState const& one, TurnState const& other)
     if (!one.is_reachable || !other.is_reachable) {
         return one.is_reachable ? one : other;
     }
-    return {true, other.change ? one.change : std::nullopt};
+    return {/*is_reachable=*/true, other.change ? one.change : std::nullopt};
 }
 
 /// Describes what a piece of code does if it starts with an unchanged state.

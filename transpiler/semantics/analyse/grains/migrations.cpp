@@ -219,10 +219,11 @@ static std::string text_of_reached_code(Program const& program, Actor const& gra
                                         std::vector<Expr*> const& roots)
 {
     std::string text;
-    find_reached({program, Reach::inputs, &grain, false}, roots, [&](ReachedNode reached) {
-        text += dump_expression(reached.node, 0);
-        return false;
-    });
+    find_reached({program, Reach::inputs, &grain, /*includes_unseen_code=*/false}, roots,
+                 [&](ReachedNode reached) {
+                     text += dump_expression(reached.node, 0);
+                     return false;
+                 });
     return text;
 }
 

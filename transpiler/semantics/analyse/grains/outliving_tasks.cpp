@@ -456,8 +456,8 @@ private:
                 }
             }
             // This adds the code that no node names, such as a `to_string` or a field's default.
-            find_reached({program_, Reach::possible_calls, &grain_, false}, searched,
-                         [&](ReachedNode reached) {
+            find_reached({program_, Reach::possible_calls, &grain_, /*includes_unseen_code=*/false},
+                         searched, [&](ReachedNode reached) {
                              nodes.add(reached.node);
                              return false;
                          });

@@ -314,7 +314,7 @@ private:
         });
         std::set<Local const*> fields;
         for (Local const* const field : grain_.state_locals) {
-            if (read.contains(field) || touches_field(code, field, false)) {
+            if (read.contains(field) || touches_field(code, field, /*only_writes=*/false)) {
                 fields.insert(field);
             }
         }
@@ -328,7 +328,8 @@ private:
         auto const check = [&](Span span, Accesses const& code, bool erases) {
             for (Local const* const field : grain_.state_locals) {
                 if (!found && fields.contains(field) &&
-                    ((erases && field->mutable_) || touches_field(code, field, true))) {
+                    ((erases && field->mutable_) ||
+                     touches_field(code, field, /*only_writes=*/true))) {
                     found = Violation{
                         span,
                         fmt::format("the activation changes `{}`, which `on_authorize` reads",
@@ -346,14 +347,15 @@ private:
             }
             for (Stmt const* const statement : as<Block>(node).statements) {
                 if (statement->kind == StmtKind::assign) {
-                    check(statement->span, accesses_during(as<Assign>(*statement)), false);
+                    check(statement->span, accesses_during(as<Assign>(*statement)),
+                          /*erases=*/false);
                 }
             }
             return found.has_value();
         });
         // This finds the writes that no single node makes, such as those of a loop.
         for (Expr* const body : code) {
-            check(body->span, accesses_of(*body), false);
+            check(body->span, accesses_of(*body), /*erases=*/false);
         }
         return found;
     }
@@ -519,7 +521,8 @@ private:
     // The author of a transient field has said that it may be lost at any time.
     void check_durability()
     {
-        auto const call = std::ranges::find(grain_.exposed, false, &ExposedCase::is_view);
+        auto const call = std::ranges::find_if(grain_.exposed,
+                                               [](ExposedCase const& one) { return !one.is_view; });
         auto const field = std::ranges::find_if(grain_.state, [](Field const& one) {
             return one.mutable_ && !one.transient && one.tag != MemoryTag::session_replicated;
         });

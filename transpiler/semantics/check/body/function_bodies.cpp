@@ -29,7 +29,8 @@ TypeRef FunctionBodies::common_result(Frame const& frame)
 /// Returns the span of the body's `end`, which is the best place to report a missing value.
 static Span end_keyword_span(Span body)
 {
-    return body.size() > 3 ? Span{body.file, body.end - 3, body.end} : body;
+    constexpr std::uint32_t length = std::string_view("end").size();
+    return body.size() > length ? Span{body.file, body.end - length, body.end} : body;
 }
 
 /// Infers the result type of a function without `->`, and converts each returned value to it.

@@ -166,7 +166,7 @@ Local* BodyPart::declare(std::string_view name, Span span, TypeRef type, bool mu
     body_.locals.push_back(local);
     body_.scopes.declare(local);
     if (FileIndex* const index = recording(environment_)) {
-        index->references.push_back({span, local, true, nullptr});
+        index->references.push_back({span, local, /*is_definition=*/true, nullptr});
     }
     return local;
 }

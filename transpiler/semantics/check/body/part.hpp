@@ -148,6 +148,13 @@ protected:
     Inference& inference_;
 };
 
+/// Returns the span of the keyword with which a construct begins.
+inline Span keyword_span(Span construct, std::string_view keyword)
+{
+    return {construct.file, construct.begin,
+            construct.begin + static_cast<std::uint32_t>(keyword.size())};
+}
+
 /// Returns "1 argument" or "2 arguments". The plural of `noun` must be formed with an "s".
 inline std::string count_with_noun(std::size_t count, std::string_view noun)
 {

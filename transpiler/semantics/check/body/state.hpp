@@ -88,7 +88,7 @@ class NullTests {
 public:
     std::size_t mark() const { return tests_.size(); }
     void forget(std::size_t mark) { tests_.resize(mark); }
-    void record_non_null(Local* local) { tests_.push_back({local, true, {}, {}}); }
+    void record_non_null(Local* local) { tests_.push_back({local, /*is_valid=*/true, {}, {}}); }
     bool is_non_null(Local const* local) const;
 
     /// Invalidates the tests of `local` because of the code at `span`. `reason` is shown in

@@ -55,7 +55,8 @@ Expr* Calls::call_by_kind(ast::Call const& expression, TypeRef expected)
         }
         Case const* case_ = parts_.cases.named_case(type, literal.path[0]);
         return case_ ? parts_.cases.case_with_arguments(
-                           type, *case_, {nullptr, expression.arguments, expression.span}, false)
+                           type, *case_, {nullptr, expression.arguments, expression.span},
+                           /*reply_is_optional=*/false)
                      : parts_.cases.unknown_case(type, literal.path[0]);
     }
     if (auto const* index = ast::get_if<ast::Index>(callee)) {
@@ -67,7 +68,7 @@ Expr* Calls::call_by_kind(ast::Call const& expression, TypeRef expected)
         if (ActorClass const named = parts_.spawning.named_actor(index);
             named.symbol && named.symbol.actor->grain) {
             return parts_.spawning.grain_reference(named, expression.arguments, expression.span,
-                                                   false);
+                                                   /*activate=*/false);
         }
         auto const* name = ast::get_if<ast::NameExpr>(index->base);
         if (name && !find_local(name->name.text) &&
@@ -141,7 +142,7 @@ Expr* Calls::call_name(ast::Call const& expression, ast::Name name, TypeRef expe
     }
     if (symbol.kind == SymbolKind::actor && symbol.actor->grain) {
         return parts_.spawning.grain_reference({symbol, {}}, expression.arguments, expression.span,
-                                               false);
+                                               /*activate=*/false);
     }
     if (symbol.kind == SymbolKind::actor || symbol.kind == SymbolKind::supervisor) {
         return fail(
@@ -165,7 +166,8 @@ Expr* Calls::call_name(ast::Call const& expression, ast::Name name, TypeRef expe
     }
     if (TypeRef const wanted = parts_.cases.variants_of_expected(expected)) {
         if (Case const* case_ = parts_.cases.named_case(wanted, name)) {
-            return parts_.cases.case_with_arguments(wanted, *case_, arguments, false);
+            return parts_.cases.case_with_arguments(wanted, *case_, arguments,
+                                                    /*reply_is_optional=*/false);
         }
     }
     return method_as_function(expression, name, expected);

@@ -78,8 +78,9 @@ Expr* FunctionCalls::argument(Function const& function, Local const& parameter,
     }
     bool const time =
         parameter.name == "timeout" || parameter.name == "idle" || parameter.name == "milliseconds";
-    Expr* value = time && !function.module ? parts_.expressions.check_time(written, true)
-                                           : check_as(written, type);
+    Expr* value = time && !function.module
+                      ? parts_.expressions.check_time(written, /*as_number=*/true)
+                      : check_as(written, type);
     return parameter.type->open ? parts_.operators.with_type(value, type) : value;
 }
 
@@ -102,7 +103,7 @@ Expr* FunctionCalls::function_argument(Function const& callee, ast::Expr const* 
         return coerce(value, type);
     }
     std::vector<TypeRef> const parts{given->arguments.begin(), given->arguments.end()};
-    TypeRef const plain = environment_.types.composite(TypeKind::function, parts, false);
+    TypeRef const plain = environment_.types.composite(TypeKind::function, parts);
     return inference_.unify(plain, type) ? value : parts_.coercions.mismatch(value, type);
 }
 

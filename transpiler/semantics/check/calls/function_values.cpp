@@ -67,8 +67,8 @@ std::vector<Stmt*> Closures::closure_parameters(Function& function, ast::Closure
             body_.scopes.find_in_innermost(path->path[0].text)) {
             report(Code::S0008, path->span, "parameter `{}` is declared twice", path->path[0].text);
         }
-        Local* local = simple ? declare(path->path[0].text, path->span, type, false)
-                              : declare("", parameter.pattern->span, type, false);
+        Local* local = simple ? declare(path->path[0].text, path->span, type, /*mutable_=*/false)
+                              : declare("", parameter.pattern->span, type, /*mutable_=*/false);
         local->kind = LocalKind::parameter;
         local->reference = local->mutable_ = reference;
         function.parameters.push_back(local);
@@ -210,8 +210,7 @@ Expr* FunctionValues::function_reference(Function& function,
 
 TypeRef FunctionValues::parameter_type(Local const& parameter, TypeRef type)
 {
-    return parameter.reference ? environment_.types.composite(TypeKind::reference, {type}, true)
-                               : type;
+    return parameter.reference ? environment_.types.mutable_reference(type) : type;
 }
 
 std::vector<TypeRef> FunctionValues::written_types(ast::List<ast::IndexArgument> arguments)

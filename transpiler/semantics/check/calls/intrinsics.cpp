@@ -143,7 +143,7 @@ Expr* Intrinsics::grain_call(ast::Call const& expression, std::string_view name)
     }
     if (name == "grain") {
         return parts_.spawning.grain_reference(named, expression.arguments.subspan(1),
-                                               expression.span, false);
+                                               expression.span, /*activate=*/false);
     }
     std::vector<Local*> const& identity = named.symbol.actor->parameters;
     TypeRef const text = environment_.string();
@@ -153,7 +153,7 @@ Expr* Intrinsics::grain_call(ast::Call const& expression, std::string_view name)
     }
     Expr* space = check_as(expression.arguments[1].value, text);
     Expr* made = parts_.spawning.grain_reference(named, expression.arguments.subspan(2),
-                                                 expression.span, false);
+                                                 expression.span, /*activate=*/false);
     if (!is_error(made)) {
         Expr*& key = as<IntrinsicCall>(*made).arguments[0];
         key = call_builtin(prelude_function("lookup.key"), {space, key}, text, expression.span);
@@ -213,11 +213,12 @@ Expr* Intrinsics::storage_call(ast::Call const& expression, std::string_view nam
                          scalar(TypeKind::void_), expression.span);
     }
     if (name == "cache_put" && cached(3)) {
-        return intrinsic(Intrinsic::cache_put,
-                         {check_as(expression.arguments[0].value, body_.actor->cache_key),
-                          check_as(expression.arguments[1].value, body_.actor->cache_value),
-                          parts_.expressions.check_time(expression.arguments[2].value, true)},
-                         scalar(TypeKind::void_), expression.span);
+        return intrinsic(
+            Intrinsic::cache_put,
+            {check_as(expression.arguments[0].value, body_.actor->cache_key),
+             check_as(expression.arguments[1].value, body_.actor->cache_value),
+             parts_.expressions.check_time(expression.arguments[2].value, /*as_number=*/true)},
+            scalar(TypeKind::void_), expression.span);
     }
     return nullptr;
 }

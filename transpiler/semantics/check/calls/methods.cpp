@@ -329,18 +329,18 @@ Expr* Methods::start_declared(ActorClass const& named, ast::Call const& expressi
         if (name.text == "spawn" || name.text == "start" || name.text == "start_link") {
             return actor.grain
                        ? parts_.spawning.grain_reference(named, expression.arguments,
-                                                         expression.span, true)
+                                                         expression.span, /*activate=*/true)
                        : parts_.spawning.spawn_actor(named, expression.arguments, expression.span);
         }
         if (actor.grain && name.text == "get") {
             return parts_.spawning.grain_reference(named, expression.arguments, expression.span,
-                                                   false);
+                                                   /*activate=*/false);
         }
         if (Expr* made = parts_.queries.query(actor, expression, name)) {
             return made;
         }
         if (actor.grain && actor.parameters.empty()) {
-            Expr* only = parts_.spawning.grain_reference(named, {}, name.span, false);
+            Expr* only = parts_.spawning.grain_reference(named, {}, name.span, /*activate=*/false);
             return call_method(only, name, {only, expression.arguments, expression.span}, nullptr);
         }
         if (actor.grain && name.text == "all") {
@@ -418,7 +418,7 @@ Expr* Methods::call_member(ast::Call const& expression, ast::Member const& calle
         }
         if (target.kind == SymbolKind::actor && target.actor->grain) {
             return parts_.spawning.grain_reference({target, {}}, expression.arguments,
-                                                   expression.span, false);
+                                                   expression.span, /*activate=*/false);
         }
         if (!target) {
             return parts_.lookup.no_function_of_module(*base.module, name);
@@ -459,7 +459,8 @@ Expr* Methods::call_static(TypeRef type, CallArguments const& arguments, ast::Na
                            TypeRef expected)
 {
     if (Case const* case_ = parts_.cases.named_case(type, name)) {
-        return parts_.cases.case_with_arguments(type, *case_, arguments, false);
+        return parts_.cases.case_with_arguments(type, *case_, arguments,
+                                                /*reply_is_optional=*/false);
     }
     if (name.text == "ok") {
         if (type->kind == TypeKind::void_ && arguments.written.empty()) {

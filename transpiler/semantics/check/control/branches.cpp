@@ -81,12 +81,12 @@ Expr* Branches::if_(ast::If const& expression, Want want, TypeRef expected)
         body_.null_tests.forget(tested);
         parts_.contexts.forget(known);
     };
-    learn(true);
+    learn(/*holds=*/true);
     made->then = parts_.statements.block(*expression.then, want, expected);
     forget();
     body_.scopes.pop();
     if (expression.otherwise) {
-        learn(false);
+        learn(/*holds=*/false);
         made->otherwise = parts_.expressions.value_or_effect(
             expression.otherwise, want,
             expected ? expected : parts_.literals.known_type(made->then));
@@ -384,7 +384,7 @@ Stmt* WithChains::with_chain(ast::WithChain const& syntax, Want want)
                                                    state.failure->type);
             TypeRef const error = resolve(state.failure->type)->arguments[0];
             some->elements = list(std::vector<Pattern*>{
-                parts_.patterns.bind(syntax.error, error, syntax.error.span, false)});
+                parts_.patterns.bind(syntax.error, error, syntax.error.span, /*mutable_=*/false)});
             handled->pattern = some;
         }
         handled->then = parts_.statements.block(*syntax.otherwise, want, nullptr);

@@ -34,7 +34,7 @@ void Contracts::begin_contracts(Function const& function, std::vector<Stmt*>& be
         }
         auto* copied = statement_node<Let>(StmtKind::let, parameter.span);
         copied->value = local_ref(given, parameter.span);
-        copied->local = declare(given->name, given->span, given->type, true);
+        copied->local = declare(given->name, given->span, given->type, /*mutable_=*/true);
         copied->local->stored_as = given->stored_as;
         before.push_back(copied);
     }

@@ -185,7 +185,7 @@ Expr* Jumps::fail_(ast::Jump const& expression)
     auto* made = node<Jump>(ExprKind::return_, expression.span, scalar(TypeKind::never));
     Frame const* frame = body_.innermost_frame();
     bool const in_arm = errors_escape();
-    TypeRef const function_error = function_error_type(true);
+    TypeRef const function_error = function_error_type(/*failing=*/true);
     // `fail Name` adds an ad-hoc error to an open set.
     auto const* word = ast::get_if<ast::NameExpr>(expression.value);
     bool const open = in_arm || (function_error && function_error->kind == TypeKind::open_error);
@@ -288,7 +288,7 @@ Expr* Errors::propagated(Expr* operand, Span span)
         }
         return made;
     }
-    TypeRef const function_error = parts_.jumps.function_error_type(true);
+    TypeRef const function_error = parts_.jumps.function_error_type(/*failing=*/true);
     if (!function_error) {
         auto problem =
             diagnostic(Code::S2001, span, "`?` outside a function returning an error union");
@@ -349,7 +349,8 @@ Expr* Errors::catch_(ast::Catch const& expression, Want want, TypeRef expected)
     made->operand = operand;
     body_.scopes.push();
     if (expression.binding && expression.binding.text != "_") {
-        made->binding = declare(expression.binding.text, expression.binding.span, error, false);
+        made->binding =
+            declare(expression.binding.text, expression.binding.span, error, /*mutable_=*/false);
     }
     bool const void_value = resolve(value)->kind == TypeKind::void_;
     if (void_value) {

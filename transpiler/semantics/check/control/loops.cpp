@@ -20,7 +20,7 @@ Stmt* Statements::while_(ast::While const& syntax)
         made->condition = parts_.branches.condition(syntax.condition, made->pattern, before);
     }
     if (syntax.condition.value && !syntax.condition.pattern) {
-        parts_.narrowing.apply_null_tests(syntax.condition.value, true);
+        parts_.narrowing.apply_null_tests(syntax.condition.value, /*holds=*/true);
     }
     body_.frame_here().loops.push_back({syntax.label.text, made});
     made->body = block(*syntax.body, Want::nothing, nullptr);

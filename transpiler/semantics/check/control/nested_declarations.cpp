@@ -108,7 +108,8 @@ Stmt* NestedDeclarations::nested_function(ast::Function const& function, Span sp
     closure_syntax.func_form = true;
     auto* made = statement_node<Let>(StmtKind::let, span);
     // The name is declared before the body is checked, so that the function can call itself.
-    made->local = declare(function.name.text, function.name.span, any(function.name.span), false);
+    made->local = declare(function.name.text, function.name.span, any(function.name.span),
+                          /*mutable_=*/false);
     std::vector<TypeRef> parts;
     bool known = true;
     for (ast::Parameter const& parameter : function.parameters) {
@@ -125,7 +126,7 @@ Stmt* NestedDeclarations::nested_function(ast::Function const& function, Span sp
     parts.push_back(function.result ? types().read(function.result)
                     : nothing       ? scalar(TypeKind::void_)
                                     : any(span));
-    TypeRef const type = environment_.types.composite(TypeKind::function, std::move(parts), false);
+    TypeRef const type = environment_.types.composite(TypeKind::function, std::move(parts));
     if (nothing || (known && function.result)) {
         made->local->type = type;
     }

@@ -256,7 +256,8 @@ Stmt* Statements::statement(ast::Stmt const& syntax, Want want)
     case Kind::error: // Declare its names, so that their uses are not reported as well.
         environment_.body->found.is_broken = true;
         for (ast::Name const name : ast::as<ast::DamagedStmt>(syntax).names) {
-            declare(name.text, name.span, environment_.error_type(), true)->used = true;
+            declare(name.text, name.span, environment_.error_type(), /*mutable_=*/true)->used =
+                true;
         }
         return nullptr;
     }
@@ -388,10 +389,10 @@ Stmt* Statements::expression_statement(ast::ExprStmt const& syntax, Want want)
         test && !test->condition.pattern && value->kind == ExprKind::if_) {
         auto const& branches = as<If>(*value);
         if (resolve(branches.then->type)->kind == TypeKind::never) {
-            parts_.narrowing.apply_null_tests(test->condition.value, false);
+            parts_.narrowing.apply_null_tests(test->condition.value, /*holds=*/false);
         } else if (branches.otherwise &&
                    resolve(branches.otherwise->type)->kind == TypeKind::never) {
-            parts_.narrowing.apply_null_tests(test->condition.value, true);
+            parts_.narrowing.apply_null_tests(test->condition.value, /*holds=*/true);
         }
     }
     return made;
@@ -610,7 +611,7 @@ Stmt* Statements::var(ast::Var const& syntax)
                           "`{}` is already declared as a `let` in this block", syntax.name.text)
                    .at(earlier->span, "declared here"));
     }
-    made->local = declare(syntax.name.text, syntax.name.span, type, true);
+    made->local = declare(syntax.name.text, syntax.name.span, type, /*mutable_=*/true);
     drop_if_unused(*made);
     return made;
 }
@@ -831,7 +832,7 @@ Stmt* Statements::using_(ast::Using const& syntax, Want want)
     auto* opened = statement_node<Let>(StmtKind::let, syntax.span);
     opened->value = declared ? check_as(syntax.value, declared) : check(syntax.value);
     opened->local = declare(syntax.name.text, syntax.name.span,
-                            declared ? declared : opened->value->type, true);
+                            declared ? declared : opened->value->type, /*mutable_=*/true);
     std::vector<Stmt*> statements{opened};
     for (std::string_view name : closing_methods) {
         TypeRef const type = resolve(opened->local->type);

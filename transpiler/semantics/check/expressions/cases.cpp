@@ -59,7 +59,7 @@ Expr* Cases::bare_case(TypeRef type, Case const& case_, Span span)
         made->case_ = &case_;
         return made;
     }
-    return case_with_fields(type, case_, {}, span, false);
+    return case_with_fields(type, case_, {}, span, /*reply_is_optional=*/false);
 }
 
 /// Returns whether the fields are named by their positions, as in `Pair(i64, i64)`.
@@ -253,7 +253,7 @@ Expr* Cases::case_with_arguments(TypeRef type, Case const& case_, CallArguments 
     }
     std::vector<ast::FieldInit> fields;
     for (ast::Argument const& argument : arguments.written) {
-        fields.push_back({argument.name, argument.value, false});
+        fields.push_back({argument.name, argument.value});
     }
     if (fields.size() > case_.fields.size()) {
         return fail(diagnostic(Code::S2001, arguments.span, "case `{}` takes {}, {} given",
@@ -275,7 +275,7 @@ Expr* Cases::enum_literal(ast::Literal const& literal, TypeRef expected)
     }
     TypeRef const wanted = expected ? resolve(expected) : nullptr;
     if (wanted && wanted->kind == TypeKind::one_of) {
-        return parts_.messages.message_of_protocols(wanted, &literal, false);
+        return parts_.messages.message_of_protocols(wanted, &literal, /*reply_is_optional=*/false);
     }
     TypeRef const result = variants_of_result(expected);
     TypeRef const type = result ? result : variants_of_expected(expected);
@@ -292,7 +292,8 @@ Expr* Cases::enum_literal(ast::Literal const& literal, TypeRef expected)
     if (!case_) {
         return unknown_case(type, name);
     }
-    return literal.has_fields ? case_with_fields(type, *case_, literal.fields, literal.span, false)
+    return literal.has_fields ? case_with_fields(type, *case_, literal.fields, literal.span,
+                                                 /*reply_is_optional=*/false)
                               : case_or_function(type, *case_, literal.span, expected);
 }
 

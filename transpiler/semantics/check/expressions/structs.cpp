@@ -50,7 +50,7 @@ Expr* Structs::literal_of_path(ast::Literal const& literal, std::vector<TypeRef>
     owner.path = literal.path.subspan(0, literal.path.size() - 1);
     if (Symbol const named = types().find_path(literal.path); named.is_type()) {
         if (arguments.empty() && named.type_parameters() != 0) {
-            types().find_path(literal.path, true);
+            types().find_path(literal.path, /*reports_private=*/true);
             return construct(as_expected(inference_,
                                          parts_.lookup.with_open_arguments(named, literal.span),
                                          expected),
@@ -80,7 +80,8 @@ Expr* Structs::literal_of_path(ast::Literal const& literal, std::vector<TypeRef>
     }
     if (type->kind == TypeKind::variants) {
         if (Case const* case_ = parts_.cases.named_case(type, literal.path.back())) {
-            return parts_.cases.case_with_fields(type, *case_, literal.fields, literal.span, false);
+            return parts_.cases.case_with_fields(type, *case_, literal.fields, literal.span,
+                                                 /*reply_is_optional=*/false);
         }
     }
     return parts_.cases.unknown_case(type, literal.path.back());
@@ -104,7 +105,7 @@ Expr* Structs::struct_literal(ast::Literal const& literal, TypeRef expected)
         if (!symbol.is_type() && wanted) {
             if (Case const* case_ = parts_.cases.named_case(wanted, name)) {
                 return parts_.cases.case_with_fields(wanted, *case_, literal.fields, literal.span,
-                                                     false);
+                                                     /*reply_is_optional=*/false);
             }
         }
         // `Vec { x: 1 }` cannot mean the library's generic list, so it may declare a struct.

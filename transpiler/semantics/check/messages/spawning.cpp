@@ -25,7 +25,7 @@ Expr* Spawning::spawn(ast::Spawn const& expression)
         arguments = call->arguments;
     } else if (!expression.more.empty()) {
         for (ast::Expr* value : expression.more) {
-            more.push_back({{}, value, nullptr, false});
+            more.push_back({.name = {}, .value = value});
         }
         arguments = list(more);
     }
@@ -53,8 +53,9 @@ Expr* Spawning::spawn(ast::Spawn const& expression)
     }
     ast::Expr const* const node = node_option(expression, symbol);
     if (symbol.kind == SymbolKind::actor) {
-        return symbol.actor->grain ? grain_reference(named, arguments, expression.span, true)
-                                   : spawn_actor(named, arguments, expression.span, node);
+        return symbol.actor->grain
+                   ? grain_reference(named, arguments, expression.span, /*activate=*/true)
+                   : spawn_actor(named, arguments, expression.span, node);
     }
     if (symbol.kind == SymbolKind::supervisor) {
         return start_supervisor(*symbol.supervisor, arguments, expression.span);

@@ -84,7 +84,7 @@ Expr* Lookup::symbol_value(Symbol const& symbol, ast::Name name, TypeRef expecte
     }
     case SymbolKind::actor:
         if (symbol.actor->grain && symbol.actor->parameters.empty()) {
-            return parts_.spawning.grain_reference({symbol, {}}, {}, name.span, false);
+            return parts_.spawning.grain_reference({symbol, {}}, {}, name.span, /*activate=*/false);
         }
         return fail(diagnostic(Code::S2001, name.span, "`{}` is an actor, not a value", name.text)
                         .suggest(fmt::format("start one with `spawn {}`", name.text)));

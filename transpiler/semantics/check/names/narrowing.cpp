@@ -275,7 +275,7 @@ void NullTests::invalidate(Local const* local, Span span, std::string_view reaso
 {
     for (Test& test : tests_) {
         if (test.local == local && test.is_valid) {
-            test = {local, false, span, reason};
+            test = {local, /*is_valid=*/false, span, reason};
         }
     }
 }
@@ -285,7 +285,7 @@ void NullTests::enter_loop(ast::Block const& body)
     for (Test& test : tests_) {
         if (test.is_valid && test.local->mutable_) {
             if (Span const span = assigned_in(body, test.local->name); !span.empty()) {
-                test = {test.local, false, span, "the loop changes it here"};
+                test = {test.local, /*is_valid=*/false, span, "the loop changes it here"};
             }
         }
     }
@@ -297,7 +297,8 @@ std::vector<bool> NullTests::enter_closure(Span span)
     for (Test& test : tests_) {
         known.push_back(test.is_valid);
         if (test.is_valid && test.local->mutable_) {
-            test = {test.local, false, span, "this closure may run after the variable has changed"};
+            test = {test.local, /*is_valid=*/false, span,
+                    "this closure may run after the variable has changed"};
         }
     }
     return known;

@@ -261,7 +261,8 @@ Stmt* Places::let_reference(ast::Let const& syntax)
                        "this reference would dangle if the enclosing option became null")
                 .suggest("pass it directly to a function, or copy the value and write it back"));
     }
-    made->local = declare(path->path[0].text, path->path[0].span, made->value->type, true);
+    made->local =
+        declare(path->path[0].text, path->path[0].span, made->value->type, /*mutable_=*/true);
     made->local->reference = true;
     made->local->stands_for = made->value;
     if (made->value->kind == ExprKind::local) {

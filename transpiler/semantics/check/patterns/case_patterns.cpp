@@ -221,7 +221,9 @@ bool CasePatterns::names_held_error(ast::PathPattern const& syntax, TypeRef scru
         return scrutinee->kind == TypeKind::open_error && names_case(syntax);
     }
     Variants const* const owner =
-        types().find_path(syntax.path.first(syntax.path.size() - 1), true).variants;
+        types()
+            .find_path(syntax.path.first(syntax.path.size() - 1), /*reports_private=*/true)
+            .variants;
     return owner && owner->kind == VariantsKind::error && owner != scrutinee->variants;
 }
 
@@ -231,7 +233,8 @@ Pattern* CasePatterns::error_pattern(ast::PathPattern const& syntax, TypeRef typ
 {
     Symbol owner;
     if (syntax.path.size() > 1) {
-        owner = types().find_path(syntax.path.first(syntax.path.size() - 1), true);
+        owner =
+            types().find_path(syntax.path.first(syntax.path.size() - 1), /*reports_private=*/true);
     }
     if (owner.variants && owner.variants->kind == VariantsKind::error) {
         if (auto const reason = why_error_stays_local(*owner.variants);

@@ -186,7 +186,7 @@ std::vector<Stmt*> Contexts::enter(Function const& function)
         proofs_.emplace_back(function.context, capability);
     }
     if (where) {
-        learn(where, true);
+        learn(where, /*holds=*/true);
     }
     return before;
 }
@@ -200,7 +200,7 @@ Let* Contexts::push(ast::Expr const* written)
 {
     auto* held = statement_node<Let>(StmtKind::let, written->span);
     held->value = context_value(written);
-    held->local = declare("", written->span, held->value->type, false);
+    held->local = declare("", written->span, held->value->type, /*mutable_=*/false);
     note(*held->local, *held->value);
     enclosing_.push_back(local_ref(held->local, written->span));
     return held;
@@ -208,7 +208,7 @@ Let* Contexts::push(ast::Expr const* written)
 
 Stmt* Contexts::block(ast::WithBlock const& syntax, Want want)
 {
-    need_service(Span{syntax.span.file, syntax.span.begin, syntax.span.begin + 4}, "contexts");
+    need_service(keyword_span(syntax.span, "with"), "contexts");
     Mark const before = mark();
     body_.scopes.push();
     Let* held = push(syntax.context);
@@ -410,7 +410,7 @@ void Contexts::require(Function const& callee, CapabilityFacts const& facts, Spa
     Truth const holds =
         where && callee.context ? evaluate(where, callee.context->name, facts) : Truth::yes;
     if (holds != Truth::yes) {
-        for_each_proof(where, true, [&](ast::Name, std::string_view one) { need(one); });
+        for_each_proof(where, /*holds=*/true, [&](ast::Name, std::string_view one) { need(one); });
     }
     if (holds == Truth::no || !missing.empty()) {
         report(diagnostic(Code::S0101, call, "`{}` needs {}, which this context does not have",

@@ -87,7 +87,7 @@ Expr* Tasks::spawn_value(ast::Spawn const& expression, Expr* nursery)
     call.callee = expression.target;
     std::vector<ast::Argument> arguments;
     for (ast::Expr* value : expression.more) {
-        arguments.push_back({{}, value, nullptr, false});
+        arguments.push_back({.name = {}, .value = value});
     }
     call.arguments = list(arguments);
     return spawn_call(call, nursery, expression.span);
@@ -116,9 +116,8 @@ Expr* Tasks::spawn_call(ast::Call const& call, Expr* nursery, Span span)
     Function& function = add_closure(span);
     function.body = made;
     function.result = made->type;
-    auto* closure =
-        node<Closure>(ExprKind::closure, span,
-                      environment_.types.composite(TypeKind::function, {made->type}, false));
+    auto* closure = node<Closure>(ExprKind::closure, span,
+                                  environment_.types.composite(TypeKind::function, {made->type}));
     closure->function = &function;
     return task_of(closure, nursery, std::move(evaluated), span);
 }
@@ -196,8 +195,7 @@ Expr* Tasks::nursery_limit(ast::Nursery const& expression)
 
 Expr* Tasks::nursery(ast::Nursery const& expression, Want want)
 {
-    need_service(Span{expression.span.file, expression.span.begin, expression.span.begin + 7},
-                 "nursery blocks");
+    need_service(keyword_span(expression.span, "nursery"), "nursery blocks");
     auto* made = node<NurseryBlock>(ExprKind::nursery, expression.span, nullptr);
     made->limit = nursery_limit(expression);
     body_.scopes.push();
@@ -205,9 +203,10 @@ Expr* Tasks::nursery(ast::Nursery const& expression, Want want)
     if (expression.context) {
         made->context = parts_.contexts.push(expression.context);
     }
-    made->nursery = declare(expression.name ? expression.name.text : "nursery",
-                            expression.name ? expression.name.span : expression.span,
-                            environment_.types.structure(environment_.builtins.nursery), false);
+    made->nursery =
+        declare(expression.name ? expression.name.text : "nursery",
+                expression.name ? expression.name.span : expression.span,
+                environment_.types.structure(environment_.builtins.nursery), /*mutable_=*/false);
     body_.nurseries.push_back(made->nursery);
     made->body = parts_.statements.block(*expression.body, Want::nothing, nullptr);
     body_.nurseries.pop_back();
@@ -221,7 +220,7 @@ Expr* Tasks::nursery(ast::Nursery const& expression, Want want)
         body_.scopes.push();
         if (expression.error && expression.error.text != "_") {
             made->error = declare(expression.error.text, expression.error.span,
-                                  environment_.open_error(), false);
+                                  environment_.open_error(), /*mutable_=*/false);
         }
         made->handler = parts_.statements.block(
             *expression.handler, want == Want::outcome ? want : Want::nothing, nullptr);
@@ -374,8 +373,7 @@ Expr* Channels::channel_of(ast::Call const& expression, TypeRef expected)
 Expr* Channels::select(ast::Select const& syntax, Want want, TypeRef expected)
 {
     bool const fallible = fallible_ == &syntax;
-    need_service(Span{syntax.span.file, syntax.span.begin, syntax.span.begin + 6},
-                 "select statements");
+    need_service(keyword_span(syntax.span, "select"), "select statements");
     auto* made = node<Select>(ExprKind::select, syntax.span, nullptr);
     std::vector<SelectCase> cases;
     TypeRef hint = expected;
@@ -467,7 +465,8 @@ SelectCase Channels::select_case(ast::SelectCase const& syntax)
         }
         one.channel = error_node(syntax.value->span);
         if (syntax.binding) {
-            declare(syntax.binding.text, syntax.binding.span, environment_.error_type(), false);
+            declare(syntax.binding.text, syntax.binding.span, environment_.error_type(),
+                    /*mutable_=*/false);
         }
         return one;
     }
@@ -479,7 +478,7 @@ SelectCase Channels::select_case(ast::SelectCase const& syntax)
     if (syntax.binding && one.value) {
         report(Code::S2001, syntax.binding.span, "a send has no value to bind");
     } else if (syntax.binding && syntax.binding.text != "_") {
-        one.local = declare(syntax.binding.text, syntax.binding.span, element, false);
+        one.local = declare(syntax.binding.text, syntax.binding.span, element, /*mutable_=*/false);
     }
     return one;
 }
