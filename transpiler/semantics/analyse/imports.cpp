@@ -321,10 +321,13 @@ private:
         }
         Local const* const local =
             node.kind == ExprKind::local ? as<LocalRef>(node).local : nullptr;
-        if (node.copies_objects &&
-            !(local && function_ && std::ranges::count(function_->parameters, local) != 0 &&
-              !function_->implements && !function_values_.contains(function_) &&
-              is_copied_by_caller(*function_, *local) && is_used_once(*function_, local))) {
+        // A parameter that is used once needs no copy if all callers are known to have made one.
+        auto const is_already_copied = [&] {
+            return local && function_ && std::ranges::count(function_->parameters, local) != 0 &&
+                   !function_->implements && !function_values_.contains(function_) &&
+                   is_copied_by_caller(*function_, *local) && is_used_once(*function_, local);
+        };
+        if (node.copies_objects && !is_already_copied()) {
             add(CodeProperty::copies_objects, node.span,
                 "this value holds trait objects that can change, which must be copied with it",
                 node.type->open ? "use an enum instead of a `&dyn` in the type argument"

@@ -438,7 +438,9 @@ public:
         Frame frame;
         frame.result = environment_.scalar(TypeKind::void_);
         body.state.frames.push_back(&frame);
-        bool const named = actor_.message_local && std::exchange(actor_.message_local->used, false);
+        // The flag is cleared, so that it shows afterwards whether this arm names the message.
+        bool const was_used =
+            actor_.message_local && std::exchange(actor_.message_local->used, false);
         if (actor_.message_local) {
             body.state.scopes.declare(actor_.message_local);
         }
@@ -469,7 +471,7 @@ public:
         }
         if (actor_.message_local) {
             made.names_message = actor_.message_local->used;
-            actor_.message_local->used = named || made.names_message;
+            actor_.message_local->used = was_used || made.names_message;
         }
         if (acknowledgement && acknowledgement->used) {
             made.acknowledgement = acknowledgement;
@@ -645,15 +647,17 @@ public:
     void missing_cases(Variants const& protocol)
     {
         std::string missing;
+        std::size_t missing_count = 0;
         for (Case const& case_ : protocol.cases) {
             bool const handled = environment_.received_inside[&actor_].contains(&case_) ||
                                  std::ranges::any_of(actor_.arms, [&](Arm const& arm) {
                                      return std::ranges::find(arm.cases, &case_) != arm.cases.end();
                                  });
-            // Only a member that has asked for presence receives it.
+            // A member of a group receives `Presence` only if it has asked for it.
             bool const is_optional =
                 &protocol == environment_.builtins.group_event && case_.name == "Presence";
             if (!handled && !is_optional) {
+                ++missing_count;
                 missing += fmt::format("{}`{}.{}`", missing.empty() ? "" : ", ", protocol.name,
                                        case_.name);
             }
@@ -661,8 +665,7 @@ public:
         // No socket produces every kind of event, so its owner may handle only some of them. An
         // owner with a protocol of its own may only write to the socket, and handle none.
         bool const takes_some =
-            actor_.protocols.size() > 1 ||
-            std::count(missing.begin(), missing.end(), '.') < std::ssize(protocol.cases);
+            actor_.protocols.size() > 1 || missing_count < protocol.cases.size();
         if (missing.empty() || (takes_some && protocol.builtin && protocol.name == "NetEvent")) {
             return;
         }
@@ -731,7 +734,8 @@ void check_actor(Environment& environment, Actor& actor, ast::Actor const& synta
                     .at(handler->span, "the first `receive` is here")
                     .suggest("move these arms into the first `receive`"));
         } else {
-            checker.receive(*(handler = member.receive));
+            handler = member.receive;
+            checker.receive(*handler);
         }
     }
     // This hook comes last, because the type of its message depends on all posts of the grain.

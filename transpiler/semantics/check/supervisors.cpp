@@ -68,16 +68,17 @@ public:
         }
         GivenOptions given;
         for (ast::Option const& one : syntax_.header_options) {
-            if (first_time(given, one)) {
+            if (check_not_repeated(given, one)) {
                 option(one);
             }
         }
         std::size_t next = 0;
         for (ast::SupervisorMember const& member : syntax_.members) {
-            if (member.option && first_time(given, *member.option)) {
+            if (member.option && check_not_repeated(given, *member.option)) {
                 option(*member.option);
             }
             if (member.child) {
+                // The entry is searched for, because a child with an unknown name has none.
                 for (std::size_t at = next; at < supervisor_.children.size(); ++at) {
                     if (supervisor_.children[at].span == member.child->span) {
                         child_body(supervisor_.children[at], *member.child);
@@ -135,7 +136,7 @@ private:
         decide_if_remote(made, syntax, symbol);
         GivenOptions given;
         for (ast::Option const& option : syntax.options) {
-            if (first_time(given, option)) {
+            if (check_not_repeated(given, option)) {
                 child_option(made, option);
             }
         }
@@ -399,7 +400,7 @@ private:
         environment_.report(std::move(problem));
     }
 
-    bool first_time(GivenOptions& given, ast::Option const& option)
+    bool check_not_repeated(GivenOptions& given, ast::Option const& option)
     {
         auto const [earlier, added] = given.emplace(option.name.text, option.span);
         if (!added) {

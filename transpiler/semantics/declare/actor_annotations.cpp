@@ -35,6 +35,7 @@ Diagnostic removed_persist_policy(std::string_view word, Span span)
                            "grain is deactivated");
 }
 
+/// Revisions, capacities and the other counts in annotations must fit 32 bits.
 constexpr std::uint64_t max_annotation_count = 0xffff'ffff;
 
 std::optional<std::int64_t> positive_number(Environment& environment, ast::Expr const* value,

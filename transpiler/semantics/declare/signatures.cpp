@@ -491,6 +491,7 @@ private:
         }
         made.stored_as = read_stored_name(environment_, syntax.annotations);
         check_stored_names(environment_, stored_names(made.fields));
+        // Among several `Reply` fields, `ask` fills in only one that is called `reply`.
         if (replies > 1 &&
             made.fields[static_cast<std::size_t>(made.reply_field)].name != "reply") {
             made.reply_field = -1;

@@ -9,6 +9,7 @@
 #include <string_view>
 #include <unordered_map>
 #include <unordered_set>
+#include <variant>
 #include <vector>
 
 namespace janus::semantics {
@@ -80,7 +81,7 @@ struct ModuleScope {
     std::unordered_map<std::string_view, Symbol> selected; // use m.{a, b}
     Siblings* siblings = nullptr;                          // includes this scope
     /// Imports that a lookup has used: module scopes, and symbols of `selected`.
-    mutable std::unordered_set<void const*> used_imports;
+    mutable std::unordered_set<std::variant<ModuleScope const*, Symbol const*>> used_imports;
     ModuleScope* prelude = nullptr;
     Profile profile = Profile::cluster;
     bool lenient_profile = false; // set by `:cluster!`, which turns profile errors into warnings

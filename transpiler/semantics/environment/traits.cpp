@@ -86,7 +86,8 @@ bool implements_itself(Environment const& environment, TypeRef type, Trait const
 /// The state of a search through the parts of a value.
 struct Seen {
     std::vector<TypeRef> types;
-    // Inside the fields of a generic type, whose arguments are tested separately.
+    /// True inside the declared fields of a type. A type parameter there passes every test, because
+    /// the type arguments are tested separately.
     bool declaration = false;
 };
 

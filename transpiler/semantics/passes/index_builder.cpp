@@ -83,6 +83,8 @@ public:
             }
         });
         for (Function const& function : program.functions) {
+            // A waiting variant and the changing form of a trait method are copies of other
+            // functions.
             if (is_here(function.span) && function.kind != FunctionKind::closure &&
                 !function.variant_of && !(is_trait_method(function) && function.mutates_self)) {
                 define(function);

@@ -78,6 +78,7 @@ bool Inference::unify(TypeRef left, TypeRef right)
         Variable& variable = variables_[left->number];
         if (right->kind == TypeKind::variable) {
             Variable& other = variables_[right->number];
+            // The more specific variable is kept, and the other one is bound to it.
             bool const keep_left = other.kind == VariableKind::any;
             if (!keep_left && variable.kind != VariableKind::any && variable.kind != other.kind) {
                 return false;
@@ -99,7 +100,7 @@ bool Inference::unify(TypeRef left, TypeRef right)
             return false;
         }
     }
-    return left->kind != TypeKind::parameter;
+    return left->kind != TypeKind::parameter; // Equal parameters have returned above.
 }
 
 TypeRef Inference::rebuild(TypeRef type, std::vector<source::Span>* unresolved)

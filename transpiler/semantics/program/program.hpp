@@ -351,7 +351,7 @@ struct Migration {
     Span span;
     Expr* body = nullptr;
     std::vector<Field const*> writes = {};  // the stored fields that it may change
-    std::vector<Field const*> retypes = {}; // those that it reads with another type
+    std::vector<Field const*> retypes = {}; // the fields that it reads with another type
 };
 
 /// The annotations of an actor or grain.

@@ -140,6 +140,8 @@ public:
         : predicate_(predicate), skips_protocols_(skips_protocols)
     {}
 
+    /// `is_declared` is true for the declared type of a field. Its type parameters are skipped,
+    /// because the type arguments are searched separately.
     bool finds(TypeRef type, bool is_declared)
     {
         if (!type || (is_declared && type->kind == TypeKind::parameter)) {

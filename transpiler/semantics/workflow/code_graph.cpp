@@ -212,7 +212,9 @@ private:
 
     // -- expressions
 
-    /// Handles a node that evaluates each of its operands once.
+    /// Handles a node that evaluates each of its operands once. A constructor or a pure operation
+    /// is only a term. Any other operation becomes an action, which records the variables that it
+    /// may change.
     Term const* operation(Expr& node)
     {
         std::vector<Expr**> const operands = operands_of(node);
@@ -419,6 +421,7 @@ private:
             if (deferred == machine_.deferred.end()) {
                 others = enter_if(*as<If>(node).condition, as<If>(node).pattern);
             } else {
+                // This generated `if` skips a deferred block that has not been registered.
                 Paths yes;
                 out_.fork(out_.append({.kind = GraphNode::Kind::test, .block = &*deferred}), others,
                           yes);
@@ -467,8 +470,9 @@ private:
         }
     }
 
-    /// The handler of a `?` is repeated for each `fail`, so that it does not matter whether those
-    /// are in a function.
+    /// Adds the ends of a `catch` to `ends`. A handler that was generated for a `?` is repeated on
+    /// each failing path, so that the graph is the same whether or not a `fail` is in an inlined
+    /// function.
     void catch_(Catch& node, Paths& ends)
     {
         Outcomes const found = unwrap(*node.operand);
@@ -627,7 +631,8 @@ private:
                                        : operation(node);
     }
 
-    /// Only an effect or a task has such a node, so each of its parts is simply a detour.
+    /// Handles a `spawn`, a nursery or a `select`. Only an effect or a task contains such a node,
+    /// so each of its parts is simply added as a detour.
     Term const* concurrent(Expr& node)
     {
         struct Parts final : Visitor {

@@ -391,7 +391,8 @@ private:
         }
     }
 
-    /// The hash covers the pending block `included`, and those that a loop registers again.
+    /// Hashes the code after the step. Of the deferred blocks that are pending at the step, the
+    /// hash covers only `included`, which may be null, and the blocks that a loop registers again.
     Digest hash_code_after(Deferred const* included)
     {
         Inclusion const chosen{[&](Deferred const& block) -> std::optional<bool> {

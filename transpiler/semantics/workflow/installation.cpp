@@ -34,6 +34,8 @@ bool has_blank_value(TypeTable& types, TypeRef type)
 {
     return !find_rejected_part(types, type, [](ValuePart part) -> PartVerdict {
         Variants const* const variants = part.type->variants;
+        // The blank value of a type with cases is its first case, which must be all zero and
+        // finite.
         if (part.type->extern_type ||
             (variants &&
              (variants->recursive || (!variants->builtin && !variants->cpp_name.empty()) ||
@@ -341,8 +343,9 @@ private:
                as<ExprStmt>(statement).value == transition.code;
     }
 
-    /// A state needs no position if it is empty, or if its code can replace the only way to it.
-    /// The first positions are those that `janus::workflow_position` can return, in its order.
+    /// Fills `positions_`. A state needs no position if it is empty, or if its code can be inlined
+    /// at the only transition to it. The list begins with the start, the steps and their restarts,
+    /// because `janus::workflow_position` numbers them in that order.
     void choose_positions()
     {
         std::erase_if(machine_.order, [&](State const* state) { return is_empty(*state); });

@@ -184,8 +184,10 @@ void Flow::leave(Exit exit, Transition::Kind kind)
 {
     Entry const destination = destination_of(exit);
     if (Deferred* const* const deferred = std::get_if<Deferred*>(&destination)) {
-        return (*deferred)->statement->on_error ? go((*deferred)->entry, kind)
-                                                : enter_defer(**deferred, exit, kind);
+        if ((*deferred)->statement->on_error) {
+            return go((*deferred)->entry, kind);
+        }
+        return enter_defer(**deferred, exit, kind);
     }
     if (std::holds_alternative<Loop const*>(destination)) {
         return go(exit.kind == Exit::Kind::break_ ? exit.loop->after : exit.loop->next, kind);

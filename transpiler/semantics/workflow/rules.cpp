@@ -376,6 +376,7 @@ Failure const* find_uncompensated_failure(Machine const& machine, Deferred const
     std::set<std::pair<State const*, bool>> seen;
     for (std::size_t at = 0; at < open.size(); ++at) {
         auto const [point, has_left] = open[at];
+        // The search begins at the registration, and stops where the branch around it ends.
         Point const whole{point.state, point.state->transitions.size(), machine.failures.size()};
         Point const end = at == 0 ? deferred.branch_end.value_or(whole) : whole;
         for (Failure const& failure :
@@ -625,6 +626,8 @@ void check_protocol(Actor const& grain, Problems& problems)
 
 void warn_of_errdefers(Machine& machine)
 {
+    // An `errdefer` can run only if it is reachable from the start or from a step that an instance
+    // may be stored at, apart from the current steps of deferred blocks.
     std::vector<State const*> open{&machine.states.front()};
     for (Step const& step : machine.steps) {
         if (step.is_retired || !step.block) {

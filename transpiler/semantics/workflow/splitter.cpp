@@ -48,6 +48,7 @@ bool Splitter::has_step_in_branch(Expr* value) const
         return (value->kind == ExprKind::block || value->kind == ExprKind::return_) &&
                users_.find_step(value);
     }
+    // The leading operand is detached during the search, so that only the branches are searched.
     Expr* const operand = std::exchange(*leading, nullptr);
     bool const is_found = users_.find_step(value) != nullptr;
     *leading = operand;
@@ -196,6 +197,7 @@ void Splitter::split_block(Block& block, Destination to)
 {
     std::size_t const outer = flow_.depth();
     bool const ends_with_step = users_.find_step(block.value) != nullptr;
+    // `rest` is the first statement after the last step. The block is known to have a step.
     auto rest = block.statements.end();
     while (!ends_with_step && !users_.find_step(rest[-1])) {
         --rest;
@@ -235,7 +237,10 @@ void Splitter::split_statement(Stmt& statement)
         auto& let = as<Let>(statement);
         Expr* const value = split_operand(let.value);
         flow_.span = statement.span;
-        return let.pattern ? bind(let.pattern, value) : bind(let.local, value);
+        if (let.pattern) {
+            return bind(let.pattern, value);
+        }
+        return bind(let.local, value);
     }
     if (statement.kind == StmtKind::defer) {
         return split_defer(as<Defer>(statement));
@@ -493,6 +498,8 @@ Expr* Splitter::as_list(For const& loop)
     return nodes_.read(all);
 }
 
+/// Turns a loop with a step into a loop over a stored index. The index counts through an integer
+/// range itself, and through a stored list of the elements of any other iterable.
 void Splitter::split_for(For& loop)
 {
     flow_.span = head_of(loop.span);
@@ -727,6 +734,8 @@ private:
         return true;
     }
 
+    /// Turns a `return` into a transition. A returned result is taken apart, because a value and an
+    /// error leave the routine on different paths.
     Expr* rewrite_return(Expr* value, Span span)
     {
         if (!value) {
@@ -765,7 +774,7 @@ private:
 
     Flow& flow_;
     Nodes& nodes_;
-    std::unordered_set<Stmt const*> statements_; // include the loops that stay as they are
+    std::unordered_set<Stmt const*> statements_; // visited so far; jumps to these are kept
     std::vector<ErrorFlag> flags_;
 };
 

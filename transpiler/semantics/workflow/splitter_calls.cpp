@@ -109,6 +109,9 @@ Expr* Splitter::inline_body(Routine routine, Expr* body, std::vector<Local*> con
     return nodes_.read(result);
 }
 
+/// Splits a copy of the body of a function with steps in place of the call. A parameter that is
+/// passed by value becomes a variable or an alias, and a borrowed one is replaced by the borrowed
+/// place. Returns null if the function cannot be inlined.
 Expr* Splitter::inline_function(Call& call, bool is_propagated)
 {
     Function const& function = *call.function;
@@ -171,9 +174,12 @@ Expr* Splitter::inline_function(Call& call, bool is_propagated)
     if (int const count = ++call_counts_[name]; count > 1) {
         name += fmt::format("#{}", count);
     }
-    return inline_body({caller.step_prefix, caller.shown_prefix,
-                        is_part_of_hook ? caller.step_prefix : name + ".", name, &function,
-                        call.type},
+    return inline_body({.step_prefix = caller.step_prefix,
+                        .shown_prefix = caller.shown_prefix,
+                        .variable_prefix = is_part_of_hook ? caller.step_prefix : name + ".",
+                        .name = name,
+                        .function = &function,
+                        .result = call.type},
                        cloner.copy(function.body), parameters, is_propagated);
 }
 
@@ -198,6 +204,9 @@ static void name_deferred_arguments(Flow& flow, Defer const& statement, Call con
     }
 }
 
+/// Splits a deferred block into states that lie outside the normal path. The state `entry` skips to
+/// `after` unless the instance has registered the block, and otherwise continues at `body`. The
+/// condition of that test names the block by its steps, so `register_deferred` fills it in last.
 void Splitter::split_defer(Defer& statement)
 {
     std::string_view const word = statement.on_error ? "errdefer" : "defer";
@@ -269,7 +278,8 @@ void Splitter::split_defer(Defer& statement)
     register_deferred(deferred, first_step, as<If>(*test));
 }
 
-/// Each step of a block identifies it, so that a later version can add steps anywhere in it.
+/// Names a deferred block, and appends the code that registers it. The name of any of its steps
+/// identifies the block, so that a later version can add steps anywhere in the block.
 void Splitter::register_deferred(Deferred& deferred, std::size_t first_step, If& test)
 {
     std::vector<Step const*> steps;
@@ -320,9 +330,12 @@ Expr* Splitter::split_call(Call& call, bool is_propagated)
         rest = split_step(call, is_propagated);
     } else if (Function const* const closure = closure_of(call)) {
         auto const [shown, stored] = names_of(call);
-        rest = inline_body(
-            {stored + "/", shown + "/", stored + "/", stored + "/scope", nullptr, call.type},
-            closure->body, {}, is_propagated);
+        rest = inline_body({.step_prefix = stored + "/",
+                            .shown_prefix = shown + "/",
+                            .variable_prefix = stored + "/",
+                            .name = stored + "/scope",
+                            .result = call.type},
+                           closure->body, {}, is_propagated);
     }
     return rest ? rest
                 : nodes_.read(
@@ -446,7 +459,8 @@ Expr* Splitter::enter_step(Call& call, Step const& step)
         arguments.push_back(effect_of(call));
     }
     bool const has_closure = step.kind == "run" || step.kind == "until";
-    // The runtime has the same defaults as the prelude.
+    // Trailing defaults, whose spans are in the prelude, are omitted because the runtime has them
+    // too.
     std::size_t given = call.arguments.size();
     while (given > 2 && call.arguments[given - 1]->span.file == call.function->span.file) {
         --given;

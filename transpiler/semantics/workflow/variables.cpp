@@ -258,7 +258,7 @@ public:
 
     void run()
     {
-        find_reached_states();
+        remove_unreached_states();
         for (State* const state : machine_.order) {
             state_ = state;
             for (Stmt* statement : state->code) {
@@ -278,7 +278,7 @@ public:
     }
 
 private:
-    void find_reached_states()
+    void remove_unreached_states()
     {
         std::vector<State*> open{&machine_.states.front()};
         for (Step const& step : machine_.steps) {

@@ -66,6 +66,9 @@ private:
             !visibly_accesses(others, path, Access::Kind::copy)) {
             return;
         }
+        // The call also reads the place under another name. Such a read misses the writes through
+        // the argument if the callee works on a copy, or on storage that the variable has moved
+        // away from.
         Lending const lending = lending_of(program_, call, argument);
         bool const is_apart = lending == Lending::copied
                                   ? visible_disturbance(others, path) || viewed_by(argument)

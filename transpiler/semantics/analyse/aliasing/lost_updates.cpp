@@ -314,11 +314,14 @@ public:
         if (starts) {
             return start(as<SpawnTask>(*slot));
         }
-        int& depth = slot->kind == ExprKind::closure ? loop_depth_ : inner_nurseries_;
-        bool const enters = slot->kind == ExprKind::closure || slot->kind == ExprKind::nursery;
-        depth += enters ? 1 : 0;
+        // A closure counts as a loop, because it may be called many times.
+        int const loops = slot->kind == ExprKind::closure ? 1 : 0;
+        int const nurseries = slot->kind == ExprKind::nursery ? 1 : 0;
+        loop_depth_ += loops;
+        inner_nurseries_ += nurseries;
         ChangeCollector::visit(slot);
-        depth -= enters ? 1 : 0;
+        loop_depth_ -= loops;
+        inner_nurseries_ -= nurseries;
     }
     void visit(Stmt*& slot) override
     {

@@ -142,6 +142,8 @@ public:
     }
 
 private:
+    /// Sets `found_` if the returned value is a copy of a place other than the function's
+    /// variables.
     void check(Expr const* value)
     {
         while (value && (value->kind == ExprKind::block || is_let_else(value))) {
@@ -412,7 +414,8 @@ private:
         }
     }
 
-    /// Returns whether it has reported the write.
+    /// Reports a write into an immutable variable, and returns whether it has done so. A write into
+    /// a copy that the code may read afterwards is left to `report_unread`.
     bool check_write(Path const& path, Span span, bool is_through_view)
     {
         if (path.global) {
@@ -440,6 +443,7 @@ private:
         }
         auto const known = origins_.find(local);
         Origin const origin = known == origins_.end() ? Origin::pattern : known->second;
+        // The elements of a collection may be changed even if the collection is not in a `var`.
         bool const is_element = std::ranges::any_of(path.steps, [](PathStep const& step) {
             return !step.field && step.kind != PathStep::Kind::removable;
         });

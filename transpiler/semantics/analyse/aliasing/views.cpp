@@ -131,11 +131,15 @@ public:
         closure_depth_ += is_closure ? 1 : 0;
         for_each_child(*slot, *this);
         closure_depth_ -= is_closure ? 1 : 0;
-        bool const is_carrier =
-            slot == view_ || (is_closure && carriers_seen_ != seen_before) ||
-            (slot->kind == ExprKind::local && flow_.holders.contains(as<LocalRef>(*slot).local) &&
-             can_hold(slot->type)) ||
-            (operand_carries_ && apply(*slot) && can_hold(slot->type));
+        bool const captures_view = is_closure && carriers_seen_ != seen_before;
+        bool const is_holder = slot->kind == ExprKind::local &&
+                               flow_.holders.contains(as<LocalRef>(*slot).local) &&
+                               can_hold(slot->type);
+        bool is_carrier = slot == view_ || captures_view || is_holder;
+        if (!is_carrier && operand_carries_) {
+            bool const is_in_result = apply(*slot);
+            is_carrier = is_in_result && can_hold(slot->type);
+        }
         if (is_carrier) {
             ++carriers_seen_;
             flow_.carriers.insert(slot);
@@ -242,7 +246,8 @@ private:
         }
     }
 
-    // These note what an operation does with the view, and return whether its result may hold it.
+    // The `apply` functions record what an operation does with the view. They return whether the
+    // operation's result may hold the view.
     bool apply(Expr const& operation)
     {
         switch (operation.kind) {
@@ -657,6 +662,9 @@ private:
                !may_be_in_grain(site.path);
     }
 
+    /// Returns the code that may run while the view exists. The view lasts as long as its outermost
+    /// holder: to the end of the block for a `let`, and otherwise to the end of the statement. If
+    /// no block is around a holder, the extent is the whole body.
     ViewExtent extent_of(ViewSite const& site, ViewFlow const& flow) const
     {
         // Has an entry for each block that declares a holder.

@@ -52,7 +52,9 @@ public:
         }
     }
 
-    /// Adds an access to the part of an argument's value that `steps` lead to.
+    /// Adds an access to the part of an argument's value that `steps` lead to. If the steps enter a
+    /// view that the argument itself makes, they continue from the viewed place. If they enter a
+    /// view that is not a place, the path has no variable and stands for any value of its type.
     void add_through(Expr const& argument, PathSteps steps, Access::Kind kind)
     {
         bool const enters_view = !steps.empty() && steps.front().kind == PathStep::Kind::view;
@@ -160,7 +162,8 @@ private:
         if (callee) {
             found.add(accesses_beyond_parameters(*callee));
         }
-        // These are among `Program::of_function_values`, but here diagnostics can rely on them.
+        // `Program::of_function_values` covers these callbacks too, but diagnostics ignore that
+        // guess.
         for (Expr const* argument : arguments_of(call)) {
             if ((!callee || callee->accesses.calls_values) && named_function(*argument)) {
                 add_callback(*argument);
@@ -748,6 +751,7 @@ void find_function_accesses(Selection const& selection)
                 return changes_object(program, *method);
             });
     }
+    // A local has an alias if a `&mut`, a slice or a changing `&dyn` refers into its own storage.
     for (auto const& [type, viewed, is_reference] : graph.views) {
         std::optional<Path> const path = path_of(*viewed);
         bool const can_write =

@@ -99,7 +99,7 @@ public:
     }
 
     /// A function is kept if a kept closure uses it, or if it is passed to a kept parameter.
-    void find_kept()
+    void mark_kept()
     {
         for (bool more = true; more;) {
             more = false;
@@ -209,6 +209,7 @@ private:
     {
         Expr*& argument = call.arguments[at];
         Function const& callee = *call.function;
+        // The analysis can follow the argument only into a plain parameter of a body that it knows.
         bool const known = callee.body && at < callee.parameters.size() &&
                            !is_trait_method(callee) && callee.kind != FunctionKind::actor_method &&
                            !(callee.owner && !callee.is_static && at == 0);
@@ -300,7 +301,7 @@ void find_captures(Selection const& selection, Diagnostics& diagnostics)
     CaptureFinder finder{selection.program, diagnostics};
     for_each_root(selection, finder);
     finder.mark_shared_cells();
-    finder.find_kept();
+    finder.mark_kept();
     for (Function const* const function : selection.selected_functions()) {
         for (Local* const parameter : function->parameters) {
             bool const takes_functions =
@@ -507,6 +508,8 @@ private:
         if (call.kind != ExprKind::call_value || !may_hide_operands(call)) {
             return;
         }
+        // Any closure of this type may be the callee, so the arguments go into the parameters of
+        // all.
         Expr const& callee = *as<CallValue>(call).callee;
         std::set<Holder> const all = operands_;
         if (callee.kind == ExprKind::local) {

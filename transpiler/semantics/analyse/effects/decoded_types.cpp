@@ -191,7 +191,9 @@ private:
         return {program_, Reach::possible_calls, actor_, /*includes_unseen_code=*/false};
     }
 
-    void report(void const* culprit, Span span, std::string message, char const* hint)
+    using Culprit = std::variant<Field const*, Function const*>;
+
+    void report(Culprit culprit, Span span, std::string message, char const* hint)
     {
         if (reported_.insert(culprit).second) {
             diagnostics_.add(
@@ -208,8 +210,8 @@ private:
     Entity const* root_ = nullptr; // the declaration whose types are being searched
     Actor const* actor_ = nullptr; // null unless `root_` is an actor
     std::unordered_set<TypeRef> seen_;
-    std::unordered_set<TypeRef> keys_;         // the parts of keys that have been checked
-    std::unordered_set<void const*> reported_; // fields and methods
+    std::unordered_set<TypeRef> keys_; // the parts of keys that have been checked
+    std::unordered_set<Culprit> reported_;
 };
 
 } // namespace

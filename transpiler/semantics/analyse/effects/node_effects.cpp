@@ -405,7 +405,7 @@ private:
     void enqueue(std::vector<Expr*> const& roots)
     {
         for (Expr* const code : roots) {
-            if (code && seen_.insert(code).second) {
+            if (code && queued_.insert(code).second) {
                 open_.push_back(code);
             }
         }
@@ -449,7 +449,7 @@ private:
     void note_type(TypeRef type)
     {
         any_part(type, [this](TypeRef part) {
-            if (!seen_.insert(part).second) {
+            if (!seen_types_.insert(part).second) {
                 return false;
             }
             if (part->kind != TypeKind::parameter) {
@@ -465,6 +465,8 @@ private:
         });
     }
 
+    /// Records the types, the function values and the initial values that the node makes available,
+    /// because an indirect call may run their code.
     void note_sources_of_code(Expr const& node)
     {
         auto const note_types = [this](NodeList<TypeRef> types) {
@@ -537,9 +539,10 @@ private:
     Expr const* node_ = nullptr;         // the node that was reached last
     Expr const* generic_node_ = nullptr; // a node that mentions a type parameter of the actor
     std::vector<Expr*> open_;
-    std::unordered_set<void const*> seen_; // code that has been queued, and the entries of `types_`
-    Accesses so_far_;                      // the flags and effects of all reached nodes
-    std::vector<Expr const*> values_;      // function values that have not been followed yet
+    std::unordered_set<Expr const*> queued_;
+    std::unordered_set<TypeRef> seen_types_;
+    Accesses so_far_;                 // the flags and effects of all reached nodes
+    std::vector<Expr const*> values_; // function values that have not been followed yet
     std::vector<TypeRef> types_;
     std::set<std::pair<TypeRef, std::string_view>> trait_methods_; // by `Self` and name
 };

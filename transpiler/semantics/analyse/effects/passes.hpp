@@ -28,8 +28,8 @@ void check_closure_cycles(Owner owner, diagnostics::Diagnostics& diagnostics);
 /// that only the strand of `main` may use or that `main` initialises. Otherwise it returns "".
 std::string use_of_variable(Program& program, ReachedNode reached);
 
-/// Reports P0010 if code that a decoder runs uses such a variable, or if the default of a decoded
-/// field has an effect.
+/// Reports P0010 if code that a decoder runs uses a variable that `use_of_variable` describes, or
+/// if the default of a decoded field has an effect.
 void check_decoded_types(Program& program, diagnostics::Diagnostics& diagnostics);
 
 /// Repeats `check_decoded_types` for the stored variables of workflows and the results of their
@@ -39,7 +39,8 @@ void check_decoded_types_of_workflows(Program& program, diagnostics::Diagnostics
 // -- global_order.cpp
 
 /// Sorts the values of each module so that each comes after the values that it reads, directly or
-/// through calls. Reports a certain cycle, and an initialiser that needs a running node.
+/// through calls. Reports a cycle that is sure to be evaluated, and an initialiser that needs a
+/// running node.
 void order_globals(Program& program, diagnostics::Diagnostics& diagnostics);
 
 /// Sets `Global::is_on_demand`. Call it after a check of the whole program.

@@ -509,8 +509,8 @@ private:
         std::int64_t const outer = current_.iterations;
         std::int64_t const iterations =
             constant_trip_count(loop).value_or(max_iterations_without_yield + 1) * outer;
-        bool const counted = iterations > max_iterations_without_yield;
-        current_.iterations = counted ? 1 : iterations;
+        bool const is_long = iterations > max_iterations_without_yield;
+        current_.iterations = is_long ? 1 : iterations;
         ++current_.loops;
         visit(loop.pattern);
         visit(loop.body);
@@ -519,7 +519,7 @@ private:
         if (receives(loop)) {
             add_site(loop.iterable->span, "receiving from a channel");
         }
-        if (counted) {
+        if (is_long) {
             add_yield_site(loop, loop.may_yield);
         }
     }
@@ -694,8 +694,8 @@ public:
     void finish()
     {
         note_causes();
-        find_yielding();
-        find_plain();
+        mark_yielding_functions();
+        mark_plain_functions();
         let_loops_yield();
         for (WaitUnit const& unit : sites_.units) {
             if (unit.cause && !unit.suspends) {
@@ -709,7 +709,7 @@ public:
             report(site);
         }
         for (LocalRef* call : sites_.nested_calls) {
-            call->type = with_flag(call->type, call->local->function->suspends);
+            call->type = with_suspension(call->type, call->local->function->suspends);
         }
     }
 
@@ -758,7 +758,7 @@ private:
     }
 
     /// Sets `Function::can_yield`.
-    void find_yielding()
+    void mark_yielding_functions()
     {
         auto const mark = [this](WaitUnit const& unit) {
             if (unit.function && unit.suspends && !*unit.suspends &&
@@ -802,9 +802,9 @@ private:
         }
     }
 
-    /// Finds the functions whose loops must not yield. A function that loops but never waits can
+    /// Marks the functions whose loops must not yield. A function that loops but never waits can
     /// thus still be used in a guard, in `on_crash` or as a plain closure.
-    void find_plain()
+    void mark_plain_functions()
     {
         for (WaitUnit const& unit : sites_.units) {
             if (unit.suspends) {
@@ -823,6 +823,8 @@ private:
         }
     }
 
+    /// Marks the units that have a yielding loop as suspending, and then their callers. Functions
+    /// that are kept plain are left out.
     void let_loops_yield()
     {
         for (WaitUnit& unit : sites_.units) {
@@ -879,16 +881,16 @@ private:
         bool suspends = value.function->suspends;
         if (value.owner || value.called) {
             if (value.owner) {
-                value.owner->type = with_flag(value.owner->type, suspends);
+                value.owner->type = with_suspension(value.owner->type, suspends);
             }
-            node.type = with_flag(node.type, suspends);
+            node.type = with_suspension(node.type, suspends);
             return;
         }
         bool expected = node.type && node.type->flag;
         if (suspends == expected) {
             return;
         }
-        TypeRef type = with_flag(node.type, suspends);
+        TypeRef type = with_suspension(node.type, suspends);
         if (!suspends) {
             auto* wrapped = program_.arena->make<Convert>();
             wrapped->kind = ExprKind::convert;
@@ -910,7 +912,7 @@ private:
     {
         Expr const& node = **value.slot;
         bool closure = node.kind == ExprKind::closure;
-        std::string async_type = quoted(to_string(with_flag(node.type, /*suspends=*/true)));
+        std::string async_type = quoted(to_string(with_suspension(node.type, /*suspends=*/true)));
         std::string subject = closure ? "a closure" : quoted(value.function->name);
         std::string place = value.passed_to
                                 ? fmt::format("{} passed to `{}`", subject, value.passed_to->name)
@@ -976,13 +978,14 @@ private:
         call.function = version;
         for (std::size_t at = 0; at < waiting.size(); ++at) {
             if (waiting[at]) {
-                call.arguments[at]->type = with_flag(call.arguments[at]->type, /*suspends=*/true);
+                call.arguments[at]->type =
+                    with_suspension(call.arguments[at]->type, /*suspends=*/true);
             }
         }
         return true;
     }
 
-    TypeRef with_flag(TypeRef function_type, bool suspends)
+    TypeRef with_suspension(TypeRef function_type, bool suspends)
     {
         if (!function_type || function_type->kind != TypeKind::function ||
             function_type->flag == suspends) {

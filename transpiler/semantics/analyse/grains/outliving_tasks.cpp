@@ -33,8 +33,10 @@ public:
     using Visitor::visit;
     void visit(Expr*& slot) override
     {
-        bool const is_certain =
-            std::exchange(next_, next_ == Certain::all ? next_ : Certain::none) != Certain::none;
+        bool const is_certain = next_ != Certain::none;
+        if (next_ == Certain::first) {
+            next_ = Certain::none; // The later siblings are branches.
+        }
         if (slot->kind == ExprKind::closure) {
             return;
         }
@@ -253,7 +255,7 @@ public:
 
     void run()
     {
-        std::ranges::for_each(bodies_, [this](Expr* body) { find_referrers(body); });
+        std::ranges::for_each(bodies_, [this](Expr* body) { collect_referrers(body); });
         follow_loans();
         std::erase_if(referrers_, [this](Referrer const& one) {
             ViewFlow const flow = trace_view(program_, *one.body, *one.value);
@@ -271,6 +273,8 @@ public:
                 receivers.push_back(task);
             }
         }
+        // Each escaping value is reported with the task at which it escapes, or else with the first
+        // task that may get hold of it.
         for (std::size_t at = 0; !receivers.empty() && at < referrers_.size(); ++at) {
             Referrer const& one = referrers_[at];
             auto const known = std::ranges::find(
@@ -332,7 +336,10 @@ private:
         return nullptr;
     }
 
-    void find_referrers(Expr* body)
+    /// Adds the values in the body that refer to a guarded field to `referrers_`, and the calls
+    /// that borrow such a field to `loans_`. Sets `has_task_with_use_` if a task names such a
+    /// field.
+    void collect_referrers(Expr* body)
     {
         ListedNodes nodes;
         nodes.add(body);
@@ -488,7 +495,8 @@ private:
         return values;
     }
 
-    /// A function value may have come in a message, and so may be any one of its type.
+    /// Adds all function values of the same type to `nodes`, because an unknown function may have
+    /// come in a message.
     void add_possible_callees(Expr const& value, ListedNodes& nodes)
     {
         if (value.type->kind != TypeKind::function || named_function(value)) {

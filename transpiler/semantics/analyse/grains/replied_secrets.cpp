@@ -62,6 +62,8 @@ public:
 private:
     // -- The code of modules and actors
 
+    /// Evaluates the code outside all functions and actors: initial values, the defaults of fields,
+    /// and the arguments of supervised children. Also collects what each `to_string` may return.
     void run_module_level()
     {
         for (Global const& global : flow_.program.globals) {
@@ -405,6 +407,7 @@ private:
             return operands_of(node);
         case ExprKind::binary: {
             Value const operands = operands_of(node);
+            // The result of a comparison does not count as derived from its operands.
             return as<Binary>(node).op <= BinaryOp::greater_equal ? Value() : operands;
         }
         case ExprKind::convert: {
@@ -579,7 +582,8 @@ private:
         return message;
     }
 
-    /// Returns the reply. The fields of a case that is written in the call have their own cells.
+    /// Sends the argument at `position`, and returns the reply. A case that is constructed in the
+    /// call needs no entry in a mailbox, because each of its fields has its own cell.
     Value send(IntrinsicCall const& call, std::size_t position)
     {
         for (std::size_t at = 0; at < call.arguments.size(); ++at) {
@@ -643,6 +647,7 @@ private:
         case Intrinsic::start_child:
         case Intrinsic::start_remote_child:
             operands_of(call);
+            // The supervisor and the id precede the child's arguments.
             return start(call.actor ? call.actor->parameters : call.supervisor->parameters,
                          arguments.subspan(2));
         case Intrinsic::to_text:

@@ -40,9 +40,9 @@ template <class T> bool add_missing(std::vector<T>& known, std::vector<T> const&
 /// activations.
 constexpr std::size_t max_activations_per_call = 64;
 
-void const* declaration_of(SentValue sent)
+SharedKey declaration_of(SentValue sent)
 {
-    return sent.field ? static_cast<void const*>(sent.field) : sent.message;
+    return sent.field ? SharedKey(sent.field) : SharedKey(sent.message);
 }
 
 /// Returns the one instance of a protocol that has the message, or null if that is not certain.
@@ -157,13 +157,13 @@ Value TypeFacts::narrowed(Value value, TypeRef type)
 // The shared cell of the declaration has the values of all instances.
 Value FlowState::reference_to(SentValue sent)
 {
-    void const* const declaration = declaration_of(sent);
+    SharedKey const declaration = declaration_of(sent);
     return {.targets = {&shared(declaration), &sent_[{declaration, instance_of(sent)}]}};
 }
 
 Value FlowState::read_sent(Activation& reader, SentValue sent)
 {
-    void const* const declaration = declaration_of(sent);
+    SharedKey const declaration = declaration_of(sent);
     TypeRef const instance = instance_of(sent);
     if (!instance) {
         return reader.read(shared(declaration));
@@ -431,6 +431,7 @@ Value Calls::call(Callable callee, Expr const& site, std::vector<Value>& argumen
         (is_native(function) || (is_trait_method(function) && !function.module))) {
         result.add(call_native(function, site, arguments));
     }
+    // A call of a trait's method also runs the method of each impl that may fit the receiver.
     if (!is_trait_method(function) || function.kind == FunctionKind::closure) {
         return result;
     }
@@ -508,7 +509,8 @@ Value Calls::call_body(Callable callee, Expr const* site, std::vector<Value>& ar
     return caller_.read(inside.cells[&function]);
 }
 
-/// The function may pass any argument to any callback, and store it in any other that it changes.
+/// Assumes that a native function may pass any argument to any callback, and may store it in any
+/// argument that the function changes.
 Value Calls::call_native(Function const& function, Expr const& site, std::vector<Value>& arguments)
 {
     if (function.owner && is_library_type(function.owner, {"Reply", "Channel"})) {
@@ -606,7 +608,8 @@ Value Calls::run_callbacks(Function const& function, Expr const& site,
     return caller_.read(returned);
 }
 
-/// Returns what a library function hands back of the values that the runtime has got elsewhere.
+/// Returns what a library function yields that does not come from its arguments: the result of a
+/// joined workflow, the keys of stored grains, or the defaults of fields.
 Value Calls::read_from_runtime(Function const& function, Expr const& site)
 {
     auto const written = direct_arguments(function, site);

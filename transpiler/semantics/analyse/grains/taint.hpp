@@ -8,6 +8,7 @@
 #include <optional>
 #include <unordered_map>
 #include <unordered_set>
+#include <variant>
 
 namespace janus::semantics::taint {
 
@@ -30,16 +31,23 @@ struct Callable {
     friend bool operator==(Callable, Callable) = default;
 };
 
-/// What a value may hold. One origin stands for all, because a diagnostic names only one.
+/// Describes which secrets a value may hold, and what it may refer to. Each member records only one
+/// of the possible origins, because a diagnostic names only one.
 struct Value {
-    std::optional<Origin> secret = {};   ///< The value is derived from this secret.
-    std::optional<Origin> in_error = {}; ///< The error of a result in the value is derived from it.
-    std::optional<Origin> in_part = {};  ///< A map key or a message field is derived from it.
-    std::optional<Origin> marked = {};   ///< The value has this field, which its own mark protects.
-    std::vector<Cell*> targets = {};     ///< What a `Reply`, a slice or a `&dyn` in it refers to.
+    /// A secret from which the value as a whole is derived.
+    std::optional<Origin> secret = {};
+    /// A secret from which the error of a result inside the value is derived.
+    std::optional<Origin> in_error = {};
+    /// A secret from which a map key or a message field inside the value is derived.
+    std::optional<Origin> in_part = {};
+    /// A `@secret` field inside the value. The field does not make the whole value secret, but an
+    /// `extern` function or the JSON encoder can reveal it.
+    std::optional<Origin> marked = {};
+    /// The cells that a `Reply`, a slice or a `&dyn` inside the value refers to.
+    std::vector<Cell*> targets = {};
     std::vector<Callable> callables = {};
 
-    static Value of(Origin origin) { return {origin, origin}; }
+    static Value of(Origin origin) { return {.secret = origin, .in_error = origin}; }
 
     /// Adds what `other` may hold, and returns whether that was anything new.
     bool add(Value const& other);
@@ -49,19 +57,45 @@ struct Value {
         return secret ? secret : in_error ? in_error : in_part;
     }
     /// Returns the value without its origins.
-    Value references() const { return {{}, {}, {}, {}, targets, callables}; }
+    Value references() const { return {.targets = targets, .callables = callables}; }
     /// Returns the error of a result.
-    Value error() const { return {in_error, in_error, {}, marked, targets, callables}; }
+    Value error() const { return with_secrets({.secret = in_error, .in_error = in_error}); }
     /// Returns a result that fails with this value.
-    Value as_failure() const { return {{}, any_secret(), {}, marked, targets, callables}; }
+    Value as_failure() const { return with_secrets({.in_error = any_secret()}); }
     /// Returns a map that has this value as a key, or a message that has it in a field.
-    Value as_part() const { return {{}, {}, any_secret(), marked, targets, callables}; }
-    /// Returns what code gets that lists the keys of the maps in the value.
+    Value as_part() const { return with_secrets({.in_part = any_secret()}); }
+    /// Returns the value as seen by code that can list the keys of its maps. For such code, a
+    /// secret key makes the whole value secret.
     Value opened() const
     {
-        return {secret ? secret : in_part, in_error, in_part, marked, targets, callables};
+        return with_secrets(
+            {.secret = secret ? secret : in_part, .in_error = in_error, .in_part = in_part});
+    }
+    /// Returns a copy of this value with the `secret`, `in_error` and `in_part` of `other`.
+    Value with_secrets(Value other) const
+    {
+        other.marked = marked;
+        other.targets = targets;
+        other.callables = callables;
+        return other;
     }
 };
+
+/// Identifies a cell of one activation: a variable, the result of a function, an arm or a hook, or
+/// the results of the callbacks in a call of a native function.
+using LocalKey = std::variant<Local const*, Function const*, Arm const*, Hook const*, Expr const*>;
+
+/// Identifies a cell that all activations share.
+using SharedKey = std::variant<Local const*,              // a field or a parameter of an actor
+                               Global const*,             // a module-level variable
+                               Actor const*,              // the actor's cache
+                               ExposedCase const*,        // what a client of this case gets
+                               Field const*,              // a field of a message
+                               Case const*,               // the reply to a message
+                               Variants const*,           // the whole messages of a protocol
+                               TypeRef,                   // the whole messages of any other type
+                               std::deque<Field> const*,  // the defaults in a struct
+                               std::vector<Case> const*>; // the defaults in a type with cases
 
 /// Holds everything that is ever stored in one variable, message field, reply or result.
 struct Cell {
@@ -74,8 +108,8 @@ struct Cell {
 struct Activation {
     Function const* function = nullptr; ///< Is null for the handlers of `actor`.
     Actor* actor = nullptr;
-    std::unordered_map<void const*, Cell> cells; ///< By local, or by function for its result.
-    Substitution type_arguments;                 ///< Has those that the call's arguments reveal.
+    std::unordered_map<LocalKey, Cell> cells;
+    Substitution type_arguments; ///< Inferred from the arguments of the call.
     std::unordered_set<Cell const*> read_cells;
     bool is_queued = false;
 
@@ -144,9 +178,7 @@ public:
 
     explicit FlowState(Program& checked) : program(checked), types(checked.types) {}
 
-    /// Returns the cell of a state variable, a global, an actor's cache, the client of an exposed
-    /// case, or the defaults in a list of fields or cases.
-    Cell& shared(void const* declaration) { return shared_[declaration]; }
+    Cell& shared(SharedKey key) { return shared_[key]; }
     /// Returns a reference through which `deliver` writes the field or the reply.
     Value reference_to(SentValue sent);
     /// Returns what has been written to the field or the reply.
@@ -182,17 +214,17 @@ public:
     std::map<std::pair<std::uint32_t, std::uint32_t>, Leak> leaks; ///< By file and offset.
 
 private:
-    std::unordered_map<void const*, Cell> shared_;
+    std::unordered_map<SharedKey, Cell> shared_;
     std::unordered_map<TypeRef, std::vector<Function const*>> text_methods_;
     /// The type is null for the values that code writes without knowing the protocol's instance.
-    std::map<std::pair<void const*, TypeRef>, Cell> sent_;
+    std::map<std::pair<SharedKey, TypeRef>, Cell> sent_;
     std::map<std::pair<Function const*, Expr const*>,
              std::map<std::vector<ArgumentKind>, Activation>>
         calls_;
 };
 
-/// Evaluates the calls that one activation makes. The functions for calls add to each argument what
-/// is written through it.
+/// Evaluates the calls that one activation makes. Whatever a callee writes through an argument is
+/// added to the entry of that argument in `arguments`.
 class Calls {
 public:
     Calls(FlowState& flow, Activation& caller) : flow_(flow), caller_(caller) {}

@@ -86,6 +86,7 @@ Expr* Intrinsics::wrapper_call(ast::Call const& expression, std::string_view nam
     }
     bool const some = name == "Some";
     TypeRef const wanted = expected_inside(expected, some ? TypeKind::option : TypeKind::result);
+    // Without an expected type, the error type comes from the result of the enclosing function.
     TypeRef const around = body_.frames.empty() || !body_.frames.back()->result
                                ? nullptr
                                : resolve(body_.frames.back()->result);

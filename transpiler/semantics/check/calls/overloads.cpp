@@ -25,7 +25,9 @@ static bool only_by_widening(Function const& function, TypeRef given, TypeRef wa
            given->kind != TypeKind::variable;
 }
 
-/// Scores the `x` of `x.f(…)` against the first parameter of a free function.
+/// Scores the `x` of `x.f(…)` against the first parameter of a free function. Returns -1 for a
+/// mismatch, and otherwise a rank: the exact type is best, then the types that an untyped number
+/// can take, then a bounded type parameter, a conversion, and a type parameter without bounds.
 int Overloads::score_receiver(Function const& function, TypeRef given)
 {
     TypeRef const wanted = resolve(function.parameters[0]->type);

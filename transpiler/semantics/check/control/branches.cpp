@@ -271,6 +271,8 @@ Expr* WithChains::with_failure(WithState& state, Local* error, Span span)
     return block_node(span, scalar(TypeKind::void_), statements);
 }
 
+/// Turns the step `at` into a `match`. Its first arm continues with the remaining steps, and the
+/// other arms handle an error, a null or a value that the pattern rejects.
 Expr* WithChains::with_step(ast::WithChain const& syntax, std::size_t at, WithState& state)
 {
     if (at == syntax.steps.size()) {

@@ -181,6 +181,8 @@ For* Statements::collection_loop(ast::For const& syntax, Expr* iterable)
                 ->type;
     }
     made->pattern = loop_pattern(syntax, element);
+    // A loop over `&mut` visits keys or positions, so that the body can reach each element in
+    // place.
     bool const has_entries = is_map(type) && made->pattern->kind == PatternKind::tuple;
     if (is_borrowed && has_entries) {
         visit_keys(*made);

@@ -527,7 +527,7 @@ Stmt* Statements::let(ast::Let const& syntax)
                               "`{}` is already declared as a `var` in this block", name.text)
                        .at(earlier->span, "declared here"));
         }
-        parts_.members.as_view(value);
+        parts_.members.view_if_local_var(value);
         made->local =
             declare(name.text, name.span, declared ? declared : value->type, syntax.mutable_);
         made->local->constant = syntax.constant;

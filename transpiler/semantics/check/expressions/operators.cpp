@@ -121,12 +121,14 @@ Expr* Operators::cast(ast::Cast const& expression)
     }
     bool const to_number =
         is_numeric(target) || is_any_number(target) || target->kind == TypeKind::character;
+    // An enum is first converted to its number, which is then cast like any other.
     if (to_number && from->kind == TypeKind::variants && from->variants->payload_free) {
         bool const is_narrow =
             from->variants->cpp_name.empty() && becomes_number(from, scalar(TypeKind::i32));
         from = scalar(is_narrow ? TypeKind::i32 : TypeKind::i64);
         operand = convert(Conversion::enum_number, operand, from);
     }
+    // An integer literal takes the target type. Any other untyped operand takes its default type.
     if (inference_.is_variable(from, VariableKind::integer) && operand->kind == ExprKind::integer &&
         may_be_integer(target)) {
         inference_.unify(from, target);
@@ -340,7 +342,8 @@ Expr* Operators::bad_operands(BinaryOp op, Expr* left, Expr* right, Span span)
         if (op == BinaryOp::concatenate && is_numeric(inference_.shown(left->type)) &&
             resolve(right->type)->kind == TypeKind::void_) {
             // The statement after `n++` was parsed as the right operand.
-            problem.fix({{{span.file, left->span.end, left->span.end + 2}, " += 1"}});
+            constexpr std::uint32_t length = std::string_view("++").size();
+            problem.fix({{{span.file, left->span.end, left->span.end + length}, " += 1"}});
         }
     } else if (resolve(left->type) == environment_.string() ||
                resolve(right->type) == environment_.string()) {

@@ -44,13 +44,15 @@ static TypeRef as_expected(Inference& inference, TypeRef type, TypeRef expected)
 Expr* Structs::literal_of_path(ast::Literal const& literal, std::vector<TypeRef> arguments,
                                TypeRef expected)
 {
+    // `owner` is the syntax of the type to read: the whole path for a struct, and the path without
+    // its last name for a case.
     ast::NamedType owner;
     owner.kind = ast::TypeKind::named;
     owner.span = literal.path[0].span;
     owner.path = literal.path.subspan(0, literal.path.size() - 1);
     if (Symbol const named = types().find_path(literal.path); named.is_type()) {
         if (arguments.empty() && named.type_parameters() != 0) {
-            types().find_path(literal.path, /*reports_private=*/true);
+            types().find_path(literal.path, /*reports_private=*/true); // only for the report
             return construct(as_expected(inference_,
                                          parts_.lookup.with_open_arguments(named, literal.span),
                                          expected),
@@ -101,6 +103,7 @@ Expr* Structs::struct_literal(ast::Literal const& literal, TypeRef expected)
                 arguments.push_back(any(literal.span));
             }
         }
+        // A name that is not a type may be a case of the expected type.
         TypeRef const wanted = parts_.cases.variants_of_expected(expected);
         if (!symbol.is_type() && wanted) {
             if (Case const* case_ = parts_.cases.named_case(wanted, name)) {
@@ -110,9 +113,10 @@ Expr* Structs::struct_literal(ast::Literal const& literal, TypeRef expected)
         }
         // `Vec { x: 1 }` cannot mean the library's generic list, so it may declare a struct.
         // `HttpResponse { … }` does mean the library's type.
-        bool const of_program = symbol && !(symbol.structure && symbol.structure->builtin &&
-                                            !symbol.structure->generics.empty());
-        if (!of_program && literal.type_arguments.empty() &&
+        bool const is_library_generic =
+            symbol.structure && symbol.structure->builtin && !symbol.structure->generics.empty();
+        bool const is_name_free = !symbol || is_library_generic;
+        if (is_name_free && literal.type_arguments.empty() &&
             declare_record(environment_, *body_.context.scope, literal)) {
             return record_literal(literal);
         }
@@ -249,6 +253,9 @@ std::vector<Stmt*> Structs::evaluate_once(std::vector<Expr*>& values, Expr*& bas
     return statements;
 }
 
+/// Assigns the values of a literal to the fields of its struct. A bare name such as `x` means `x:
+/// x` if the literal also has a named field or a spread, or if all its values are names of fields.
+/// Any other value without a name goes by position.
 Expr* Structs::construct(TypeRef type, ast::List<ast::FieldInit> fields, Span span)
 {
     if (type->kind == TypeKind::error) {

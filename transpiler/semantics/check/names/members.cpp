@@ -453,7 +453,7 @@ bool Members::view_if_mutated(Expr& receiver, std::string_view method)
     return true;
 }
 
-void Members::as_view(Expr* value)
+void Members::view_if_local_var(Expr* value)
 {
     TypeRef const type = resolve(value->type);
     if (value->kind != ExprKind::slice || type->structure != environment_.builtins.list) {

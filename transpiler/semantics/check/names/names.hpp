@@ -66,7 +66,7 @@ public:
     Expr* elements_of(Expr* array, Function const& method, Span span);
     /// Makes the value of `let part = xs[a..b]` a view if `xs` is a local `var`, as if its type had
     /// been written as `[]T`.
-    void as_view(Expr* value);
+    void view_if_local_var(Expr* value);
     /// Makes `list[a..<b]` a view if the method changes it, so that `sort()` changes the list.
     /// Returns whether it has done so.
     bool view_if_mutated(Expr& receiver, std::string_view method);

@@ -39,7 +39,7 @@ void Tasks::require_await(Function const& function, Span call)
 
 /// Sets `nursery` to the innermost nursery, or to null if there is none. Returns false for a
 /// `spawn` outside any nursery, where only `async` is allowed.
-bool Tasks::find_nursery(ast::Spawn const& expression, Expr*& nursery)
+bool Tasks::require_nursery(ast::Spawn const& expression, Expr*& nursery)
 {
     nursery =
         body_.nurseries.empty() ? nullptr : local_ref(body_.nurseries.back(), expression.span);
@@ -59,7 +59,7 @@ Expr* Tasks::spawn_task(ast::Spawn const& expression)
 {
     need_service(expression.span, expression.async ? "async blocks" : "task spawning");
     Expr* nursery = nullptr;
-    bool const placed = find_nursery(expression, nursery);
+    bool const placed = require_nursery(expression, nursery);
     Expr* made = expression.body ? spawn_block(*expression.body, nursery, expression.span)
                                  : spawn_value(expression, nursery);
     return placed ? made : error_node(expression.span);

@@ -33,7 +33,7 @@ public:
     Expr* nursery(ast::Nursery const& expression, Want want);
 
 private:
-    bool find_nursery(ast::Spawn const& expression, Expr*& nursery);
+    bool require_nursery(ast::Spawn const& expression, Expr*& nursery);
     Expr* spawn_value(ast::Spawn const& expression, Expr* nursery);
     Expr* spawn_block(ast::Block const& body, Expr* nursery, Span span);
     Expr* task_of(Expr* closure, Expr* nursery, std::vector<Let*> evaluated, Span span);
