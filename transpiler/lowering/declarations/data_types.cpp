@@ -16,7 +16,7 @@
 #include "lowering/spelling/names.hpp"
 #include "ownership/storage.hpp"
 #include "semantics/environment/traits.hpp"
-#include "semantics/environment/type_properties.hpp"
+#include "semantics/environment/zero_values.hpp"
 #include "semantics/program/program.hpp"
 #include "semantics/program/sendable.hpp"
 #include "semantics/program/text/stored_names.hpp"

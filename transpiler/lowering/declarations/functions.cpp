@@ -11,7 +11,7 @@
 #include "lowering/values/literals.hpp"
 #include "semantics/analyse/effects/accesses.hpp"
 #include "semantics/environment/traits.hpp"
-#include "semantics/environment/type_properties.hpp"
+#include "semantics/environment/zero_values.hpp"
 #include "semantics/program/type.hpp"
 
 namespace janus::lowering {

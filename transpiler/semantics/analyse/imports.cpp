@@ -1,5 +1,10 @@
-// Checks what modules need of each other: the imports of methods, and what separately translated
-// modules assume about their importers.
+// Verifies what the imports of a separately translated module have assumed about their importers.
+//
+// Most analyses expect the worst of code that they cannot see (effects/node_effects.hpp). For a few
+// decisions that is impossible, because it would change a C++ signature, run all actors on one
+// strand, or make loops quadratic. An importer therefore makes these decisions for its imports a
+// second time, with its own code in view, and is refused if one of them turns out differently.
+// `janusc verify` acts as the importer of modules that only C++ joins.
 
 #include "semantics/analyse/passes.hpp"
 
@@ -13,40 +18,6 @@
 #include "semantics/program/value_parts.hpp"
 
 namespace janus::semantics {
-
-// -- imported methods
-// A method belongs to its type, so the checker finds it in any module. Code can only call it
-// directly if its module imports the module of the `impl`.
-
-void check_imported_methods(Owner owner, Diagnostics& diagnostics)
-{
-    if (!owner_as<Function>(owner) && !owner_as<Actor>(owner) && !owner_as<Global>(owner)) {
-        return;
-    }
-    Module const& module = *entity_of(owner).module;
-    for_each_expression(owner, [&](Expr const& node) {
-        Function const* method = node.kind == ExprKind::call ? as<Call>(node).function : nullptr;
-        method = method && method->variant_of ? method->variant_of : method;
-        if (method && method->kind == FunctionKind::method && method->module &&
-            !sees(module, *method->module)) {
-            diagnostics.add(
-                diagnostic(Code::S4004, node.span,
-                           "`{}` is declared in `{}`, which `{}` does not import", method->name,
-                           method->module->path, module.path)
-                    .suggest("import that module, or move the `impl` to one that is imported")
-                    .at(method->span, "declared here"));
-        }
-    });
-}
-
-// -- import assumptions
-// Verifies what the imports of a separately translated module have assumed about their importers.
-//
-// Most analyses expect the worst of code that they cannot see (effects/node_effects.hpp). For a few
-// decisions that is impossible, because it would change a C++ signature, run all actors on one
-// strand, or make loops quadratic. An importer therefore makes these decisions for its imports a
-// second time, with its own code in view, and is refused if one of them turns out differently.
-// `janusc verify` acts as the importer of modules that only C++ joins.
 
 namespace {
 

@@ -15,11 +15,18 @@ namespace janus::semantics {
 /// whose type C does not have, and for each annotation that does not fit its type.
 void check_c_functions(Program const& program, diagnostics::Diagnostics& diagnostics);
 
-// -- imports.cpp
+// -- growing_types.cpp
+
+/// Reports S2002 for each use that makes a type argument grow in a cycle.
+void reject_growing_types(Program& program, diagnostics::Diagnostics& diagnostics);
+
+// -- imported_methods.cpp
 
 /// Reports (S4004) each direct call of a method whose module the caller's module does not import,
 /// not even indirectly. Calls through a bound or a `&dyn` need no import.
 void check_imported_methods(Owner owner, diagnostics::Diagnostics& diagnostics);
+
+// -- imports.cpp
 
 /// Returns the program that consists of only the module and its imports, prepared for lowering and
 /// with the same spans, or null if that program has errors.
@@ -50,9 +57,6 @@ void check_metric_names(std::vector<MetricName> const& names,
 /// Boxes the recursive fields. Reports S4003 for a cycle that cannot be boxed, and for a cycle
 /// across modules, whose headers would have to include each other.
 void find_recursive_types(Program& program, diagnostics::Diagnostics& diagnostics);
-
-/// Reports S2002 for each use that makes a type argument grow in a cycle.
-void reject_growing_types(Program& program, diagnostics::Diagnostics& diagnostics);
 
 // -- unused_values.cpp
 

@@ -4,7 +4,7 @@
 
 #include "semantics/analyse/effects/accesses.hpp"
 #include "semantics/analyse/effects/node_effects.hpp"
-#include "semantics/environment/type_properties.hpp"
+#include "semantics/environment/lost_errors.hpp"
 #include "semantics/program/places.hpp"
 #include "semantics/program/report.hpp"
 

@@ -76,27 +76,4 @@ private:
 /// Returns the memory tag that a path such as `Volatile.Ephemeral` names, or `MemoryTag::none`.
 MemoryTag memory_tag(std::string_view first, std::string_view second);
 
-// -- array sizes
-// Evaluates the size in an array type `[N]T`, which is arithmetic on integers and named constants.
-
-/// Returns the value of `size`. Reports an error and returns nothing if it is not a valid size.
-std::optional<std::uint64_t> array_size(Environment& environment, TypeContext const& context,
-                                        ast::Expr const& size);
-
-/// Returns whether a constant with this initialiser may be usable in an array size.
-bool may_be_size(ast::Expr const* value);
-
-// -- undeclared structs
-// Creates structs that have no declaration (docs/reference/language/structs-and-enums.md). They
-// arise from literals with an undeclared name, and from anonymous types such as `{ a: T, b: U }`.
-
-/// Declares a struct for the literal in its module. Each field gets its own type parameter, so that
-/// different literals may hold different types. Returns null, and declares nothing, if the name may
-/// be a mistake for another one or is also used outside such literals.
-Struct* declare_record(Environment& environment, ModuleScope& scope, ast::Literal const& literal);
-
-/// Returns the anonymous struct type with these fields; see `is_anonymous`. `span` becomes
-/// the location of the struct if no earlier type has these field names.
-TypeRef record_type(Environment& environment, std::vector<Field> const& fields, Span span);
-
 } // namespace janus::semantics

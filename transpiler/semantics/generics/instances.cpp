@@ -2,8 +2,10 @@
 
 #include "semantics/generics/instances.hpp"
 
+#include "semantics/environment/grain_keys.hpp"
+#include "semantics/environment/lost_errors.hpp"
 #include "semantics/environment/traits.hpp"
-#include "semantics/environment/type_properties.hpp"
+#include "semantics/environment/zero_values.hpp"
 #include "semantics/program/literal_rules.hpp"
 #include "semantics/program/report.hpp"
 #include "semantics/program/sendable.hpp"

@@ -3,7 +3,7 @@
 
 #include "semantics/generics/requirements.hpp"
 
-#include "semantics/environment/type_properties.hpp"
+#include "semantics/environment/lost_errors.hpp"
 #include "semantics/program/text/dump.hpp"
 #include "semantics/program/text/schema.hpp"
 

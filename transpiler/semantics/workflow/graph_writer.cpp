@@ -4,7 +4,7 @@
 
 #include "semantics/analyse/effects/accesses.hpp"
 #include "semantics/analyse/effects/node_effects.hpp"
-#include "semantics/environment/type_properties.hpp"
+#include "semantics/environment/zero_values.hpp"
 #include "semantics/program/places.hpp"
 #include "semantics/program/sendable.hpp"
 #include "semantics/program/value_parts.hpp"

@@ -9,6 +9,15 @@
 
 namespace janus::semantics {
 
+// -- exclusive_state.cpp
+
+/// Returns whether the function is a method of the runtime class `type` whose name ends with
+/// `name`. For example, "send" matches both `send` and `try_send`.
+bool is_runtime_method(Function const& function, std::string_view type, std::string_view name);
+
+/// Reports S3002 wherever state with the tag `Local.Exclusive` is sent, returned or copied.
+void check_sent_values(Owner owner, diagnostics::Diagnostics& diagnostics);
+
 // -- exclusivity.cpp
 
 /// Reports S3010 to S3012 and W0020, and sets `Local::is_disturbed`. Needs
@@ -65,12 +74,5 @@ std::vector<Expr*> warn_of_shared_variables(Program& program, Owner owner,
 /// Reports W0009 for each module-level variable that an actor or one of `tasks` changes.
 void warn_of_shared_globals(Program& program, std::vector<Expr*> const& tasks,
                             diagnostics::Diagnostics& diagnostics);
-
-/// Returns whether the function is a method of the runtime class `type` whose name ends with
-/// `name`. For example, "send" matches both `send` and `try_send`.
-bool is_runtime_method(Function const& function, std::string_view type, std::string_view name);
-
-/// Reports S3002 wherever state with the tag `Local.Exclusive` is sent, returned or copied.
-void check_sent_values(Owner owner, diagnostics::Diagnostics& diagnostics);
 
 } // namespace janus::semantics

@@ -17,6 +17,8 @@ void find_captures(Selection const& selection, diagnostics::Diagnostics& diagnos
 /// Returns whether argument `at` is a callback that the library does not keep after the call.
 bool is_borrowed(Call const& call, std::size_t at);
 
+// -- closure_cycles.cpp
+
 /// Finds the closures that are stored in a variable which they capture. Sets `Local::is_emptied`,
 /// and reports S6001 if the closure can be called after the variable's block has ended. Needs
 /// `find_captures` to have run.
@@ -64,15 +66,17 @@ struct CallGraph {
 /// be free of errors.
 CallGraph find_recursion(Program& program);
 
-/// Reports S2050 for each value and each chain of calls that is too large. The program must be free
-/// of errors.
-void check_stack_use(Program& program, CallGraph const& calls,
-                     diagnostics::Diagnostics& diagnostics);
-
 // -- refusals.cpp
 
 /// Sets `Call::is_refusal` and `Actor::has_effects_in_guards` in every actor and grain.
 void find_refusals(Program& program);
+
+// -- stack_use.cpp
+
+/// Reports S2050 for each value and each chain of calls that is too large. The program must be free
+/// of errors.
+void check_stack_use(Program& program, CallGraph const& calls,
+                     diagnostics::Diagnostics& diagnostics);
 
 // -- suspension.cpp
 

@@ -4,7 +4,7 @@
 #include "semantics/analyse/grains/passes.hpp"
 
 #include "semantics/analyse/effects/accesses.hpp"
-#include "semantics/environment/type_properties.hpp"
+#include "semantics/environment/zero_values.hpp"
 #include "semantics/program/places.hpp"
 #include "semantics/program/report.hpp"
 #include "semantics/program/text/schema.hpp"

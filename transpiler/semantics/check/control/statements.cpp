@@ -4,6 +4,7 @@
 
 #include "semantics/check/body/parts.hpp"
 #include "semantics/check/definitions.hpp"
+#include "semantics/declare/array_sizes.hpp"
 #include "semantics/environment/library.hpp"
 #include "semantics/program/places.hpp"
 #include "semantics/program/posts.hpp"

@@ -3,6 +3,7 @@
 #include "semantics/check/expressions/expressions.hpp"
 
 #include "semantics/check/body/parts.hpp"
+#include "semantics/declare/array_sizes.hpp"
 #include "semantics/program/literal_rules.hpp"
 
 namespace janus::semantics {

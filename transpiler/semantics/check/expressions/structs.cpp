@@ -4,6 +4,7 @@
 
 #include "semantics/check/body/parts.hpp"
 #include "semantics/check/definitions.hpp"
+#include "semantics/declare/undeclared_structs.hpp"
 
 namespace janus::semantics {
 
