@@ -78,7 +78,8 @@ Script const nothing{[](Teller&) {}};
 AskError const closed{AskError::Failed{janus::String("Closed")}};
 
 struct Bank : world_test::Cluster {
-    explicit Bank(std::size_t nodes) : Cluster(1, bank_settings(nodes))
+    explicit Bank(std::size_t nodes, janus::Duration purge_period = janus::minutes(60))
+        : Cluster(1, bank_settings(nodes, purge_period))
     {
         teller_events.clear();
         for (std::size_t node = 0; node < nodes; ++node) {
@@ -93,7 +94,8 @@ struct Bank : world_test::Cluster {
         scripts.clear();
     }
 
-    static world_test::World::Settings bank_settings(std::size_t nodes)
+    static world_test::World::Settings bank_settings(std::size_t nodes,
+                                                     janus::Duration purge_period)
     {
         static janus::detail::ProgramTypes const types{
             {&janus::detail::grain_type_of<Teller>, &janus::detail::grain_type_of<Volatile>},
@@ -101,6 +103,7 @@ struct Bank : world_test::Cluster {
         world_test::World::Settings made = settings(nodes, "none");
         made.types = &types;
         made.always_models_store = true;
+        made.options.purge_after = purge_period;
         return made;
     }
     janus::detail::TransactionMetrics& metrics(std::size_t node)
@@ -460,6 +463,28 @@ TEST_CASE("a held grain shows nothing, and settles after its hold limit", "[clus
     bank.pass(seconds(10));
     CHECK(payment == "-1");
     CHECK(bank.balances() == Balances{-1, 1});
+}
+
+TEST_CASE("the purge keeps a settled row from a late commit for its period", "[cluster]")
+{
+    bool const outlasts_period = GENERATE(false, true);
+    Bank bank(1, outlasts_period ? seconds(1) : seconds(600));
+    bank.balances();
+    bank.world.store().lock_row(Bank::key_of(2), seconds(100));
+    CHECK(bank.call(1, pay(2)) == "Timeout");
+    bank.pass(seconds(20));
+    CHECK(bank.call(3, pay(1, nothing)) == "-1"); // erases the settled row once more
+    bank.plain(1, {[](Teller&) { janus::deactivate(janus::grain<Teller>(1)); }});
+    bank.pass(seconds(40));
+    CHECK((bank.row(1).etag == 0) == outlasts_period);
+    CHECK(bank.call(1, nothing) == "0");
+    bank.pass(seconds(30));
+    std::int64_t const late = outlasts_period ? 1 : 0;
+    CHECK(bank.stored(2).balance == late);
+
+    // Even a commit that has outlasted the period must not be overwritten.
+    CHECK(bank.call(1, pay(2), "key") == std::to_string(-1 - late));
+    CHECK(bank.balances() == Balances{-1 - late, 1 + late});
 }
 
 TEST_CASE("a chain that outlasts the hold limit restarts no grain", "[cluster]")

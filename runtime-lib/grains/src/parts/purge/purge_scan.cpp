@@ -52,6 +52,7 @@ struct PurgeContext {
     GrainHost& host;
     Store& store;
     PurgePeriod const& period;
+    bool has_transactions = std::ranges::any_of(host.types(), &GrainType::is_atomic);
     std::function<void()> notify = {};  // Has the tasks polled. Any thread may call it.
     mutable RequestLimit requests = {}; // The scan abandons those that take too long.
 };
@@ -304,11 +305,12 @@ private:
         }
     }
 
-    // A row that never had a post protects nothing.
+    // A row that never had a post protects nothing, except against the late commit of a transaction
+    // that the grain has given up. A new row could have the very etag and epoch that this expects.
     RowTime deletion_time(StoredPosts const& posts) const
     {
         PostNumber const last_number = std::max(posts.clock, posts.floor);
-        if (last_number == PostNumber::none) {
+        if (last_number == PostNumber::none && !context_.has_transactions) {
             return plan_.row.stored_at + min_row_lifetime;
         }
         return std::max(plan_.row.stored_at,

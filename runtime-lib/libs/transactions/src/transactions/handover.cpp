@@ -9,7 +9,6 @@
 #include "delivery/grain_ids.hpp"
 #include "message/runtime.hpp"
 #include "seams/backoff.hpp"
-#include "store/purging.hpp"
 #include "task/until.hpp"
 #include "transactions/transaction_bugs.hpp"
 
@@ -77,18 +76,14 @@ std::shared_ptr<std::vector<GuestWrite>> to_guests(List<HandedWrite> const& writ
 
 namespace {
 
-// The purge deletes an erased row soon after its time. The etag and the epoch then start again, and
-// a group that another node is still repeating could match them. The erasure is dated ahead for
-// that.
+// A row without fields gets a new time, so that the purge keeps it for a whole period from now.
 StoreWrite unchanged_write_of(GrainContext const& grain, StoreRow row, std::uint64_t epoch)
 {
-    RowTime const kept_until(wall_time(grain) +
-                             grain.runtime().get<PurgePeriod>().cleanup_interval());
     return {.key = row_of(grain),
             .expect_etag = row.etag,
             .epoch = epoch,
             .write_id = row.write_id,
-            .stored_at = row.has_state ? row.stored_at : kept_until,
+            .stored_at = row.has_fields() ? row.stored_at : RowTime(wall_time(grain)),
             .revision = row.revision,
             .next_reminder = row.next_reminder,
             .erase = !row.has_state,
@@ -107,6 +102,7 @@ PolledTask<CommitResult> settle_row(GrainContext const& grain, Handover& handove
     std::uint8_t const kind_unless_stored = handover.verdict.kind;
     Store& store = grain.storage().store();
     StoreRetry retry(grain, StoreAccess::write);
+    std::optional<std::uint64_t> former_id; // of the write on which the grain's state rests
     for (std::optional<std::uint64_t> refused_etag;;) {
         Completion<LoadResult> reading(grain.cell());
         store.read(row_of(grain), reading.callback());
@@ -114,9 +110,13 @@ PolledTask<CommitResult> settle_row(GrainContext const& grain, Handover& handove
         CommitResult result{found.status, found.row.etag, std::move(found.failure)};
         if (std::uint64_t const etag = found.row.etag; found.status == StoreStatus::done) {
             bool const is_stored = found.row.write_id == write.write_id;
-            if (refused_etag == etag || (etag != 0 && found.row.epoch != write.epoch)) {
+            former_id = etag == write.expect_etag ? found.row.write_id : former_id;
+            if (refused_etag == etag || (etag != 0 && found.row.epoch != write.epoch) ||
+                (!is_stored && former_id != found.row.write_id)) {
                 co_return CommitResult{
-                    StoreStatus::unknown, 0, {"another process has taken the row over", true}};
+                    StoreStatus::unknown,
+                    0,
+                    {"another process has taken the row over or written it", true}};
             }
             handover.verdict.kind = kind_unless_stored;
             if (is_stored && !grain.runtime().should_inject(bugs::settling_always_undoes)) {
