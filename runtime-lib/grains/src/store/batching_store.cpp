@@ -129,13 +129,11 @@ void BatchingStore::report(Requests requests) const
     LockGuard const guard(report_lock_);
     for (Request& request : requests) {
         if (request.commit_result.status == StoreStatus::conflict) {
-            char const* const cause =
-                request.write.guests
-                    ? "a participant of a transaction has given up waiting, or has a new owner"
-                    : "another process has written a grain that is active here, or the store has "
-                      "lost writes";
-            request.commit_result.failure = {.text = fmt::format("store '{}': {}.", name_, cause),
-                                             .is_row_specific = true};
+            request.commit_result.failure = {
+                .text = fmt::format("store '{}': another process has written a grain that is "
+                                    "active here, or the store has lost writes.",
+                                    name_),
+                .is_row_specific = true};
         }
         if (request.loaded) {
             request.loaded(std::move(request.load_result));

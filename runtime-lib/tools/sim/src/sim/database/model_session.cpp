@@ -396,11 +396,7 @@ void ModelSession::commit(StoreWrite write, Committed done)
         rows.commit(applied, [&](CommitResult result) {
             model_.refused_duplicates += result.status == StoreStatus::duplicate ? 1 : 0;
             if (result.status == StoreStatus::conflict) {
-                result.failure = {
-                    write.guests
-                        ? "a participant of a transaction has given up waiting, or has a new owner."
-                        : "another process has written a grain that is active here.",
-                    true};
+                result.failure = {"another process has written a grain that is active here.", true};
             }
             auto const on_row = [&](StoreWrite const& one) {
                 if (result.status == StoreStatus::done) {
