@@ -1,6 +1,7 @@
 // Tests that a failure reaches the client as what it is, and the operator through the log and the
 // metrics.
 
+#include "api/failure.hpp"
 #include "site.hpp"
 
 namespace api_test {
@@ -18,6 +19,21 @@ TEST_CASE("a grain that cannot be activated is reported as such", "[api]")
     room_counts.activation_panics = false;
     site.pass(seconds(30));
     CHECK(site.act("ann", "", 1, sequence(1)) == "200 1");
+}
+
+TEST_CASE("the failure for a value that is taken names its field", "[api]")
+{
+    using namespace janus::detail;
+    ApiReply reply;
+    reply.outcome = ApiOutcome::replied;
+    reply.reply = TurnOutcome::refused({janus::AskError::UniqueViolation{String("name")}});
+    try {
+        value_in(reply, ApiCase{});
+        FAIL("the reply has no value");
+    } catch (ApiFailure const& failure) {
+        CHECK(failure.message.contains("`name`"));
+        CHECK(failure.fields == String(R"({"field":"name"})"));
+    }
 }
 
 TEST_CASE("a damaged state is not reported as an outage", "[api]")

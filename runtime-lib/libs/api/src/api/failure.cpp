@@ -59,9 +59,12 @@ String fields_of_error(AskError const& error, ApiCase const& api_case)
 ApiFailure failure_of_handler(AskError const& error, ApiCase const& api_case)
 {
     bool const is_view = api_case.read != nullptr;
-    if (holds<AskError::Failed>(error) || holds<AskError::Unhandled>(error) ||
-        refused_field(error) != nullptr) {
-        return {409, error.name(), "the grain has refused the message",
+    String const* const field = refused_field(error);
+    if (holds<AskError::Failed>(error) || holds<AskError::Unhandled>(error) || field != nullptr) {
+        return {409, error.name(),
+                field != nullptr
+                    ? fmt::format("a unique index has refused the value of `{}`", field->view())
+                    : "the grain has refused the message",
                 error.maybe_executed() && !is_view, fields_of_error(error, api_case)};
     }
     if (is_view ? error.is_refusal() : !error.maybe_executed()) {
