@@ -44,6 +44,7 @@ new.drain()
 expect_equal(fetch(f"{old.url}/items/cat").count("sword"), 2)
 expect_equal(fetch(f"{old.url}/cart/ann").count("sword"), 1)
 expect(fetch(f"{old.url}/pass/dan").startswith("Err("), "the old version has posted an item")
+expect(fetch(f"{old.url}/share/dan/bob").startswith("Err("), "the old version has posted a copy")
 expect_equal(fetch(f"{old.url}/host/cat"), "old")
 
 # The old node hands its active and inactive grains over as soon as a new node serves again.

@@ -2,6 +2,8 @@
 
 #include "semantics/program/value_parts.hpp"
 
+#include <bit>
+
 #include <fmt/format.h>
 
 namespace janus::semantics {
@@ -251,6 +253,26 @@ bool may_hold_reply(TypeRef type)
     };
     return ContainmentSearch(is_candidate, /*skips_protocols=*/true)
         .finds(type, /*is_declared=*/false);
+}
+
+bool is_zero_literal(Expr const& node)
+{
+    switch (node.kind) {
+    case ExprKind::integer:
+    case ExprKind::boolean:
+        return as<Integer>(node).low == 0 && as<Integer>(node).high == 0;
+    case ExprKind::floating:
+        return std::bit_cast<std::uint64_t>(as<Floating>(node).value) == 0;
+    case ExprKind::string:
+    case ExprKind::bytes:
+        return as<Text>(node).value.empty();
+    case ExprKind::list:
+        return as<Many>(node).elements.empty();
+    case ExprKind::map:
+        return as<MapLiteral>(node).entries.empty();
+    default:
+        return node.kind == ExprKind::none;
+    }
 }
 
 } // namespace janus::semantics

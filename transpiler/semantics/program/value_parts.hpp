@@ -69,4 +69,7 @@ bool holds_reply(TypeRef type);
 /// also can.
 bool may_hold_reply(TypeRef type);
 
+/// Returns whether the node is `0`, `false`, `null`, or an empty string or collection.
+bool is_zero_literal(Expr const& node);
+
 } // namespace janus::semantics

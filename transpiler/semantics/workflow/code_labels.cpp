@@ -453,26 +453,6 @@ Digest label_of(Pattern const* pattern, std::vector<Expr*>& values, std::vector<
     return label;
 }
 
-bool is_zero_literal(Expr const& node)
-{
-    switch (node.kind) {
-    case ExprKind::integer:
-    case ExprKind::boolean:
-        return as<Integer>(node).low == 0 && as<Integer>(node).high == 0;
-    case ExprKind::floating:
-        return std::bit_cast<std::uint64_t>(as<Floating>(node).value) == 0;
-    case ExprKind::string:
-    case ExprKind::bytes:
-        return as<Text>(node).value.empty();
-    case ExprKind::list:
-        return as<Many>(node).elements.empty();
-    case ExprKind::map:
-        return as<MapLiteral>(node).entries.empty();
-    default:
-        return node.kind == ExprKind::none;
-    }
-}
-
 std::vector<Field const*> constructed_fields(Expr const& node)
 {
     std::vector<Field const*> found;

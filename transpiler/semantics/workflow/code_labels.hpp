@@ -83,9 +83,6 @@ Digest label_of_widening(TypeRef from, TypeRef to);
 /// Appends the literals of the pattern to `values`, and the locals that it binds to `locals`.
 Digest label_of(Pattern const* pattern, std::vector<Expr*>& values, std::vector<Local*>& locals);
 
-/// Returns whether the node is `0`, `false`, `null`, or an empty string or collection.
-bool is_zero_literal(Expr const& node);
-
 /// Returns the fields for which a node that constructs a struct or a case has operands, in the
 /// order of the operands. Returns nothing for any other node.
 std::vector<Field const*> constructed_fields(Expr const& node);

@@ -76,6 +76,8 @@ public:
     virtual void ended(Phase phase, ExitReason const& reason) = 0;
     // Returns the buffer that holds a turn's messages and replies back until its commit.
     virtual EffectBuffer* effects() = 0;
+    /// Implements the function `note_outgoing`.
+    virtual void note_outgoing(Envelope& message) = 0;
     /// Returns the queue for the effects of the tasks of the grain, which must be active.
     virtual std::shared_ptr<TaskEffectQueue> task_effect_queue() = 0;
     // Returns this object for the layers that know grains; see `activation_of`.
@@ -87,5 +89,9 @@ protected:
     Activation() = default;
     virtual ~Activation() = default;
 };
+
+/// Shows the running grain, if any, a message of the program that does not enter the grain's
+/// EffectBuffer as it is, such as a post or a publication. The grain may then refuse its turn.
+void note_outgoing(Envelope& message);
 
 } // namespace janus::detail

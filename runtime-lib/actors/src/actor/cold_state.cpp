@@ -8,6 +8,7 @@
 #include <janus/detail/message/fair_turn.hpp>
 #include <janus/values/panic.hpp>
 
+#include "actor/activation.hpp"
 #include "actor/turn.hpp"
 #include "message/runtime.hpp"
 #include "scheduler/this_thread.hpp"
@@ -24,6 +25,14 @@ void end_tasks_and_calls(ColdState& cold_state) noexcept
         loose->abandon();
     }
     cold_state.recursive_calls.destroy_all();
+}
+
+void note_outgoing(Envelope& message)
+{
+    Cell const* const cell = this_thread().cell;
+    if (cell != nullptr && cell->cold_state != nullptr && cell->cold_state->grain != nullptr) {
+        cell->cold_state->grain->note_outgoing(message);
+    }
 }
 
 void share_variables(Cell& cell)

@@ -12,6 +12,7 @@
 
 #include <fmt/format.h>
 
+#include "actor/activation.hpp"
 #include "actor/cold_state.hpp"
 #include "message/dead_letter.hpp"
 #include "message/effect_buffer.hpp"
@@ -185,6 +186,7 @@ void bind_message_to_incarnation(Cell& cell, Envelope& envelope)
 DelayedSend* send_later(Duration time, Address to, Envelope* envelope)
 {
     auto* const sending = new DelayedSend(to, envelope);
+    note_outgoing(*envelope);
     add_to_history(
         current_cell(), [&] { return fmt::format("sets a timer of {} ms", time.millis()); },
         envelope);

@@ -131,6 +131,13 @@ public:
             }
         }
     }
+    /// Calls `visit(envelope, slot)` for each effect. One of the two pointers is null.
+    template <class Visit> void for_each_effect(Visit visit) const
+    {
+        for (Effect const& effect : effects_) {
+            visit(effect.envelope, effect.reply);
+        }
+    }
     // Holds back a reply that is already stored in the slot, and keeps the slot alive.
     void hold_reply(ReplySlot& slot) { hold_slot(slot, /*is_sending=*/false); }
     /// Works like `hold_reply` for an AfterCommit that sends a message, such as a publication. It

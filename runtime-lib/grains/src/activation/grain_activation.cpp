@@ -20,6 +20,7 @@
 #include "actor/lifecycle.hpp"
 #include "commit/grain_metrics.hpp"
 #include "commit/grain_session.hpp"
+#include "commit/outgoing_check.hpp"
 #include "message/call_chain.hpp"
 #include "message/mailbox/inbox_level.hpp"
 #include "message/mailbox/receiving.hpp"
@@ -512,6 +513,13 @@ void GrainActivation::leave()
 EffectBuffer* GrainActivation::effects()
 {
     return incarnation_ ? &incarnation_->committer().effects() : nullptr;
+}
+
+void GrainActivation::note_outgoing(Envelope& message)
+{
+    if (incarnation_ && incarnation_->committer().outgoing_check() != nullptr) [[unlikely]] {
+        incarnation_->committer().outgoing_check()->add_message(message);
+    }
 }
 
 std::shared_ptr<TaskEffectQueue> GrainActivation::task_effect_queue()

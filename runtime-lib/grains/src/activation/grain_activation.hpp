@@ -103,6 +103,7 @@ public:
     bool repeats_turn() const override;
     void ended(Phase phase, ExitReason const& reason) override;
     EffectBuffer* effects() override;
+    void note_outgoing(Envelope& message) override;
     std::shared_ptr<TaskEffectQueue> task_effect_queue() override;
     GrainActivation& grain_activation() noexcept override { return *this; }
     bool ends_unnoticed(ExitReason const& reason) const override;

@@ -157,6 +157,7 @@ void Incarnation::restore_parts(StoreRow const& row)
             grain_.route()->note_session_layout(session->kept_layout());
         }
     }
+    committer_.on_restore();
     for (PartKind const* const kind : part_kinds()) {
         if (kind->is_needed_for(state_, row)) {
             kind->ensure(grain_);

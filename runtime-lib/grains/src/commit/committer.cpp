@@ -17,6 +17,7 @@
 #include "codec/encoded_fields.hpp"
 #include "commit/grain_bugs.hpp"
 #include "commit/grain_session.hpp"
+#include "commit/outgoing_check.hpp"
 #include "message/effect_buffer.hpp"
 #include "message/observation/log.hpp"
 #include "message/observation/request_trace.hpp"
@@ -304,6 +305,9 @@ void Committer::save_now()
     if (!is_atomic()) { // an undo must not drop what older tasks have sent
         take_task_effects();
     }
+    if (outgoing_check_) [[unlikely]] {
+        outgoing_check_->verify(is_handling_message());
+    }
     if (try_commit(Moment::mid_turn, Save::all_changes)) {
         has_committed_mid_turn_ = true;
     }
@@ -325,6 +329,9 @@ void Committer::settle_wait(bool is_independent)
         WaitAction const action = prepare_wait(is_independent);
         if (action == WaitAction::hold) {
             return;
+        }
+        if (outgoing_check_) [[unlikely]] {
+            outgoing_check_->verify(action != WaitAction::release && is_handling_message());
         }
         Save const save = action == WaitAction::commit_all ? Save::all_changes : Save::erasure_only;
         bool const has_begun = action != WaitAction::release && try_commit(Moment::mid_turn, save);
@@ -459,6 +466,9 @@ void Committer::undo_turn(AskError const& reason)
         undo_check_->after_undo();
     }
     effects_.drop(reason);
+    if (outgoing_check_) {
+        outgoing_check_->clear();
+    }
     if (tasks_) {
         tasks_->undo_atomic_turn(reason);
     }
@@ -504,6 +514,9 @@ void Committer::end_message(Moment moment)
         return;
     }
     finish_message();
+    if (outgoing_check_) [[unlikely]] {
+        outgoing_check_->end_message();
+    }
     if (grain_.type().persist != Persist::never || session_ != nullptr) {
         try_commit(moment, take_due_save(moment));
     }
@@ -704,11 +717,22 @@ void Committer::collect()
 
 // -- Outside of turns
 
+void Committer::on_restore()
+{
+    if (state_.unknown.limits_changes() ||
+        (session_ != nullptr && session_->unknown().limits_changes())) [[unlikely]] {
+        outgoing_check_ = std::make_unique<OutgoingCheck>(grain_, state_, session_, effects_);
+    }
+}
+
 void Committer::end_activation()
 {
     take_task_effects();
     if (effects_.empty()) {
         return;
+    }
+    if (outgoing_check_) [[unlikely]] {
+        outgoing_check_->verify();
     }
     note_values_seen();
     bool const must_write = grain_.type().persist == Persist::turn &&

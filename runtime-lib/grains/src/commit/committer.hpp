@@ -17,6 +17,7 @@
 namespace janus::detail {
 
 class GrainSession;
+class OutgoingCheck;
 class TaskEffectQueue;
 class UndoCheck;
 
@@ -131,6 +132,8 @@ public:
 
     // -- Outside of turns
 
+    /// Reports that the state and the session have been decoded.
+    void on_restore();
     /// Ends the hooks of an activation. Their effects leave at once if there is nothing to commit,
     /// and otherwise wait for the commit that precedes the first message.
     void end_activation();
@@ -168,6 +171,8 @@ public:
     /// Returns null unless the grain has session fields.
     GrainSession* session() const { return session_; }
     Expiry& expiry() { return expiry_; }
+    /// Returns null unless values in the loaded state or session have unknown fields.
+    OutgoingCheck* outgoing_check() const { return outgoing_check_.get(); }
 
 private:
     struct PooledTimer : Pooled, Timer {};
@@ -202,6 +207,7 @@ private:
     EffectBuffer effects_;
     std::unique_ptr<AtomicEffects> atomic_effects_; // null until the first atomic turn
     std::unique_ptr<UndoCheck> undo_check_;
+    std::unique_ptr<OutgoingCheck> outgoing_check_;
     std::shared_ptr<CommitQueue> queue_;
     std::shared_ptr<std::vector<GuestWrite>> guests_; // of the next commit, or null
     // With `@persist(.interval(…))`, this exists from the first message or change after a save.

@@ -115,6 +115,8 @@ public:
     std::string const& written() const { return written_; }
     /// Returns the layout of a session that another version has written, or an empty string.
     std::string const& kept_layout() const { return kept_layout_; }
+    /// Returns the unknown fields as of the last call of `encoded`.
+    UnknownFieldKeeper const& unknown() const { return unknown_; }
 
 private:
     class LocalReplica;

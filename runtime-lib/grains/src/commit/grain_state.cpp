@@ -277,17 +277,6 @@ std::string describe_variable(StateTypes const* types, std::uint32_t tag)
     return "the state";
 }
 
-void follow_own_fields(GrainState& state, std::string_view own)
-{
-    StateWriter outgoing;
-    for (auto const& field : state.hidden) {
-        if (state.unknown.limits_changes() && field->is_outgoing()) {
-            field->write(outgoing);
-        }
-    }
-    follow_or_refuse(state.unknown, own, state.types, outgoing.bytes());
-}
-
 } // namespace
 
 UnknownFieldKeeper make_keeper(UnknownFields read, std::string known, StateTypes const* types)
@@ -298,15 +287,19 @@ UnknownFieldKeeper make_keeper(UnknownFields read, std::string known, StateTypes
     return {std::move(read), std::move(known), types->in_place};
 }
 
-void follow_or_refuse(UnknownFieldKeeper& keeper, std::string_view known, StateTypes const* types,
-                      std::string_view outgoing)
+void refuse_for_unknown_fields(StateTypes const* types, std::uint32_t tag, std::string_view action)
 {
-    if (auto const tag = keeper.follow(known, outgoing)) {
-        std::string const message =
-            fmt::format("{} {}, so this version cannot change, replace or move that value. The "
-                        "change was not stored. Declare those fields, or drop them in a `migrate`",
-                        describe_variable(types, *tag), refused_change_reason);
-        throw EscapedError(Error("StorageFailed", String(message)));
+    std::string const message =
+        fmt::format("{} {}, so this version cannot {}. Nothing of that was stored or sent. Declare "
+                    "those fields, or drop them in a `migrate`",
+                    describe_variable(types, tag), refused_change_reason, action);
+    throw EscapedError(Error("StorageFailed", String(message)));
+}
+
+void follow_or_refuse(UnknownFieldKeeper& keeper, std::string_view known, StateTypes const* types)
+{
+    if (auto const tag = keeper.follow(known)) {
+        refuse_for_unknown_fields(types, *tag, "change, replace or move that value");
     }
 }
 
@@ -340,7 +333,7 @@ std::string GrainState::encode(Bookkeeping bookkeeping)
     }
     std::string bytes = writer.take();
     std::string_view const own = std::string_view(bytes).substr(own_begin, own_end - own_begin);
-    follow_own_fields(*this, own);
+    follow_or_refuse(unknown, own, types);
     bytes.replace(own_begin, own.size(), with_unknown_fields(own, unknown.fields()));
     return bytes;
 }
@@ -350,7 +343,7 @@ UnknownFields const& GrainState::unknown_fields()
     if (unknown.limits_changes()) {
         StateWriter writer;
         object->encode(writer);
-        follow_own_fields(*this, writer.bytes());
+        follow_or_refuse(unknown, writer.bytes(), types);
     }
     return unknown.fields();
 }

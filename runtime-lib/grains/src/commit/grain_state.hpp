@@ -125,8 +125,6 @@ public:
     virtual bool needs_cleanup() const { return false; }
     /// Returns about how many bytes the encoding has at least, without encoding the field.
     virtual std::size_t min_bytes() const { return 0; }
-    /// Returns true if the field holds messages and replies that other grains have yet to get.
-    virtual bool is_outgoing() const { return false; }
 
     /// These two add nothing to the encoding while the field is empty.
     virtual void write(StateWriter& writer) const = 0;
@@ -375,7 +373,7 @@ private:
     std::unique_ptr<Erasure> erased_;
 };
 
-/// This text is part of the message of each error that `follow_or_refuse` throws.
+/// This text is part of the message of each error that `refuse_for_unknown_fields` throws.
 inline constexpr std::string_view refused_change_reason =
     "holds a value with fields that only another version of the program knows";
 
@@ -383,9 +381,12 @@ inline constexpr std::string_view refused_change_reason =
 /// grain without a schema.
 UnknownFieldKeeper make_keeper(UnknownFields read, std::string known, StateTypes const* types);
 
+/// Throws a `StorageFailed` that names the variable with this tag, and the refused action.
+[[noreturn]] void refuse_for_unknown_fields(StateTypes const* types, std::uint32_t tag,
+                                            std::string_view action);
+
 /// Calls `keeper.follow`, and throws `StorageFailed` if that refuses the change.
-void follow_or_refuse(UnknownFieldKeeper& keeper, std::string_view known, StateTypes const* types,
-                      std::string_view outgoing = {});
+void follow_or_refuse(UnknownFieldKeeper& keeper, std::string_view known, StateTypes const* types);
 
 /// A StateObserver is notified of what grains load and commit, so that tests can check that nothing
 /// is left out. A real run has none. It is called in the turn of the grain concerned.

@@ -314,7 +314,6 @@ public:
     bool has_pending_work() const override { return !stored_.outbox.is_empty(); }
     std::int64_t due_time() const override { return stored_.next_activation(0); }
     bool needs_cleanup() const override { return has_stored_outcome_; }
-    bool is_outgoing() const override { return true; }
     void write(StateWriter& writer) const override;
     void show(StateParts& parts) const override;
     void note_written() override;

@@ -177,7 +177,8 @@ struct LayoutParser {
                 stored_name,
                 is_value ? written.at(1).as_int64() : 0,
                 has_flag(written, "default"),
-                has_flag(written, "secret")};
+                has_flag(written, "secret"),
+                has_flag(written, "nonzero")};
     }
 
     // Returns a type's name for messages, which is close to Janus syntax.

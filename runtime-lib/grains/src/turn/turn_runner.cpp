@@ -13,6 +13,7 @@
 #include "commit/grain_bugs.hpp"
 #include "commit/outgoing_check.hpp"
 #include "delivery/stored_message.hpp"
+#include "message/call_chain.hpp"
 #include "message/mailbox/receiving.hpp"
 #include "message/observation/request_trace.hpp"
 #include "message/observation/simulation_observer.hpp"

@@ -192,8 +192,8 @@ struct RollbackLimits {
             if (one.reverse == ReadEffect::skips) {
                 found.push_back({false, one.place,
                                  "the old version keeps it, but cannot change, replace or move a "
-                                 "value that has it. The grain stays on new nodes while one "
-                                 "serves; on an old node it sends copies without the field",
+                                 "value that has it, nor pass one on in which it is set. The grain "
+                                 "stays on new nodes while one serves",
                                  is_listed_in("edited") ? expected : possible});
             }
         }

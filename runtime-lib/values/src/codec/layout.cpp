@@ -80,15 +80,17 @@ private:
             return {Layout::Member{0, id_of(own.member(0), other)}};
         }
         std::vector<Layout::Member> members;
-        auto const add = [&](std::uint32_t tag) {
-            members.push_back({tag, id_of(own.member(tag), other.member(tag))});
+        auto const add = [&](Layout::Member const& member) {
+            members.push_back({.tag = member.tag,
+                               .type = id_of(own.member(member.tag), other.member(member.tag)),
+                               .has_nonzero_default = member.has_nonzero_default});
         };
         for (Layout::Member const& member : own.members()) {
-            add(member.tag);
+            add(member);
         }
         for (Layout::Member const& member : other.members()) {
             if (!own.has_member(member.tag)) {
-                add(member.tag);
+                add(member);
             }
         }
         return members;
@@ -179,6 +181,7 @@ Layout::Id Layout::add_copy(Layout const& other)
 }
 
 // All numbers are varints:  layout = root node*;  node = form count (tag id)*
+// Bit 32 of a tag is `has_nonzero_default`.
 std::string Layout::encoded(EnumCases cases) const
 {
     std::string bytes;
@@ -189,7 +192,7 @@ std::string Layout::encoded(EnumCases cases) const
         append_varint(bytes, static_cast<unsigned>(node.form));
         append_varint(bytes, count);
         for (Member const& member : std::span(node.members).first(count)) {
-            append_varint(bytes, member.tag);
+            append_varint(bytes, std::uint64_t{member.has_nonzero_default} << 32 | member.tag);
             append_varint(bytes, member.type);
         }
     }
@@ -221,8 +224,10 @@ std::optional<Layout> Layout::decode(std::string_view bytes)
         }
         std::vector<Member>& members = layout.members_of(layout.add(static_cast<LayoutForm>(form)));
         for (u128 count = from.varint(); count > 0 && !from.failed(); --count) {
-            auto const tag = static_cast<std::uint32_t>(from.varint());
-            members.push_back({tag, read_id()});
+            u128 const tag = from.varint();
+            members.push_back({.tag = static_cast<std::uint32_t>(tag),
+                               .type = read_id(),
+                               .has_nonzero_default = (tag >> 32 & 1) != 0});
         }
     }
     if (from.failed() || max_id >= first_node + layout.nodes.size()) {

@@ -67,7 +67,8 @@ constexpr bool is_enum_or_flags(LayoutForm form)
     return form == LayoutForm::enumeration || form == LayoutForm::flags;
 }
 
-/// A graph of types, which may have cycles. Only the forms, tags and ids are encoded.
+/// A graph of types, which may have cycles. Only the forms, tags, ids and `has_nonzero_default` are
+/// encoded.
 struct Layout {
     /// The form itself if that has no members, and otherwise `first_node` plus a node's position.
     using Id = std::uint32_t;
@@ -81,6 +82,8 @@ struct Layout {
         std::int64_t number = 0;      ///< The value of a case of an enum or flags.
         bool has_default = false;
         bool is_secret = false;
+        /// The field of a struct or a case declares a default that may not be zero or empty.
+        bool has_nonzero_default = false;
         std::vector<std::string> wire_names = {}; ///< The present and former names of a protocol.
     };
     struct Node {

@@ -10,6 +10,7 @@
 #include <janus/values/hash.hpp>
 
 #include "codec/encoded_fields.hpp"
+#include "codec/layout.hpp"
 
 namespace janus {
 
@@ -65,48 +66,24 @@ void append_with_unknown_fields(std::string& out, EncodedPart const& part,
     }
 }
 
-// What the encodings of all values of one struct or case have in common.
-struct RecordSignature {
-    std::string_view case_tag; // empty for a struct
-    std::vector<std::uint32_t> tags;
-
-    friend auto operator<=>(RecordSignature const&, RecordSignature const&) = default;
-
-    bool matches(std::string_view content) const
-    {
-        if (!content.starts_with(case_tag)) {
+bool has_signature(std::string_view content, RecordSignature const& signature)
+{
+    if (!content.starts_with(signature.case_tag)) {
+        return false;
+    }
+    FieldCursor fields(content.substr(signature.case_tag.size()));
+    for (std::uint32_t const tag : signature.tags) {
+        if (auto const field = fields.next(); !field || field->tag != tag) {
             return false;
         }
-        FieldCursor fields(content.substr(case_tag.size()));
-        for (std::uint32_t const tag : tags) {
-            if (auto const field = fields.next(); !field || field->tag != tag) {
-                return false;
-            }
-        }
-        return fields.rest().empty();
     }
-
-    // Returns the fields of each such value in a state. It tries every position, because a grain
-    // may have no schema. Other bytes that look the same can only cause a needless refusal.
-    std::vector<std::string_view> find_values(std::string_view state) const
-    {
-        std::vector<std::string_view> values;
-        for (; !state.empty(); state.remove_prefix(1)) {
-            ByteCursor from(state);
-            if (std::string_view const content = from.counted();
-                !from.failed() && matches(content)) {
-                values.push_back(content.substr(case_tag.size()));
-            }
-        }
-        return values;
-    }
-};
+    return fields.rest().empty();
+}
 
 // Finds the places of the unknown fields after one change of a state.
 class StateChange {
 public:
-    UnknownFields run(UnknownFields const& unknown, std::string_view before, std::string_view after,
-                      std::string_view outgoing)
+    UnknownFields run(UnknownFields const& unknown, std::string_view before, std::string_view after)
     {
         UnknownFields result;
         result.bytes = unknown.bytes;
@@ -115,7 +92,7 @@ public:
             follow_field(tag, inner, before, after, result);
         }
         if (!refused) {
-            check_removals(before, after, outgoing);
+            check_removals(before, after);
         }
         return result;
     }
@@ -177,11 +154,7 @@ private:
         } else if (after || (case_tag.empty() && before.empty())) {
             refused = variable_; // An empty struct cannot be searched for, so it may have moved.
         } else {
-            RecordSignature signature{case_tag, {}};
-            for (FieldCursor fields(before); auto const field = fields.next();) {
-                signature.tags.push_back(field->tag);
-            }
-            Removals& removals = removals_[signature];
+            Removals& removals = removals_[RecordSignature(case_tag, before)];
             removals.variable = variable_;
             ++removals.counts[before];
         }
@@ -280,14 +253,9 @@ private:
     }
 
     // A value that is gone may have been edited or moved, unless no value of its type is new.
-    void check_removals(std::string_view before, std::string_view after, std::string_view outgoing)
+    void check_removals(std::string_view before, std::string_view after)
     {
         for (auto& [signature, removals] : removals_) {
-            for (std::string_view const value : signature.find_values(outgoing)) {
-                if (removals.counts.contains(value)) {
-                    refused = removals.variable;
-                }
-            }
             for (std::string_view const value : signature.find_values(before)) {
                 --removals.counts[value];
             }
@@ -312,7 +280,82 @@ void mark_in_place(UnknownFields& unknown, std::span<std::uint32_t const> path)
     }
 }
 
+// A layout shows only whether a default is zero or empty. Several structs may have a field with
+// this tag, and all of them must then agree.
+bool has_its_default(EncodedPart const& field, Layout const& layout)
+{
+    auto const is_zero = [&](LayoutType type) {
+        if (type.form() == LayoutForm::option) {
+            return static_cast<WireKind>(field.bytes.front() & 7) == WireKind::null;
+        }
+        return type.is_sequence()
+                   ? encoded_elements(field.content.value_or("")).empty()
+                   : field.bytes.find_first_not_of('\0', field.head.size()) == std::string::npos;
+    };
+    bool is_listed = false;
+    for (Layout::Node const& node : layout.nodes) {
+        auto const member = std::ranges::find(node.members, field.tag, &Layout::Member::tag);
+        if (member != node.members.end()) {
+            if (member->has_nonzero_default || !is_zero({layout, member->type})) {
+                return false;
+            }
+            is_listed = true;
+        }
+    }
+    return is_listed;
+}
+
+// Implements `list_values` for one top-level field.
+struct ValueLister {
+    void add(UnknownFields const& unknown, std::string_view content, std::string_view case_tag = {})
+    {
+        if (unknown.form == UnknownFields::Form::sum) {
+            std::string_view const head = leading_varint(content);
+            return add(unknown.nested.begin()->second, content.substr(head.size()), head);
+        }
+        for (FieldCursor fields(unknown.bytes); auto const field = fields.next();) {
+            if (!has_its_default(*field, layout)) {
+                values[{variable, RecordSignature(case_tag, content)}].emplace(
+                    unknown.form == UnknownFields::Form::in_place_record ? "" : content);
+                break;
+            }
+        }
+        for (auto const& [tag, inner] : unknown.nested) {
+            add(inner, find_encoded_field(content, tag).content.value_or(""));
+        }
+        auto const elements = encoded_elements(unknown.elements.empty() ? "" : content);
+        for (std::size_t at = 0; at < std::min(elements.size(), unknown.elements.size()); ++at) {
+            add(unknown.elements[at], elements[at].content.value_or(""));
+        }
+    }
+
+    IncompleteValues& values;
+    Layout const& layout;
+    std::uint32_t variable;
+};
+
 } // namespace
+
+RecordSignature::RecordSignature(std::string_view its_case_tag, std::string_view fields)
+    : case_tag(its_case_tag)
+{
+    for (FieldCursor from(fields); auto const field = from.next();) {
+        tags.push_back(field->tag);
+    }
+}
+
+std::vector<std::string_view> RecordSignature::find_values(std::string_view bytes) const
+{
+    std::vector<std::string_view> values;
+    for (; !bytes.empty(); bytes.remove_prefix(1)) {
+        ByteCursor from(bytes);
+        if (std::string_view const content = from.counted();
+            !from.failed() && has_signature(content, *this)) {
+            values.push_back(content.substr(case_tag.size()));
+        }
+    }
+    return values;
+}
 
 UnknownFieldKeeper::UnknownFieldKeeper(UnknownFields read, std::string known,
                                        std::span<std::vector<std::uint32_t> const> in_place)
@@ -327,14 +370,13 @@ UnknownFieldKeeper::UnknownFieldKeeper(UnknownFields read, std::string known,
     }
 }
 
-std::optional<std::uint32_t> UnknownFieldKeeper::follow(std::string_view known,
-                                                        std::string_view outgoing)
+std::optional<std::uint32_t> UnknownFieldKeeper::follow(std::string_view known)
 {
     if (!limits_changes() || known == known_) {
         return std::nullopt;
     }
     StateChange change;
-    UnknownFields moved = change.run(fields_, known_, known, outgoing);
+    UnknownFields moved = change.run(fields_, known_, known);
     if (!change.refused) {
         fields_ = std::move(moved);
         std::string(limits_changes() ? known : "").swap(known_);
@@ -352,6 +394,15 @@ bool UnknownFieldKeeper::forget(std::uint32_t field, std::uint32_t member)
         fields_.nested.erase(found);
     }
     return true;
+}
+
+void UnknownFieldKeeper::list_values(IncompleteValues& values, std::string_view layout) const
+{
+    Layout const decoded = Layout::decode(layout).value_or(Layout());
+    for (auto const& [tag, inner] : fields_.nested) {
+        ValueLister{values, decoded, tag}.add(inner,
+                                              find_encoded_field(known_, tag).content.value_or(""));
+    }
 }
 
 // -- writing the unknown fields back

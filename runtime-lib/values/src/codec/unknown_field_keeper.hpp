@@ -4,7 +4,9 @@
 // refuses a change after which it would have to guess (decision 57). Not thread-safe.
 
 #include <cstdint>
+#include <map>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <vector>
@@ -12,6 +14,24 @@
 #include <janus/detail/codec/unknown_fields.hpp>
 
 namespace janus::detail {
+
+/// What the encodings of all values of one struct or case have in common.
+struct RecordSignature {
+    RecordSignature(std::string_view its_case_tag, std::string_view fields);
+    friend auto operator<=>(RecordSignature const&, RecordSignature const&) = default;
+
+    /// Returns the fields of each such value in `bytes`. It tries every position, because a grain
+    /// may have no schema. Other bytes that look the same can only cause a needless refusal.
+    std::vector<std::string_view> find_values(std::string_view bytes) const;
+
+    std::string case_tag; ///< Is empty for a struct.
+    std::vector<std::uint32_t> tags;
+};
+
+/// The known fields of the values whose copies would lose a field, by the tag of their variable and
+/// by their type. A struct that changes in place is listed as an empty string.
+using IncompleteValues =
+    std::map<std::pair<std::uint32_t, RecordSignature>, std::multiset<std::string, std::less<>>>;
 
 class UnknownFieldKeeper {
 public:
@@ -26,15 +46,16 @@ public:
     bool limits_changes() const { return !fields_.nested.empty(); }
 
     /// Makes `known` the present state. If that change is refused, this returns the tag of a
-    /// top-level field that has caused the refusal, and has no effect. A removed value counts as
-    /// moved if the encoded messages in `outgoing` hold it.
-    [[nodiscard]] std::optional<std::uint32_t> follow(std::string_view known,
-                                                      std::string_view outgoing = {});
+    /// top-level field that has caused the refusal, and has no effect.
+    [[nodiscard]] std::optional<std::uint32_t> follow(std::string_view known);
     /// Drops the unknown fields inside one member of a top-level struct, because its value is gone.
     /// Returns whether there were any.
     bool forget(std::uint32_t field, std::uint32_t member);
     /// Returns the unknown fields of the present state.
     UnknownFields const& fields() const { return fields_; }
+    /// Adds the values of the present state that have an unknown field. A field is ignored if the
+    /// encoded `layout` of the state shows that it has its default.
+    void list_values(IncompleteValues& values, std::string_view layout) const;
 
 private:
     UnknownFields fields_;

@@ -9,6 +9,7 @@
 #include <janus/codec.hpp>
 
 #include "../values/sample_types.hpp"
+#include "codec/layout.hpp"
 #include "codec/unknown_field_keeper.hpp"
 
 using janus::Deque;
@@ -247,6 +248,32 @@ TEST_CASE("elements that look equal keep their unknown fields, or the change is 
     old.lines.remove(0);
     CHECK(loaded<NewList>(stored(old, &kept)).lines ==
           List<NewLine>{blue, {"cup", 1, ""}, {"pot", 2, ""}});
+}
+
+TEST_CASE("a value is incomplete unless the layout shows that its field has the default", "[codec]")
+{
+    using namespace janus::detail;
+    UnknownFieldKeeper kept;
+    (void)loaded<OldList>(stored(NewList{{{"cup", 1, "red"}, {"pot", 2, ""}}}), &kept);
+    auto const listed = [&](std::string const& layout) {
+        IncompleteValues values;
+        kept.list_values(values, layout);
+        REQUIRE(values.size() == 1);
+        return values.begin()->second;
+    };
+    // An older program writes the layout back after merging it with its own.
+    auto const layout_with = [](bool has_nonzero_default) {
+        Layout line;
+        line.root = line.add(LayoutForm::record);
+        Layout const own = line;
+        line.members_of(line.root).push_back({.tag = field_tag("colour"),
+                                              .type = line.add(LayoutForm::string),
+                                              .has_nonzero_default = has_nonzero_default});
+        return merge_layouts(own, Layout::decode(line.encoded()).value()).encoded();
+    };
+    CHECK(listed(layout_with(false)) == IncompleteValues::mapped_type{stored(OldLine{"cup", 1})});
+    CHECK(listed(layout_with(true)).size() == 2);
+    CHECK(listed("").size() == 2);
 }
 
 TEST_CASE("an older program stores what the newer one would have stored, or refuses", "[codec]")

@@ -360,18 +360,20 @@ public:
                              : fmt::format("\n  \"errors\": {},", tagged_array("union", cases));
     }
 
-    template <class Fields> Texts fields(Fields const& all, Bound const& bound)
+    /// `marks_nonzero` is for the fields of a value, which an older version may have to copy.
+    template <class Fields>
+    Texts fields(Fields const& all, Bound const& bound, bool marks_nonzero = false)
     {
         Texts members;
         for (Field const& field : all) {
             if (!field.transient && !is_local_object(field.type)) {
-                members.push_back(member(field, bound));
+                members.push_back(member(field, bound, marks_nonzero));
             }
         }
         return members;
     }
 
-    std::string member(Field const& field, Bound const& bound)
+    std::string member(Field const& field, Bound const& bound, bool marks_nonzero = false)
     {
         Texts parts{type(field.type, bound), key_of(field)};
         if (marks_defaults && field.initial) {
@@ -379,6 +381,9 @@ public:
         }
         if (field.is_secret) {
             parts.push_back(json_string("secret"));
+        }
+        if (marks_nonzero && field.initial && !is_zero_literal(*field.initial)) {
+            parts.push_back(json_string("nonzero"));
         }
         return parts.size() > 2 ? tagged_array(field.name, parts)
                                 : stored_member(field.name, parts[0], field.stored_as);
@@ -510,7 +515,7 @@ private:
         if (!entity.builtin) {
             add_stored_type(entity, entity.fields);
         }
-        return tagged_array("struct", fields(entity.fields, bound));
+        return tagged_array("struct", fields(entity.fields, bound, !entity.builtin));
     }
 
     /// Adds the field that the runtime encodes in some cases of `AskError`.
@@ -519,7 +524,7 @@ private:
         static constexpr std::string_view refusals[] = {
             "ActorDead",     "Restarting",      "Unhandled",     "MailboxFull", "Deadlock",
             "NoCapableNode", "ActiveElsewhere", "StorageFailed", "Overloaded",  "NotReady"};
-        Texts members = fields(one.fields, bound);
+        Texts members = fields(one.fields, bound, !entity.builtin);
         if (entity.builtin && entity.name == "AskError" &&
             std::ranges::count(refusals, one.name) != 0) {
             members.push_back(tagged_array("maybe_executed", {json_string("bool")}));

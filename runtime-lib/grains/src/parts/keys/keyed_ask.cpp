@@ -5,6 +5,7 @@
 #include <janus/keyed_ask.hpp>
 #include <janus/spawn.hpp>
 
+#include "actor/activation.hpp"
 #include "delivery/stored_message.hpp"
 #include "message/call_chain.hpp"
 #include "message/runtime.hpp"
@@ -95,6 +96,7 @@ KeyedCall make_keyed_call(Address grain, Envelope* message, String key)
     if (grain.cell != nullptr && !grain.is_grain()) {
         panic("P004", "only a grain can be asked with a key, because a plain actor stores nothing");
     }
+    note_outgoing(*message);
     return {std::move(key), store_message(*message, SIZE_MAX)};
 }
 

@@ -13,6 +13,7 @@
 #include <janus/group.hpp>
 #include <janus/spawn.hpp>
 
+#include "actor/activation.hpp"
 #include "actor/condition_wait.hpp"
 #include "actor/signals.hpp"
 #include "message/delivery.hpp"
@@ -1113,6 +1114,7 @@ void leave_group(GroupName const& group, Address member)
 Address publish_to_group(GroupName const& group, Envelope* message)
 {
     groups::Sender& out = own_group_service().out;
+    note_outgoing(*message);
     GroupPublish frame{group_id(group), to_publication(message, out.runtime, out.peers)};
     Address const queue = out.queue_for(frame.group);
     if (EffectBuffer* const effects = current().effects) {

@@ -614,6 +614,7 @@ void add_to_outbox(GrainId const& receiver, Envelope* message)
     OwnedEnvelope const owned(message);
     GrainActivation& grain = own_activation();
     std::optional<SpanContext> const span = trace_post(*message, receiver.type);
+    note_outgoing(*message);
     add_stored_post(grain, {receiver, store_post(*message, span ? &*span : nullptr)});
 }
 

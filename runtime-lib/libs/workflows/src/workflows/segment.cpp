@@ -6,6 +6,7 @@
 
 #include "activation/incarnation.hpp"
 #include "actor/failure.hpp"
+#include "commit/outgoing_check.hpp"
 #include "message/observation/request_trace.hpp"
 #include "message/observation/simulation_observer.hpp"
 #include "message/runtime.hpp"
@@ -353,9 +354,14 @@ void Segment::check_result() const
                                 "or holds an enum value without a case"};
         }
     }
-    // This throws if the commit would, because the code has changed a value of a newer version.
+    // This throws if the commit would, because the code has changed or sent a value of a newer
+    // version.
     try {
         state_.unknown_fields();
+        if (auto* const check = grain_.incarnation().committer().outgoing_check();
+            check != nullptr && !is_probe()) {
+            check->verify();
+        }
     } catch (EscapedError const&) {
         throw WorkflowStuck{describe_failure(std::current_exception()).text,
                             StuckCause::refused_change};

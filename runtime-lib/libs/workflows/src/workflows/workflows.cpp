@@ -986,6 +986,7 @@ void enter_call(std::string_view name, GrainId const& receiver, Envelope* messag
     if (stored.bytes.view().size() > max_stored_message_bytes) {
         return segment.workflow().end_step({Error(message_too_large())});
     }
+    note_outgoing(*message);
     segment.workflow().call({receiver, std::move(stored), PostKind::call});
 }
 

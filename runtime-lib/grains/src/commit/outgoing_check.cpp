@@ -1,0 +1,163 @@
+// Encodes what a turn sends, and searches those bytes for the values that have unknown fields.
+
+#include "commit/outgoing_check.hpp"
+
+#include <algorithm>
+#include <iterator>
+
+#include "message/call_chain.hpp"
+#include "message/dead_letter.hpp"
+#include "wire/message_codec.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+// A slot does not know the type of its reply, so this takes the types from the grain's messages.
+struct ReplyTypeCollector final : PartVisitor {
+    void add(WireMessage const& message)
+    {
+        skipped = SkippedDefaults::all;
+        OwnedEnvelope const sample(make_default_message(message));
+        if (sample != nullptr && message.type.form == WireForm::record) {
+            message.type.show(sample->payload(), *this);
+        }
+        for (std::size_t at = 0; sample != nullptr && at < message.type.cases.size(); ++at) {
+            message.type.make(sample->payload(), at, *this);
+        }
+    }
+    void field(std::string_view, void*, WireType const& type) override
+    {
+        if (type.form == WireForm::reply) {
+            ReplySlot* const slot = type.reply->create();
+            types[slot->operations] = type.reply;
+            drop_owner(*slot);
+        }
+    }
+    bool element(void*, WireType const&) override { return true; }
+
+    std::map<ReplyOperations const*, ReplyWireType const*> types;
+};
+
+std::string encode_outgoing(void const* value, WireType const& type)
+{
+    NoReferences references;
+    ValueWriter writer(references);
+    writer.field(wire_field::content, const_cast<void*>(value), type);
+    return writer.take_bytes();
+}
+
+} // namespace
+
+OutgoingCheck::OutgoingCheck(GrainContext const& grain, GrainState& state, GrainSession* session,
+                             EffectBuffer const& effects)
+    : state_(state), session_(session), effects_(effects), values_(list_values())
+{
+    ReplyTypeCollector collector;
+    for (PayloadOperations const* const protocol : protocols_of(*grain.type().kind)) {
+        if (protocol->wire != nullptr && protocol->wire->can_travel()) {
+            collector.add(*protocol->wire);
+        }
+    }
+    reply_types_ = std::move(collector.types);
+}
+
+// The runtime's own requests may carry older messages, which were checked when they were made.
+void OutgoingCheck::add_message(Envelope& message)
+{
+    if (message.operations->wire != nullptr && !message.operations->is_for_runtime) {
+        added_.passed_on += encode_outgoing(message.payload(), message.operations->wire->type);
+    }
+}
+
+void OutgoingCheck::add_reply(std::string_view encoded, bool is_for_grain)
+{
+    (is_for_grain ? added_.passed_on : added_.read) += encoded;
+}
+
+IncompleteValues OutgoingCheck::list_values() const
+{
+    IncompleteValues values;
+    state_.unknown.list_values(values, state_.kept_layout);
+    if (session_ != nullptr) {
+        session_->unknown().list_values(values, session_->kept_layout());
+    }
+    return values;
+}
+
+// Returns nothing for a turn that only reads, which saves encoding the state.
+std::optional<IncompleteValues> OutgoingCheck::current_values()
+{
+    if (values_.empty() || state_.is_untouched()) {
+        return std::nullopt;
+    }
+    state_.unknown_fields(); // this call and the next let the keepers follow the changes
+    if (session_ != nullptr) {
+        session_->encoded();
+    }
+    return list_values();
+}
+
+void OutgoingCheck::verify(std::optional<IncompleteValues> const& current, bool commits_early)
+{
+    if (values_.empty()) {
+        return clear();
+    }
+    effects_.for_each_effect([this](Envelope* message, ReplySlot const* slot) {
+        AskError const* error = nullptr;
+        if (message != nullptr) {
+            add_message(*message);
+        } else if (auto const type = reply_types_.find(slot->operations);
+                   type == reply_types_.end()) {
+            return;
+        } else if (void const* const value = type->second->inspect(*slot, error)) {
+            add_reply(encode_outgoing(value, *type->second->content), is_from_grain(*slot));
+        }
+    });
+    auto const [passed_on, read] = std::exchange(added_, {});
+    for (auto const& [place, values] : values_) {
+        auto const& [variable, signature] = place;
+        for (std::string_view const value : signature.find_values(passed_on)) {
+            if (values.contains(value) || values.contains("")) {
+                refuse_for_unknown_fields(state_.types, variable, "pass that value on");
+            }
+        }
+        IncompleteValues::mapped_type removed;
+        if (current && current->contains(place)) {
+            std::ranges::set_difference(values, current->at(place),
+                                        std::inserter(removed, removed.end()));
+        } else if (current) {
+            removed = values;
+        }
+        if (removed.empty()) {
+            continue;
+        }
+        if (commits_early) {
+            refuse_for_unknown_fields(state_.types, variable,
+                                      "remove that value before an `ask` or a `save()`");
+        }
+        // A value that the state does not hold may be an edited version of a removed one.
+        StateWriter known;
+        state_.object->encode(known);
+        state_.object->encode_session(known);
+        std::vector<std::string_view> kept = signature.find_values(known.bytes());
+        std::ranges::sort(kept);
+        std::string const outgoing = passed_on + read;
+        for (std::string_view const value : signature.find_values(outgoing)) {
+            if (removed.contains(value) || !std::ranges::binary_search(kept, value)) {
+                refuse_for_unknown_fields(state_.types, variable, "move that value out");
+            }
+        }
+    }
+}
+
+void OutgoingCheck::end_message()
+{
+    std::optional<IncompleteValues> current = current_values();
+    verify(current, false);
+    if (current) {
+        values_ = *std::move(current);
+    }
+}
+
+} // namespace janus::detail
