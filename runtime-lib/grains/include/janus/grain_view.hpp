@@ -62,8 +62,6 @@ template <class T> struct ViewList : std::span<T const> {
     constexpr ViewList(Elements const& all) : ViewList(std::data(all), std::size(all))
     {}
 };
-/// Views the columns of a grain type.
-using ViewColumns = ViewList<ViewColumn>;
 
 /// Describes the exposed fields of one grain type.
 struct GrainView {
@@ -71,7 +69,7 @@ struct GrainView {
     std::string_view name;  ///< The name of the SQL view, or empty if the type has only queries.
     std::uint32_t revision; ///< The `@revision` of the grain type.
     /// Lists all parts of the key in their order, and then the exposed fields.
-    ViewColumns columns;
+    ViewList<ViewColumn> columns;
     /// Lists the indexes. No two of them may have the same fields in the same order.
     ViewList<ViewIndex> indexes = {};
 

@@ -3,6 +3,7 @@
 
 #include "store/memory_store.hpp"
 
+#include <algorithm>
 #include <set>
 #include <utility>
 
@@ -10,9 +11,228 @@
 #include "store/member_table.hpp"
 #include "store/purging.hpp"
 #include "store/store_engine.hpp"
-#include "store/view/memory_views.hpp"
+#include "store/view/columns.hpp"
+#include "store/view/view_request.hpp"
 
 namespace janus::detail {
+
+// -- queries and unique indexes, which both scan all rows of a grain type
+
+// A unique index that has been built. Like that of a database, it binds all writers of the type.
+struct UniqueIndex {
+    std::string type;
+    std::string name;
+    IndexFields fields;
+
+    friend bool operator==(UniqueIndex const&, UniqueIndex const&) = default;
+};
+using UniqueIndexes = std::vector<UniqueIndex>;
+
+namespace {
+
+using RowsByKey = std::map<StoreKey, StoreRow>;
+
+std::vector<RowsByKey::value_type const*> rows_with_state(RowsByKey const& rows,
+                                                          std::string_view type)
+{
+    std::vector<RowsByKey::value_type const*> found;
+    for (auto row = rows.lower_bound({std::string(type), {}});
+         row != rows.end() && row->first.type == type; ++row) {
+        if (row->second.has_state) {
+            found.push_back(&*row);
+        }
+    }
+    return found;
+}
+
+// Returns nothing if the row lacks a field or has a null, because such a row never collides.
+std::optional<ColumnValues> unique_value(UniqueIndex const& index, StoreColumns const& columns)
+{
+    std::optional<ColumnValues> values = read_index(index.fields, columns);
+    return values && std::ranges::count(*values, ColumnValue()) == 0 ? values : std::nullopt;
+}
+
+// Returns the name of a unique index in which two rows would share a value after the write and its
+// guests, all of whose rows must exist. Like a database, it refuses a value that another row of the
+// same group is giving up.
+std::optional<std::string> find_violated_index(RowsByKey const& rows,
+                                               UniqueIndexes const& unique_indexes,
+                                               StoreWrite const& write)
+{
+    for (UniqueIndex const& index : unique_indexes) {
+        std::set<ColumnValues> wanted;
+        auto const is_refused = [&](StoreWrite const& one) {
+            auto const value =
+                one.key.type == index.type ? unique_value(index, columns_after(one)) : std::nullopt;
+            // A row that already has the value needs no scan, because no other row can have it.
+            if (!value || value == unique_value(index, rows.at(one.key).columns)) {
+                return false;
+            }
+            return !wanted.insert(*value).second ||
+                   std::ranges::any_of(rows_with_state(rows, index.type), [&](auto const* row) {
+                       return unique_value(index, row->second.columns) == value;
+                   });
+        };
+        if (is_refused(write) ||
+            std::ranges::any_of(guests_of(write), is_refused, &GuestWrite::write)) {
+            return index.name;
+        }
+    }
+    return std::nullopt;
+}
+
+// Has a call operator for each kind of `ViewRequest`.
+struct MemoryView {
+    using Entry = RowsByKey::value_type;
+
+    UniqueIndex unique_index(ViewIndex const& index) const
+    {
+        return {std::string(view.type), query_name(index), fields_of(view, index)};
+    }
+
+    ViewResult operator()(SelectPage const& page) const
+    {
+        // No backfill runs for a store that only one process has, so a check builds its index.
+        if (page.purpose == SelectPage::Purpose::unique_check &&
+            (*this)(BuildUniqueIndex{page.index}).status != StoreStatus::done) {
+            return {.refusal = ViewResult::Refusal::not_ready};
+        }
+        IndexFields const fields = fields_of(view, view.indexes[page.index]);
+        using Position = std::pair<ColumnValue, std::string>;
+        auto const precedes = [&](Position const& a, Position const& b) {
+            return page.descending ? b < a : a < b;
+        };
+        std::map<Position, StoreRow const*, decltype(precedes)> selected(precedes);
+        for (Entry const* const row : rows_with_state(rows, view.type)) {
+            StoreColumns const& columns = row->second.columns;
+            if (columns.indexed == hidden_row) {
+                continue;
+            }
+            std::optional<ColumnValues> const values = read_index(fields, columns);
+            if (!values) {
+                return {.refusal = ViewResult::Refusal::not_ready};
+            }
+            if (page.selects(*values)) {
+                selected.emplace(Position(values->back(), row->first.key), &row->second);
+            }
+        }
+        if (page.purpose == SelectPage::Purpose::count) {
+            return {.status = StoreStatus::done, .count = std::ssize(selected)};
+        }
+        ViewResult result{StoreStatus::done};
+        auto next = page.after ? selected.upper_bound({page.after->value, page.after->key})
+                               : selected.begin();
+        for (; next != selected.end() && result.rows.size() < page.limit; ++next) {
+            StoreRow const& row = *next->second;
+            result.rows.push_back(
+                {next->first.second, row.columns, {row.stored_at, row.next_reminder}});
+        }
+        return result;
+    }
+
+    ViewResult operator()(FindIncomplete const& search) const
+    {
+        std::string const mark = completeness_mark(view);
+        ViewResult result{StoreStatus::done};
+        for (Entry const* const row : rows_with_state(rows, view.type)) {
+            StoreColumns const& columns = row->second.columns;
+            if (result.rows.size() < search.limit && row->first.key > search.after &&
+                (search.lists_failed ? has_failed_backfill(view, columns)
+                                     : lacks_column(columns, mark))) {
+                result.rows.push_back({row->first.key});
+            }
+        }
+        return result;
+    }
+
+    ViewResult operator()(FindBacklogs const& search) const
+    {
+        ViewResult result{StoreStatus::done};
+        for (GrainView const& one : search.views) {
+            if (!MemoryView{rows, unique_indexes, one}(FindIncomplete{{}, 1}).rows.empty()) {
+                result.rows.push_back({std::string(one.type)});
+            }
+        }
+        return result;
+    }
+
+    ViewResult operator()(FillColumns const& fill) const
+    {
+        for (FillColumns::Row const& filled : fill.rows) {
+            auto const row = rows.find({std::string(view.type), filled.key});
+            if (row != rows.end() && row->second.etag == filled.etag &&
+                row->second.write_id == filled.write_id) {
+                if (find_violated_index(rows, unique_indexes,
+                                        {.key = row->first, .columns = filled.columns})) {
+                    return {.refusal = ViewResult::Refusal::duplicate};
+                }
+                row->second.columns = filled.columns;
+            }
+        }
+        return {StoreStatus::done};
+    }
+
+    ViewResult operator()(UpdateSchema update) const
+    {
+        std::erase_if(unique_indexes, [&](UniqueIndex const& built) {
+            auto const is_own = [&](ViewIndex const& index) {
+                return index.is_unique && unique_index(index) == built;
+            };
+            return !update.only_adds && !update.keeps_unique_indexes && built.type == view.type &&
+                   std::ranges::none_of(view.indexes, is_own);
+        });
+        return {StoreStatus::done};
+    }
+
+    ViewResult operator()(BuildUniqueIndex build) const
+    {
+        UniqueIndex index = unique_index(view.indexes[build.index]);
+        if (std::ranges::count(unique_indexes, index) != 0) {
+            return {StoreStatus::done};
+        }
+        std::multimap<ColumnValues, Entry const*> holders;
+        for (Entry const* const row : rows_with_state(rows, view.type)) {
+            StoreColumns const& columns = row->second.columns;
+            if (columns.indexed != hidden_row && !read_index(index.fields, columns)) {
+                return {.refusal = ViewResult::Refusal::not_ready};
+            }
+            if (std::optional<ColumnValues> value = unique_value(index, columns)) {
+                holders.emplace(*std::move(value), row);
+            }
+        }
+        ViewResult duplicates{.refusal = ViewResult::Refusal::duplicate};
+        for (auto const& [value, row] : holders) {
+            if (duplicates.rows.size() < build.max_rows && holders.count(value) > 1) {
+                duplicates.rows.push_back({row->first.key, row->second.columns});
+            }
+        }
+        if (!duplicates.rows.empty()) {
+            return duplicates;
+        }
+        unique_indexes.push_back(std::move(index));
+        return {StoreStatus::done};
+    }
+
+    ViewResult operator()(CopyColumns const& copy) const
+    {
+        ViewResult result{StoreStatus::done};
+        for (GrainView const& one : copy.views) {
+            auto& copied = result.columns_by_view.emplace_back();
+            for (Entry const* const row : rows_with_state(rows, one.type)) {
+                copied.emplace_hint(copied.end(), row->first.key, row->second.columns);
+            }
+        }
+        return result;
+    }
+
+    RowsByKey& rows;
+    UniqueIndexes& unique_indexes;
+    GrainView const& view;
+};
+
+} // namespace
+
+// -- the store
 
 struct MemoryRows::Table {
     static bool is_candidate(StoreRow const& row)
@@ -201,7 +421,8 @@ public:
     }
     void use_view(ViewRequest const& request, ViewUsed done) override
     {
-        done(locked([&] { return run_in_memory(request, rows_, table_->unique_indexes); }));
+        MemoryView const view{rows_, table_->unique_indexes, request.view};
+        done(locked([&] { return std::visit(view, request.operation); }));
     }
     StoreFeatures features() override { return {.views = this, .purging = this}; }
     bool is_shared() const override { return false; }

@@ -109,8 +109,6 @@ public:
                                    std::vector<std::string_view>* skipped = nullptr) const;
 
 private:
-    void read_indexes(json::value const& view);
-
     Schema schema_;
     std::vector<ViewColumn> columns_;
     std::vector<ViewIndex> indexes_;

@@ -72,19 +72,20 @@ std::optional<ColumnValue> column_value_of(ColumnType column, Type declared,
     return held != nullptr ? std::optional<ColumnValue>(held->stored_name) : std::nullopt;
 }
 
+// An index is written as ["unique", "author", "slug"].
+ViewIndex index_of_json(json::value const& words)
+{
+    ViewIndex index{.fields = {}, .is_unique = words.at(0) == "unique"};
+    for (std::size_t at = 1; at < words.as_array().size() && at <= max_index_fields; ++at) {
+        index.fields[at - 1] = words.at(at).as_string();
+    }
+    return index;
+}
+
 ViewColumn const* column_named(GrainView const& view, std::string_view name)
 {
     auto const found = std::ranges::find(view.columns, name, &ViewColumn::name);
     return found == view.columns.end() ? nullptr : &*found;
-}
-
-// Returns whether the rows that old nodes write have the column where an index of `newer` reads it.
-bool is_written_by(GrainView const& older, GrainView const& newer, ViewColumn const& column)
-{
-    ViewColumn const* const earlier = column_named(older, column.name);
-    return earlier != nullptr &&
-           (earlier->role == ColumnRole::key || detail::is_indexed(older, *earlier)) &&
-           detail::indexed_name(older, *earlier) == detail::indexed_name(newer, column);
 }
 
 // Reports what it means that `index` is new or has changed.
@@ -95,14 +96,14 @@ void compare_index(Schema const& before, GrainView const& older, GrainView const
     std::string const place = fmt::format("{}.{}", newer.type, name);
     std::optional<std::size_t> const earlier = detail::find_index(older, name);
     Layout const old_state = before.state();
-    bool is_written = true;
-    bool is_kept = earlier.has_value();
+    bool is_written = true; // Old nodes write all fields where this index reads them.
     bool has_new_field = false;
     for (std::size_t const at : detail::columns_of(newer, index)) {
         ViewColumn const& column = newer.columns[at];
-        is_written = is_written && is_written_by(older, newer, column);
-        is_kept =
-            is_kept && is_written && column_named(older, column.name)->origin == column.origin;
+        ViewColumn const* const old_column = column_named(older, column.name);
+        is_written &= old_column != nullptr && !detail::is_plain(older, *old_column) &&
+                      detail::index_field_of(older, *old_column).written_name ==
+                          detail::index_field_of(newer, column).written_name;
         has_new_field |= column.role == ColumnRole::field && column.stored_as == 0 &&
                          Type(old_state).find_named(column.name) == nullptr;
     }
@@ -111,7 +112,8 @@ void compare_index(Schema const& before, GrainView const& older, GrainView const
                        "is unique, but old nodes do not index its values, so no new node could set "
                        "one until the last old node has left; release this version with `@index` "
                        "in place of `@unique` first"});
-    } else if (!is_kept) {
+    } else if (!earlier || detail::fields_of(older, older.indexes[*earlier]) !=
+                               detail::fields_of(newer, index)) {
         all.push_back({false, place,
                        fmt::format("gets a new index; `by_{}` fails with NotReady until all stored "
                                    "grains are in it",
@@ -133,6 +135,8 @@ SchemaView::SchemaView(Schema schema) : schema_(std::move(schema))
     if (view == nullptr) {
         return;
     }
+    // The list is omitted if it has just one ordinary index for each column that is "indexed".
+    json::value const* const listed = view->as_object().if_contains("indexes");
     for (json::value const& column : view->at("columns").as_array()) {
         auto const number_at = [&](std::size_t at) {
             return at < column.as_array().size() ? column.at(at).to_number<std::uint32_t>() : 0;
@@ -141,32 +145,15 @@ SchemaView::SchemaView(Schema schema) : schema_(std::move(schema))
                             enum_named<ColumnType>(column_types, column.at(1)),
                             column.at(2) == "key" ? ColumnRole::key : ColumnRole::field,
                             number_at(3), number_at(4), number_at(5)});
+        if (listed == nullptr && column.at(2) == "indexed") {
+            indexes_.push_back({.fields = {columns_.back().name}});
+        }
     }
-    read_indexes(*view);
+    if (listed != nullptr) {
+        std::ranges::transform(listed->as_array(), std::back_inserter(indexes_), index_of_json);
+    }
     view_ = {schema_.facts.at("name").as_string(), view->at("name").as_string(),
              static_cast<std::uint32_t>(schema_.revision()), columns_, indexes_};
-}
-
-// An index is written as ["unique", "author", "slug"]. The list is omitted if it has just one
-// ordinary index for each column with the role "indexed".
-void SchemaView::read_indexes(json::value const& view)
-{
-    json::value const* const listed = view.as_object().if_contains("indexes");
-    if (listed == nullptr) {
-        for (json::value const& column : view.at("columns").as_array()) {
-            if (column.at(2) == "indexed") {
-                indexes_.push_back({.fields = {column.at(0).as_string()}});
-            }
-        }
-        return;
-    }
-    for (json::value const& words : listed->as_array()) {
-        ViewIndex& index = indexes_.emplace_back();
-        index.is_unique = words.at(0) == "unique";
-        for (std::size_t at = 1; at < words.as_array().size() && at <= max_index_fields; ++at) {
-            index.fields[at - 1] = words.at(at).as_string();
-        }
-    }
 }
 
 std::vector<std::string_view> SchemaView::find_unknown_columns(StoreRow const& row) const
@@ -256,10 +243,9 @@ void compare_views(Schema const& before, Schema const& now, std::vector<Differen
                              before.revision() != now.revision()
                                  ? "the revision"
                                  : "its type, stored name or `migrate` steps"));
-        } else if (earlier != nullptr && column.role == ColumnRole::field &&
-                   !newer.view().name.empty() &&
-                   detail::is_indexed(older.view(), *earlier) !=
-                       detail::is_indexed(newer.view(), column)) {
+        } else if (earlier != nullptr && !newer.view().name.empty() &&
+                   detail::is_plain(older.view(), *earlier) !=
+                       detail::is_plain(newer.view(), column)) {
             note(column, "is indexed in only one version; during the upgrade, an SQL view shows "
                          "NULL for the rows that the other version has just written");
         }

@@ -2,6 +2,8 @@
 
 #include <catch2.hpp>
 
+#include <set>
+
 #include "../providers.hpp"
 #include "sample_view.hpp"
 
@@ -21,7 +23,7 @@ janus::StoreWrite pair_write(Store& store, std::string const& key, ColumnValue c
 // Returns the keys of all pages, which have one row each.
 std::string keys_one_by_one(Store& store, janus::GrainView const& view, SelectPage page)
 {
-    IndexReader const reader(view, view.indexes[page.index]);
+    IndexFields const fields = fields_of(view, view.indexes[page.index]);
     page.limit = 1;
     for (std::string keys;;) {
         ViewResult const result = try_request(store, {view, page});
@@ -31,7 +33,8 @@ std::string keys_one_by_one(Store& store, janus::GrainView const& view, SelectPa
             return keys;
         }
         keys += result.rows[0].key + ' ';
-        page.after = {reader.read(result.rows[0].columns).value().back(), result.rows[0].key};
+        page.after = {read_index(fields, result.rows[0].columns).value().back(),
+                      result.rows[0].key};
         REQUIRE(keys.size() < 100'000);
     }
 }

@@ -228,9 +228,11 @@ std::string name_with(GrainView const& view, ViewColumn const& column, std::stri
     return source == 0 ? name : fmt::format("{}:{:x}", name, source);
 }
 
-bool is_plain(GrainView const& view, ViewColumn const& column)
+bool is_indexed(GrainView const& view, ViewColumn const& column)
 {
-    return column.role == ColumnRole::field && !is_indexed(view, column);
+    return std::ranges::any_of(view.indexes, [&](ViewIndex const& index) {
+        return std::ranges::count(index.fields, column.name) != 0;
+    });
 }
 
 bool has_cut_copy(GrainView const& view, ViewColumn const& column)
@@ -293,11 +295,9 @@ std::optional<std::size_t> find_index(GrainView const& view, std::string_view na
     return std::nullopt;
 }
 
-bool is_indexed(GrainView const& view, ViewColumn const& column)
+bool is_plain(GrainView const& view, ViewColumn const& column)
 {
-    return std::ranges::any_of(view.indexes, [&](ViewIndex const& index) {
-        return std::ranges::count(index.fields, column.name) != 0;
-    });
+    return column.role == ColumnRole::field && !is_indexed(view, column);
 }
 
 std::string unique_signature(GrainView const& view)
@@ -305,8 +305,8 @@ std::string unique_signature(GrainView const& view)
     std::string names;
     for (ViewIndex const& index : view.indexes) {
         if (index.is_unique) {
-            for (std::size_t const at : columns_of(view, index)) {
-                names += indexed_name(view, view.columns[at]) + computed_name(view.columns[at], "");
+            for (IndexField const& field : fields_of(view, index)) {
+                names += field.written_name + field.computed_name;
             }
             names += ' ';
         }
@@ -319,22 +319,25 @@ std::string json_name(GrainView const& view, ViewColumn const& column)
     return name_with(view, column, json_type(column.type));
 }
 
-bool is_indexed_by_bits(GrainView const& view, ViewColumn const& column)
-{
-    return column.type == ColumnType::real && !is_plain(view, column);
-}
-
-std::string indexed_name(GrainView const& view, ViewColumn const& column)
-{
-    if (is_indexed_by_bits(view, column)) {
-        return name_with(view, column, "bits");
-    }
-    return has_cut_copy(view, column) ? name_with(view, column, "cut") : json_name(view, column);
-}
-
 std::string computed_name(ViewColumn const& column, std::string_view name)
 {
     return column.role == ColumnRole::key ? "" : fmt::format("{}={:x}", name, column.origin);
+}
+
+IndexField index_field_of(GrainView const& view, ViewColumn const& column)
+{
+    std::string_view const type = column.type == ColumnType::real ? "bits" : json_type(column.type);
+    std::string const name = name_with(view, column, has_cut_copy(view, column) ? "cut" : type);
+    return {column.type, name, computed_name(column, name)};
+}
+
+IndexFields fields_of(GrainView const& view, ViewIndex const& index)
+{
+    IndexFields fields;
+    for (std::size_t const at : columns_of(view, index)) {
+        fields.push_back(index_field_of(view, view.columns[at]));
+    }
+    return fields;
 }
 
 std::string completeness_mark(GrainView const& view)
@@ -416,7 +419,7 @@ ColumnEncoder::ColumnEncoder(GrainView const& view, StoreColumns const* backfill
 {
     for (ViewColumn const& column : view.columns) {
         std::string const plain = json_name(view, column);
-        std::string const indexed = indexed_name(view, column);
+        std::string const indexed = index_field_of(view, column).written_name;
         bool const is_computed =
             backfilled != nullptr && column.role != ColumnRole::key &&
             !(is_plain(view, column) ? find_json_member(backfilled->plain, plain)
@@ -476,18 +479,10 @@ StoreColumns ColumnEncoder::encode(ColumnValues values) const
     return {fmt::to_string(indexed), fmt::to_string(plain)};
 }
 
-IndexReader::IndexReader(GrainView const& view, ViewIndex const& index)
-{
-    for (std::size_t const at : columns_of(view, index)) {
-        std::string const name = indexed_name(view, view.columns[at]);
-        fields_.push_back({view.columns[at].type, name, computed_name(view.columns[at], name)});
-    }
-}
-
-std::optional<ColumnValues> IndexReader::read(StoreColumns const& columns) const
+std::optional<ColumnValues> read_index(IndexFields const& fields, StoreColumns const& columns)
 {
     ColumnValues values;
-    for (Field const& field : fields_) {
+    for (IndexField const& field : fields) {
         auto json = find_json_member(columns.indexed, field.written_name);
         json = json ? json : find_json_member(columns.indexed, field.computed_name);
         if (!json) {
@@ -538,7 +533,7 @@ std::vector<std::optional<ColumnValue>> decode_columns(GrainView const& view,
         } else if (auto const member = find(column, json_name(view, column));
                    member != members.end()) {
             values.push_back(parse_column(column.type, member->value));
-        } else if (auto const bits = find(column, indexed_name(view, column));
+        } else if (auto const bits = find(column, index_field_of(view, column).written_name);
                    bits != members.end()) {
             values.push_back(parse_ordered_bits(bits->value));
         } else {

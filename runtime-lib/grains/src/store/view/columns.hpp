@@ -49,8 +49,9 @@ inline std::string query_name(ViewIndex const& index)
 }
 /// Returns the position in `view.indexes` of the index with this `query_name`.
 std::optional<std::size_t> find_index(GrainView const& view, std::string_view name);
-/// Returns whether some index has the column.
-bool is_indexed(GrainView const& view, ViewColumn const& column);
+/// Returns whether the column is a field that no index has, and so belongs in
+/// `StoreColumns::plain`.
+bool is_plain(GrainView const& view, ViewColumn const& column);
 /// Returns a text that is equal for two versions of a type if they have the same unique indexes. It
 /// is empty if there are none.
 std::string unique_signature(GrainView const& view);
@@ -61,15 +62,8 @@ std::string unique_signature(GrainView const& view);
 /// column's type, revision and stored name, so that a value is never read with another meaning
 /// than it was written with.
 std::string json_name(GrainView const& view, ViewColumn const& column);
-/// Returns whether the column is a float in an index. It is stored as an integer that is made of
-/// the float's bits, because versions of SQLite round some decimal numbers differently.
-bool is_indexed_by_bits(GrainView const& view, ViewColumn const& column);
-/// Returns the name of an indexed column, or of a part of the key, in `StoreColumns::indexed`. A
-/// text of the key that is in an index has this member besides its `json_name`, because the SQL
-/// view needs more of that text than fits into a compound index.
-std::string indexed_name(GrainView const& view, ViewColumn const& column);
-/// Returns what a backfill uses instead of `name`, which is one of the two names above. Readers use
-/// that member if the row lacks `name`. The result is empty for a part of the key.
+/// Returns what a backfill uses instead of `name`. Readers use that member if the row lacks `name`.
+/// The result is empty for a part of the key.
 std::string computed_name(ViewColumn const& column, std::string_view name);
 /// Returns the JSON name that marks a row as having all columns of `view`.
 std::string completeness_mark(GrainView const& view);
@@ -77,6 +71,24 @@ std::string completeness_mark(GrainView const& view);
 inline constexpr std::string_view failed_mark_value = "1";
 /// Returns whether the backfill could not compute the row's columns.
 bool has_failed_backfill(GrainView const& view, StoreColumns const& columns);
+
+/// Names the members of `StoreColumns::indexed` from which an index reads one column.
+struct IndexField {
+    ColumnType type;
+    std::string written_name;
+    std::string computed_name;
+
+    friend bool operator==(IndexField const&, IndexField const&) = default;
+};
+using IndexFields = std::vector<IndexField>;
+
+/// Returns the `json_name` of the column, with two exceptions. A float is stored as an integer that
+/// is made of its bits, because versions of SQLite round some decimal numbers differently. A text
+/// of the key that is in an index has a further member, because the SQL view needs more of that
+/// text than fits into a compound index.
+IndexField index_field_of(GrainView const& view, ViewColumn const& column);
+/// Returns all fields of an index. Two versions share an index if these are equal.
+IndexFields fields_of(GrainView const& view, ViewIndex const& index);
 
 // -- Single values
 
@@ -109,7 +121,7 @@ private:
     struct Column {
         ViewColumn column;
         bool is_plain;
-        bool has_cut_copy;      // see `indexed_name`
+        bool has_cut_copy;      // see `index_field_of`
         std::string plain_head; // `,"name":`
         std::string indexed_head;
     };
@@ -118,27 +130,8 @@ private:
     std::vector<Column> columns_;
 };
 
-/// IndexReader finds in the columns of rows what one index of the database holds for them.
-class IndexReader {
-public:
-    IndexReader(GrainView const& view, ViewIndex const& index);
-    /// Returns a value for each field of the index, or nothing if the row lacks one of them.
-    std::optional<ColumnValues> read(StoreColumns const& columns) const;
-
-    friend bool operator==(IndexReader const&, IndexReader const&) = default;
-
-private:
-    struct Field {
-        ColumnType type;
-        std::string written_name;
-        std::string computed_name;
-
-        friend bool operator==(Field const&, Field const&) = default;
-    };
-
-    std::vector<Field> fields_;
-};
-
+/// Returns what an index holds for a row, or nothing if the row lacks one of the fields.
+std::optional<ColumnValues> read_index(IndexFields const& fields, StoreColumns const& columns);
 /// Returns the columns of a row that has the given values.
 StoreColumns encode_columns(GrainView const& view, ColumnValues values);
 /// Returns `columns` with the failed mark. The indexes that the row is missing from stay not ready.

@@ -2,6 +2,7 @@
 // The requests with which the runtime uses the exposed fields of a grain type; see
 // `StoreViews::use_view` and docs/internals/queries.md.
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <map>
@@ -47,6 +48,15 @@ struct SelectPage {
     std::optional<Position> after = {}; ///< Null comes before all other values.
     ColumnValues leading = {};          ///< Has a value for each field before the last one.
     Purpose purpose = Purpose::rows;
+
+    /// Returns whether a row meets the conditions. `values` has one for each field of the index.
+    bool selects(ColumnValues const& values) const
+    {
+        ColumnValue const& last = values.back();
+        return std::equal(leading.begin(), leading.end(), values.begin()) &&
+               (equals ? last == *equals
+                       : last != ColumnValue() && (!from || *from <= last) && (!to || last <= *to));
+    }
 };
 
 /// Lists the keys of rows that lack the view's `completeness_mark`, in the store's order.

@@ -6,13 +6,13 @@
 #include <algorithm>
 #include <iterator>
 #include <limits>
+#include <set>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include "store/hashes.hpp"
 #include "store/store_engine.hpp"
-#include "store/view/columns.hpp"
 #include "values/assertion.hpp"
 
 namespace janus::detail {
@@ -72,6 +72,11 @@ bool is_compound(ViewIndex const& index)
     return !index.fields[1].empty();
 }
 
+JsonPaths paths_of(IndexField const& field)
+{
+    return {{"indexed_fields", field.written_name}, {"indexed_fields", field.computed_name}};
+}
+
 } // namespace
 
 std::string quote_sql(std::string_view text, char quote)
@@ -85,92 +90,62 @@ std::string quote_sql(std::string_view text, char quote)
 
 // -- expressions
 
-// Returns the expressions by which an index orders the column. The first one is what the SQL view
+std::string SqlDialect::first_member(JsonPaths const& paths, std::string_view arrow) const
+{
+    std::vector<std::string> members;
+    for (JsonPath const& path : paths) {
+        if (!path.name.empty()) {
+            members.push_back(member(path.object, arrow, path.name));
+        }
+    }
+    return members.size() == 1 ? members[0] : fmt::format("coalesce({})", fmt::join(members, ", "));
+}
+
+// Returns the expressions by which an index orders a value. The first one is what the SQL view
 // shows, if that has the right order, so that one index serves both the view and the queries. The
 // second one of a timestamp orders the times that the view has clamped.
-ViewSql::Terms ViewSql::terms_of(ViewColumn const& column, std::string_view object,
-                                 std::string_view name, std::string_view fallback) const
+ViewSql::Terms ViewSql::terms_of(ColumnType type, JsonPaths const& paths) const
 {
-    if (is_indexed_by_bits(view_, column)) {
-        return {dialect_.real_from_bits(
-            dialect_.comparable(ColumnType::integer, object, name, fallback))};
+    if (type == ColumnType::real) {
+        return {dialect_.real_from_bits(dialect_.comparable(ColumnType::integer, paths))};
     }
-    std::string const value = dialect_.comparable(column.type, object, name, fallback);
-    if (column.type == ColumnType::timestamp) {
-        return {dialect_.shown(column.type, value), value};
+    std::string const value = dialect_.comparable(type, paths);
+    if (type == ColumnType::timestamp) {
+        return {dialect_.shown(type, value), value};
     }
     return {value};
 }
 
-ViewSql::Terms ViewSql::indexed_terms_of(ViewColumn const& column) const
-{
-    std::string const name = indexed_name(view_, column);
-    return terms_of(column, "indexed_fields", name, computed_name(column, name));
-}
-
-ViewSql::Terms ViewSql::indexed_terms_of(ViewIndex const& index) const
+ViewSql::Terms ViewSql::terms_of(ViewIndex const& index) const
 {
     Terms terms;
-    for (std::size_t const at : columns_of(view_, index)) {
-        std::ranges::move(indexed_terms_of(view_.columns[at]), std::back_inserter(terms));
+    for (IndexField const& field : fields_of(view_, index)) {
+        std::ranges::move(terms_of(field.type, paths_of(field)), std::back_inserter(terms));
     }
     return terms;
 }
 
-ViewColumn const& ViewSql::last_column_of(SelectPage const& page) const
-{
-    return view_.columns[columns_of(view_, view_.indexes[page.index]).back()];
-}
-
-std::string ViewSql::is_equal(ViewColumn const& column, ColumnValue const& value,
-                              std::string_view parameter) const
-{
-    return value == ColumnValue() ? are_null(indexed_terms_of(column))
-                                  : compare(column, "=", parameter);
-}
-
-// Compares each term of the column with that of a member of `ViewStatement::values`.
-std::string ViewSql::compare(ViewColumn const& column, std::string_view relation,
-                             std::string_view parameter) const
-{
-    Terms terms = indexed_terms_of(column);
-    Terms const bounds = terms_of(column, dialect_.phrases.values_parameter, parameter);
-    for (std::size_t i = 0; i < terms.size(); ++i) {
-        terms[i] += fmt::format(" {} {}", relation, bounds[i]);
-    }
-    return fmt::to_string(fmt::join(terms, " AND "));
-}
-
 std::string ViewSql::shown_value_of(ViewColumn const& column) const
 {
-    if (is_indexed_by_bits(view_, column)) {
-        return indexed_terms_of(column).front();
+    if (column.type == ColumnType::real && !is_plain(view_, column)) {
+        return terms_of(column.type, paths_of(index_field_of(view_, column)))[0];
     }
-    char const* const object = column.role == ColumnRole::key || is_indexed(view_, column)
-                                   ? "indexed_fields"
-                                   : "plain_fields";
+    char const* const object = is_plain(view_, column) ? "plain_fields" : "indexed_fields";
     std::string const name = json_name(view_, column);
-    return dialect_.shown(
-        column.type, dialect_.comparable(column.type, object, name, computed_name(column, name)));
+    JsonPaths const paths{{object, name}, {object, computed_name(column, name)}};
+    return dialect_.shown(column.type, dialect_.comparable(column.type, paths));
 }
 
 // The index for queries ends with this expression. It is null for a row that lacks a field.
 std::string ViewSql::key_if_row_has(ViewIndex const& index) const
 {
     Terms members;
-    for (std::size_t const at : columns_of(view_, index)) {
-        std::string const name = indexed_name(view_, view_.columns[at]);
-        members.push_back(dialect_.member_or("indexed_fields", "->", name,
-                                             computed_name(view_.columns[at], name)));
+    for (IndexField const& field : fields_of(view_, index)) {
+        members.push_back(dialect_.first_member(paths_of(field), "->"));
     }
     return fmt::format("CASE WHEN {} IS NOT NULL THEN {} END",
                        fmt::join(members, " IS NOT NULL AND "),
                        is_compound(index) ? dialect_.short_key("key") : "key");
-}
-
-std::string ViewSql::lacks_field(ViewIndex const& index) const
-{
-    return fmt::format("{} AND {} IS NULL", is_not_hidden(), key_if_row_has(index));
 }
 
 std::string ViewSql::mark() const
@@ -184,15 +159,6 @@ std::string ViewSql::is_incomplete() const
     return fmt::format("{} AND coalesce({} <> '0', true)", is_not_hidden(), mark());
 }
 
-// `fixed` has the first terms of an index, to each of which the condition gives a single value.
-std::string ViewSql::order_of(Terms fixed, Terms const& others, bool descending) const
-{
-    Terms terms = dialect_.phrases.orders_by_constant ? std::move(fixed) : Terms();
-    terms.insert(terms.end(), others.begin(), others.end());
-    return fmt::format("{}{}", fmt::join(terms, descending ? " DESC, " : ", "),
-                       descending ? " DESC" : "");
-}
-
 // -- statements
 
 std::string ViewSql::select_where(std::string_view columns, std::string const& condition,
@@ -201,17 +167,17 @@ std::string ViewSql::select_where(std::string_view columns, std::string const& c
     return fmt::format(
         "{} WHERE {} ORDER BY {} LIMIT {}", dialect_.select_rows(table(), columns), condition,
         order,
-        dialect_.comparable(ColumnType::integer, dialect_.phrases.values_parameter, "limit", {}));
+        dialect_.comparable(ColumnType::integer, {{dialect_.phrases.values_parameter, "limit"}}));
 }
 
 ViewStatement ViewSql::find_unready(SelectPage const& page) const
 {
     ViewIndex const& index = view_.indexes[page.index];
-    Terms terms = is_compound(index) ? Terms() : indexed_terms_of(index);
+    Terms terms = is_compound(index) ? Terms() : terms_of(index);
     terms.push_back(key_if_row_has(index));
     std::string const search =
         dialect_.select_any(table(), fmt::format("{} AND {}", is_not_hidden(), are_null(terms)),
-                            order_of(terms, {}, false), readiness_index(index).name);
+                            fmt::to_string(fmt::join(terms, ", ")), readiness_index(index).name);
     if (page.purpose != SelectPage::Purpose::unique_check) {
         return {search};
     }
@@ -221,13 +187,14 @@ ViewStatement ViewSql::find_unready(SelectPage const& page) const
 
 ViewStatement ViewSql::find_duplicates(ViewIndex const& index) const
 {
-    Terms const terms = indexed_terms_of(index);
+    Terms const terms = terms_of(index);
+    std::string const list = fmt::to_string(fmt::join(terms, ", "));
     std::string const condition =
         fmt::format("{0} AND ({1}) IN (SELECT {1} FROM {2} WHERE {0} AND {3} IS NOT NULL"
                     " GROUP BY {1} HAVING count(*) > 1 LIMIT {4})",
-                    is_not_hidden(), order_of({}, terms, false), table(),
-                    fmt::join(terms, " IS NOT NULL AND "), BuildUniqueIndex::max_rows / 2);
-    return {select_where(both_objects, condition, order_of({}, terms, false)),
+                    is_not_hidden(), list, table(), fmt::join(terms, " IS NOT NULL AND "),
+                    BuildUniqueIndex::max_rows / 2);
+    return {select_where(both_objects, condition, list),
             fmt::format(R"({{"limit":{}}})", BuildUniqueIndex::max_rows)};
 }
 
@@ -238,7 +205,8 @@ ViewStatement ViewSql::find_incomplete(FindIncomplete const& search) const
                     search.lists_failed ? fmt::format("{} = '{}'", mark(), failed_mark_value)
                                         : are_null({mark()}),
                     search.after ? ">" : ">=", dialect_.phrases.key_parameter);
-    return {select_where("NULL, NULL", condition, order_of({mark()}, {"key"}, false)),
+    std::string const order = dialect_.phrases.orders_by_constant ? mark() + ", key" : "key";
+    return {select_where("NULL, NULL", condition, order),
             fmt::format(R"({{"limit":{}}})", search.limit), search.after.value_or("")};
 }
 
@@ -246,100 +214,94 @@ ViewStatement ViewSql::find_incomplete(FindIncomplete const& search) const
 // later values. Neither engine would seek to the position if one condition covered both parts.
 std::vector<ViewStatement> ViewSql::select(SelectPage const& page) const
 {
-    ColumnValue const min =
-        page.equals.value_or(page.from.value_or(min_value_of(last_column_of(page).type)));
+    ColumnType const type = view_.columns[columns_of(view_, view_.indexes[page.index]).back()].type;
+    ColumnValue const min = page.equals.value_or(page.from.value_or(min_value_of(type)));
     std::optional<ColumnValue> const& max = page.equals ? page.equals : page.to;
     bool const is_below = page.after && page.after->value < min;
     bool const is_above = page.after && max && page.after->value > *max;
     if (page.descending ? is_below : is_above) {
         return {};
     }
-    if (!page.after || is_below || is_above) {
-        return {page.equals ? select_equal(page, min, nullptr) : select_range(page, nullptr)};
+    Comparisons range{{page.equals ? "=" : ">=", min}};
+    if (page.to) {
+        range.push_back({"<=", *page.to});
     }
-    std::vector statements{select_equal(page, page.after->value, &page.after->key)};
+    if (!page.after || is_below || is_above) {
+        return {select_range(page, range)};
+    }
+    std::vector statements{select_range(page, {{"=", page.after->value}}, &page.after->key)};
     if (page.equals) {
         return statements;
     }
-    if (last_column_of(page).type != ColumnType::timestamp) {
-        statements.push_back(select_range(page, &page.after->value));
-        return statements;
-    }
+    Comparison later{page.descending ? "<" : ">", page.after->value};
     // The first term of a timestamp can be equal for different times, so its bounds are inclusive.
-    using Limits = std::numeric_limits<std::int64_t>;
-    if (std::int64_t const time = std::get<std::int64_t>(page.after->value);
-        time != (page.descending ? Limits::min() : Limits::max())) {
-        SelectPage rest = page;
-        (page.descending ? rest.to : rest.from) = page.descending ? time - 1 : time + 1;
-        statements.push_back(select_range(rest, nullptr));
+    if (type == ColumnType::timestamp) {
+        using Limits = std::numeric_limits<std::int64_t>;
+        std::int64_t const time = std::get<std::int64_t>(later.value);
+        if (time == (page.descending ? Limits::min() : Limits::max())) {
+            return statements;
+        }
+        later = page.descending ? Comparison{"<=", time - 1} : Comparison{">=", time + 1};
     }
+    if (page.descending) {
+        range = {range.front(), later};
+    } else {
+        range.front() = later;
+    }
+    statements.push_back(select_range(page, range));
     return statements;
 }
 
-// Adds the leading fields to a statement that selects by the last one. `fixed` has the terms to
-// which `condition` gives a single value, and `values` has the members of the first parameter.
-ViewStatement ViewSql::select_matching(SelectPage const& page, std::string condition, Terms fixed,
-                                       Terms order, std::string values) const
-{
-    ViewIndex const& index = view_.indexes[page.index];
-    std::vector<std::size_t> const columns = columns_of(view_, index);
-    JANUS_ASSERT(page.leading.size() + 1 == columns.size());
-    for (std::size_t i = page.leading.size(); i-- > 0;) {
-        ViewColumn const& column = view_.columns[columns[i]];
-        std::string const parameter = fmt::format("field{}", i);
-        condition += " AND " + is_equal(column, page.leading[i], parameter);
-        values += fmt::format(R"(,"{}":{})", parameter, indexed_json(page.leading[i]));
-        Terms const terms = indexed_terms_of(column);
-        fixed.insert(fixed.begin(), terms.begin(), terms.end());
-    }
-    condition = fmt::format("{} AND {}", is_not_hidden(), condition);
-    values = fmt::format(R"({{"limit":{},{}}})", page.limit, values);
-    order.push_back(key_if_row_has(index));
-    std::string const ordering = order_of(fixed, order, page.descending);
-    if (page.purpose != SelectPage::Purpose::count) {
-        return {select_where(both_objects, condition, ordering), values};
-    }
-    // Without the order, PostgreSQL may use another index that has only the first fields.
-    return {fmt::format("SELECT count(*), {} IS NULL, {} IS NULL"
-                        " FROM (SELECT 1 FROM {} WHERE {} ORDER BY {}) found",
-                        dialect_.phrases.values_parameter, dialect_.phrases.key_parameter, table(),
-                        condition, ordering),
-            values};
-}
-
-ViewStatement ViewSql::select_equal(SelectPage const& page, ColumnValue const& value,
+// Reads one range of the index. `comparisons` has the conditions on its last field.
+ViewStatement ViewSql::select_range(SelectPage const& page, Comparisons comparisons,
                                     std::string const* after_key) const
 {
+    SqlPhrases const& phrases = dialect_.phrases;
     ViewIndex const& index = view_.indexes[page.index];
-    ViewColumn const& column = last_column_of(page);
-    std::string condition = is_equal(column, value, "value");
+    IndexFields const fields = fields_of(view_, index);
+    JANUS_ASSERT(page.leading.size() + 1 == fields.size());
+    for (std::size_t i = page.leading.size(); i-- > 0;) {
+        comparisons.insert(comparisons.begin(), Comparison{"=", page.leading[i]});
+    }
+    std::string condition = is_not_hidden();
+    std::string values = fmt::format(R"({{"limit":{})", page.limit);
+    std::string order;
+    std::string_view const direction = page.descending ? " DESC" : "";
+    for (std::size_t i = 0; i < comparisons.size(); ++i) {
+        auto const& [relation, value] = comparisons[i];
+        IndexField const& field = fields[std::min(i, fields.size() - 1)];
+        std::string const parameter = fmt::format("value{}", i);
+        values += fmt::format(R"(,"{}":{})", parameter, indexed_json(value));
+        Terms const terms = terms_of(field.type, paths_of(field));
+        Terms const bounds = terms_of(field.type, {{phrases.values_parameter, parameter}});
+        for (std::size_t term = 0; term < terms.size(); ++term) {
+            condition += value == ColumnValue()
+                             ? fmt::format(" AND {} IS NULL", terms[term])
+                             : fmt::format(" AND {} {} {}", terms[term], relation, bounds[term]);
+            if (i < fields.size() && (relation != "=" || phrases.orders_by_constant)) {
+                order += fmt::format("{}{}, ", terms[term], direction);
+            }
+        }
+    }
+    values += '}';
+    std::string const key = key_if_row_has(index);
+    order.append(key).append(direction);
+    if (page.purpose == SelectPage::Purpose::count) {
+        // Without the order, PostgreSQL may use another index that has only the first fields. The
+        // subquery has no limit, so Citus lets each shard count its own rows.
+        return {fmt::format("SELECT count(*), {} IS NULL, {} IS NULL"
+                            " FROM (SELECT 1 FROM {} WHERE {} ORDER BY {}) found",
+                            phrases.values_parameter, phrases.key_parameter, table(), condition,
+                            order),
+                values};
+    }
     if (after_key != nullptr) {
-        std::string const& key = dialect_.phrases.key_parameter;
-        condition +=
-            fmt::format(" AND {} {} {}", key_if_row_has(index), page.descending ? '<' : '>',
-                        is_compound(index) ? dialect_.short_key(key) : key);
+        condition += fmt::format(" AND {} {} {}", key, page.descending ? '<' : '>',
+                                 is_compound(index) ? dialect_.short_key(phrases.key_parameter)
+                                                    : phrases.key_parameter);
     }
-    ViewStatement statement = select_matching(page, condition, indexed_terms_of(column), {},
-                                              R"("value":)" + indexed_json(value));
-    statement.key = after_key != nullptr ? *after_key : std::string();
-    return statement;
-}
-
-ViewStatement ViewSql::select_range(SelectPage const& page, ColumnValue const* after_value) const
-{
-    ViewColumn const& column = last_column_of(page);
-    bool const skips_min = after_value != nullptr && !page.descending;
-    bool const skips_max = after_value != nullptr && page.descending;
-    ColumnValue const min =
-        skips_min ? *after_value : page.from.value_or(min_value_of(column.type));
-    ColumnValue const max = skips_max ? *after_value : page.to.value_or(ColumnValue());
-    std::string condition = compare(column, skips_min ? ">" : ">=", "min");
-    if (max != ColumnValue()) {
-        condition += " AND " + compare(column, skips_max ? "<" : "<=", "max");
-    }
-    return select_matching(
-        page, condition, {}, indexed_terms_of(column),
-        fmt::format(R"("min":{},"max":{})", indexed_json(min), indexed_json(max)));
+    return {select_where(both_objects, condition, order), values,
+            after_key != nullptr ? *after_key : std::string()};
 }
 
 // -- the schema
@@ -372,7 +334,7 @@ SqlIndex ViewSql::sql_index(std::string_view label, Terms const& terms,
 
 SqlIndex ViewSql::query_index(ViewIndex const& index) const
 {
-    Terms terms = indexed_terms_of(index);
+    Terms terms = terms_of(index);
     terms.push_back(key_if_row_has(index));
     return sql_index(field_list(index, "_"), terms, is_not_hidden());
 }
@@ -382,15 +344,16 @@ SqlIndex ViewSql::query_index(ViewIndex const& index) const
 // empty.
 SqlIndex ViewSql::readiness_index(ViewIndex const& index) const
 {
-    return is_compound(index) ? sql_index("lacks_" + field_list(index, "_"),
-                                          {key_if_row_has(index)}, lacks_field(index))
+    std::string const key = key_if_row_has(index);
+    return is_compound(index) ? sql_index("lacks_" + field_list(index, "_"), {key},
+                                          fmt::format("{} AND {} IS NULL", is_not_hidden(), key))
                               : query_index(index);
 }
 
 // The condition is spelled unlike that of any query, so that no planner prefers this index.
 SqlIndex ViewSql::unique_index(ViewIndex const& index) const
 {
-    return sql_index(field_list(index, "_"), indexed_terms_of(index),
+    return sql_index(field_list(index, "_"), terms_of(index),
                      fmt::format("indexed_fields <> '{}'", hidden_row), true);
 }
 
@@ -416,7 +379,7 @@ std::vector<SqlIndex> ViewSql::indexes() const
         ViewColumn const& first = view_.columns[columns_of(view_, index).front()];
         bool const begins_key = first.role == ColumnRole::key && &first == view_.columns.data();
         if (std::string const shown = shown_value_of(first);
-            has_view && !begins_key && shown != indexed_terms_of(first).front()) {
+            has_view && !begins_key && shown != terms_of(index).front()) {
             add(sql_index(first.name, {shown}, is_not_hidden()));
         }
     }
@@ -465,11 +428,13 @@ using Statements = std::vector<std::string>;
 
 // An index that is missing is built before an obsolete one is dropped, so that the older version of
 // the program keeps its indexes for as long as possible.
-void add_index_changes(Statements& changes, ViewSql const& sql,
-                       std::vector<SchemaObject> const& existing)
+void add_index_changes(Statements& changes, GrainView const& view, SqlDialect const& dialect,
+                       std::vector<SchemaObject> const& existing, UpdateSchema update)
 {
-    std::vector<SqlIndex> const wanted = sql.indexes();
-    for (SqlIndex const& index : wanted) {
+    ViewSql const sql(view, dialect);
+    std::set<std::string> own_names;
+    for (SqlIndex const& index : sql.indexes()) {
+        own_names.insert(index.name);
         auto const found = std::ranges::find(existing, index.name, &SchemaObject::name);
         if (found != existing.end() && !found->is_usable) {
             changes.push_back(sql.drop_index(index.name));
@@ -478,8 +443,15 @@ void add_index_changes(Statements& changes, ViewSql const& sql,
             changes.push_back(index.create);
         }
     }
+    for (ViewIndex const& index : view.indexes) {
+        if (index.is_unique) {
+            own_names.insert(sql.unique_index(index).name);
+        }
+    }
     for (SchemaObject const& object : existing) {
-        if (!object.is_view && std::ranges::count(wanted, object.name, &SqlIndex::name) == 0) {
+        bool const is_kept = update.only_adds || own_names.contains(object.name) ||
+                             (update.keeps_unique_indexes && object.name.ends_with(unique_suffix));
+        if (!object.is_view && !is_kept) {
             changes.push_back(sql.drop_index(object.name));
         }
     }
@@ -487,14 +459,14 @@ void add_index_changes(Statements& changes, ViewSql const& sql,
 
 // A view is dropped and created again, because replacing it could only add columns at its end.
 void add_view_changes(Statements& changes, GrainView const& view, SqlDialect const& dialect,
-                      std::vector<SchemaObject> const& existing)
+                      std::vector<SchemaObject> const& existing, UpdateSchema update)
 {
     Statements steps;
     bool must_create = !view.name.empty();
     for (SchemaObject const& object : existing) {
-        if (object.is_view && object.is_usable && object.name == view.name) {
+        if (object.is_view && object.name == view.name && (object.is_usable || update.only_adds)) {
             must_create = false;
-        } else if (object.is_view) {
+        } else if (object.is_view && !update.only_adds) {
             steps.push_back("DROP VIEW IF EXISTS " + quote_sql(object.name, '"'));
         }
     }
@@ -513,39 +485,14 @@ void add_view_changes(Statements& changes, GrainView const& view, SqlDialect con
     }
 }
 
-// Makes `existing` look as if no other version had created anything, so that nothing is dropped.
-void ignore_other_versions(std::vector<SchemaObject>& existing, GrainView const& view,
-                           SqlDialect const& dialect)
-{
-    std::vector<SqlIndex> const wanted = ViewSql(view, dialect).indexes();
-    std::erase_if(existing, [&](SchemaObject const& object) {
-        return object.is_view ? object.name != view.name
-                              : std::ranges::count(wanted, object.name, &SqlIndex::name) == 0;
-    });
-    for (SchemaObject& object : existing) {
-        object.is_usable = object.is_usable || object.is_view;
-    }
-}
-
 } // namespace
 
 Statements schema_changes(GrainView const& view, SqlDialect const& dialect,
-                          std::vector<SchemaObject> existing, UpdateSchema update)
+                          std::vector<SchemaObject> const& existing, UpdateSchema update)
 {
-    ViewSql const sql(view, dialect);
-    std::erase_if(existing, [&](SchemaObject const& object) {
-        auto const is_own = [&](ViewIndex const& index) {
-            return index.is_unique && sql.unique_index(index).name == object.name;
-        };
-        return !object.is_view && object.name.ends_with(unique_suffix) &&
-               (update.keeps_unique_indexes || std::ranges::any_of(view.indexes, is_own));
-    });
-    if (update.only_adds) {
-        ignore_other_versions(existing, view, dialect);
-    }
     Statements changes;
-    add_index_changes(changes, sql, existing);
-    add_view_changes(changes, view, dialect, existing);
+    add_index_changes(changes, view, dialect, existing, update);
+    add_view_changes(changes, view, dialect, existing, update);
     return changes;
 }
 

@@ -10,6 +10,7 @@
 
 #include <janus/grain_view.hpp>
 
+#include "store/view/columns.hpp"
 #include "store/view/view_request.hpp"
 
 namespace janus::detail {
@@ -28,6 +29,13 @@ struct SqlPhrases {
     std::string begin_writing;       ///< Begins a transaction that changes the schema.
 };
 
+/// Names a member of the JSON object that the SQL expression `object` yields.
+struct JsonPath {
+    std::string_view object;
+    std::string name; ///< If it is empty, the path is skipped.
+};
+using JsonPaths = std::vector<JsonPath>;
+
 /// Spells the SQL in which engines differ. The name of an index depends on the text of its
 /// definition, so any change to that text makes existing stores rebuild the index. Any thread may
 /// use a dialect.
@@ -36,20 +44,11 @@ public:
     /// Returns the member `name` of a JSON object. `arrow` is `->` for JSON or `->>` for a value.
     virtual std::string member(std::string_view object, std::string_view arrow,
                                std::string_view name) const = 0;
-    /// Works like `member`, but yields the member `fallback`, unless that is empty, in place of
-    /// null.
-    std::string member_or(std::string_view object, std::string_view arrow, std::string_view name,
-                          std::string_view fallback) const
-    {
-        std::string const first = member(object, arrow, name);
-        return fallback.empty()
-                   ? first
-                   : "coalesce(" + first + ", " + member(object, arrow, fallback) + ')';
-    }
-    /// Returns what `member_or` does, in a form that sorts as values of `type` do. A cast cannot
-    /// fail, not even on a row of another version, because a JSON name includes its value's type.
-    virtual std::string comparable(ColumnType type, std::string_view object, std::string_view name,
-                                   std::string_view fallback) const = 0;
+    /// Works like `member`, but yields the first of several members that is not null.
+    std::string first_member(JsonPaths const& paths, std::string_view arrow) const;
+    /// Returns the `first_member`, in a form that sorts as values of `type` do. A cast cannot fail,
+    /// not even on a row of another version, because a JSON name includes its value's type.
+    virtual std::string comparable(ColumnType type, JsonPaths const& paths) const = 0;
     /// Converts a result of `comparable` into what the SQL view shows. A timestamp keeps its order,
     /// and is clamped to the range from `min_shown_time` to `max_shown_time`. Indexes hold the
     /// result, so it must be the same in every version of the database.
@@ -137,33 +136,26 @@ public:
 
 private:
     using Terms = std::vector<std::string>;
+    struct Comparison {
+        std::string_view relation; // such as `<=`; with `=`, the value may be null
+        ColumnValue value;
+    };
+    using Comparisons = std::vector<Comparison>;
 
-    Terms terms_of(ViewColumn const& column, std::string_view object, std::string_view name,
-                   std::string_view fallback = {}) const;
-    Terms indexed_terms_of(ViewColumn const& column) const;
-    Terms indexed_terms_of(ViewIndex const& index) const;
-    ViewColumn const& last_column_of(SelectPage const& page) const;
-    std::string is_equal(ViewColumn const& column, ColumnValue const& value,
-                         std::string_view parameter) const;
-    std::string compare(ViewColumn const& column, std::string_view relation,
-                        std::string_view parameter) const;
+    Terms terms_of(ColumnType type, JsonPaths const& paths) const;
+    Terms terms_of(ViewIndex const& index) const;
     std::string shown_value_of(ViewColumn const& column) const;
     std::string key_if_row_has(ViewIndex const& index) const;
-    std::string lacks_field(ViewIndex const& index) const;
     std::string mark() const;
     std::string is_incomplete() const;
-    std::string order_of(Terms fixed, Terms const& others, bool descending) const;
     std::string select_where(std::string_view columns, std::string const& condition,
                              std::string const& order) const;
+    ViewStatement select_range(SelectPage const& page, Comparisons comparisons,
+                               std::string const* after_key = nullptr) const;
     SqlIndex sql_index(std::string_view label, Terms const& terms, std::string const& condition,
                        bool is_unique = false) const;
     SqlIndex query_index(ViewIndex const& index) const;
     SqlIndex readiness_index(ViewIndex const& index) const;
-    ViewStatement select_matching(SelectPage const& page, std::string condition, Terms fixed,
-                                  Terms order, std::string values) const;
-    ViewStatement select_equal(SelectPage const& page, ColumnValue const& value,
-                               std::string const* after_key) const;
-    ViewStatement select_range(SelectPage const& page, ColumnValue const* after_value) const;
 
     GrainView const& view_;
     SqlDialect const& dialect_;
@@ -183,7 +175,8 @@ struct SchemaObject {
 
 /// Returns the statements that turn the `existing` objects into those that `view` needs.
 std::vector<std::string> schema_changes(GrainView const& view, SqlDialect const& dialect,
-                                        std::vector<SchemaObject> existing, UpdateSchema update);
+                                        std::vector<SchemaObject> const& existing,
+                                        UpdateSchema update);
 
 /// Implements `janusc schema sql`. Returns the statements, without semicolons, that create what a
 /// program would create for `view`. Run them one by one, outside a transaction, on a store that has

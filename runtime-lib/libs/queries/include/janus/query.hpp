@@ -87,23 +87,19 @@ struct LeadingValue {
     WireType const& type;
 };
 
-// What a query or a count searches for, without its types. The members that it lacks are null.
-struct QueryCondition {
+// A `Query` or a `CountQuery` without its types. The members that it lacks are null.
+struct QueryArguments {
     std::string_view index;
     std::initializer_list<LeadingValue> leading;
     WireType const& value_type;
     void const* equals;
     void const* from;
     void const* to;
-};
-
-// The other members of a `Query`, without their types.
-struct QueryArguments {
-    WireType const& rows_type; // `List<Row>`
-    RowKey const& key;
-    void const* after; // may be null
-    bool descending;
-    std::int64_t limit;
+    bool descending = false;
+    std::int64_t limit = 0;
+    void const* after = nullptr;
+    WireType const* rows_type = nullptr; // `List<Row>`
+    RowKey const* key = nullptr;
 };
 
 template <class V> void const* address_or_null(std::optional<V> const& value)
@@ -115,10 +111,10 @@ struct PreparedQuery;
 using QueryHandle = std::shared_ptr<PreparedQuery>;
 
 // These two copy their arguments, and panic if the type has no index that fits them.
-JANUS_NEEDS_GRAINS QueryHandle prepare_query(GrainType const& type, QueryCondition const& condition,
+JANUS_NEEDS_GRAINS QueryHandle prepare_query(GrainType const& type,
                                              QueryArguments const& arguments);
 JANUS_NEEDS_GRAINS Task<Result<std::int64_t, Error>> count_grains(GrainType const& type,
-                                                                  QueryCondition const& condition);
+                                                                  QueryArguments const& arguments);
 // Appends the rows to a `List<Row>`.
 JANUS_NEEDS_GRAINS Task<Result<Unit, Error>> run_query(QueryHandle query, void* rows);
 
@@ -160,16 +156,17 @@ Task<Result<List<Row>, Error>> grain_query(std::string_view index, Query<V, Row>
                                            Leading const&... leading)
 {
     return detail::query_as<Row>(detail::prepare_query(
-        detail::grain_type<T>(),
-        {index,
-         {detail::LeadingValue{&leading, detail::wire_type<Leading>}...},
-         detail::wire_type<V>,
-         detail::address_or_null(query.equals),
-         detail::address_or_null(query.from),
-         detail::address_or_null(query.to)},
-        {detail::wire_type<List<Row>>,
-         detail::RowKeyOf<typename detail::InterfaceOf<T>::key>::table,
-         query.after ? &*query.after : nullptr, query.descending, query.limit}));
+        detail::grain_type<T>(), {index,
+                                  {detail::LeadingValue{&leading, detail::wire_type<Leading>}...},
+                                  detail::wire_type<V>,
+                                  detail::address_or_null(query.equals),
+                                  detail::address_or_null(query.from),
+                                  detail::address_or_null(query.to),
+                                  query.descending,
+                                  query.limit,
+                                  query.after ? &*query.after : nullptr,
+                                  &detail::wire_type<List<Row>>,
+                                  &detail::RowKeyOf<typename detail::InterfaceOf<T>::key>::table}));
 }
 
 /// Implements `Account.count_by_city(…)`. Returns a task that yields how many grains `grain_query`

@@ -32,14 +32,14 @@ namespace {
 // A node that begins to stop wakes no actor that waits for the quarantine.
 constexpr Duration stop_poll_interval = milliseconds(50);
 
-StoreColumns give_up_columns(GrainHost& host, GrainType const& type, std::string const& key,
-                             StoreColumns const& stored, std::string_view reason)
+StoreColumns give_up_columns(GrainHost& host, GrainType const& type, RowToCompute const& one,
+                             std::string_view reason)
 {
     host.outage().report_permanent(
-        fmt::format("The backfill of {}{}", type.name, type.key_text(key)),
+        fmt::format("The backfill of {}{}", type.name, type.key_text(one.key)),
         {fmt::format("queries fail if they need the columns that cannot be computed: {}.",
                      reason)});
-    return with_failed_backfill(type.exposed->view, stored);
+    return with_failed_backfill(type.exposed->view, one.row.columns);
 }
 
 StoreColumns compute_row(GrainHost& host, GrainType const& type, RowToCompute& one)
@@ -56,8 +56,7 @@ try {
     merge_columns(columns, one.row.columns);
     return columns;
 } catch (...) {
-    return give_up_columns(host, type, one.key, one.row.columns,
-                           describe_failure(std::current_exception()).text);
+    return give_up_columns(host, type, one, describe_failure(std::current_exception()).text);
 }
 
 // Returns the number that all attempts for this type and this version of its columns have.
@@ -69,7 +68,7 @@ std::int64_t number_of_attempts(GrainType const& type, std::string const& mark)
 
 // The mark changes with the code, so a corrected version is not quarantined.
 std::map<std::size_t, Attempt> begin_attempts(GrainHost& host, GrainType const& type,
-                                              std::vector<RowToCompute> const& rows,
+                                              std::span<RowToCompute const> rows,
                                               std::string const& mark)
 {
     std::map<std::size_t, Attempt> attempts;
@@ -125,11 +124,8 @@ Task<std::vector<LoadResult>> read_rows(GrainHost& host, GrainType const& type,
 }
 
 // Each attempt ends with its row, because suspects run one after another.
-Task<std::vector<std::optional<StoreColumns>>> compute_columns(GrainHost& host,
-                                                               GrainType const& type,
-                                                               std::vector<RowToCompute> rows)
+Task<> compute_columns(GrainHost& host, GrainType const& type, std::span<RowToCompute> rows)
 {
-    std::vector<std::optional<StoreColumns>> computed(rows.size());
     std::string const mark = completeness_mark(type.exposed->view);
     std::map<std::size_t, Attempt> attempts = begin_attempts(host, type, rows, mark);
     auto const is_decided = [](auto const& entry) { return !entry.second.is_waiting(); };
@@ -139,17 +135,17 @@ Task<std::vector<std::optional<StoreColumns>>> compute_columns(GrainHost& host,
              next = attempts.erase(next)) {
             auto& [i, attempt] = *next;
             if (!rows[i].row.has_fields()) {
-                computed[i] = StoreColumns{std::string(hidden_row)};
+                rows[i].computed = StoreColumns{std::string(hidden_row)};
             } else if (attempt.verdict() != AttemptVerdict::run) {
-                computed[i] = give_up_columns(host, type, rows[i].key, rows[i].row.columns,
-                                              "this code has ended processes, and is quarantined");
+                rows[i].computed = give_up_columns(
+                    host, type, rows[i], "this code has ended processes, and is quarantined");
             } else {
                 attempt.begin();
-                computed[i] = compute_row(host, type, rows[i]);
+                rows[i].computed = compute_row(host, type, rows[i]);
             }
         }
         if (attempts.empty() || host.is_stopping() || deadline_in(0) >= end) {
-            co_return computed;
+            co_return;
         }
         auto waiting = until([&] { return std::ranges::any_of(attempts, is_decided); },
                              deadline_in(stop_poll_interval.millis()), WaitsFor::work);
@@ -378,16 +374,11 @@ private:
         }
         auto reading = read_rows(host_, type_, keys);
         std::vector<LoadResult> results = co_await reading;
-        FillColumns fill;
         std::vector<RowToCompute> states;
-        std::map<std::string, StoreColumns> stored;
         bool has_all = true;
         for (std::size_t i = 0; i < keys.size(); ++i) {
-            StoreRow& row = results[i].row;
             if (results[i].status == StoreStatus::done) {
-                fill.rows.push_back({keys[i], row.etag, row.write_id, {}});
-                stored[keys[i]] = row.columns;
-                states.push_back({keys[i], std::move(row)});
+                states.push_back({keys[i], std::move(results[i].row)});
             } else if (results[i].failure.is_row_specific) {
                 host_.outage().report_permanent(std::string(type_.name) + type_.key_text(keys[i]),
                                                 results[i].failure);
@@ -395,44 +386,41 @@ private:
                 has_all = false;
             }
         }
-        auto computing = compute_columns(host_, type_, std::move(states));
-        std::vector<std::optional<StoreColumns>> computed = co_await computing;
-        std::vector<FillColumns::Row> read = std::exchange(fill.rows, {});
-        for (std::size_t i = 0; i < read.size(); ++i) {
-            has_all = has_all && computed[i].has_value();
-            if (computed[i]) {
-                fill.rows.emplace_back(std::move(read[i])).columns = *std::move(computed[i]);
-            }
+        Task<> computing = compute_columns(host_, type_, states);
+        co_await computing;
+        has_all &=
+            std::erase_if(states, [](RowToCompute const& one) { return !one.computed; }) == 0;
+        Task<bool> storing = store_columns(store, states);
+        bool const is_stored = co_await storing;
+        co_return has_all&& is_stored;
+    }
+
+    // Yields false if the store has failed. If a unique index refuses the rows, they are stored one
+    // by one, and those that it still refuses get the failed mark.
+    Task<bool> store_columns(Store& store, std::span<RowToCompute const> rows)
+    {
+        FillColumns fill;
+        for (RowToCompute const& one : rows) {
+            fill.rows.push_back({one.key, one.row.etag, one.row.write_id, *one.computed});
         }
         auto filling = call_view(store, {view_, fill});
         ViewResult const filled = co_await filling;
-        if (filled.refusal == ViewResult::Refusal::duplicate) {
-            Task<> isolating = fill_singly(store, fill.rows, stored);
-            co_await isolating;
-            co_return has_all;
+        if (filled.refusal != ViewResult::Refusal::duplicate) {
+            co_return filled.status == StoreStatus::done;
         }
-        bool const is_filled = filled.status == StoreStatus::done;
-        co_return is_filled&& has_all;
-    }
-
-    // Gives the failed mark to the rows that a unique index refuses, and fills the others. `stored`
-    // has their present columns.
-    Task<> fill_singly(Store& store, std::vector<FillColumns::Row> const& rows,
-                       std::map<std::string, StoreColumns> const& stored)
-    {
-        for (FillColumns::Row const& row : rows) {
-            FillColumns fill{{row}};
-            auto filling = call_view(store, {view_, fill});
-            ViewResult const filled = co_await filling;
-            if (filled.refusal == ViewResult::Refusal::duplicate) {
-                fill.rows[0].columns =
-                    give_up_columns(host_, type_, row.key, stored.at(row.key),
-                                    "another grain has its unique value; `janusc state verify` "
-                                    "names both");
-                auto marking = call_view(store, {view_, fill});
-                co_await marking;
-            }
+        if (rows.size() == 1) {
+            fill.rows[0].columns = give_up_columns(
+                host_, type_, rows[0],
+                "another grain has its unique value; `janusc state verify` names both");
+            auto marking = call_view(store, {view_, fill});
+            co_await marking;
+            co_return true;
         }
+        for (std::size_t i = 0; i < rows.size(); ++i) {
+            Task<bool> storing = store_columns(store, rows.subspan(i, 1));
+            co_await storing;
+        }
+        co_return true;
     }
 
     GrainHost& host_;

@@ -4,6 +4,7 @@
 // program, or a tool, has written. docs/internals/queries.md describes it.
 
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -27,15 +28,14 @@ Task<std::vector<LoadResult>> read_rows(GrainHost& host, GrainType const& type,
 struct RowToCompute {
     std::string key;
     StoreRow row;
+    std::optional<StoreColumns> computed = {};
 };
 
-/// Yields the columns that this program would write for each row, or nothing for a row that the
-/// quarantine has held up. It keeps the members that other versions have stored, so that their
-/// queries continue to work. A row whose computation fails or is quarantined gets the failed mark,
-/// and is logged. It runs the grain's initial values and schema migrations.
-Task<std::vector<std::optional<StoreColumns>>> compute_columns(GrainHost& host,
-                                                               GrainType const& type,
-                                                               std::vector<RowToCompute> rows);
+/// Sets `computed` to the columns that this program would write for each row, unless the quarantine
+/// holds the row up. It keeps the members that other versions have stored, so that their queries
+/// continue to work. A row whose computation fails or is quarantined gets the failed mark, and is
+/// logged. It runs the grain's initial values and schema migrations.
+Task<> compute_columns(GrainHost& host, GrainType const& type, std::span<RowToCompute> rows);
 
 /// Starts the backfill of the grain types that expose fields. It works on a type while this node
 /// scans the type's reminders, and ends when the node stops its grains. Call it once, from any

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <set>
+#include <utility>
 
 #include <fmt/format.h>
 
@@ -25,100 +26,88 @@ namespace janus::detail {
 
 namespace {
 
-using UntypedQuery = Query<ColumnValue, ViewRow>;
-
-// Returns all values that the query compares with.
-ColumnValues values_in(UntypedQuery const& query, ColumnValues leading)
+// Returns all values that the page compares with.
+std::vector<ColumnValue*> values_in(SelectPage& page)
 {
-    for (std::optional<ColumnValue> const* const given : {&query.equals, &query.from, &query.to}) {
+    std::vector<ColumnValue*> values;
+    for (ColumnValue& value : page.leading) {
+        values.push_back(&value);
+    }
+    for (std::optional<ColumnValue>* const given : {&page.equals, &page.from, &page.to}) {
         if (*given) {
-            leading.push_back(**given);
+            values.push_back(&**given);
         }
     }
-    return leading;
+    return values;
 }
 
-// Returns why the query is invalid, or an empty string.
-std::string problem_of(UntypedQuery const& query, ColumnValues const& leading)
+// Applies `as_storable` to the caller's values. Returns why the page is invalid, or an empty
+// string.
+std::string make_page_storable(SelectPage& page)
 {
-    if (query.limit < 0) {
-        return "the limit of a query cannot be negative";
+    if (page.limit > static_cast<std::size_t>(max_query_limit)) { // a negative one has wrapped
+        return fmt::format(
+            "the limit of a query must be between 0 and {}; use `after:` to get more rows",
+            max_query_limit);
     }
-    if (query.limit > max_query_limit) {
-        return fmt::format("the limit of a query is at most {}; use `after:` to get more rows",
-                           max_query_limit);
-    }
-    if (query.equals && (query.from || query.to)) {
+    if (page.equals && (page.from || page.to)) {
         return "a query has either a value or the bounds `from:` and `to:`";
     }
-    if (query.from == ColumnValue() || query.to == ColumnValue()) {
+    if (page.from == ColumnValue() || page.to == ColumnValue()) {
         return "the bounds of a query cannot be `none`";
     }
-    for (ColumnValue const& given : values_in(query, leading)) {
-        if (as_storable(given).index() != given.index()) {
+    for (ColumnValue* const value : values_in(page)) {
+        ColumnValue const given = std::exchange(*value, as_storable(*value));
+        if (given.index() != value->index()) {
             return "a query cannot search for a number that is not finite";
+        }
+        if (page.purpose == SelectPage::Purpose::count && is_long_text(*value)) {
+            return fmt::format("a count cannot search for a text of more than {} bytes; count the "
+                               "rows of a query instead",
+                               max_decisive_text);
         }
     }
     return {};
 }
 
-/// A condition on one column with a text that is too long for the index to decide.
-struct WholeTextRange {
-    std::size_t column;
-    std::optional<ColumnValue> min;
-    std::optional<ColumnValue> max;
-
-    bool contains(ColumnValue const& value) const
-    {
-        return (!min || *min <= value) && (!max || value <= *max);
+// The index has only the beginning of a long text, so the result may select too many rows, but
+// never too few.
+SelectPage with_cut_texts(SelectPage page)
+{
+    std::ranges::transform(page.leading, page.leading.begin(), as_indexed);
+    if (page.equals) {
+        page.equals = as_indexed(*page.equals);
     }
-};
-
-using WholeTextRanges = std::vector<WholeTextRange>;
-
-bool has_long_text(std::optional<ColumnValue> const& value)
-{
-    return value && is_long_text(*value);
-}
-
-std::optional<ColumnValue> storable(std::optional<ColumnValue> const& value)
-{
-    return value ? std::optional(as_storable(*value)) : std::nullopt;
-}
-
-// `columns` has the positions of the index's fields.
-WholeTextRanges whole_text_ranges_of(std::vector<std::size_t> const& columns,
-                                     UntypedQuery const& query, ColumnValues const& leading)
-{
-    WholeTextRanges ranges{{columns.back(), storable(query.equals ? query.equals : query.from),
-                            storable(query.equals ? query.equals : query.to)}};
-    for (std::size_t i = 0; i < leading.size(); ++i) {
-        ranges.push_back({columns[i], as_storable(leading[i]), as_storable(leading[i])});
-    }
-    std::erase_if(ranges, [](WholeTextRange const& range) {
-        return !has_long_text(range.min) && !has_long_text(range.max);
-    });
-    return ranges;
-}
-
-// With a long text, the page may select too many rows, but never too few.
-SelectPage page_of(std::size_t index, std::size_t last_column, UntypedQuery const& query,
-                   ColumnValues const& leading)
-{
-    SelectPage page{index,
-                    query.equals ? std::optional(as_indexed(*query.equals)) : std::nullopt,
-                    storable(query.from),
-                    storable(query.to),
-                    query.descending,
-                    static_cast<std::size_t>(query.limit)};
-    if (has_long_text(page.from)) {
+    if (page.from && is_long_text(*page.from)) {
         cut_text(std::get<std::string>(*page.from), max_decisive_text);
     }
-    if (query.after.is_some()) {
-        page.after = {as_indexed((*query.after).values[last_column]), (*query.after).key};
-    }
-    std::ranges::transform(leading, std::back_inserter(page.leading), as_indexed);
     return page;
+}
+
+ViewRow decode_row(GrainView const& view, ViewResult::Row const& row)
+{
+    ViewRow decoded{row.key, {}};
+    for (std::optional<ColumnValue>& value : decode_columns(view, row.columns)) {
+        bool const is_key = view.columns[decoded.values.size()].role == ColumnRole::key;
+        decoded.is_complete &= value.has_value() || is_key;
+        decoded.values.push_back(std::move(value).value_or(ColumnValue()));
+    }
+    return decoded;
+}
+
+// Returns the row's whole values for the fields of an index.
+ColumnValues index_values_of(GrainView const& view, std::size_t index, ViewRow const& row)
+{
+    ColumnValues values;
+    for (std::size_t const at : columns_of(view, view.indexes[index])) {
+        values.push_back(row.values[at]);
+    }
+    return values;
+}
+
+SelectPage::Position position_of(GrainView const& view, std::size_t index, ViewRow const& row)
+{
+    return {as_indexed(index_values_of(view, index, row).back()), row.key};
 }
 
 // A row lacks a column that this version has added until the backfill reaches it. That column is
@@ -153,10 +142,11 @@ Task<bool> complete_rows(GrainHost& host, GrainType const& type, GrainView const
         }
         states.push_back({keys[i], std::move(row)});
     }
-    auto computing = compute_columns(host, type, std::move(states));
-    std::vector<std::optional<StoreColumns>> const computed = co_await computing;
+    Task<> computing = compute_columns(host, type, states);
+    co_await computing;
     for (std::size_t i = 0; i < keys.size(); ++i) {
-        if (!computed[i] || !complete_columns(view, incomplete[i]->columns, *computed[i])) {
+        std::optional<StoreColumns> const& computed = states[i].computed;
+        if (!computed || !complete_columns(view, incomplete[i]->columns, *computed)) {
             co_return false;
         }
     }
@@ -164,21 +154,20 @@ Task<bool> complete_rows(GrainHost& host, GrainType const& type, GrainView const
 }
 
 // Expired rows stay in the index until the scan has erased them, so further pages fill their
-// places, and those of the rows outside `ranges`. A grain that is written between two pages can be
-// in both, and is returned once.
-Task<ViewResult> select_visible(GrainHost& host, GrainType const& type, GrainView const& view,
-                                SelectPage page, WholeTextRanges const& ranges)
+// places, and those of the rows whose whole texts do not match. A grain that is written between two
+// pages can be in both, and is returned once.
+Task<ViewResult> select_visible(GrainHost& host, GrainType const& type, SelectPage wanted)
 {
-    std::size_t const wanted = page.limit;
-    auto const value_in = [&view](ViewResult::Row const& row, std::size_t column) {
-        return decode_columns(view, row.columns)[column].value_or(ColumnValue());
-    };
+    GrainView const& view = type.exposed->view;
+    bool const has_long_text = std::ranges::any_of(
+        values_in(wanted), [](ColumnValue const* value) { return is_long_text(*value); });
+    SelectPage page = with_cut_texts(wanted);
     ViewResult visible{StoreStatus::done};
     for (std::set<std::string> earlier_keys;;) {
         auto selecting = call_view(host.store(), {view, page});
         ViewResult found = co_await selecting;
         if (found.status != StoreStatus::done || page.purpose == SelectPage::Purpose::count ||
-            (type.expiry == Duration() && ranges.empty())) {
+            (type.expiry == Duration() && !has_long_text)) {
             co_return found;
         }
         std::vector<TimedRow> rows;
@@ -190,31 +179,27 @@ Task<ViewResult> select_visible(GrainHost& host, GrainType const& type, GrainVie
         if (checked.failure) {
             co_return ViewResult{.failure = *checked.failure};
         }
-        for (std::size_t i = 0; i < found.rows.size() && visible.rows.size() < wanted; ++i) {
-            bool const is_in_range = std::ranges::all_of(ranges, [&](WholeTextRange const& range) {
-                return range.contains(value_in(found.rows[i], range.column));
-            });
-            if (checked.is_visible[i] && is_in_range &&
-                earlier_keys.insert(found.rows[i].key).second) {
-                visible.rows.push_back(found.rows[i]);
+        for (std::size_t i = 0; i < found.rows.size() && visible.rows.size() < wanted.limit; ++i) {
+            ViewResult::Row const& row = found.rows[i];
+            bool const is_wanted =
+                !has_long_text ||
+                wanted.selects(index_values_of(view, page.index, decode_row(view, row)));
+            if (checked.is_visible[i] && is_wanted && earlier_keys.insert(row.key).second) {
+                visible.rows.push_back(row);
             }
         }
-        if (visible.rows.size() == wanted || found.rows.size() < page.limit) {
+        if (visible.rows.size() == wanted.limit || found.rows.size() < page.limit) {
             co_return visible;
         }
-        ViewResult::Row const& last = found.rows.back();
-        std::size_t const last_column = columns_of(view, view.indexes[page.index]).back();
-        page.after = {as_indexed(value_in(last, last_column)), last.key};
+        page.after = position_of(view, page.index, decode_row(view, found.rows.back()));
         page.limit = std::min(page.limit * 2, static_cast<std::size_t>(max_query_limit));
     }
 }
 
 // A node without a lease may have missed a failover, and may be connected to the former primary.
-Task<ViewResult> select_once(GrainHost& host, GrainType const& type, SelectPage const& page,
-                             WholeTextRanges const& ranges)
+Task<ViewResult> select_once(GrainHost& host, GrainType const& type, SelectPage const& page)
 {
-    GrainView const& view = type.exposed->view;
-    auto selecting = select_visible(host, type, view, page, ranges);
+    auto selecting = select_visible(host, type, page);
     ViewResult result = co_await selecting;
     if (result.refusal == ViewResult::Refusal::not_ready &&
         host.runtime().should_inject(bugs::ignores_incomplete_index)) {
@@ -223,23 +208,9 @@ Task<ViewResult> select_once(GrainHost& host, GrainType const& type, SelectPage 
     if (host.routes != nullptr && !host.routes->holds_lease()) {
         co_return ViewResult{.failure = {"this node is not an active member of the cluster."}};
     }
-    auto completing = complete_rows(host, type, view, result.rows);
+    auto completing = complete_rows(host, type, type.exposed->view, result.rows);
     bool const is_complete = co_await completing;
     co_return is_complete ? std::move(result) : ViewResult();
-}
-
-std::vector<ViewRow> decode_rows(GrainView const& view, std::vector<ViewResult::Row> rows)
-{
-    std::vector<ViewRow> decoded;
-    for (ViewResult::Row& row : rows) {
-        decoded.push_back({std::move(row.key), {}});
-        for (std::optional<ColumnValue>& value : decode_columns(view, row.columns)) {
-            bool const is_key = view.columns[decoded.back().values.size()].role == ColumnRole::key;
-            decoded.back().is_complete &= value.has_value() || is_key;
-            decoded.back().values.push_back(std::move(value).value_or(ColumnValue()));
-        }
-    }
-    return decoded;
 }
 
 Error error_of_query(GrainHost& host, GrainType const& type, ViewIndex const& index,
@@ -277,36 +248,25 @@ Duration retry_period_after(ViewResult const& result)
     return result.refusal == ViewResult::Refusal::none ? view_request_timeout : Duration();
 }
 
-Task<Result<ViewResult, Error>> search_index(GrainType const& type, std::size_t position,
-                                             UntypedQuery query, ColumnValues leading,
-                                             SelectPage::Purpose purpose)
+// `page` has the values and the limit as the caller has given them.
+Task<Result<ViewResult, Error>> search_index(GrainType const& type, SelectPage page)
 {
-    JANUS_ASSERT(type.exposed != nullptr && position < type.exposed->view.indexes.size());
-    ViewIndex const& index = type.exposed->view.indexes[position];
-    bool const is_count = purpose == SelectPage::Purpose::count;
-    if (std::string const problem = problem_of(query, leading); !problem.empty()) {
+    JANUS_ASSERT(type.exposed != nullptr && page.index < type.exposed->view.indexes.size());
+    ViewIndex const& index = type.exposed->view.indexes[page.index];
+    bool const is_count = page.purpose == SelectPage::Purpose::count;
+    if (std::string const problem = make_page_storable(page); !problem.empty()) {
         co_return query_error("InvalidQuery", String(problem));
-    }
-    std::vector<std::size_t> const columns = columns_of(type.exposed->view, index);
-    WholeTextRanges const ranges = whole_text_ranges_of(columns, query, leading);
-    if (is_count && !ranges.empty()) {
-        co_return query_error("InvalidQuery",
-                              String(fmt::format("a count cannot search for a text of more than {} "
-                                                 "bytes; count the rows of a query instead",
-                                                 max_decisive_text)));
     }
     if (is_client(current_runtime())) {
         co_return query_error("NotOnClient",
                               "a client cannot run a query, because it has no access to "
                               "the store; ask a grain to run it");
     }
-    if (query.limit == 0) {
+    if (page.limit == 0 && !is_count) {
         co_return ViewResult{StoreStatus::done};
     }
     GrainHost& host = host_of(current_runtime());
     auto const now = [&] { return nanoseconds(host.runtime().clock().boot_nanoseconds()); };
-    SelectPage page = page_of(position, columns.back(), query, leading);
-    page.purpose = purpose;
     Span span = begin_wait_span(SpanKind::client);
     if (span) {
         span.set_name(fmt::format("query {}.{}by_{}", shown_name(type.name),
@@ -314,7 +274,7 @@ Task<Result<ViewResult, Error>> search_index(GrainType const& type, std::size_t 
     }
     Duration const start = now();
     for (RetryBackoff backoff(min_query_backoff, max_query_backoff);;) {
-        auto selecting = select_once(host, type, page, ranges);
+        auto selecting = select_once(host, type, page);
         ViewResult result = co_await selecting;
         if (result.status == StoreStatus::done) {
             span.set("db.response.returned_rows", std::ssize(result.rows));
@@ -334,60 +294,68 @@ Task<Result<ViewResult, Error>> search_index(GrainType const& type, std::size_t 
 } // namespace
 
 Task<Result<std::vector<ViewRow>, Error>> query_rows(GrainType const& type, std::size_t index,
-                                                     UntypedQuery query, ColumnValues leading)
+                                                     Query<ColumnValue, ViewRow> query)
 {
-    auto searching =
-        search_index(type, index, std::move(query), std::move(leading), SelectPage::Purpose::rows);
+    GrainView const& view = type.exposed->view;
+    SelectPage page{index,    query.equals,     query.from,
+                    query.to, query.descending, static_cast<std::size_t>(query.limit)};
+    if (query.after.is_some()) {
+        page.after = position_of(view, index, *query.after);
+    }
+    auto searching = search_index(type, std::move(page));
     Result<ViewResult, Error> found = co_await searching;
     if (found.is_error()) {
         co_return std::move(found).failure();
     }
-    co_return decode_rows(type.exposed->view, std::move((*found).rows));
+    std::vector<ViewRow> rows;
+    for (ViewResult::Row const& row : (*found).rows) {
+        rows.push_back(decode_row(view, row));
+    }
+    co_return std::move(rows);
 }
 
 // -- converting the arguments and the rows of `grain_query`, through their WireTypes
 
 struct PreparedQuery {
     GrainType const& type;
-    std::size_t index;
-    ColumnValues leading;
-    Query<ColumnValue, ViewRow> query;
-    WireType const* rows_type = nullptr; // null in a count
-    RowKey const* key = nullptr;         // null in a count
+    SelectPage page;
+    WireType const& rows_type;
+    RowKey const& key;
 };
 
 namespace {
 
-PreparedQuery prepare_condition(GrainType const& type, QueryCondition const& condition)
+SelectPage page_of(GrainType const& type, QueryArguments const& arguments)
 {
     auto const index =
-        type.exposed ? find_index(type.exposed->view, condition.index) : std::nullopt;
+        type.exposed ? find_index(type.exposed->view, arguments.index) : std::nullopt;
     if (!index) {
-        panic("P001", fmt::format("the grain has no index named {}", condition.index));
+        panic("P001", fmt::format("the grain has no index named {}", arguments.index));
     }
     GrainView const& view = type.exposed->view;
-    if (condition.leading.size() + 1 != columns_of(view, view.indexes[*index]).size()) {
+    if (arguments.leading.size() + 1 != columns_of(view, view.indexes[*index]).size()) {
         panic("P004", fmt::format("a query by {} needs a value for each field except the last one",
-                                  condition.index));
+                                  arguments.index));
     }
     auto const converted = [&](void const* value) {
-        return value ? std::optional(to_column(value, condition.value_type)) : std::nullopt;
+        return value ? std::optional(to_column(value, arguments.value_type)) : std::nullopt;
     };
-    PreparedQuery prepared{
-        type,
-        *index,
-        {},
-        {converted(condition.equals), converted(condition.from), converted(condition.to)}};
-    for (LeadingValue const& leading : condition.leading) {
-        prepared.leading.push_back(to_column(leading.value, leading.type));
+    SelectPage page{*index,
+                    converted(arguments.equals),
+                    converted(arguments.from),
+                    converted(arguments.to),
+                    arguments.descending,
+                    static_cast<std::size_t>(arguments.limit)};
+    for (LeadingValue const& leading : arguments.leading) {
+        page.leading.push_back(to_column(leading.value, leading.type));
     }
-    return prepared;
+    return page;
 }
 
-Task<Result<std::int64_t, Error>> run_count(PreparedQuery prepared)
+Task<Result<std::int64_t, Error>> run_count(GrainType const& type, SelectPage page)
 {
-    auto searching = search_index(prepared.type, prepared.index, std::move(prepared.query),
-                                  std::move(prepared.leading), SelectPage::Purpose::count);
+    page.purpose = SelectPage::Purpose::count;
+    auto searching = search_index(type, std::move(page));
     Result<ViewResult, Error> found = co_await searching;
     if (found.is_error()) {
         co_return std::move(found).failure();
@@ -412,12 +380,12 @@ ViewRow to_view_row(void const* row, QueryArguments const& arguments)
 {
     ViewRow converted;
     std::vector<KeyField> fields;
-    visit_fields(row, *arguments.rows_type.element, [&](WireField const& field) {
+    visit_fields(row, *arguments.rows_type->element, [&](WireField const& field) {
         converted.values.push_back(to_column(field.value, field.type));
         fields.push_back({field.value, &field.type});
     });
-    JANUS_ASSERT(fields.size() >= arguments.key.parts);
-    converted.key = arguments.key.encode(fields.data());
+    JANUS_ASSERT(fields.size() >= arguments.key->parts);
+    converted.key = arguments.key->encode(fields.data());
     return converted;
 }
 
@@ -428,53 +396,50 @@ bool from_view_row(ViewRow const& found, void* row, PreparedQuery const& prepare
     key_fields.clear();
     std::size_t column = 0;
     bool fits = true;
-    visit_fields(row, *prepared.rows_type->element, [&](WireField const& field) {
+    visit_fields(row, *prepared.rows_type.element, [&](WireField const& field) {
         JANUS_ASSERT(column < found.values.size());
-        if (column < prepared.key->parts) {
+        if (column < prepared.key.parts) {
             key_fields.push_back({field.value, &field.type});
         } else {
             fits = fits && from_column(found.values[column], field.value, field.type);
         }
         ++column;
     });
-    JANUS_ASSERT(key_fields.size() == prepared.key->parts);
-    return fits && prepared.key->decode(found.key, key_fields.data());
+    JANUS_ASSERT(key_fields.size() == prepared.key.parts);
+    return fits && prepared.key.decode(found.key, key_fields.data());
 }
 
 } // namespace
 
-QueryHandle prepare_query(GrainType const& type, QueryCondition const& condition,
-                          QueryArguments const& arguments)
+QueryHandle prepare_query(GrainType const& type, QueryArguments const& arguments)
 {
-    auto prepared = std::make_shared<PreparedQuery>(prepare_condition(type, condition));
-    prepared->query.descending = arguments.descending;
-    prepared->query.limit = arguments.limit;
+    SelectPage page = page_of(type, arguments);
     if (arguments.after != nullptr) {
-        prepared->query.after = to_view_row(arguments.after, arguments);
+        page.after =
+            position_of(type.exposed->view, page.index, to_view_row(arguments.after, arguments));
     }
-    prepared->rows_type = &arguments.rows_type;
-    prepared->key = &arguments.key;
-    return prepared;
+    return std::make_shared<PreparedQuery>(
+        PreparedQuery{type, std::move(page), *arguments.rows_type, *arguments.key});
 }
 
 Task<Result<std::int64_t, Error>> count_grains(GrainType const& type,
-                                               QueryCondition const& condition)
+                                               QueryArguments const& arguments)
 {
-    return run_count(prepare_condition(type, condition));
+    return run_count(type, page_of(type, arguments));
 }
 
 Task<Result<Unit, Error>> run_query(QueryHandle prepared, void* rows)
 {
-    auto querying = query_rows(prepared->type, prepared->index, std::move(prepared->query),
-                               std::move(prepared->leading));
-    Result<std::vector<ViewRow>, Error> found = co_await querying;
+    auto searching = search_index(prepared->type, std::move(prepared->page));
+    Result<ViewResult, Error> found = co_await searching;
     if (found.is_error()) {
         co_return std::move(found).failure();
     }
     std::vector<KeyField> key_fields;
-    for (ViewRow const& one : *found) {
+    for (ViewResult::Row const& stored : (*found).rows) {
+        ViewRow const one = decode_row(prepared->type.exposed->view, stored);
         bool fits = false;
-        make_and_fill(rows, *prepared->rows_type, 0,
+        make_and_fill(rows, prepared->rows_type, 0,
                       [&](void* row) { fits = from_view_row(one, row, *prepared, key_fields); });
         if (!fits || !one.is_complete) {
             co_return unreadable_row_error(prepared->type, one);

@@ -13,10 +13,9 @@ struct ViewRow {
     bool is_complete = true; ///< If it is false, some nulls stand for values that are unknown.
 };
 
-/// Runs a query without the types of the key and the fields. `index` is a position in
-/// `GrainView::indexes`. Fails as `grain_query` does.
+/// Runs a query without the types of the key and the fields. `index` is the position in
+/// `GrainView::indexes` of an index with one field. Fails as `grain_query` does.
 Task<Result<std::vector<ViewRow>, Error>> query_rows(GrainType const& type, std::size_t index,
-                                                     Query<ColumnValue, ViewRow> query,
-                                                     ColumnValues leading = {});
+                                                     Query<ColumnValue, ViewRow> query);
 
 } // namespace janus::detail

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 #include <map>
+#include <tuple>
 
 #include <fmt/format.h>
 
@@ -42,12 +43,10 @@ public:
         return fmt::format("({} {} {})", object, arrow, quote_sql(name, '\''));
     }
 
-    std::string comparable(ColumnType type, std::string_view object, std::string_view name,
-                           std::string_view fallback) const override
+    std::string comparable(ColumnType type, JsonPaths const& paths) const override
     {
         auto const cast = [&](char const* sql_type) {
-            return fmt::format("CAST({} AS {})", member_or(object, "->>", name, fallback),
-                               sql_type);
+            return fmt::format("CAST({} AS {})", first_member(paths, "->>"), sql_type);
         };
         switch (type) {
         case ColumnType::boolean:
@@ -391,15 +390,12 @@ private:
         std::vector<QueuedPage> pages;
         std::size_t count = begin_reading(timeout);
         std::size_t readiness = 0;
-        std::string checked;
+        std::tuple<std::string_view, SelectPage::Purpose, IndexFields> checked;
         for (ViewRequest const* const query : queries) {
             auto const& page = std::get<SelectPage>(query->operation);
-            ViewSql const sql(query->view, dialect());
             GrainView const& view = query->view;
-            std::string subject = fmt::format("{} {}", view.type, static_cast<int>(page.purpose));
-            for (std::size_t const at : columns_of(view, view.indexes[page.index])) {
-                subject += ' ' + indexed_name(view, view.columns[at]);
-            }
+            ViewSql const sql(view, dialect());
+            std::tuple subject(view.type, page.purpose, fields_of(view, view.indexes[page.index]));
             if (subject != checked) {
                 queue(sql.find_unready(page));
                 readiness = count++;
@@ -573,14 +569,8 @@ private:
     {
         ViewSql const sql(view, dialect());
         SqlIndex const index = sql.unique_index(view.indexes[build.index]);
-        auto const is_built = [&] {
-            return run_alone("SELECT " + dialect().is_valid(index.name)).number(0) != 0;
-        };
-        if (is_built()) {
-            return {StoreStatus::done};
-        }
         return with_schema_lock([&]() -> ViewResult {
-            if (is_built()) {
+            if (run_alone("SELECT " + dialect().is_valid(index.name)).number(0) != 0) {
                 return {StoreStatus::done};
             }
             run_alone(sql.drop_index(index.name));

@@ -86,14 +86,13 @@ public:
     }
 
     // SQLite has no unsigned integers, so it compares their padded digits.
-    std::string comparable(ColumnType type, std::string_view object, std::string_view name,
-                           std::string_view fallback) const override
+    std::string comparable(ColumnType type, JsonPaths const& paths) const override
     {
         if (type == ColumnType::u64) {
             return fmt::format("substr('0000000000000000000' || nullif({}, 'null'), -20)",
-                               member_or(object, "->", name, fallback));
+                               first_member(paths, "->"));
         }
-        return fmt::format("CAST({} AS {})", member_or(object, "->>", name, fallback),
+        return fmt::format("CAST({} AS {})", first_member(paths, "->>"),
                            type == ColumnType::real   ? "REAL"
                            : type == ColumnType::text ? "TEXT"
                                                       : "INTEGER");
