@@ -43,7 +43,8 @@ def check_schema_diff():
     diff = ["janusc", "schema", "diff"]
     expect_output("error: users.User.name: is unique, but old nodes", *diff, PLAIN, NEW, code=1)
     expect_output("note: users.User.name: becomes unique", *diff, OLD, NEW)
-    expect_output("note: users.User.name: is indexed in only one version", *diff, PLAIN, OLD)
+    expect_output("note: users.User.name: moves into an index", *diff, PLAIN, OLD)
+    expect("NULL" not in run(*diff, OLD, PLAIN), "a column that leaves its index is reported")
     expect("atomic" not in run(*diff, PLAIN, OLD), "a new atomic arm is reported")
     expect("team" not in run(*diff, OLD, NEW), "an unchanged index is reported")
 

@@ -244,10 +244,10 @@ void compare_views(Schema const& before, Schema const& now, std::vector<Differen
                                  ? "the revision"
                                  : "its type, stored name or `migrate` steps"));
         } else if (earlier != nullptr && !newer.view().name.empty() &&
-                   detail::is_plain(older.view(), *earlier) !=
-                       detail::is_plain(newer.view(), column)) {
-            note(column, "is indexed in only one version; during the upgrade, an SQL view shows "
-                         "NULL for the rows that the other version has just written");
+                   detail::is_plain(older.view(), *earlier) &&
+                   !detail::is_plain(newer.view(), column)) {
+            note(column, "moves into an index; the new SQL view shows NULL for it in each row of "
+                         "the old version, until the backfill has reached that row");
         }
     }
     for (ViewIndex const& index : newer.view().indexes) {

@@ -3,6 +3,7 @@
 #include <catch2.hpp>
 
 #include <bit>
+#include <set>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -523,6 +524,29 @@ TEMPLATE_TEST_CASE("a view shows exact values, and only for reading", "[store][q
     CHECK(client.sql("SELECT owner FROM accounts WHERE visits = '5' AND balance < 0") == "ann\n");
     CHECK_THROWS(client.sql("DELETE FROM accounts"));
     CHECK(shown("owner") == "ann\nbob\n");
+}
+
+TEMPLATE_TEST_CASE("a view shows a plain column in the rows of a version that indexes it",
+                   "[store][query]", SqliteClient, PostgresqlClient)
+{
+    static constexpr janus::GrainView unindexed{accounts.type, accounts.name, 1, account_columns};
+    TestType client;
+    auto const store = client.open();
+    update_schema(*store, unindexed);
+    auto fields = fields_with(common_number);
+    fields[0].second = std::string(300, 'c'); // An index has only its beginning.
+    put(*store, next_write(*store, "ann", columns_with("ann", fields, unindexed)));
+    put(*store, "bob", fields);
+    put(*store, "cy", {});
+    for (char const* const condition :
+         {"length(city) = 300", "balance = '5'", "serial = '5'", "ratio = '0.625'", "open",
+          "since = '1970-01-01 00:00:05'"}) {
+        CAPTURE(condition);
+        CHECK(client.sql(fmt::format("SELECT owner FROM accounts WHERE {} ORDER BY owner",
+                                     condition)) == "ann\nbob\n");
+    }
+    CHECK(client.sql("SELECT owner FROM accounts WHERE ratio IS NULL AND serial IS NULL") ==
+          "cy\n");
 }
 
 TEMPLATE_TEST_CASE("the schema follows the program, and spares the objects of others",

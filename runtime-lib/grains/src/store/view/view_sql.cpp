@@ -125,15 +125,24 @@ ViewSql::Terms ViewSql::terms_of(ViewIndex const& index) const
     return terms;
 }
 
+// A plain column is also read from the indexed object, where a version that has an index on it
+// writes it. An indexed column cannot fall back likewise, because no index would then serve it.
 std::string ViewSql::shown_value_of(ViewColumn const& column) const
 {
-    if (column.type == ColumnType::real && !is_plain(view_, column)) {
-        return terms_of(column.type, paths_of(index_field_of(view_, column)))[0];
-    }
-    char const* const object = is_plain(view_, column) ? "plain_fields" : "indexed_fields";
     std::string const name = json_name(view_, column);
-    JsonPaths const paths{{object, name}, {object, computed_name(column, name)}};
-    return dialect_.shown(column.type, dialect_.comparable(column.type, paths));
+    std::string const computed = computed_name(column, name);
+    JsonPaths paths;
+    if (is_plain(view_, column)) {
+        paths = {{"plain_fields", name}, {"plain_fields", computed}};
+    }
+    if (column.type != ColumnType::real) {
+        paths.insert(paths.end(), {{"indexed_fields", name}, {"indexed_fields", computed}});
+        return dialect_.shown(column.type, dialect_.comparable(column.type, paths));
+    }
+    std::string const exact = terms_of(column.type, paths_of(index_field_of(view_, column)))[0];
+    return paths.empty() ? exact
+                         : fmt::format("CAST(coalesce({}, {}) AS double precision)",
+                                       dialect_.comparable(column.type, paths), exact);
 }
 
 // The index for queries ends with this expression. It is null for a row that lacks a field.
