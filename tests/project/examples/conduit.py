@@ -39,6 +39,8 @@ def check_users():
     ok("POST", "/users", status=201, user=credentials("cy"))
     for name in None, " ", "n" * 251, "a\0b":
         refused(422, "username", "POST", "/users", user=credentials("di") | {"username": name})
+    for email in " ", "e" * 251:  # All input is checked before the name is found to be taken.
+        refused(422, "email", "POST", "/users", user=credentials("ann") | {"email": email})
     refused(422, "password", "POST", "/users", user={"username": "di", "email": "di@example.com"})
     refused(422, "password", "PUT", "/user", ann, user={"password": "p" * 5000})
     for wrong in {"password": "guess"}, {"email": "e" * 1000}:
