@@ -20,7 +20,7 @@ sys.path += [str(HERE), str(HERE.parent / "faults")]
 import postgresql
 from citus import Citus, Schema
 from network import SUBNET, Network
-from nodes import configure, request
+from nodes import configure, fetch, request
 from processes import Process, attempt, await_output, run, wait_until
 from processes import expect, expect_equal, expect_output, expect_refusal
 from services import Adder, Load, Payer, Service
@@ -477,6 +477,33 @@ def paging(lab):
         expect(read < 7500, f"10 queries for three rows have read {read} rows")
 
 
+def indexes(lab):
+    """Compound queries and counts span the workers, and `@atomic` and `@unique` are refused."""
+    unique = (HERE.parent / "cluster/unique_values.jan").read_text()
+    indexed = unique.replace("@unique var", "@index var").replace("@atomic", "")
+    for name, text in ("unique", unique), ("indexed", indexed):
+        Path(f"{name}_users.jan").write_text(text)
+        run("janusc", "build", f"{name}_users.jan", "-o", f"{name}_users")
+    schema = Schema(lab.citus)
+    configure(store=schema.url())
+    refusal = expect_refusal("Rename in an `@atomic` arm", "./unique_users")
+    expect("instead of `enlist`" in refusal and "instead of `@unique`" in refusal, refusal)
+
+    node = Process(["./indexed_users"], "users.log")
+    url = "http://127.0.0.1:" + node.await_log(r"serving on (\d+)")
+    get = lambda path: json.loads(fetch(f"{url}/{path}"))
+    wait_until(lambda: schema.sql("SELECT to_regclass('users')"), "the indexes and the view exist")
+    for user in range(12):
+        expect_equal(get(f"rename?user={user}&name={'bob' if user % 3 else 'ann'}"), "done")
+        for _ in range(user):
+            expect_equal(get(f"visit?user={user}"), "done")
+    expect_equal(get("visitors"), f"{list(range(11, 0, -1))} of 12")
+    # PostgreSQL plans a prepared statement differently from its sixth use on.
+    for name, count in [("ann", "4"), ("bob", "8"), ("cy", "0")] * 3:
+        expect_equal(get(f"count?name={name}"), count)
+    node.kill()
+
+
 def lookups(lab):
     """A batch reads only its own rows, although new and moved shards have no statistics."""
     lab.citus.sql("ALTER ROLE app SET citus.shard_count = 3")
@@ -612,7 +639,7 @@ def wallet(lab):
 
 SCENARIOS = [conformance, bad_input, settings, distributed_by_hand, forwarded_write, dead_worker]
 SCENARIOS += [partial_reach, new_type, failover, restore, paging, lookups, dump, dump_in_deadlock]
-SCENARIOS += [features, wallet, rebalance, upgrade]
+SCENARIOS += [indexes, features, wallet, rebalance, upgrade]
 SCENARIOS += [restored_worker, split_shard, copied_coordinator]
 by_name = {scenario.__name__: scenario for scenario in SCENARIOS}
 names = sys.argv[1:] or list(by_name)
