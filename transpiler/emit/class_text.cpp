@@ -68,7 +68,8 @@ std::string prototypes_text(std::vector<cpp::Function> const& functions)
 {
     std::string text;
     for (cpp::Function const& function : functions) {
-        text += optional_line(function.template_head) + signature_text(function, false, ";", 4);
+        text += optional_line(function.template_head) +
+                signature_text(function, /*definition=*/false, ";", 4);
     }
     return text;
 }
@@ -130,6 +131,7 @@ std::string alias_text(std::string const& name, std::string const& type)
     if (fmt::formatted_size("    {};", type) <= member_width || !type.ends_with('>')) {
         return fmt::format("using {} =\n    {};\n", name, type);
     }
+    // The type is too long for a line of its own, so it is split between its template arguments.
     std::vector<std::string> arguments(1);
     int depth = 0;
     for (char const c : type.substr(opening + 1, type.size() - opening - 2)) {
@@ -358,7 +360,7 @@ std::string actor_class_text(cpp::Actor const& actor)
         open += list_text("janus::Behaviour run(", {inbox_parameter(actor)}, ");", 4);
     }
     for (cpp::Function const& hook : actor.hooks) {
-        open += signature_text(hook, false, ";", 4);
+        open += signature_text(hook, /*definition=*/false, ";", 4);
     }
     open += actor.step_table ? "static janus::WorkflowTable const janus_steps;\n" : "";
     std::string const state = state_text(actor);
@@ -470,7 +472,7 @@ std::string supervisor_class_text(cpp::Supervisor const& supervisor)
     std::string open = optional_line(
         constructor_text(supervisor.name, supervisor.parameters, supervisor.constants));
     for (cpp::Function const& function : supervisor.overrides) {
-        std::string signature = signature_text(function, false, "", 4);
+        std::string signature = signature_text(function, /*definition=*/false, "", 4);
         signature.pop_back();
         Lines const body = body_lines(function.body);
         std::size_t const braces = std::string_view(" {  }").size();

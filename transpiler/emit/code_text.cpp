@@ -257,7 +257,7 @@ void add_head(Layout& layout, Lambda const& lambda)
     for (std::size_t i = 0; i < lambda.parameters.size(); ++i) {
         layout.text(i == 0 ? "" : ",");
         layout.soft_break(i == 0 ? "" : " ");
-        add_parameter(layout, lambda.parameters[i], true);
+        add_parameter(layout, lambda.parameters[i], /*may_be_unused=*/true);
     }
     layout.text(lambda.mutable_ ? ") mutable" : ")");
     layout.close();
@@ -372,7 +372,7 @@ std::string expression_text(Expr const& expression)
 std::string parameter_text(cpp::Parameter const& parameter)
 {
     Layout layout;
-    add_parameter(layout, parameter, true);
+    add_parameter(layout, parameter, /*may_be_unused=*/true);
     return layout.flat();
 }
 
@@ -744,7 +744,8 @@ std::string member_text(std::string const& type, std::string const& name, cpp::E
     if (!initial) {
         return head + ";\n";
     }
-    std::string const plain = type.ends_with(" const") ? type.substr(0, type.size() - 6) : type;
+    std::string const plain =
+        type.ends_with(" const") ? type.substr(0, type.rfind(" const")) : type;
     bool const same = initial->kind == cpp::ExprKind::construct &&
                       (initial->text.empty() || initial->text == plain);
     if (!same) {

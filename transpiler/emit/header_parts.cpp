@@ -49,6 +49,7 @@ std::size_t skip_arguments(std::string_view code, std::size_t at)
     return at;
 }
 
+/// How needed code refers to a name. `listed` means only as an argument of `janus::http_api`.
 enum class Need : std::uint8_t { none, listed, used };
 
 } // namespace
@@ -76,8 +77,9 @@ std::string joined_parts(ModuleHeader const& header, std::vector<bool> const& is
             text += open.empty() ? "" : fmt::format("\nnamespace {} {{\n", open);
             run = HeaderPart::Run::none;
         }
-        text +=
-            std::exchange(run, part.run) == part.run && run != HeaderPart::Run::none ? "" : "\n";
+        bool const continues_run = part.run == run && run != HeaderPart::Run::none;
+        run = part.run;
+        text += continues_run ? "" : "\n";
         if (first_lines) {
             line += static_cast<std::size_t>(
                 std::ranges::count(std::string_view(text).substr(counted), '\n'));

@@ -67,8 +67,8 @@ public:
                       unit_.is_reentered ? "\n#endif\n" : ""};
         std::ranges::copy(unit_.late_includes, std::back_inserter(made.parts.includes));
         std::vector<std::size_t> first_lines;
-        made.text =
-            joined_parts(made.parts, std::vector(made.parts.parts.size(), true), &first_lines);
+        std::vector<bool> const is_kept(made.parts.parts.size(), true);
+        made.text = joined_parts(made.parts, is_kept, &first_lines);
         for (auto const& [part, marks] : marks_) {
             std::size_t const lines_before =
                 build_ == Build::whole ? first_lines[anonymous_count + part] - 1 : 0;
@@ -100,7 +100,7 @@ private:
     {
         HeaderPart& part = parts_.back();
         if (function.is_operation) {
-            part.subject = signature_text(function, false, ";", 0);
+            part.subject = signature_text(function, /*definition=*/false, ";", 0);
         } else {
             part.name = function.owner.empty()
                             ? function.name
@@ -132,7 +132,8 @@ private:
     {
         for (cpp::Function const& function : unit_.functions) {
             if (function.declared && !function.is_private) {
-                add(optional_line(function.template_head) + signature_text(function, false, ";", 0),
+                add(optional_line(function.template_head) +
+                        signature_text(function, /*definition=*/false, ";", 0),
                     {})
                     .run = Run::prototypes;
                 attribute_to(function);
@@ -222,7 +223,7 @@ private:
             if (function.in_header && !function.maps_lines) {
                 Writer writer(sources_, lines_);
                 writer.function(fmt::format("{}\n{}", function.template_head,
-                                            signature_text(function, true, "", 0)),
+                                            signature_text(function, /*definition=*/true, "", 0)),
                                 function.body, function.written);
                 add_body(writer, {});
                 attribute_to(function);
@@ -241,7 +242,7 @@ private:
             if (function.maps_lines) {
                 Writer writer(sources_, lines);
                 writer.text(function.template_head + "\n");
-                writer.function(signature_text(function, true, "", 0), function.body,
+                writer.function(signature_text(function, /*definition=*/true, "", 0), function.body,
                                 function.written);
                 add(writer.take(), function.name);
             }

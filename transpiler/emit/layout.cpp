@@ -52,7 +52,7 @@ public:
     void run()
     {
         lines_.begin(spaces_);
-        print_parts({0, layout_.items_.size(), 0, layout_.text_.size()}, {0, false, false, 0});
+        print_parts({0, layout_.items_.size(), 0, layout_.text_.size()}, Mode{});
     }
 
 private:
@@ -67,10 +67,10 @@ private:
         std::size_t end;
     };
     struct Mode {
-        int depth;
-        bool broken;
-        bool fill;
-        std::size_t rest; // the columns after the part, up to the next possible break
+        int depth = 0;        // the level of indentation after a break
+        bool broken = false;  // soft breaks end the line
+        bool fill = false;    // a soft break ends the line only if the next piece does not fit
+        std::size_t rest = 0; // the columns after the part, up to the next possible break
     };
 
     [[nodiscard]] std::size_t column() const { return indent_ + lines_.columns(); }
@@ -123,6 +123,7 @@ private:
         if (next_line + columns - 1 <= line_width) {
             return false;
         }
+        // The group's last item holds the arguments. The text before their first break must fit.
         std::size_t arguments = part.first;
         while (layout_.items_[arguments].next < part.last) {
             arguments = layout_.items_[arguments].next;
@@ -179,7 +180,7 @@ private:
         }
         Part const part{at + 1, group.next, group.begin, group.end};
         if (!fits && group.style == Layout::Style::hanging && hangs(part, depth, columns)) {
-            return print_parts(part, {depth, false, false, rest});
+            return print_parts(part, {.depth = depth, .rest = rest});
         }
         int const base = base_;
         if (!fits) {
@@ -194,7 +195,7 @@ private:
     Lines& lines_;
     std::size_t spaces_;
     std::size_t indent_;
-    int base_ = 0;
+    int base_ = 0; // the level to which the indentation of a forced break is relative
 };
 
 void Layout::soft_break(std::string_view otherwise)

@@ -87,7 +87,8 @@ void define(Writer& writer, cpp::Function const& function)
     writer.text(lines_text(function.comments) + lines_text(function.doc));
     std::string const head =
         optional_line(function.class_head) + optional_line(function.template_head);
-    writer.function(head + signature_text(function, true, "", 0), function.body, function.written);
+    writer.function(head + signature_text(function, /*definition=*/true, "", 0), function.body,
+                    function.written);
 }
 
 void define(Writer& writer, cpp::Actor const& actor)
@@ -288,7 +289,7 @@ std::string private_declarations_text(cpp::Unit const& unit)
     std::string prototypes;
     for (cpp::Function const& function : unit.functions) {
         if (function.declared && function.is_private) {
-            prototypes += signature_text(function, false, ";", 0);
+            prototypes += signature_text(function, /*definition=*/false, ";", 0);
         }
     }
     std::string variables;

@@ -50,15 +50,15 @@ std::string trait_text(cpp::DataType const& trait)
         cpp::Function member = member_of(method);
         member.result = "virtual " + member.result;
         member.suffix = " = 0";
-        text += "    " + signature_text(member, false, ";", 4);
+        text += "    " + signature_text(member, /*definition=*/false, ";", 4);
     }
     for (cpp::Function const& method : trait.methods) {
         cpp::Function call = method;
         call.result = "static " + call.result;
         call.parameters.insert(call.parameters.begin(),
-                               {fmt::format("janus::Dyn<{}> const&", trait.name), "self", false});
+                               {fmt::format("janus::Dyn<{}> const&", trait.name), "self"});
         text +=
-            function_text("\n    " + signature_text(call, false, "", 4),
+            function_text("\n    " + signature_text(call, /*definition=*/false, "", 4),
                           fmt::format("self->{}_({})", method.name, arguments_text(method, "")));
     }
     return text + "};\n";
@@ -78,7 +78,7 @@ std::string trait_object_text(cpp::DataType const& trait)
         cpp::Function const& method = trait.methods[at];
         cpp::Function member = member_of(method);
         member.suffix = " override";
-        text += function_text("    " + signature_text(member, false, "", 4),
+        text += function_text("    " + signature_text(member, /*definition=*/false, "", 4),
                               fmt::format("{}::{}({})", trait.method_impls[at], method.name,
                                           arguments_text(method, "*object")));
     }
@@ -276,7 +276,7 @@ std::string enum_text(cpp::DataType const& type)
     bool wide = false;
     for (cpp::Case const& one : type.cases) {
         items.push_back(fmt::format("{} = {}", one.name, one.number));
-        wide = wide || one.number.size() > 9;
+        wide = wide || one.number.size() > 9; // Any number of nine digits fits in 32 bits.
     }
     std::string const number = wide ? "std::int64_t" : "std::int32_t";
     return enumerators_text(fmt::format("enum class {} : {}", type.name, number), items, 0);
@@ -585,10 +585,11 @@ std::string virtual_call_text(cpp::ImplMethod const& method)
     for (std::size_t at = 1; at < signature.parameters.size(); ++at) {
         arguments.push_back(signature.parameters[at].name);
     }
-    return fmt::format(
-        "    {}    {{\n        {} {}->{}({});\n    }}\n", signature_text(signature, false, "", 4),
-        method.form == cpp::ImplMethod::Form::virtual_call ? "return" : "co_return co_await",
-        signature.parameters[0].name, method.target, fmt::join(arguments, ", "));
+    return fmt::format("    {}    {{\n        {} {}->{}({});\n    }}\n",
+                       signature_text(signature, /*definition=*/false, "", 4),
+                       method.form == cpp::ImplMethod::Form::virtual_call ? "return"
+                                                                          : "co_return co_await",
+                       signature.parameters[0].name, method.target, fmt::join(arguments, ", "));
 }
 
 /// A pointer needs no complete types, and its own type chooses among the overloads of the target.

@@ -46,7 +46,7 @@ struct Function {
     bool maps_lines = false;   // has `#line` even in the header, because C++ reports mistakes in it
     bool is_operation = false; // C++ finds it through the types of its parameters, not by name
     bool declared = true;      // has a declaration before its definition
-    bool is_private = false;   // that declaration is in the source file
+    bool is_private = false;   // is declared in the source file instead of the header
     std::vector<Stmt> body;
     std::uint32_t place = 0; // the offset in the Janus file, which orders the definitions
     source::Span written;    // from the head to `end`; empty for a generated function
@@ -132,7 +132,7 @@ struct Impl {
 struct View {
     std::string name;                 // of the SQL view, or empty
     std::vector<std::string> columns; // the initialisers of `janus::ViewColumn`
-    std::vector<std::string> indexes; // those of `janus::ViewIndex`, unless they are inherited
+    std::vector<std::string> indexes; // initialisers of `janus::ViewIndex`, unless inherited
     /// The exposed members of the class, without the key. Empty if the base class lists them.
     std::vector<std::string> members;
 };
@@ -191,8 +191,8 @@ struct Actor {
     bool shares_variables = false;
     std::vector<std::string> pledges;          // "janus::Pledge::net_connect"
     std::vector<std::string> reentrant;        // messages: "PeerMsg.Get"
-    std::vector<std::string> atomic;           // those that begin a transaction
-    std::vector<std::string> writing_messages; // those that may change a grain's stored state
+    std::vector<std::string> atomic;           // messages that begin a transaction
+    std::vector<std::string> writing_messages; // messages that may change the stored state
     bool posts = false;
     std::string returned; // the type of the message in `on_returned`; empty without that hook
     std::string workflow; // the type of `Workflow[In, Out]`; empty for any other actor

@@ -114,6 +114,8 @@ private:
     void visit_assignment(Assign& assignment)
     {
         Expr const* changed = assignment.target;
+        // A plain assignment replaces its target, so it changes in place only the innermost
+        // collection around the target.
         if (!assignment.compound && !as_concatenation(*assignment.value)) {
             while (changed && changed->kind != ExprKind::index) {
                 changed = whole_of(*changed);
@@ -121,7 +123,7 @@ private:
             changed = changed ? whole_of(*changed) : nullptr;
         }
         if (changed && (holds_storage(changed->type) || changed->kind == ExprKind::index)) {
-            change(&assignment, *changed, false);
+            change(&assignment, *changed, /*reaches_parts=*/false);
         }
     }
 
@@ -159,6 +161,8 @@ private:
         }
     }
 
+    /// Records the copies that share storage with `place`, which the `Call` or `Assign` `node`
+    /// changes. `reaches_parts` says that the change may also modify collections inside the place.
     void change(void const* node, Expr const& place, bool reaches_parts)
     {
         std::optional<Path> const path = path_of(place);
@@ -239,6 +243,8 @@ public:
         } else if (slot->kind == StmtKind::assign) {
             auto const& assignment = as<Assign>(*slot);
             std::optional<Path> const path = path_of(*assignment.target);
+            // Writing an element, or `+=` on a collection or a string, changes the variable in
+            // place.
             if (path && (path->has(PathStep::Kind::shared) ||
                          (assignment.compound && holds_storage(assignment.target->type)))) {
                 found_.consumed_.insert(path->local);
@@ -268,7 +274,7 @@ private:
             if (!callee && arguments[at]->type == call.type) {
                 transfer(arguments[at], {});
             } else if (callee && at < callee->parameters.size() &&
-                       found_.can_take_by_value(*callee, *callee->parameters[at])) {
+                       found_.register_candidate(*callee, *callee->parameters[at])) {
                 transfer(arguments[at], {nullptr, callee->parameters[at]});
             }
         }
@@ -381,7 +387,7 @@ bool Consumption::is_consumed(Local const& local)
     return false;
 }
 
-bool Consumption::can_take_by_value(Function const& function, Local const& parameter)
+bool Consumption::register_candidate(Function const& function, Local const& parameter)
 {
     if (!function.body || !function.result || is_trait_method(function) || parameter.reference ||
         parameter.has_alias || parameter.shared_cell || !holds_storage(parameter.type) ||
@@ -408,7 +414,7 @@ bool Consumption::can_take_by_value(Function const& function, Local const& param
 
 bool Consumption::takes_by_value(Function const& function, Local const& parameter)
 {
-    return can_take_by_value(function, parameter) && is_consumed(parameter);
+    return register_candidate(function, parameter) && is_consumed(parameter);
 }
 
 } // namespace janus::ownership

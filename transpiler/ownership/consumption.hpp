@@ -20,7 +20,8 @@ struct SharedCopy {
 };
 
 struct SharedCopies {
-    /// The copies in scope that share what a `Call` or an `Assign` changes, by that node's address.
+    /// For each `Call` or `Assign` that changes a place, the copies of that place which are in
+    /// scope. The key is untyped because a call is an `Expr` and an assignment is a `Stmt`.
     std::map<void const*, std::vector<SharedCopy>> at_change;
     /// The matched values that share something which the body changes after their `if` or `match`.
     std::set<semantics::Expr const*> outlived;
@@ -58,7 +59,9 @@ public:
 private:
     class Reader;
 
-    bool can_take_by_value(semantics::Function const& function, semantics::Local const& parameter);
+    /// Returns whether passing the parameter by value would keep the function's meaning. If so,
+    /// records the function's body, which `is_consumed` reads on demand.
+    bool register_candidate(semantics::Function const& function, semantics::Local const& parameter);
 
     semantics::Program const& program_;
     std::unordered_map<semantics::Expr const*, std::vector<Transfer>> transfers_;

@@ -565,6 +565,8 @@ private:
                        by_others.overlaps(range) ? contested : Finality::last);
                 live_.add(range);
             } else {
+                // In `f(xs ++ ys, xs.len)`, the concatenation may take `xs` once the other operands
+                // have been evaluated.
                 if (Binary* const joined =
                         operands[at] ? as_concatenation(*operands[at]) : nullptr) {
                     PathRange const head = paths_.of(*joined->left);

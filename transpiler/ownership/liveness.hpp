@@ -51,6 +51,7 @@ private:
 
     Finality find(void const* node) const;
 
+    // By the address of an `Expr`, a `Pattern` or a `SharedCopy`. A missing entry means `live`.
     std::unordered_map<void const*, Finality> results_;
     SharedCopies copies_;
 };

@@ -39,6 +39,8 @@ public:
         : program_(program), consumption_(consumption), found_(found)
     {}
 
+    /// `is_repeated` says that the whole body runs in a loop. `is_appending` says that it is the
+    /// closure of an `update` which only appends, so that even a resource is moved.
     void search(Expr* body, std::span<Local* const> captures, bool is_repeated,
                 bool is_appending = false)
     {
@@ -201,7 +203,7 @@ private:
 std::vector<LoopCopy> find_loop_copies(Program const& program, Consumption& consumption, Expr& body)
 {
     std::vector<LoopCopy> found;
-    LoopCopyFinder(program, consumption, found).search(&body, {}, false);
+    LoopCopyFinder(program, consumption, found).search(&body, {}, /*is_repeated=*/false);
     return found;
 }
 

@@ -62,6 +62,8 @@ static std::vector<cpp::Expr> library_arguments(Function const& function,
     auto const& parameters = function.parameters;
     cpp::Expr options = cpp::construct("", {});
     std::vector<bool> is_option(lowered.size(), false);
+    // `cpp_options` lists the parameters that C++ takes in a struct, separated by spaces. Each
+    // entry is a path that ends with the parameter's name, and `:ms` after it marks milliseconds.
     for (std::string_view rest = function.cpp_options; !rest.empty();) {
         std::string_view const entry = rest.substr(0, rest.find(' '));
         rest.remove_prefix(std::min(entry.size() + 1, rest.size()));
@@ -77,6 +79,7 @@ static std::vector<cpp::Expr> library_arguments(Function const& function,
                            : lowered[at]);
         }
     }
+    // The struct follows the other parameters. Trailing defaults are left to the C++ declaration.
     std::vector<cpp::Expr> passed;
     std::size_t needed = 0;
     for (std::size_t at = 0; at < lowered.size(); ++at) {
@@ -143,7 +146,7 @@ static cpp::Expr real_foreign_call(ForeignCall const& call, std::vector<cpp::Exp
         }
     }
     cpp::Lambda work;
-    work.parameters.push_back({"auto&...", "given", false});
+    work.parameters.push_back({"auto&...", "given"});
     work.body.push_back(cpp::jump("return", cpp::call(call.callee, {cpp::name("given...")})));
     arguments.insert(arguments.begin(), cpp::lambda(std::move(work)));
     return cpp::call("janus::call_blocking", std::move(arguments));
@@ -188,7 +191,7 @@ static cpp::Expr lower_foreign_call(ModuleContext const& module, LocalNames& nam
     names.open();
     for (Local const* const parameter : function.parameters) {
         std::string const name = names.make("passed");
-        real.parameters.push_back({"auto&&", name, false});
+        real.parameters.push_back({"auto&&", name});
         passed.push_back(cpp::name(
             parameter->reference ? name : fmt::format("std::forward<decltype({0})>({0})", name)));
     }
@@ -300,7 +303,7 @@ std::vector<Operand> Calls::arguments_of(Function const& function,
         bool const borrowed = borrows(function, i);
         bool const written = self && function.mutates_self;
         if (borrowed || written) {
-            wanted.push_back({arguments[i], use_read, borrowed || self, true});
+            wanted.push_back({arguments[i], use_read, /*place=*/true, /*borrows=*/true});
             continue;
         }
         // A `&dyn` argument stands for the object in its place, as a receiver does.
@@ -375,6 +378,7 @@ cpp::Expr Calls::call(Expr& expression)
             return std::move(*update);
         }
     }
+    // Hand-written C++ may return `Result<void, E>`, which is converted to the generated type.
     bool const runtime = function.kind == FunctionKind::builtin || !function.cpp_name.empty();
     if (runtime && !function.foreign && !function.suspends && is_result_of_void(made.type) &&
         function.result->kind == TypeKind::result) {
@@ -537,6 +541,9 @@ bool is_reply_method(Function const& function, std::string_view name)
            function.owner->structure->name == "Reply";
 }
 
+/// Returns how a function of the library or of C++ uses its arguments. An argument needs its exact
+/// type where C++ may deduce from it. The start of a fold, and a value that a method stores in its
+/// receiver, may be moved.
 static std::vector<Operand> builtin_operands(Call const& call)
 {
     Function const& function = *call.function;
@@ -586,7 +593,7 @@ cpp::Expr Calls::call_builtin(Expr& expression)
     }
     parts = library_arguments(function, made.arguments, std::move(parts));
     if (function.role == LibraryRole::serves_api) {
-        parts.erase(parts.begin() + 1);
+        parts.erase(parts.begin() + 1); // The grains are template arguments instead.
     }
     // `sim_on` deduces its result from the function, so a plain value must become a `Result` first.
     if (name == "janus::sim_on" && !is_fallible_function(*made.arguments[1])) {
@@ -639,7 +646,7 @@ cpp::Expr Calls::call_value(Expr& expression)
 {
     auto& made = as<CallValue>(expression);
     ResultVariable const wanted = take_result_variable();
-    std::vector<Operand> list{{made.callee, use_read, true}};
+    std::vector<Operand> list{{made.callee, use_read, /*place=*/true}};
     for (std::size_t i = 0; i < made.arguments.size(); ++i) {
         bool const borrowed = borrows(made.callee->type, i);
         bool const is_place = borrowed || made.arguments[i]->type->kind == TypeKind::dyn;
@@ -649,20 +656,19 @@ cpp::Expr Calls::call_value(Expr& expression)
     cpp::Expr const callee = parts[0];
     parts.erase(parts.begin());
     cpp::Expr called = cpp::call(callee, std::move(parts));
-    if (!made.callee->type->flag) {
+    if (bool const suspends = made.callee->type->flag; !suspends) {
         return called;
     }
     return awaited(std::move(called), task_type(made, "auto"),
                    AwaitNames::of_call(name_hint(expression)), expression.type, wanted);
 }
 
+/// Returns the address of a free function without overloads, and otherwise a lambda that calls it.
 cpp::Expr Calls::function_value(Expr& expression)
 {
     auto& made = as<FunctionRef>(expression);
     Function& function = *made.function;
-    bool const plain =
-        function.kind == FunctionKind::free && !module_.names.is_overloaded(&function);
-    if (plain) {
+    if (function.kind == FunctionKind::free && !module_.names.is_overloaded(&function)) {
         return cpp::prefix(
             "&", cpp::name(module_.spell(function) + type_arguments(made.type_arguments)));
     }
@@ -672,7 +678,7 @@ cpp::Expr Calls::function_value(Expr& expression)
     auto const parameters = expression.type->arguments.first(expression.type->arguments.size() - 1);
     for (TypeRef parameter : parameters) {
         std::string const name = names_.make("argument");
-        lambda.parameters.push_back({module_.spell_parameter(parameter), name, false});
+        lambda.parameters.push_back({module_.spell_parameter(parameter), name});
         arguments.push_back(cpp::name(name));
     }
     bool const method =
@@ -690,7 +696,7 @@ cpp::Expr Calls::function_value(Expr& expression)
                                                                 type_arguments(made.type_arguments),
                                                             std::move(arguments))));
     } else if (function.is_static && function.owner->structure &&
-               function.owner->structure->current == &function) {
+               function.owner->structure->current == &function) { // `Settings.current`
         lambda.body.push_back(
             cpp::jump("return", cpp::call(module_.spell(function.owner) + "::" + name, {})));
     } else if (function.foreign) {

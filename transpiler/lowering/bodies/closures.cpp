@@ -151,7 +151,7 @@ std::vector<cpp::Parameter> Closures::closure_parameters(Function& function, Bod
         if (borrows_entry) {
             inner.extend_entry(parameter);
         }
-        parameters.push_back({type, name, false});
+        parameters.push_back({type, name});
     }
     return parameters;
 }
@@ -168,6 +168,8 @@ cpp::Expr Closures::confined(Expr const& value, cpp::Expr function) const
                      {std::move(function)});
 }
 
+/// A lambda cannot capture itself, so a recursive function gets `itself` as its first parameter. It
+/// needs a `janus::Function` only if it uses its own name as a value.
 cpp::Expr Closures::closure(Expr& expression)
 {
     auto const& written = as<Closure>(expression);
@@ -200,7 +202,7 @@ cpp::Expr Closures::closure(Expr& expression)
     if (itself) {
         std::string const name = names_.take(itself->name);
         std::string const type = own_value ? module_.spell(itself->type) : "auto";
-        lambda.parameters.insert(lambda.parameters.begin(), {type + " const&", name, false});
+        lambda.parameters.insert(lambda.parameters.begin(), {type + " const&", name});
         inner.bind(itself, cpp::name(name));
     }
     lambda.result = function.suspends           ? module_.spell_task(function.result)
@@ -250,7 +252,7 @@ cpp::Expr Closures::suspending_closure(Closure const& written, Captures const& c
     std::string const actor = captures.actor ? names_.make("actor") : std::string();
     inner.inherit(body_.locals, actor);
     if (captures.actor) {
-        coroutine.parameters.push_back({module_.spell_class(*shape_.actor) + "*", actor, false});
+        coroutine.parameters.push_back({module_.spell_class(*shape_.actor) + "*", actor});
         bound.push_back(cpp::name(body_.actor_object.empty() ? "this" : body_.actor_object));
     }
     Local const* itself = nullptr;
@@ -260,16 +262,16 @@ cpp::Expr Closures::suspending_closure(Closure const& written, Captures const& c
             continue;
         }
         std::string const name = names_.take(local->name);
-        coroutine.parameters.push_back({capture_parameter_type(written, *local), name, false});
+        coroutine.parameters.push_back({capture_parameter_type(written, *local), name});
         inner.bind(local, cpp::name(name));
         bound.push_back(cpp::name(captured.at(local)));
     }
     if (itself) {
         std::string const name = names_.take(itself->name);
-        coroutine.parameters.push_back({module_.spell(itself->type), name, false});
+        coroutine.parameters.push_back({module_.spell(itself->type), name});
         inner.bind(itself, cpp::name(name));
     }
-    for (cpp::Parameter& parameter : closure_parameters(function, inner, true)) {
+    for (cpp::Parameter& parameter : closure_parameters(function, inner, /*by_value=*/true)) {
         coroutine.parameters.push_back(std::move(parameter));
     }
     coroutine.result = module_.spell_task(function.result);

@@ -24,7 +24,7 @@ Target Targets::declare_first(Target const& target)
     }
     std::string type = target.type;
     if (type.ends_with(" const")) {
-        type.resize(type.size() - 6);
+        type.resize(type.rfind(" const"));
     }
     add(declare_placeholder(module_, target.value_type, type, target.name));
     return Target::assigned(cpp::name(target.name));
@@ -67,6 +67,7 @@ void Targets::finish(cpp::Expr value, Expr const& from, Target const& target)
 {
     switch (target.kind) {
     case Target::Kind::discard: {
+        // A mere name or dereference has no effect, and so needs no statement.
         bool const nothing = value.kind == cpp::ExprKind::name || value.text == "*";
         if (nothing && (value.text.empty() || from.kind != ExprKind::call || is_temporary(value))) {
             return;
@@ -111,6 +112,7 @@ bool is_stored_value(Expr const& expression)
 void Targets::into(Expr& expression, Target const& target)
 {
     bool const fresh = std::exchange(body_.fresh_scope, false);
+    // The trait objects in a value can only be copied once the whole value exists.
     if (expression.copies_objects && body_.separated != &expression) {
         return finish(value(expression), expression, target);
     }
@@ -121,8 +123,10 @@ void Targets::into(Expr& expression, Target const& target)
     }
     switch (expression.kind) {
     case ExprKind::block:
-        return fresh ? parts_.control_flow.block(expression, target)
-                     : scoped_block(expression, target);
+        if (fresh) {
+            return parts_.control_flow.block(expression, target);
+        }
+        return scoped_block(expression, target);
     case ExprKind::if_:
         return parts_.control_flow.if_(expression, target);
     case ExprKind::match:
@@ -157,6 +161,11 @@ void Targets::into(Expr& expression, Target const& target)
     default:
         break;
     }
+    into_single(expression, target);
+}
+
+void Targets::into_single(Expr& expression, Target const& target)
+{
     if (is_void(expression.type)) {
         bool const never = expression.type && expression.type->kind == TypeKind::never;
         cpp::Expr done = parts_.values.written(expression);
@@ -173,6 +182,7 @@ void Targets::into(Expr& expression, Target const& target)
     }
     bool const discards = target.kind == Target::Kind::discard;
     if ((discards || target.kind == Target::Kind::declare) && waits(expression)) {
+        // The wait declares the variable itself; see `Calls::awaited`.
         body_.result_name = discards ? discarded_result : target.name;
         body_.result_type = target.type;
         value(expression, use_store);
@@ -197,6 +207,7 @@ bool Targets::into_converted(Convert& made, Target const& target)
         }
         return true;
     }
+    // C++ would convert a nested option, or a value that resembles an error, in the wrong way.
     if (made.operand->type->kind == TypeKind::option || target.kind == Target::Kind::discard ||
         (made.conversion == Conversion::ok && made.operand->type->kind != TypeKind::parameter &&
          may_look_like_error(made.operand->type))) {
@@ -309,12 +320,12 @@ void ControlFlow::if_(Expr& expression, Target const& target)
     Target const branch = valued ? parts_.targets.declare_first(target) : target;
     IntegerFacts::Mark const mark = body_.facts.mark();
     if (!made.pattern) {
-        body_.facts.learn(*made.condition, true);
+        body_.facts.learn(*made.condition, /*holds=*/true);
     }
     Stmts then = parts_.matches.arm_body(*made.then, bindings, copy, branch);
     body_.facts.forget(mark);
     if (!made.pattern) {
-        body_.facts.learn(*made.condition, false);
+        body_.facts.learn(*made.condition, /*holds=*/false);
     }
     Stmts otherwise;
     if (made.otherwise) {
@@ -483,6 +494,8 @@ static bool does_nothing(Expr& expression)
     return block.statements.empty() && (!block.value || does_nothing(*block.value));
 }
 
+/// If the handler leaves or the value is returned, a test for the error suffices, and the success
+/// follows it. Otherwise the code `chooses` between two branches that assign to the target.
 void ControlFlow::catch_(Expr& expression, Target const& target)
 {
     auto& made = as<Catch>(expression);
@@ -528,6 +541,7 @@ void ControlFlow::coalesce(Expr& expression, Target const& target)
     }
     std::string name;
     cpp::Expr content = attempt(*made.operand, name);
+    // In `option ?? other_option`, the result is the whole option and not its content.
     if (expression.type->kind == TypeKind::option && made.operand->type->kind == TypeKind::option &&
         made.operand->type == expression.type) {
         content = body_.temporaries.contains(name) ? cpp::move(cpp::name(name)) : cpp::name(name);
@@ -542,6 +556,7 @@ void ControlFlow::coalesce(Expr& expression, Target const& target)
     bool const leaves = made.otherwise->type && made.otherwise->type->kind == TypeKind::never;
     std::string const missing =
         made.operand->type->kind == TypeKind::option ? "is_none" : "is_error";
+    // The fallback does not fall through, so the content needs no `else`.
     if (leaves || target.kind == Target::Kind::return_) {
         Stmts otherwise = parts_.targets.into_block(*made.otherwise, leaves ? Target{} : target);
         add(cpp::if_(cpp::method(cpp::name(name), missing, {}), std::move(otherwise)));

@@ -152,6 +152,7 @@ cpp::Expr Intrinsics::library_call(IntrinsicCall& made)
         if (!argument) {
             continue;
         }
+        // These functions convert a literal themselves, so it needs no explicit type.
         bool const literal =
             argument->kind == ExprKind::string || argument->kind == ExprKind::integer;
         bool const converts = prints(made.intrinsic) || made.intrinsic == Intrinsic::remind ||
@@ -230,6 +231,7 @@ cpp::Expr Intrinsics::log(Expr& expression)
 {
     auto& made = as<IntrinsicCall>(expression);
     std::vector<Operand> wanted{{made.arguments[0], use_pass}};
+    // The message is followed by the name and the value of each field.
     for (std::size_t i = 2; i < made.arguments.size(); i += 2) {
         wanted.push_back({made.arguments[i], use_read});
     }
@@ -285,6 +287,7 @@ cpp::Expr Intrinsics::compared_assertion(IntrinsicCall& made, Binary& comparison
 
 cpp::Expr Intrinsics::assertion(IntrinsicCall& made)
 {
+    // The checker sets `text` to "secret" if a failure must not show the operands.
     if (module_.tests && made.arguments[0]->kind == ExprKind::binary && made.text != "secret") {
         return compared_assertion(made, as<Binary>(*made.arguments[0]));
     }
@@ -320,6 +323,7 @@ cpp::Expr Intrinsics::spawn(Expr& expression)
         return call("janus::spawn");
     case Intrinsic::spawn_remote:
         if (made.text.empty()) {
+            // The node's name is evaluated last, but is the first argument.
             std::rotate(parts.begin(), parts.end() - 1, parts.end());
             parts[0] = cpp::call("janus::NodeChoice::named", {parts[0]});
         } else {
@@ -433,6 +437,7 @@ cpp::Expr Intrinsics::ask(Expr& expression)
     auto& made = as<IntrinsicCall>(expression);
     ResultVariable const reply_value = parts_.calls.take_result_variable();
     std::vector<Operand> wanted{{made.arguments[0], use_read}, {made.arguments[1], use_take}};
+    // The arguments are the target, the message, and optionally the timeout and the key.
     bool const has_key = made.arguments.size() > 3;
     if (has_key) {
         wanted.push_back({made.arguments[3], use_pass});
@@ -461,8 +466,9 @@ cpp::Expr Intrinsics::send_reply(Call& made)
 {
     Expr& reply_value = *made.arguments[1];
     if (reply_value.type->kind == TypeKind::never) {
-        auto parts = operands({{made.arguments[0], use_read, true}, {&reply_value, use_store}},
-                              OperandOrder::left_to_right);
+        auto parts =
+            operands({{made.arguments[0], use_read, /*place=*/true}, {&reply_value, use_store}},
+                     OperandOrder::left_to_right);
         return cpp::method(parts[0], "send", {parts[1]});
     }
     auto const* conversion =
@@ -472,9 +478,9 @@ cpp::Expr Intrinsics::send_reply(Call& made)
             into(*conversion->operand, Target{});
             return cpp::method(value(*made.arguments[0], use_read), "send", {});
         }
-        auto parts =
-            operands({{made.arguments[0], use_read, true}, {conversion->operand, use_store}},
-                     OperandOrder::left_to_right);
+        auto parts = operands(
+            {{made.arguments[0], use_read, /*place=*/true}, {conversion->operand, use_store}},
+            OperandOrder::left_to_right);
         return cpp::method(parts[0], "send", {parts[1]});
     }
     std::string const fail = made.is_refusal ? "refuse" : "fail";
@@ -485,10 +491,11 @@ cpp::Expr Intrinsics::send_reply(Call& made)
             as<Convert>(*error).conversion == Conversion::error_widen) {
             error = as<Convert>(*error).operand;
         }
-        auto parts = operands({{made.arguments[0], use_read, true}, {error, use_take}},
+        auto parts = operands({{made.arguments[0], use_read, /*place=*/true}, {error, use_take}},
                               OperandOrder::left_to_right);
         return cpp::method(parts[0], fail, {parts[1]});
     }
+    // Whether the reply is a success is known only at run time.
     Expr* outcome = &reply_value;
     if (conversion && conversion->conversion == Conversion::result_error) {
         outcome = conversion->operand;

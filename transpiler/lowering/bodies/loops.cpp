@@ -159,16 +159,18 @@ void Loops::while_(Stmt& statement)
         if (made.pattern) {
             cpp::Expr const matched = parts_.matches.subject(*made.condition);
             parts_.patterns.test(*made.pattern, matched, bindings);
-            parts_.moves.plan_bindings(*made.condition, *made.pattern, true);
+            parts_.moves.plan_bindings(*made.condition, *made.pattern, /*copies=*/true);
             condition = all_of(bindings.conditions);
         } else if (made.condition) {
             condition = value(*made.condition, use_read);
         }
+        // The condition stays in the head unless it needs statements, binds names, or the loop runs
+        // in strips. Otherwise the body begins with a test and a `break`.
         plain = body_.out->empty() && bindings.locals.empty() && !(in_strips && made.condition);
         if (!plain) {
             add(cpp::if_(cpp::negate(std::move(condition)),
                          {cpp::statement(cpp::StmtKind::break_)}));
-            parts_.matches.declare_bindings(bindings, true, body_.usage);
+            parts_.matches.declare_bindings(bindings, /*copy=*/true, body_.usage);
         }
         add_all(loop_body(statement, *made.body));
     });
@@ -185,6 +187,7 @@ void Loops::while_(Stmt& statement)
     }
     loop.body = std::move(body);
     parts_.tight_loops.add_loop(std::move(loop), std::move(tight));
+    // The C++ compiler cannot see that a loop over endless strips never ends.
     bool const is_endless = !made.condition || (made.condition->kind == ExprKind::boolean &&
                                                 as<Integer>(*made.condition).low != 0);
     if (in_strips && is_endless && !breaks_out(*made.body)) {
@@ -269,7 +272,7 @@ cpp::Expr Loops::iterated(Expr& iterable, For& loop, bool is_viewed)
     if (std::string const view = view_for(iterable, loop); !view.empty()) {
         std::vector<cpp::Expr> parts;
         for (Expr* part : as<Call>(iterable).arguments) {
-            parts.push_back(iterated(*part, loop, true));
+            parts.push_back(iterated(*part, loop, /*is_viewed=*/true));
         }
         cpp::Expr made = cpp::call(view, std::move(parts));
         if (is_viewed || !shape_.coroutine) {
@@ -299,10 +302,11 @@ cpp::Expr Loops::iterated(Expr& iterable, For& loop, bool is_viewed)
             return cpp::name(name);
         }
     }
-    cpp::Expr made = value(iterable, {true, place && changes});
+    cpp::Expr made = value(iterable, place && changes ? use_take : use_read);
     if (is_slice && changes) {
         made = parts_.operands.snapshot(iterable, std::move(made));
     }
+    // A range-for keeps a temporary alive, but not behind a view. A coroutine stores it anyway.
     bool const fresh = iterable.kind == ExprKind::call || iterable.kind == ExprKind::list ||
                        iterable.kind == ExprKind::range;
     bool const held = made.kind == cpp::ExprKind::name;
@@ -334,6 +338,7 @@ std::string Loops::loop_variable(For& loop, std::string& type, Stmts& before)
         before = collected([&] { parts_.statements.declare_cell(*local, cpp::name(name)); });
         return name;
     }
+    // A tuple of plain names becomes a structured binding, provided that one of them is used.
     if (pattern.kind == PatternKind::tuple) {
         std::string names;
         bool plain = true;
@@ -359,7 +364,8 @@ std::string Loops::loop_variable(For& loop, std::string& type, Stmts& before)
     type = "[[maybe_unused]] auto const&";
     Bindings bindings;
     parts_.patterns.test(pattern, cpp::name(item), bindings);
-    before = collected([&] { parts_.matches.declare_bindings(bindings, false, body_.usage); });
+    before =
+        collected([&] { parts_.matches.declare_bindings(bindings, /*copy=*/false, body_.usage); });
     return item;
 }
 

@@ -236,6 +236,7 @@ std::optional<cpp::Expr> Reuse::accumulated(std::optional<ownership::EntryAccess
         effect_of(*write->value) == Effect::any) {
         return std::nullopt;
     }
+    // The left operand must read the same entry, with a literal as its default.
     Expr& old = *as<Binary>(*write->value).left;
     bool const has_default = old.kind == ExprKind::coalesce;
     auto const read = ownership::entry_read(has_default ? *as<Coalesce>(old).operand : old);
@@ -246,11 +247,12 @@ std::optional<cpp::Expr> Reuse::accumulated(std::optional<ownership::EntryAccess
         !ownership::is_same_expression(*read->key, *write->key)) {
         return std::nullopt;
     }
+    // The lambda computes the new value, in which its parameter replaces that read.
     cpp::Lambda next;
     next.captures.push_back("&");
     next.body = block_of([&] {
         std::string const name = names_.make(unused_hint("before"));
-        next.parameters.push_back({module_.spell(old.type), name, false});
+        next.parameters.push_back({module_.spell(old.type), name});
         body_.evaluated[&old] = cpp::name(name);
         body_.pending.span = write->value->span;
         add(cpp::jump("return", value(*write->value)));

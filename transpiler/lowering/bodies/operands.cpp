@@ -103,7 +103,11 @@ Operands::Lowered Operands::lower_operand(Operand const& operand, Effect later,
     if (operation && (parts_.loans.needs_loan(*operation, expression) ||
                       is_viewed_late(*operation, expression))) {
         parts_.places.save_indices(expression);
-        return {{}, Effect::panics, true, true, true};
+        return {.text = {},
+                .effect = Effect::panics,
+                .is_place = true,
+                .can_move = true,
+                .is_lent = true};
     }
     bool const is_place =
         operand.borrows ? path_of(expression).has_value() : operand.place && is_stored(expression);
@@ -111,12 +115,13 @@ Operands::Lowered Operands::lower_operand(Operand const& operand, Effect later,
     bool const is_by_value = operand.use.taken && expression.type->kind != TypeKind::dyn;
     if (is_place && is_by_value && parts_.moves.can_take(expression)) {
         return {parts_.moves.moved(expression, parts_.places.place(expression, later)),
-                std::min(effect_of(expression), Effect::panics), true, can_move(expression)};
+                std::min(effect_of(expression), Effect::panics), /*is_place=*/true,
+                can_move(expression)};
     }
     if (is_place) {
         return {
             parts_.places.place(expression, later, operand.borrows ? Intent::change : Intent::read),
-            std::min(effect_of(expression), Effect::panics), true,
+            std::min(effect_of(expression), Effect::panics), /*is_place=*/true,
             is_by_value || can_move(expression)};
     }
     cpp::Expr text = value(expression, operand.use);
@@ -172,6 +177,7 @@ bool Operands::finish_reading(std::vector<Operand> const& wanted, std::vector<Lo
             return false;
         }
     }
+    // To keep the order of evaluation, earlier operands with an effect are evaluated as well.
     while (!reads.empty() && !reads.back()) {
         reads.pop_back();
     }
@@ -296,6 +302,7 @@ std::vector<cpp::Expr> Operands::operands(std::vector<Operand> const& wanted, Op
         Lowered one;
         Stmts before =
             collected_separately([&] { one = lower_operand(wanted[at], later, operation); });
+        // An operand that needs statements forces the earlier ones to be evaluated before those.
         for (std::size_t earlier = 0; earlier < at && !before.empty(); ++earlier) {
             if (!lowered[earlier].is_place && lowered[earlier].effect != Effect::none) {
                 keep(wanted[earlier], lowered[earlier]);
@@ -416,9 +423,10 @@ cpp::Expr Places::place_of_element(Index& made, Effect later, Intent intent)
 cpp::Expr Places::slice(Expr& expression)
 {
     auto& made = as<Slice>(expression);
+    // A view of a stored list or array can write to it, so the base is borrowed.
     bool const views = expression.type->kind == TypeKind::slice &&
                        made.base->type->kind != TypeKind::slice && path_of(*made.base);
-    std::vector<Operand> wanted{{made.base, use_read, true, views}};
+    std::vector<Operand> wanted{{made.base, use_read, /*place=*/true, /*borrows=*/views}};
     if (made.low) {
         wanted.push_back({made.low, use_pass});
     }
@@ -442,6 +450,7 @@ cpp::Expr Places::slice(Expr& expression)
     if (expression.type->kind != TypeKind::slice) {
         return cpp::method(parts[0], "slice", std::move(bounds));
     }
+    // A view needs an explicit end. The base then appears twice, and so must be a place or a name.
     if (!made.high) {
         cpp::Expr const whole = parts[0];
         bool const named = views || whole.kind == cpp::ExprKind::name;

@@ -155,6 +155,7 @@ cpp::Expr Operators::binary(Expr& expression)
     if (auto longer = parts_.reuse.appended(made)) {
         return std::move(*longer);
     }
+    // A function deduces its type from the left operand, and two literals give C++ no type at all.
     bool const deduces = spelling_of(made.op).symbol.empty() || is_literal(*made.right) ||
                          (is_integer(type) && !spelling_of(made.op).function.empty());
     bool const joins = type->kind == TypeKind::structure;
@@ -230,12 +231,13 @@ cpp::Expr Operators::convert(Expr& expression, Use use)
         // The result is constructed here and not inside the library, so that it records this source
         // position.
         bool const typed = use.typed || shape_.coroutine;
-        cpp::Expr inner = as_failure(value(operand, {true, use.taken}), expression.type);
+        cpp::Expr inner =
+            as_failure(value(operand, {.typed = true, .taken = use.taken}), expression.type);
         return typed ? cpp::call(type, {std::move(inner)}) : inner;
     }
     case Conversion::widen: {
         bool const plain = !use.typed && is_integer(expression.type);
-        cpp::Expr inner = value(operand, {!plain, false});
+        cpp::Expr inner = value(operand, plain ? use_pass : use_read);
         return plain ? inner : cpp::call(fmt::format("static_cast<{}>", type), {std::move(inner)});
     }
     case Conversion::cast:
@@ -295,7 +297,7 @@ cpp::Expr Operators::convert_nominal(Convert& made, Use use)
     case Conversion::grain_ref:
         return grain_ref_from(value(operand, use_read), made, type);
     case Conversion::narrow_ref: {
-        cpp::Expr inner = value(operand, {true, use.taken});
+        cpp::Expr inner = value(operand, {.typed = true, .taken = use.taken});
         return use.typed ? cpp::call(type, {std::move(inner)}) : inner;
     }
     case Conversion::dynamic:
@@ -303,7 +305,7 @@ cpp::Expr Operators::convert_nominal(Convert& made, Use use)
                                      made.type->trait->changes_objects ? "janus::changeable_dyn<"
                                                                        : "janus::dyn<",
                                      trait_of(made.type)),
-                         {value(operand, {true, use.taken})});
+                         {value(operand, {.typed = true, .taken = use.taken})});
     case Conversion::to_slice:
         if (operand.type->kind == TypeKind::array) {
             return cpp::call(type, {value(operand, use_read)});

@@ -11,7 +11,8 @@ using namespace semantics;
 
 cpp::Stmt declaration(std::string type, std::string name, cpp::Expr value)
 {
-    std::string const plain = type.ends_with(" const") ? type.substr(0, type.size() - 6) : type;
+    std::string const plain =
+        type.ends_with(" const") ? type.substr(0, type.rfind(" const")) : type;
     cpp::Stmt made = cpp::declare(std::move(type), std::move(name), std::move(value));
     if (made.value.kind != cpp::ExprKind::construct || made.value.text != plain) {
         return made;

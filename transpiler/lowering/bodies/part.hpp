@@ -42,10 +42,10 @@ struct Use {
     bool typed = true;  // the expression must have the exact type, because nothing converts it
     bool taken = false; // the receiver keeps the value, so a last use may move it
 };
-inline constexpr Use use_read{true, false};  // only read, with the exact type
-inline constexpr Use use_pass{false, false}; // only read, and converted to a known type
-inline constexpr Use use_take{true, true};   // kept, with the exact type
-inline constexpr Use use_store{false, true}; // kept, and converted to a known type
+inline constexpr Use use_read{.typed = true, .taken = false};  // read as it is
+inline constexpr Use use_pass{.typed = false, .taken = false}; // read and converted
+inline constexpr Use use_take{.typed = true, .taken = true};   // kept as it is
+inline constexpr Use use_store{.typed = false, .taken = true}; // kept and converted
 
 /// Says where the value of an expression goes.
 struct Target {

@@ -57,7 +57,11 @@ public:
 private:
     /// Lowers a block among other statements, with braces if it declares something.
     void scoped_block(semantics::Expr& expression, Target const& target);
+    /// Lowers a conversion to an option or a result branch by branch. Returns false, and adds
+    /// nothing, if the conversion must apply to the whole value.
     bool into_converted(semantics::Convert& made, Target const& target);
+    /// Works like `into`, for an expression that is lowered as a whole, without branches.
+    void into_single(semantics::Expr& expression, Target const& target);
 };
 
 /// Lowers sequences of statements, `let`, assignments and `defer`.
@@ -263,8 +267,11 @@ private:
     bool for_range(semantics::For& loop);
     void for_each(semantics::For& loop);
     /// Returns the operand of a range-for: the place itself if the loop cannot change it, and
-    /// otherwise a copy.
+    /// otherwise a copy. `is_viewed` says that a view refers to the operand, so that a temporary
+    /// would end too early.
     cpp::Expr iterated(semantics::Expr& iterable, semantics::For& loop, bool is_viewed);
+    /// Binds the loop's pattern, and returns the declarator of the range-for. Sets `type` to its
+    /// type, and `before` to the statements that must begin each iteration.
     std::string loop_variable(semantics::For& loop, std::string& type, Stmts& before);
     void end_label(semantics::Stmt const& loop);
 };
@@ -315,7 +322,7 @@ public:
 
 private:
     /// Returns the lists whose elements can be looked up before the loop, and records their
-    /// accesses.
+    /// accesses. Returns none if the loop writes to none of them, unless `also_to_read` is set.
     std::vector<HoistedList> hoist(Computation const& iteration, bool also_to_read);
     /// Copies the numbers that only this function can reach, so that the C++ compiler knows that no
     /// write to an element changes them. Changed copies are written back after each strip (scalar
@@ -702,7 +709,7 @@ public:
 
     /// Notes that only the first element of `list` is used, before `list` is lowered.
     void needs_only_first(semantics::Expr const& list) { only_first_.insert(&list); }
-    /// Looks at a call of a library method before its operands are lowered.
+    /// Notes what a call of `first` or `update` needs of its operands, before they are lowered.
     void prepare(semantics::Call const& call);
     /// Returns whether the closure gets the value in a map, which it must not lose by a panic.
     bool borrows_entry(semantics::Function const& closure) const

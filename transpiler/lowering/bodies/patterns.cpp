@@ -549,6 +549,7 @@ bool Matches::declare_structured(CasePattern const& pattern, cpp::Expr const& pa
             return false;
         }
         Local const* local = as<BindingPattern>(*element).local;
+        // The names of a structured binding share one declaration, so none may need its own.
         if (!body_.usage.uses(local) || local->shared_cell || local->mutable_ || local->assigned ||
             parts_.moves.is_moved_binding(local)) {
             return false;
@@ -704,6 +705,7 @@ void Matches::match_chain(Match& match, cpp::Expr const& subject, Target const& 
             break;
         }
     }
+    // The chain is built from the last arm backwards, and each `tail` becomes the `else` before it.
     Stmts tail;
     bool const open = !branches.back().conditions.empty() || branches.back().passes;
     if (open && target.kind != Target::Kind::discard) {

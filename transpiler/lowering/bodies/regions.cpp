@@ -19,6 +19,9 @@ using namespace semantics;
 // must know how the block was left. The block becomes a `try`. Each exit from it is recorded, and
 // is carried out after the work.
 
+/// The exit number of a region's first `break` or `continue`. `janus::BlockExit` uses lower ones.
+constexpr int first_jump_exit = 2;
+
 void Regions::leave()
 {
     if (regions_.empty() && shape_.returns_task) {
@@ -77,7 +80,7 @@ bool Regions::leave_loop(Jump const& jump)
     if (known == region.jumps.end()) {
         region.jumps.push_back(jump);
     }
-    record_exit(region, cpp::number(exit_number + 2));
+    record_exit(region, cpp::number(exit_number + first_jump_exit));
     return true;
 }
 
@@ -117,7 +120,7 @@ void Regions::dispatch_exits(Region const& region, bool ends)
     };
     for (std::size_t at = 0; at < region.jumps.size(); ++at) {
         Jump again = region.jumps[at];
-        branch(cpp::number(at + 2), [&] { parts_.control_flow.jump(again); });
+        branch(cpp::number(at + first_jump_exit), [&] { parts_.control_flow.jump(again); });
     }
     if (region.returns) {
         branch(cpp::name("janus::BlockExit::by_return"), [&] {
@@ -158,7 +161,7 @@ Stmts Regions::deferred_work(Expr& code, Region const& left)
         open_region();
         Region const own = close_region(parts_.targets.into_block(code, Target{}));
         add(cpp::expression(cpp::method(cpp::name(left.leaving), "rethrow", {})));
-        dispatch_exits(own, false);
+        dispatch_exits(own, /*ends=*/false);
     });
 }
 
@@ -223,7 +226,7 @@ void Regions::nursery(Expr& expression, Target const& target)
     std::string const outcome = names_.make("outcome");
     add(cpp::declare("janus::NurseryOutcome const", outcome,
                      cpp::prefix("co_await ", cpp::name(closing))));
-    dispatch_exits(region, false);
+    dispatch_exits(region, /*ends=*/false);
     finish_nursery(made, outcome, target);
 }
 
@@ -240,7 +243,7 @@ void Regions::finish_nursery(NurseryBlock& made, std::string const& outcome, Tar
         if (made.error) {
             bindings.locals.emplace_back(made.error, cpp::method(ended, "error", {}));
         }
-        Stmts handler = parts_.matches.arm_body(*made.handler, bindings, false, Target{});
+        Stmts handler = parts_.matches.arm_body(*made.handler, bindings, /*copy=*/false, Target{});
         add(cpp::if_(failed, std::move(handler)));
     } else if (made.propagates_as) {
         for (TypeRef const narrow : made.narrower) {
@@ -301,7 +304,7 @@ void Channels::for_channel(For& loop)
                      {cpp::statement(cpp::StmtKind::break_)}));
         Bindings bindings;
         parts_.patterns.test(*loop.pattern, cpp::prefix("*", cpp::name(received)), bindings);
-        parts_.matches.declare_bindings(bindings, true, body_.usage);
+        parts_.matches.declare_bindings(bindings, /*copy=*/true, body_.usage);
         add_all(parts_.loops.loop_body(loop, *loop.body));
     });
     add(std::move(made));
@@ -332,7 +335,7 @@ Stmts Channels::select_body(SelectCase& one, std::string const& operation, Targe
         bindings.locals.emplace_back(one.local, cpp::method(cpp::name(operation), "take", {}));
     }
     return block_of([&] {
-        parts_.matches.declare_bindings(bindings, true, body_.usage);
+        parts_.matches.declare_bindings(bindings, /*copy=*/true, body_.usage);
         body_.fresh_scope = true;
         into(*one.body, target);
     });

@@ -128,6 +128,7 @@ bool Statements::statements(std::span<Stmt* const> list, Expr* last, Span around
                       (!list.empty() && list.back()->kind == StmtKind::expression &&
                        as<ExprStmt>(*list.back()).value->type->kind == TypeKind::never);
     std::uint32_t from = around.begin;
+    // `begin` and `end` attach a statement's position and comments to the C++ that it becomes.
     auto const begin = [&](Span span) {
         if (shape_.is_rearranged) {
             from = span.file == module_.module.file ? module_.comments.gap_before(span.begin)
@@ -247,9 +248,10 @@ void Statements::let(Stmt& statement)
     if (made.pattern && made.pattern->kind == PatternKind::binding &&
         !as<BindingPattern>(*made.pattern).inner) {
         made.local = as<BindingPattern>(*made.pattern).local;
+    } else if (made.pattern && made.pattern->kind == PatternKind::wildcard) {
+        return into(*made.value, Target{});
     } else if (made.pattern) {
-        return made.pattern->kind == PatternKind::wildcard ? into(*made.value, Target{})
-                                                           : let_pattern(made);
+        return let_pattern(made);
     }
     Local const& local = *made.local;
     if (made.value && is_reply_receiver(*made.value)) {
@@ -293,7 +295,7 @@ void Statements::let(Stmt& statement)
     } else {
         into(*made.value, Target::declared(type, name, local.type));
     }
-    bind(&local, cpp::name(name), true);
+    bind(&local, cpp::name(name), /*owned=*/true);
 }
 
 /// Uses a plain C++ reference unless the place may move, or become shared, while the name is in
@@ -323,13 +325,13 @@ void Statements::let_pattern(Let& let)
     Bindings bindings;
     cpp::Expr const whole = parts_.matches.subject(*let.value);
     parts_.patterns.test(*let.pattern, whole, bindings);
-    parts_.moves.plan_bindings(*let.value, *let.pattern, true);
+    parts_.moves.plan_bindings(*let.value, *let.pattern, /*copies=*/true);
     if (!bindings.conditions.empty()) {
         add(cpp::if_(
             cpp::negate(all_of(bindings.conditions)),
             {panic_statement("P005", text_literal("the list does not match the pattern"))}));
     }
-    parts_.matches.declare_bindings(bindings, true, body_.usage);
+    parts_.matches.declare_bindings(bindings, /*copy=*/true, body_.usage);
 }
 
 /// Returns whether looking up the target may panic, and the right side has an effect.
@@ -364,7 +366,7 @@ void Statements::assign(Stmt& statement)
                          is_map(as<Index>(*made.target).base->type);
     if (inserts) {
         auto& entry = as<Index>(*made.target);
-        auto parts = operands({{entry.base, use_read, true, true},
+        auto parts = operands({{entry.base, use_read, /*place=*/true, /*borrows=*/true},
                                {entry.index, use_store},
                                {made.value, use_store}});
         return add(cpp::expression(cpp::method(parts[0], "set", {parts[1], parts[2]})));
@@ -461,7 +463,7 @@ void Statements::defer(Stmt& statement)
     }
     cpp::Lambda lambda;
     lambda.captures.push_back("&");
-    FunctionShape const shape = std::exchange(shape_, {nullptr, false, false, shape_.actor});
+    FunctionShape const shape = std::exchange(shape_, {.actor = shape_.actor});
     lambda.body = parts_.targets.into_block(*made.body, Target{});
     shape_ = shape;
     std::string const name = names_.make("deferred");

@@ -95,7 +95,7 @@ void for_each_jump(std::vector<cpp::Stmt>& body, bool in_switch, Visit const& vi
         for_each_jump(one.body, in_switch, visit);
         for_each_jump(one.otherwise, in_switch, visit);
         for (cpp::SwitchCase& entry : one.cases) {
-            for_each_jump(entry.body, true, visit);
+            for_each_jump(entry.body, /*in_switch=*/true, visit);
         }
     }
 }
@@ -105,10 +105,10 @@ void for_each_jump(std::vector<cpp::Stmt>& body, bool in_switch, Visit const& vi
 void replace_jumps_by_returns(std::vector<cpp::Stmt>& body)
 {
     bool has_break = false;
-    for_each_jump(body, false, [&](cpp::Stmt const& jump) {
+    for_each_jump(body, /*in_switch=*/false, [&](cpp::Stmt const& jump) {
         has_break = has_break || jump.kind == cpp::StmtKind::break_;
     });
-    for_each_jump(body, false, [&](cpp::Stmt& jump) {
+    for_each_jump(body, /*in_switch=*/false, [&](cpp::Stmt& jump) {
         jump.value = cpp::name(jump.kind == cpp::StmtKind::break_ ? "false" : "true");
         jump.has_value = has_break;
         jump.kind = cpp::StmtKind::return_;
@@ -316,7 +316,10 @@ Stmts TightLoops::with_hoisted_lists(cpp::Stmt loop, TightLoop const& tight)
     if (!checks.empty()) {
         std::string const checked = names_.make_for_outer_scope("all_in_bounds");
         made.push_back(cpp::declare("bool const", checked, all_of(std::move(checks))));
-        cpp::Lambda body{{"&"}, {{"bool", tight.in_bounds}}, {}, false, {std::move(loop)}};
+        cpp::Lambda body{.captures = {"&"},
+                         .parameters = {{"bool", tight.in_bounds}},
+                         .result = {},
+                         .body = {std::move(loop)}};
         loop = cpp::expression(
             cpp::call("janus::versioned", {cpp::name(checked), cpp::lambda(std::move(body))}));
     }

@@ -36,6 +36,7 @@ std::string case_name(Case const& one, Variants const& owner)
     if (!may_meet_owner && std::ranges::none_of(owner.cases, is_similar)) {
         return name == one.name ? name + "_" : name;
     }
+    // Otherwise the position of the case makes its name unique.
     name = fmt::format("{}_{}", stem(name),
                        std::ranges::find(owner.cases, one.name, &Case::name) - owner.cases.begin());
     while (std::ranges::count(owner.cases, name, &Case::name) != 0) {
@@ -131,7 +132,7 @@ cpp::Expr Values::written(Expr& expression, Use use)
         }
         // `janus::element` takes an array and its index as the arguments of one call.
         bool const is_array = made.base->type->kind == TypeKind::array;
-        auto parts = operands({{made.base, use_read, true}, {made.index, use_pass}},
+        auto parts = operands({{made.base, use_read, /*place=*/true}, {made.index, use_pass}},
                               is_array ? OperandOrder::unspecified : OperandOrder::left_to_right);
         return element(made, parts[0], parts[1], !is_constant(*made.base));
     }
@@ -327,7 +328,7 @@ bool is_safe_in_conditional(Expr const& branch)
 
 std::optional<cpp::Expr> Values::simple_branching(Expr& expression, Use use)
 {
-    Use const part{true, use.taken};
+    Use const part{.typed = true, .taken = use.taken};
     if (expression.kind == ExprKind::if_ && !is_void(expression.type) && is_simple(expression)) {
         auto& choice = as<If>(expression);
         if (choice.pattern || !choice.otherwise || is_chain(*choice.otherwise) ||

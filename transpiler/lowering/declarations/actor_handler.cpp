@@ -348,7 +348,7 @@ private:
 
     FunctionShape shape_of_guards() const
     {
-        FunctionShape shape{nullptr, false, true, &actor_};
+        FunctionShape shape{.throws_errors = true, .actor = &actor_};
         shape.returns_task = names_.waits;
         return shape;
     }
@@ -444,6 +444,8 @@ private:
         return std::ranges::all_of(elements, is_plain_binding);
     }
 
+    /// Adds the conditions and bindings of a pattern for one case. `fields` are the names of a
+    /// structured binding of the payload, or are empty if there is none.
     void bind_payload(Subject const& subject, Pattern& pattern, cpp::Expr const& payload,
                       std::vector<cpp::Expr> const& fields, Body& tester, Bindings& bindings)
     {
@@ -503,10 +505,10 @@ private:
                 [&](auto const& entry) { return entry.first->name == parameter->name; });
             cpp::Expr value = found->second;
             // The rest of a list pattern is a temporary, so it needs no `std::move`.
-            bool const made =
+            bool const is_temporary =
                 is_rest_of_list(value) ||
                 (value.kind == cpp::ExprKind::call && value.parts[0].kind == cpp::ExprKind::member);
-            bool const keep = is_scalar(parameter->type) || whole || made;
+            bool const keep = is_scalar(parameter->type) || whole || is_temporary;
             arguments.push_back(keep ? value : cpp::move(value));
         }
         if (takes_any_reply) {
@@ -637,7 +639,11 @@ private:
         made.result = arm.suspends ? "janus::Task<>" : "void";
         made.place = arm.span.begin;
         made.written = arm.span;
-        Body body(module_, names, {nullptr, arm.suspends, true, &actor_, arm.reductions});
+        Body body(module_, names,
+                  {.coroutine = arm.suspends,
+                   .throws_errors = true,
+                   .actor = &actor_,
+                   .reductions = arm.reductions});
         bind_members(module_, actor_, body);
         LocalUsage usage = local_usage_in(*arm.body);
         if (arm.names_message) {
@@ -654,8 +660,8 @@ private:
         }
         if (arm.acknowledgement) {
             std::string const name = names.take(arm.acknowledgement->name);
-            body.bind(arm.acknowledgement, cpp::name(name), true);
-            made.parameters.push_back({"janus::Reply<void>", name, false});
+            body.bind(arm.acknowledgement, cpp::name(name), /*owned=*/true);
+            made.parameters.push_back({"janus::Reply<void>", name});
         }
         made.body = body.lower(*arm.body, std::move(usage));
         made.comments = module_.comments.take_around(arm.span);
@@ -672,7 +678,7 @@ private:
     {
         std::string const name = names.take(local.name);
         made.parameters.push_back({module_.spell(local.type), name, !usage.uses(&local)});
-        body.bind(&local, cpp::name(name), true);
+        body.bind(&local, cpp::name(name), /*owned=*/true);
     }
 
     void add_parameter(Local const& local, LocalUsage const& usage, Body& body, LocalNames& names,
@@ -682,7 +688,7 @@ private:
         std::string const name = names.take(local.name);
         made.parameters.push_back({type, name, !usage.uses(&local)});
         lowered.parameters.push_back(&local);
-        body.bind(&local, cpp::name(name), true);
+        body.bind(&local, cpp::name(name), /*owned=*/true);
         if (local.shared_cell) {
             module_.unsupported(local.span, "changing a pattern's variable in a closure");
         }
@@ -701,11 +707,11 @@ private:
         LocalNames names = names_around(module_, &actor_);
         names.around(taken_);
         std::string const message = names.make("message");
-        made.parameters.push_back({made_.message + "&", message, false});
+        made.parameters.push_back({made_.message + "&", message});
         std::string acknowledgement;
         if (acknowledges_) {
             acknowledgement = names.make("acknowledgement");
-            made.parameters.push_back({"janus::Reply<void>", acknowledgement, false});
+            made.parameters.push_back({"janus::Reply<void>", acknowledgement});
         }
         made.place = actor_.arms.front().span.begin;
         HandlerNames const handler_names{message, acknowledgement, waits_};
@@ -728,12 +734,13 @@ private:
         made.place = actor_.message_body->span.begin;
         made.written = actor_.message_body->span;
         TypeRef const result = actor_.stop_code;
-        Body body(module_, names, {result, waits_, true, &actor_});
+        Body body(module_, names,
+                  {.result = result, .coroutine = waits_, .throws_errors = true, .actor = &actor_});
         bind_members(module_, actor_, body);
         LocalUsage const usage = local_usage_in(*actor_.message_body);
         Local const& local = *actor_.message_local;
         std::string const name = names.take(local.name == "__msg" ? "message" : local.name);
-        body.bind(&local, cpp::name(name), true);
+        body.bind(&local, cpp::name(name), /*owned=*/true);
         made.parameters.push_back({made_.message + "&", name, !usage.uses(&local)});
         made.body = body.lower(*actor_.message_body);
         return made;
@@ -750,7 +757,8 @@ private:
         made.written = actor_.after_body->span;
         made.comments.push_back(
             "// The `after` clause, which runs when no message arrives in time.");
-        Body body(module_, names, {nullptr, actor_.after_suspends, true, &actor_});
+        Body body(module_, names,
+                  {.coroutine = actor_.after_suspends, .throws_errors = true, .actor = &actor_});
         bind_members(module_, actor_, body);
         made.body = body.lower(*actor_.after_body);
         functions_.push_back(std::move(made));
@@ -807,7 +815,7 @@ private:
 
     void receive_for(std::string const& option, LocalNames& names, Stmts& body)
     {
-        Body timeout(module_, names, {nullptr, true, true, &actor_});
+        Body timeout(module_, names, {.coroutine = true, .throws_errors = true, .actor = &actor_});
         bind_members(module_, actor_, timeout);
         Stmts before;
         cpp::Expr limit = timeout.lower_value(*actor_.after_timeout, before);

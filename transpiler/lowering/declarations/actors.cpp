@@ -49,7 +49,7 @@ static std::vector<TypeRef> generic_types_in_arms(Program const& program, Actor 
     return found;
 }
 
-/// Returns nothing for a grain that exposes no case.
+/// Describes the cases that clients may send. Returns nothing for a grain that exposes none.
 static std::optional<cpp::Api> lower_api(ModuleContext const& module, Actor const& grain)
 {
     if (grain.exposed.empty()) {
@@ -83,11 +83,12 @@ static cpp::Function lower_authorization(ModuleContext& module, Actor& grain, Ho
     made.name = "on_authorize";
     made.result = "bool";
     std::string const alias = module.names.message_alias(&grain);
-    made.parameters = {
-        {"janus::Caller const&", "", false},
-        {(alias.empty() ? module.spell(grain.message) : alias) + " const&", "", false}};
+    made.parameters = {{"janus::Caller const&", ""},
+                       {(alias.empty() ? module.spell(grain.message) : alias) + " const&", ""}};
     TypeRef const result = module.program.types.scalar(TypeKind::boolean);
-    Body body(module, names, {result, false, true, &grain, hook.reductions});
+    Body body(
+        module, names,
+        {.result = result, .throws_errors = true, .actor = &grain, .reductions = hook.reductions});
     bind_members(module, grain, body);
     LocalUsage const usage = local_usage_in(*hook.body);
     for (std::size_t at = 0; at < hook.parameters.size(); ++at) {
@@ -124,7 +125,7 @@ static void lower_parameters(ModuleContext const& module, std::vector<Local*> co
         }
         own.insert(argument);
         std::string const type = module.spell(parameter->type);
-        parameters.push_back({type, argument, false});
+        parameters.push_back({type, argument});
         cpp::Field member;
         member.type = type + " const";
         member.name = name;
@@ -262,7 +263,7 @@ private:
             return zero_value(field.type);
         }
         LocalNames names = names_around(module_, &actor_);
-        Body body(module_, names, {field.type, false, true, &actor_});
+        Body body(module_, names, {.result = field.type, .throws_errors = true, .actor = &actor_});
         bind_members(module_, actor_, body);
         Stmts before;
         cpp::Expr value = body.lower_value(*field.initial, before);
@@ -296,7 +297,8 @@ private:
         return made;
     }
 
-    /// The runtime calls these two hooks of a grain only if they take all their arguments.
+    /// Adds the parameters that a grain's `on_down` or `on_crash` leaves out, because the runtime
+    /// calls these hooks only if they take all their arguments.
     static void add_omitted_parameters(ast::HookKind kind, std::vector<cpp::Parameter>& parameters)
     {
         std::vector<std::string> all;
@@ -318,7 +320,10 @@ private:
         made.name =
             ast::to_string(hook.kind == ast::HookKind::init ? ast::HookKind::on_start : hook.kind);
         made.result = hook.suspends ? "janus::Task<>" : "void";
-        FunctionShape shape{nullptr, hook.suspends, true, &actor_, hook.reductions};
+        FunctionShape shape{.coroutine = hook.suspends,
+                            .throws_errors = true,
+                            .actor = &actor_,
+                            .reductions = hook.reductions};
         if (hook.kind == ast::HookKind::on_run) {
             made.name = "janus_resume";
             made.comments.push_back(
@@ -330,7 +335,7 @@ private:
         LocalUsage const usage = local_usage_in(*hook.body);
         for (Local const* parameter : hook.parameters) {
             std::string const name = names.take(parameter->name);
-            body.bind(parameter, cpp::name(name), true);
+            body.bind(parameter, cpp::name(name), /*owned=*/true);
             made.parameters.push_back(
                 {module_.spell(parameter->type), name, !usage.uses(parameter)});
         }
@@ -353,8 +358,8 @@ private:
         chooser.owner = made_.name;
         chooser.name = "migrate";
         chooser.result = "std::uint32_t";
-        chooser.parameters.push_back({"std::uint32_t", "revision", false});
-        chooser.parameters.push_back({"janus::OldState const&", "old", false});
+        chooser.parameters.push_back({"std::uint32_t", "revision"});
+        chooser.parameters.push_back({"janus::OldState const&", "old"});
         cpp::Stmt choice = cpp::statement(cpp::StmtKind::switch_);
         choice.value = cpp::name("revision");
         for (Migration& migration : actor_.migrations) {
@@ -378,8 +383,8 @@ private:
         made.owner = made_.name;
         made.name = names.make("migrate_from_" + std::to_string(migration.from));
         made.result = "void";
-        made.parameters.push_back({"janus::OldState const&", "old", true});
-        Body body(module_, names, {nullptr, false, true, &actor_});
+        made.parameters.push_back({"janus::OldState const&", "old", /*maybe_unused=*/true});
+        Body body(module_, names, {.throws_errors = true, .actor = &actor_});
         bind_members(module_, actor_, body);
         made.body = body.lower(*migration.body);
         made.written = migration.span;
@@ -714,6 +719,8 @@ private:
         return cpp::construct(std::move(type), std::move(parts));
     }
 
+    /// Returns the call of `exponential`, which takes the base, the cap, the jitter and the time
+    /// after which the delay is reset.
     cpp::Expr backoff()
     {
         std::vector<cpp::Expr> parts;
@@ -726,7 +733,7 @@ private:
         }
         if (supervisor_.backoff_reset_ms) {
             if (parts.size() == 2) {
-                parts.push_back(cpp::name("0.2"));
+                parts.push_back(cpp::name("0.2")); // the runtime's default jitter
             }
             parts.push_back(time("milliseconds", *supervisor_.backoff_reset_ms));
         }

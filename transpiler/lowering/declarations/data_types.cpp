@@ -96,7 +96,7 @@ private:
                    may_need_incomplete_argument(part.type);
         }
         placed_.insert(entry);
-        order_.push_back({entry, nullptr, false, late});
+        order_.push_back({.declaration = entry, .defers_equality = late});
     }
 
     struct Part {
@@ -117,7 +117,7 @@ private:
             }
         }
         if (entry.unique) {
-            all.push_back({entry.unique->arguments[0], true});
+            all.push_back({entry.unique->arguments[0], /*by_value=*/true});
         }
         return all;
     }
@@ -133,7 +133,7 @@ private:
             if (!name_suffices) {
                 place(entry);
             } else if (forwarded_.insert(entry).second) {
-                order_.push_back({entry, nullptr, true});
+                order_.push_back({.declaration = entry, .forward = true});
             }
         }
         bool const inside = by_value && type->kind != TypeKind::function && !is_container(type);
@@ -247,7 +247,7 @@ cpp::Function virtual_method(ModuleContext& module, Function const& method)
         if (parameter->reference) {
             type = module.spell(parameter->type) + "&";
         }
-        made.parameters.push_back({std::move(type), names.take(parameter->name), false});
+        made.parameters.push_back({std::move(type), names.take(parameter->name)});
     }
     return made;
 }
@@ -361,11 +361,11 @@ bool is_self_contained(Expr const& value, bool held)
     case ExprKind::tuple:
         return all(as<Many>(value).elements, held);
     case ExprKind::construct:
-        return held && all(as<Construct>(value).fields, true);
+        return held && all(as<Construct>(value).fields, /*held_too=*/true);
     case ExprKind::list:
-        return all(as<Many>(value).elements, false);
+        return all(as<Many>(value).elements, /*held_too=*/false);
     case ExprKind::map:
-        return all(as<MapLiteral>(value).entries, false);
+        return all(as<MapLiteral>(value).entries, /*held_too=*/false);
     case ExprKind::call: { // 5.seconds
         Call const& call = as<Call>(value);
         return call.function->kind == FunctionKind::builtin && call.arguments.size() == 1 &&
@@ -406,12 +406,14 @@ bool needs_function(Field const& field)
     if (!field.initial || field.initial->kind == ExprKind::none) {
         return false;
     }
-    return field.boxed || !(is_empty(*field.initial) || is_self_contained(*field.initial, true));
+    return field.boxed ||
+           !(is_empty(*field.initial) || is_self_contained(*field.initial, /*held=*/true));
 }
 
 /// Returns whether the C++ default constructor may reach a computed default. `entered` holds the
-/// declarations that have been searched, whose type parameters are covered by the type's arguments.
-bool may_compute_default(TypeRef type, bool is_in_declaration, std::set<void const*>& entered)
+/// declarations that have been searched. A type parameter inside such a declaration does not count,
+/// because the type's arguments are searched instead.
+bool may_compute_default(TypeRef type, bool is_in_declaration, std::set<Entity const*>& entered)
 {
     if (type->kind == TypeKind::parameter) {
         return !is_in_declaration && !is_any_number(type);
@@ -421,7 +423,8 @@ bool may_compute_default(TypeRef type, bool is_in_declaration, std::set<void con
     }
     auto const in_field = [&](Field const& field) {
         return needs_function(field) ||
-               (!field.initial && may_compute_default(field.type, true, entered));
+               (!field.initial &&
+                may_compute_default(field.type, /*is_in_declaration=*/true, entered));
     };
     if (type->structure && entered.insert(type->structure).second &&
         std::ranges::any_of(type->structure->fields, in_field)) {
@@ -469,7 +472,7 @@ void add_functions(ModuleContext& module, Fields const& fields, std::string cons
         made.result = field_type(module, field);
         LocalNames names = names_around(module);
         names.around(siblings);
-        Body body(module, names, {field.type, false, false, nullptr});
+        Body body(module, names, {.result = field.type});
         Stmts before;
         cpp::Expr value = field.boxed ? body.lower_argument(*field.initial, before)
                                       : body.lower_value(*field.initial, before);
@@ -532,8 +535,8 @@ std::optional<cpp::Expr> zero_value(TypeRef type)
 cpp::Stmt declare_placeholder(ModuleContext const& module, TypeRef type, std::string spelled,
                               std::string name)
 {
-    std::set<void const*> entered;
-    if (!may_compute_default(type, false, entered)) {
+    std::set<Entity const*> entered;
+    if (!may_compute_default(type, /*is_in_declaration=*/false, entered)) {
         return cpp::declare(std::move(spelled), std::move(name));
     }
     return cpp::declare(std::move(spelled), std::move(name),
@@ -650,8 +653,7 @@ public:
             generics.push_back({parameter->name, parameter});
         }
         make_generic(module_, made, generics);
-        made.fields.push_back(
-            {{}, module_.spell(declared->arguments[0]), "value", "value", {}, true});
+        made.fields.push_back({{}, module_.spell(declared->arguments[0]), "value", "value", {}});
         unit_.types.push_back(std::move(made));
     }
 
@@ -773,6 +775,7 @@ private:
 void lower_data_types(ModuleContext& module, std::vector<Module const*> const& together,
                       source::SourceSet const& sources, cpp::Unit& unit)
 {
+    // The first module of `together` defines the types of all, each spelled in its own context.
     bool const leads = together.front() == &module.module;
     unit.types_elsewhere = !leads;
     std::map<Module const*, ModuleContext> siblings;
@@ -785,6 +788,7 @@ void lower_data_types(ModuleContext& module, std::vector<Module const*> const& t
         return made.first->second;
     };
     std::vector<Module const*> const shown = leads ? together : std::vector{&module.module};
+    // Traits are declared first and defined last, because they and the types may name each other.
     for (Module const* one : shown) {
         for (Declaration const& declared : one->declarations) {
             if (declared.trait) {

@@ -129,7 +129,7 @@ private:
                                                                                : " const&";
             arguments_.push_back(names_.take(parameter->name));
             made_.parameters.push_back(
-                {module_.spell(parameter->type) + passing, arguments_.back(), false});
+                {module_.spell(parameter->type) + passing, arguments_.back()});
         }
     }
 
@@ -240,7 +240,7 @@ public:
                                      : is_zig_function(function)
                                          ? module.spell(parameter->type) + " const&"
                                          : module.spell_parameter(parameter->type);
-            made_.parameters.push_back({type, names_.take(parameter->name), false});
+            made_.parameters.push_back({type, names_.take(parameter->name)});
         }
     }
 
@@ -287,6 +287,7 @@ public:
     }
 
 private:
+    /// Returns whether C gets a pointer for the type. Those shapes follow `record` in `CShape`.
     static bool is_pointer(TypeRef type) { return c_shape_of(type) > CShape::record; }
     /// Unlike `extern "C"`, a label cannot conflict with a declaration in a system header.
     static std::string label(std::string_view symbol)

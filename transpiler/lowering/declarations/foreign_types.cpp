@@ -72,7 +72,7 @@ public:
     using Visitor::visit;
     void visit(Expr*& slot) override
     {
-        type(slot->type, true);
+        type(slot->type, /*by_value=*/true);
         if (slot->kind == ExprKind::global) {
             use(as<GlobalRef>(*slot).global->module);
         }
@@ -90,13 +90,14 @@ public:
         }
         for_each_child(*slot, *this);
     }
-    void bind(Local& local) override { type(local.type, false); }
+    void bind(Local& local) override { type(local.type, /*by_value=*/false); }
 
     std::set<Module const*> held; // the header needs their definitions
     std::set<Module const*> used; // code in the header names their functions, variables or actors
     std::vector<Entity const*> named; // structs and variants, in the order of their first use
 
 private:
+    /// Records the modules that a type names. `by_value` says that a declaration is not enough.
     void type(TypeRef type, bool by_value)
     {
         if (!type) {
@@ -158,9 +159,9 @@ private:
     void function(Function const& function)
     {
         for (Local const* parameter : function.parameters) {
-            type(parameter->type, false);
+            type(parameter->type, /*by_value=*/false);
         }
-        type(function.result, false);
+        type(function.result, /*by_value=*/false);
         // The body of a template appears in the header.
         if (!template_parameters(function).empty() && function.body) {
             Expr* body = function.body;
@@ -172,7 +173,7 @@ private:
     void fields(Fields const& all, std::vector<TypeParameter> const& generics)
     {
         for (Field const& field : all) {
-            type(field.type, true);
+            type(field.type, /*by_value=*/true);
             // The functions that compute the defaults of a template appear in the header.
             if (Expr* initial = generics.empty() ? nullptr : field.initial) {
                 visit(initial);
@@ -191,14 +192,14 @@ private:
             }
         }
         if (entry.impl && entry.impl->trait) {
-            type(entry.impl->as_trait, false);
-            type(entry.impl->type, false);
+            type(entry.impl->as_trait, /*by_value=*/false);
+            type(entry.impl->type, /*by_value=*/false);
         }
         if (entry.unique) {
-            type(entry.unique->arguments[0], true);
+            type(entry.unique->arguments[0], /*by_value=*/true);
         }
         if (entry.global) {
-            type(entry.global->type, true);
+            type(entry.global->type, /*by_value=*/true);
         }
         if (entry.function) {
             function(*entry.function);
@@ -220,23 +221,23 @@ private:
         }
         if (entry.supervisor) {
             for (Local const* parameter : entry.supervisor->parameters) {
-                type(parameter->type, true);
+                type(parameter->type, /*by_value=*/true);
             }
         }
     }
 
     void actor(Actor const& actor)
     {
-        type(actor.message, false);
+        type(actor.message, /*by_value=*/false);
         for (Local const* parameter : actor.parameters) {
-            type(parameter->type, true);
+            type(parameter->type, /*by_value=*/true);
         }
         // Only the class of a generic actor appears in the header.
         if (actor.generics.empty()) {
             return;
         }
         for (Field const& field : actor.state) {
-            type(field.type, true);
+            type(field.type, /*by_value=*/true);
             if (Expr* initial = field.initial) {
                 visit(initial);
             }
@@ -246,7 +247,7 @@ private:
         }
         for (Hook const& hook : actor.hooks) {
             for (Local const* parameter : hook.parameters) {
-                type(parameter->type, false);
+                type(parameter->type, /*by_value=*/false);
             }
         }
         for (Arm const& arm : actor.arms) {

@@ -17,8 +17,8 @@ struct ForeignNeeds {
     std::vector<std::string> header_includes; // module paths, in the order of the imports
     std::vector<std::string> source_includes; // all modules that the imports reach
     std::vector<std::string> late_includes; // between the declarations and the bodies of templates
-    bool is_included_by_first = false; // the first header of `together` may include this one late
-    std::vector<std::string> declarations; // "namespace chat { struct ChatMsg; }"
+    bool is_included_by_first = false;      // is in the `late_includes` of `together.front()`
+    std::vector<std::string> declarations;  // "namespace chat { struct ChatMsg; }"
     /// The modules whose types share one header, in program order. Usually this is a single module.
     std::vector<semantics::Module const*> together;
 };

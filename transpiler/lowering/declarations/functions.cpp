@@ -123,14 +123,18 @@ cpp::Function lower_function(ModuleContext& module, Function& function)
     }
     LocalUsage usage = local_usage_in(*function.body);
     Body body(module, names,
-              {function.result, function.suspends, false, actor, function.reductions,
-               function.counts_calls});
+              {.result = function.result,
+               .coroutine = function.suspends,
+               .actor = actor,
+               .reductions = function.reductions,
+               .counts_calls = function.counts_calls});
     if (actor) {
         bind_members(module, *actor, body);
     }
     if (supervisor) {
         bind_members(module, *supervisor, body);
     }
+    // The body may move from the parameters that `parameter_type` passes by value.
     bool const by_value = member || function.suspends;
     for (Local const* parameter : function.parameters) {
         bool const changes = is_changed_in_place(function, *parameter);
@@ -189,9 +193,10 @@ void lower_global(ModuleContext& module, Global& global, bool is_private, cpp::U
     }
     LocalNames names = names_around(module);
     Stmts before;
-    Body body(module, names, {global.type, false, false, nullptr});
+    Body body(module, names, {.result = global.type});
     made.value =
         global.initial ? body.lower_value(*global.initial, before) : cpp::construct(made.type, {});
+    // Any value other than a literal is computed by a function in the source file.
     bool const literal =
         !global.is_on_demand &&
         (global.initial ? effect_of(*global.initial) == Effect::none && before.empty() &&
@@ -242,7 +247,7 @@ static cpp::Function signature_in_impl(ModuleContext& module, Function const& de
                                     : module.spell_result(function.result);
     for (Local const* const parameter : function.parameters) {
         made.parameters.push_back(
-            {parameter_type(module, function, *parameter), names.take(parameter->name), false});
+            {parameter_type(module, function, *parameter), names.take(parameter->name)});
     }
     return made;
 }
@@ -322,8 +327,8 @@ cpp::Function forwarding_function(ModuleContext& module, Function const& method,
         bool const copies = parameter->self && method.mutates_self;
         std::string const own = names.take(parameter->name);
         made.parameters.push_back(
-            {copies ? module.spell(parameter->type) : module.spell_parameter(parameter->type), own,
-             false});
+            {copies ? module.spell(parameter->type) : module.spell_parameter(parameter->type),
+             own});
         arguments.push_back(cpp::name(own));
     }
     call = cpp::call(module.spell_callee(method), std::move(arguments));
@@ -352,7 +357,7 @@ cpp::Function derived_comparison(ModuleContext& module, Impl const& impl)
     made.template_head = template_head(type_parameters(module.names, impl.generics));
     made.result = "inline std::strong_ordering";
     made.in_header = true;
-    made.parameters = {{type + " const&", left.text, false}, {type + " const&", right.text, false}};
+    made.parameters = {{type + " const&", left.text}, {type + " const&", right.text}};
     auto const by_fields = [&](std::vector<cpp::Expr> parts, std::string const& owner,
                                auto const& fields) {
         for (Field const& field : fields) {

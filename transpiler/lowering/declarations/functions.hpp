@@ -42,7 +42,7 @@ cpp::Expr on_demand_value(ModuleContext const& module, semantics::Global const& 
 /// generic code finds the methods of the trait wherever their impl is declared.
 cpp::Impl lower_impl(ModuleContext& module, semantics::Impl const& impl);
 
-/// Lowers the implicit impl of `trait` for every `&dyn` of it or of one of its subtraits.
+/// Lowers the implicit impl of `trait` for `&dyn Trait`, which also covers its subtraits.
 cpp::Impl lower_impl_of_dyn(ModuleContext& module, semantics::Trait const& trait);
 
 /// Lowers an impl of a built-in trait (`impl Ord for …`), with which a type defines how it

@@ -167,15 +167,19 @@ void fall_through(std::vector<cpp::SwitchCase>& states, JumpCounts& counts)
     std::vector<cpp::SwitchCase> kept;
     for (cpp::SwitchCase& state : states) {
         cpp::Stmt* const last = kept.empty() ? nullptr : &kept.back().body.back();
+        // `is_next` says that the previous state ends with a jump to this one.
         bool const is_next = last && last->kind == cpp::StmtKind::goto_ &&
                              last->name == state.jump_label && last->comments.empty();
         if (is_next && !state.labels.empty()) {
+            // This state is also a `case`.
             *last = cpp::expression(cpp::name("[[fallthrough]]"));
             --counts[state.jump_label];
         } else if (is_next && counts[state.jump_label] > 1) {
+            // Other jumps still need the label.
             kept.back().body.pop_back();
         } else if (is_next && !(cpp::declares_variables(kept.back().body) &&
                                 cpp::declares_variables(state.body))) {
+            // This was the only jump, and no variables can clash, so the two states are merged.
             kept.back().body.pop_back();
             cpp::append(kept.back().body, std::move(state.body));
             continue;

@@ -97,6 +97,7 @@ std::uint32_t Comments::start_with_annotations(std::uint32_t at) const
         std::size_t const above = text.substr(0, start - 1).rfind('\n') + 1;
         std::string_view line = text.substr(above, start - above);
         line.remove_prefix(line.find_first_not_of(" \t"));
+        // `rest` is the position after `@name` or `@name(…)`.
         std::size_t const end = line.find_first_of(" (\r\n");
         std::size_t const rest = line[end] == '(' ? line.find(')') + 1 : end;
         if (!line.starts_with('@') || line.find_first_not_of(" \r\n", rest) != line.npos) {

@@ -355,6 +355,7 @@ void EntityNames::add_unique(Module const& module, TypeRef unique)
     uniques_[unique->number] = {choose_exclusive(module, name), &module};
 }
 
+/// Types choose their names first, so that a function or a variable is renamed if they clash.
 void EntityNames::add_module(Module const& module)
 {
     for (Declaration const& entry : module.declarations) {

@@ -376,7 +376,7 @@ std::string LocalNames::take_unless_taken_since(std::size_t first, std::string_v
         spelled.assign(stem).append("_").append(std::to_string(number));
     }
     Use& use = uses_[spelled];
-    use = {true, taken_.size()};
+    use = {.open = true, .latest = taken_.size()};
     taken_.push_back(&use);
     return spelled;
 }

@@ -14,7 +14,7 @@ namespace janus::lowering {
 struct Computation {
     struct Variable {
         bool is_written = false;
-        int depth = 2; // the minimum number of indices in any use; `xs[i][j]` has two
+        int depth = 2; // the fewest indices in any use, counted up to the two of `xs[i][j]`
     };
     /// The variables that are declared outside of the code, including those that its callees use.
     std::map<semantics::Local const*, Variable> variables;

@@ -218,7 +218,7 @@ void IntegerFacts::learn(Stmt const& statement)
         auto const& choice = as<If>(value);
         bool const leaves = choice.then->type && choice.then->type->kind == TypeKind::never;
         if (leaves && !choice.otherwise && !choice.pattern) {
-            learn(*choice.condition, false);
+            learn(*choice.condition, /*holds=*/false);
         }
     }
 }
@@ -311,6 +311,7 @@ bool IntegerFacts::exact(Binary const& operation) const
             return true;
         }
         auto const least = low(*operation.left);
+        // Subtracting a small literal from a non-negative number only overflows an unsigned type.
         return local && amount && least && *least >= 0 &&
                (is_signed_integer(local->type) || *least >= *amount);
     }
@@ -322,6 +323,7 @@ bool IntegerFacts::exact(Binary const& operation) const
             return std::ranges::any_of(
                 facts_, [&](Fact const& fact) { return fact.local == local && fact.not_largest; });
         }
+        // `row * n + column` is less than `n * n`, which is known to fit.
         return is_product(*operation.left, side) && counts_below(*operation.right, side);
     case BinaryOp::multiply:
         return is_product(operation, side);
