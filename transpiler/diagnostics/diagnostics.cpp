@@ -153,6 +153,7 @@ void Diagnostics::add(Diagnostic diagnostic)
     if (promoted) {
         diagnostic.severity = Severity::error;
     }
+    // A code is reported only once for each position.
     std::uint64_t const place =
         (static_cast<std::uint64_t>(diagnostic.span.file) << 32U) | diagnostic.span.begin;
     auto const key = std::pair(place, static_cast<std::uint32_t>(diagnostic.code));

@@ -45,9 +45,9 @@ Decoded decode(std::string_view text) noexcept
 {
     std::size_t const size = source::code_point_size(text.front());
     if (source::find_invalid_utf8(text.substr(0, size))) {
-        return {U'\uFFFD', 1, false};
+        return {.character = U'\uFFFD', .size = 1, .valid = false};
     }
-    return {source::first_code_point(text), size, true};
+    return {.character = source::first_code_point(text), .size = size, .valid = true};
 }
 
 } // namespace

@@ -91,7 +91,7 @@ public:
     {
         add_entry(file_level_, item.has_children() ? item.front() : item);
         visit(item, file_level_.previous.value_or(LineStart{}));
-        check_line_breaks(item, item.first(), false);
+        check_line_breaks(item, item.first(), /*joins=*/false);
         return std::exchange(problem_, std::nullopt);
     }
 
@@ -314,6 +314,7 @@ private:
             bool const starts_closure = (kind == T::bar || kind == T::bar_bar) && token > first &&
                                         list_.kinds[token - 1] == T::equal;
             bool const lacks_value = has_optional_value(kind) && token + 2 == next;
+            // An `end` or `}` shows that the opener had a block after all.
             if (is_closer(token) && depth == 0) {
                 found.reset();
             } else if (depth == 0 && (kind == T::keyword_catch || kind == T::keyword_defer ||

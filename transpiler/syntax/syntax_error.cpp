@@ -32,6 +32,7 @@ public:
     /// Returns a specific diagnostic, or nothing if no such syntax is recognised.
     std::optional<Diagnostic> diagnose() const
     {
+        // `===`, `!==` and `<>`
         if (touches(at_, T::equal) && at_ > 0 && kind(at_ - 1) == T::equal_equal) {
             return not_janus(at_ - 1, at_, "write `==`", "==");
         }
@@ -49,11 +50,13 @@ public:
             return not_janus(sign, last, is_minus ? "write `-= 1`" : "write `+= 1`")
                 .fix({{span(sign, last), is_minus ? " -= 1" : " += 1"}});
         }
+        // `println!(…)`
         if (touches(at_, T::exclamation) && is_name(kind(at_ - 1)) &&
             kind(at_ + 1) == T::paren_open) {
             return not_janus(at_ - 1, at_, fmt::format("write `{}`", text(at_ - 1, at_ - 1)),
                              text(at_ - 1, at_ - 1));
         }
+        // `for (int i = 0; …)`
         bool const counts =
             kind(at_) == T::semicolon || kind(at_) == T::keyword_var ||
             kind(at_) == T::keyword_let || kind(at_) == T::walrus ||
@@ -426,6 +429,7 @@ private:
                 .suggest("write `:`", ":");
         }
         auto const first = line();
+        // `func f(n i64)`
         bool const parameter = is_name(kind(at_)) && at_ > 0 && is_name(kind(at_ - 1)) &&
                                kind(first) == T::keyword_func && kind(at_ + 1) != T::colon &&
                                error_.expected == std::string_view("`,` or `)`");
@@ -439,9 +443,11 @@ private:
         if (kind(at_) == T::walrus && (field || ends_fields)) {
             return field_default();
         }
+        // `name String` in a struct
         if (field && at_ == first + 1 && is_name(kind(at_)) && is_name(kind(first))) {
             return without_colon(text(first, first), text(at_, at_));
         }
+        // `var x int`
         bool const declared = at_ == first + 2 && is_name(kind(first + 1)) && is_name(kind(at_)) &&
                               (kind(first) == T::keyword_var || kind(first) == T::keyword_let ||
                                kind(first) == T::keyword_const);
@@ -456,6 +462,7 @@ private:
     {
         constexpr std::string_view known =
             " i8 i16 i32 i64 u8 u16 u32 u64 f32 f64 bool char int float double string ";
+        // If the first word is capitalised or a well-known type, the order is that of C.
         if (name.front() <= 'Z' ||
             known.find(fmt::format(" {} ", name)) != std::string_view::npos) {
             std::swap(name, type);

@@ -255,11 +255,11 @@ ast::Child* Builder::child(NodeView node)
             auto* const value = expression(part);
             result->has_arguments = true;
             if (value->kind != ast::ExprKind::array) {
-                elements.push_back({{}, value, nullptr, false});
+                elements.push_back({.name = {}, .value = value});
                 break;
             }
             for (auto* const element : static_cast<ast::Many const*>(value)->elements) {
-                elements.push_back({{}, element, nullptr, false});
+                elements.push_back({.name = {}, .value = element});
             }
             break;
         }

@@ -43,6 +43,7 @@ struct Operator {
     char const* janus = nullptr; // the Janus spelling, if this operator is from another language
 };
 
+/// `twice` says that a second `>` follows, because the lexer has no token for `>>`.
 Operator operator_of(TokenKind kind, bool twice)
 {
     switch (kind) {
@@ -499,7 +500,7 @@ ast::Argument Builder::argument(NodeView node)
                 make<ast::OperatorReference>(ExprKind::operator_reference, span(child));
             std::uint32_t const token =
                 is(child.first(), T::paren_open) ? child.first() + 1 : child.first();
-            reference->op = operator_of(kind(token), false).op;
+            reference->op = operator_of(kind(token), /*twice=*/false).op;
             result.value = reference;
             break;
         }

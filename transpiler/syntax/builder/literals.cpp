@@ -181,7 +181,7 @@ ast::Expr* Builder::character(std::uint32_t token)
         result->is_closed = true;
     }
     bool const raw_byte = content.substr(0, 2) == "\\x";
-    auto const value = unescape(content, result->span.begin + 1, false);
+    auto const value = unescape(content, result->span.begin + 1, /*interpolated=*/false);
     if (!value.empty()) {
         // `'\xFF'` is one byte, not the start of a UTF-8 sequence.
         result->code_point =
@@ -229,7 +229,7 @@ std::string_view Builder::string_value(std::uint32_t token)
     if (is(token, T::string_regex)) {
         return whole;
     }
-    return unescape(whole, begin + quote + 1, false);
+    return unescape(whole, begin + quote + 1, /*interpolated=*/false);
 }
 
 ast::Expr* Builder::interpolation(NodeView node)
@@ -240,7 +240,8 @@ ast::Expr* Builder::interpolation(NodeView node)
         auto const whole = text(token);
         auto const size = whole.size() > skip + drop ? whole.size() - skip - drop : 0;
         return unescape(whole.substr(skip, size),
-                        span(token).begin + static_cast<std::uint32_t>(skip), true);
+                        span(token).begin + static_cast<std::uint32_t>(skip),
+                        /*interpolated=*/true);
     };
     // Every token before a value ends with `{`; every token after one begins with `:format}`.
     std::uint32_t token = node.first();

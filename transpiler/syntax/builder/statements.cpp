@@ -658,6 +658,7 @@ ast::Expr* Builder::otherwise(std::vector<NodeView> const& parts, std::size_t at
     }
     // An `else if` has its own condition and branch, and takes over the rest of the chain.
     auto inner = node.children();
+    // `more` is a second block after the branch, with the statements that follow it.
     NodeView more;
     if (inner.back().kind() == K::block && inner.size() > 2 &&
         inner[inner.size() - 1].first() >= inner[inner.size() - 2].last()) {

@@ -243,6 +243,8 @@ private:
         return tree_.kind(token) == T::keyword_if || tree_.kind(token) == T::keyword_do;
     }
 
+    /// Rewrites the opener and the closer of one branch. An `else` needs no opener, and only the
+    /// last branch of the chain keeps its closer, as `end`.
     void delimiters(NodeView node, bool is_else, std::uint32_t last)
     {
         std::uint32_t const brace = tree_.own(node, T::brace_open);

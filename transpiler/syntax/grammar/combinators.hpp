@@ -95,7 +95,7 @@ template <class Message, class... Rules> struct need {
 private:
     [[noreturn]] static void raise(TokenInput const& in, std::uint32_t start)
     {
-        if (in.missing_operand() > start && in.missing_operand() - start < 3) {
+        if (in.lacks_operand_after(start)) {
             throw SyntaxError{Code::P0002, in.missing_operand(), no_token, "an expression"};
         }
         throw SyntaxError{Message::code, start, no_token, Message::text};
@@ -114,8 +114,9 @@ inline SyntaxError unclosed_error(TokenInput const& in, std::uint32_t opening)
     if (kind == T::keyword_do && (in.kind() == T::keyword_else || stray_brace)) {
         return {Code::P0001, found, no_token, "`end`"};
     }
+    // If the bracket has a closer further on, the mistake is here and not at the opener.
     if (closed_later) {
-        if (in.missing_operand() > found && in.missing_operand() - found < 3) {
+        if (in.lacks_operand_after(found)) {
             return {Code::P0002, in.missing_operand(), no_token, "an expression"};
         }
         char const* const closer = kind == T::paren_open    ? "`,` or `)`"
@@ -123,6 +124,7 @@ inline SyntaxError unclosed_error(TokenInput const& in, std::uint32_t opening)
                                                             : "`}`";
         return {Code::P0001, found, no_token, closer};
     }
+    // An inner block has probably taken this block's closer, as its indentation shows.
     if (!bracket && in.misplaced_opening != no_token && in.misplaced_opening > opening) {
         opening = in.misplaced_opening;
     }

@@ -177,6 +177,7 @@ inline bool tuple_type_ahead(TokenInput const& in)
     constexpr std::uint32_t max_lookahead = 64;
     int depth = 0;
     for (std::uint32_t at = 0; at < max_lookahead && in.kind() == T::paren_open; ++at) {
+        // An element that begins with `?`, `fn` or `[]Name` can only be a type.
         bool const first = in.kind(at) == T::paren_open || in.kind(at) == T::comma;
         T const next = in.kind(at + 1);
         if (first && (next == T::question || next == T::keyword_fn ||
@@ -206,6 +207,8 @@ inline bool record_type_ahead(TokenInput const& in)
     for (std::uint32_t at = first; at < in.partner(first); ++at) {
         T const kind = in.kind_at(at);
         T const next = in.kind_at(at + 1);
+        // `]Name` and a leading `?` occur only in types. A field that begins like a value ends the
+        // search.
         bool const starts_type =
             kind == T::colon || kind == T::square_open || kind == T::comma || kind == T::paren_open;
         bool const is_array = kind == T::square_close && syntax::is_name(next);

@@ -142,6 +142,12 @@ public:
         missing_operand_ = token > missing_operand_ ? token : missing_operand_;
     }
     [[nodiscard]] std::uint32_t missing_operand() const { return missing_operand_; }
+    /// Returns whether an operand was missing within the two tokens after `token`, which leaves
+    /// space for an operator and a line break.
+    [[nodiscard]] bool lacks_operand_after(std::uint32_t token) const
+    {
+        return missing_operand_ > token && missing_operand_ - token < 3;
+    }
     [[nodiscard]] std::string_view text() const { return text_; }
 
     std::uint32_t depth = 0; ///< The number of `nested` rules that are being matched.
@@ -165,7 +171,9 @@ private:
 inline void TokenInput::record(SyntaxError const& error)
 {
     // Only the latest errors can concern the same token, because parsing moves forward.
-    auto const begin = errors_.size() > 8 ? errors_.end() - 8 : errors_.begin();
+    constexpr int max_compared = 8;
+    auto const begin =
+        errors_.size() > max_compared ? errors_.end() - max_compared : errors_.begin();
     for (auto at = begin; at != errors_.end(); ++at) {
         auto const& earlier = *at;
         bool const same_opening = error.opening != no_token && (earlier.opening == error.opening ||

@@ -178,7 +178,7 @@ public:
         if (check_text()) {
             result_.list.kinds.reserve(text_.size() / 4);
             result_.list.tokens.reserve(text_.size() / 4);
-            if (starts_with("\xEF\xBB\xBF")) {
+            if (starts_with("\xEF\xBB\xBF")) { // the byte order mark
                 at_ = 3;
             }
             while (at_ < text_.size()) {
@@ -258,10 +258,10 @@ private:
         case '\'':
             return lex_character();
         case '#':
-            return lex_line_comment(1);
+            return lex_line_comment(/*marker_size=*/1);
         case '/':
             if (peek(1) == '/') {
-                lex_line_comment(2);
+                lex_line_comment(/*marker_size=*/2);
             } else if (peek(1) == '*') {
                 lex_block_comment();
             } else {
@@ -427,7 +427,7 @@ private:
                     note_line_break_in_interpolation();
                 } else if (has_line_break && !restart_.known) {
                     restart_ = {begin, result_.list.kinds.size(), result_.comments.size(),
-                                open_brackets_, true};
+                                open_brackets_, /*known=*/true};
                 }
                 ++at_;
                 append(kind, begin);
@@ -589,7 +589,7 @@ private:
         if (first == '$' && peek(1) == '"') {
             if (!in_hole()) {
                 interpolation_start_ = {at_, result_.list.kinds.size(), result_.comments.size(),
-                                        open_brackets_, true};
+                                        open_brackets_, /*known=*/true};
             }
             std::uint32_t const begin = at_;
             at_ += 2;
@@ -700,7 +700,7 @@ private:
         auto const size = static_cast<std::uint32_t>(source::code_point_size(text_[at_]));
         std::string const character(text_.substr(begin, size));
         at_ = std::min(at_ + size, static_cast<std::uint32_t>(text_.size()));
-        if (character == "$" || character == "\xC2\xA7") {
+        if (character == "$" || character == "\xC2\xA7") { // the section sign
             result_.damaged.push_back(begin);
             diagnostics_.add(
                 diagnostics::Diagnostic(

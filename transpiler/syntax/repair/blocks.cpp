@@ -108,6 +108,7 @@ public:
         for (std::uint32_t token = 0; token < list_.size();) {
             Chunk one = chunk(token);
             measure(one);
+            // One missing closer is normal where an actor shares the `end` of its `receive`.
             bool const odd = one.balance != 0 && !(one.balance == 1 && one.has_receive);
             if (odd || has_error(one)) {
                 repair_chunk(one);
@@ -137,6 +138,7 @@ private:
 
     // -- Inspecting the original tokens
 
+    /// Returns whether the token opens a block that needs a closer of its own.
     bool opens(std::uint32_t token) const
     {
         if (kind(token) == T::brace_open) {
@@ -171,6 +173,7 @@ private:
             return false;
         }
         auto const next = kind(token + 1);
+        // `end` may be meant as a name, as in `end: 5` or `start + end - 1`.
         bool const name =
             next == T::colon || next == T::equal || next == T::minus || next == T::plus;
         return first_on_line(token) ? next != T::colon : !name;
@@ -203,7 +206,7 @@ private:
         while (last < list_.size() && !(declares(last) && grammar::indentation(in_, last) == 0)) {
             ++last;
         }
-        return {first, last, 0, false};
+        return {first, last};
     }
 
     void measure(Chunk& chunk) const
@@ -336,6 +339,8 @@ private:
         }
     }
 
+    /// Closes the blocks that a declaration on this line has left, while closers are missing. For
+    /// the other blocks that the line has left, notes where their closer would belong.
     void begin_line(std::uint32_t token)
     {
         auto const indent = grammar::indentation(in_, token);
@@ -380,6 +385,7 @@ private:
         }
     }
 
+    /// Keeps `head_` at the latest keyword on this line that still needs a block.
     void note_head(std::uint32_t token)
     {
         auto const one = kind(token);
@@ -504,7 +510,8 @@ private:
             copy(token);
             result_.list.kinds.back() = T::semicolon; // a semicolon has no effect on the parse
             result_.errors.push_back({Code::P0001, result_.list.size() - 1, no_token,
-                                      "closes nothing that is open here", no_token, true});
+                                      "closes nothing that is open here", no_token,
+                                      /*complete=*/true});
             return;
         }
         close_inner(token);
@@ -603,6 +610,8 @@ void pair_brackets(TokenList& list, std::string_view text)
         if (opening) {
             open.push_back(token);
         } else if (closing) {
+            // In `TokenKind`, each opening bracket directly precedes its closer. The search for the
+            // opener is bounded to keep the time linear, and does not leave an interpolation.
             auto const wanted = one == T::interpolation_end
                                     ? T::interpolation_begin
                                     : static_cast<T>(static_cast<int>(one) - 1);
@@ -622,6 +631,7 @@ void pair_brackets(TokenList& list, std::string_view text)
             }
         } else if (!open.empty() && list.first_on_line(token) &&
                    grammar::declaration_at(in, token)) {
+            // A declaration abandons the open brackets on lines that are indented at least as far.
             auto const indent = grammar::indentation(in, token);
             while (!open.empty() && grammar::indentation(in, open.back()) >= indent) {
                 open.pop_back();

@@ -65,6 +65,7 @@ class LostNames {
 public:
     LostNames(TokenList const& list, std::string_view text) : list_(list), text_(text) {}
 
+    /// Adds the names in a skipped member, and the name of the type that it belongs to.
     void member(SkippedTokens const& skipped)
     {
         for (auto token = skipped.first; token < skipped.last; ++token) {
@@ -95,6 +96,7 @@ public:
         }
     }
 
+    /// Adds the names that a skipped statement or declaration may declare.
     void part(SkippedTokens const& skipped)
     {
         auto const word = list_.kinds[skipped.first];

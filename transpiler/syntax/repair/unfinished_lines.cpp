@@ -148,6 +148,7 @@ private:
                in_.partner(token) == no_token && !needs_operand(kind(token - 1));
     }
 
+    /// Copies the current line, and completes it if it is unfinished.
     void line()
     {
         std::uint32_t const indentation = indent(first_);
@@ -179,10 +180,10 @@ private:
                 (needs_operand(kind(last_ - 1)) && !is_keyword_member)) {
                 add({T::identifier});
             }
-            close(true);
+            close(/*is_line_unfinished=*/true);
             finish_statement();
         } else if (may_guess) {
-            close(false);
+            close(/*is_line_unfinished=*/false);
         }
         while (!open_.empty() && begins_head(kind(open_.back())) &&
                !needs_operand(kind(last_ - 1))) {
@@ -195,6 +196,7 @@ private:
         outer_.push_back({indentation, has_arms, lists_cases});
     }
 
+    /// Updates `open_` with what the token opens or closes. A keyword after a dot is only a name.
     void track(std::uint32_t token)
     {
         T const one = kind(token);
@@ -302,10 +304,13 @@ private:
         return next_break == *error;
     }
 
+    /// Returns whether the line ends with a dot, is blamed for a syntax error at its end, or leaves
+    /// a bracket open that no later line can close.
     bool is_unfinished() const
     {
         T const last = kind(last_ - 1);
         auto const error = error_tokens_.lower_bound(lacks_arrow() ? first_ : last_);
+        // The parser reports a missing operand at the first token of the next line.
         std::uint32_t const last_blamed = needs_operand(last) ? last_ + 1 : last_;
         if (is_dot_token(last) || (error != error_tokens_.end() && *error <= last_blamed) ||
             head_takes_next_line()) {
@@ -313,7 +318,8 @@ private:
         }
         for (auto opener = open_.rbegin(); opener != open_.rend() && *opener >= first_; ++opener) {
             bool const is_in_head = opener + 1 != open_.rend() && begins_head(kind(opener[1]));
-            if (is_unpaired(*opener) && (is_in_head || ends_here(*opener, false))) {
+            if (is_unpaired(*opener) &&
+                (is_in_head || ends_here(*opener, /*is_line_unfinished=*/false))) {
                 return true;
             }
         }
@@ -351,6 +357,8 @@ private:
         return indent(token) == level ? kind(token) : T::end_of_file;
     }
 
+    /// Adds the closers of the brackets and blocks that end with this line, innermost first. On an
+    /// unfinished line, a head also gets its block.
     void close(bool is_line_unfinished)
     {
         for (; !open_.empty(); open_.pop_back()) {

@@ -91,6 +91,8 @@ private:
         return text_.substr(where.begin, where.end - where.begin);
     }
 
+    /// Repairs each word on the line, up to `token`, at which a statement or a value may begin.
+    /// Also replaces Python's colon at the end of a head with `do`.
     void repair_line(std::uint32_t token)
     {
         constexpr std::uint32_t max_line_tokens = 200;
@@ -166,7 +168,7 @@ private:
         }
         result_.errors.push_back({diagnostics::Code::P0018, token, no_token,
                                   "does not begin a block; write `call() catch |error| do … end`",
-                                  no_token, true});
+                                  no_token, /*complete=*/true});
     }
 
     /// Returns whether a line that starts with this keyword ends with a colon in Python.
