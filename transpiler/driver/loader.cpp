@@ -131,10 +131,10 @@ public:
     void run()
     {
         for (std::string const& file : options_.files) {
-            add_named(file, true);
+            add_named(file, /*to_emit=*/true);
         }
         for (std::string const& file : options_.siblings) {
-            add_named(file, false);
+            add_named(file, /*to_emit=*/false);
         }
         if (!loaded_.unreadable.empty()) {
             return;

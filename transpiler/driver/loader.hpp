@@ -42,7 +42,7 @@ struct Loaded {
     std::deque<ast::Module> syntax;
     std::vector<semantics::ModuleInput> modules; // same order as `sources`
     std::vector<std::string> read_files;
-    std::deque<Graft> grafts;              // also those that have failed
+    std::deque<Graft> grafts;              // including the grafts that failed to load
     std::vector<std::string> absent_files; // searched for; creating one would change the program
     std::vector<std::string> unreadable;   // error messages about files on the command line
     bool acyclic = true;                   // false if the imports form a cycle

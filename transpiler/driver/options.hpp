@@ -20,7 +20,7 @@ enum class LinePaths { as_given, absolute, relative };
 
 /// The components of the runtime that the user has chosen.
 struct ComponentChoice {
-    Components components; // including those that they use
+    Components components; // including their dependencies
     std::string place;     // where the user can add one, such as "`components` in janus.toml"
 };
 

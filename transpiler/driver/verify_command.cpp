@@ -122,7 +122,7 @@ public:
                 check_group(ids);
             }
         }
-        return report(result_, false);
+        return report(result_, /*json=*/false);
     }
 
 private:

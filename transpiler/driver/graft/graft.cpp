@@ -240,7 +240,8 @@ std::string compile_zig(ZigSources const& sources, std::vector<ZigEntry> const& 
 
 namespace {
 
-/// A line of the description: its kind, a name, and the fields of that kind.
+/// templates/zig/describe.zig.in makes Zig print a *description* of a file's declarations. This is
+/// one line of it: its kind, a name, and the fields of that kind.
 using ZigRecord = std::vector<std::string>;
 
 /// Encloses the Zig name of a struct, an enum or a union within a Janus type.

@@ -50,7 +50,8 @@ struct ZigInterface {
     std::vector<ZigEntry> entries; ///< The functions that Janus can call.
 };
 
-/// Returns the errors in Zig's output as the text of a note, without those that are a description.
+/// Returns the errors in Zig's output as the text of a note. janusc makes Zig describe a file's
+/// declarations in the form of compile errors, and those are left out.
 [[nodiscard]] std::string zig_errors_in(std::string const& output);
 
 struct Graft {
@@ -61,7 +62,8 @@ struct Graft {
 };
 
 /// Fills in the sources and the interface of `file`, an absolute path. Returns the problem if that
-/// fails. Zig reads the disk, so `files` only learns which files matter.
+/// fails. The contents come from the disk, as they do for Zig. `files` is only asked whether each
+/// source exists, so that an editor watches it for changes.
 [[nodiscard]] std::optional<diagnostics::Diagnostic> load_graft(source::FileSystem const& files,
                                                                 std::string const& file,
                                                                 Graft& graft);

@@ -212,10 +212,10 @@ std::vector<Unit> plan_units(Result const& result, LoadOptions const& load,
     }
     for (Package const& package : load.packages) {
         for (ManifestValue const& folder : package.native.include_folders) {
-            require_path(folder, true, inputs);
+            require_path(folder, /*is_folder=*/true, inputs);
         }
         for (ManifestValue const& source : package.native.sources) {
-            require_path(source, false, inputs);
+            require_path(source, /*is_folder=*/false, inputs);
             if (std::ranges::count(units, source.text, &Unit::source) == 0) {
                 units.push_back(planner.native(source.text, package));
             }

@@ -363,6 +363,7 @@ private:
         for (Member const& member : shape.members) {
             add(member.name, member.shape);
         }
+        // Without a tag, a case is an object whose only member holds the payload.
         bool const is_tagged = shape.kind == choice && !shape.text.empty();
         for (std::size_t at = 0; at < shape.parts.size(); ++at) {
             Shape const& part = shape.parts[at];

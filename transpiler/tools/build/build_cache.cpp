@@ -80,7 +80,8 @@ std::vector<Entry> entries_of(fs::path const& folder)
 std::string checksum_of(fs::path const& folder)
 {
     std::size_t sum = 0;
-    std::vector<char> block(std::size_t{64} << 10);
+    constexpr std::size_t block_bytes = std::size_t{64} << 10;
+    std::vector<char> block(block_bytes);
     std::error_code error;
     for (fs::directory_iterator file{folder, error}, end; !error && file != end;
          file.increment(error)) {

@@ -183,6 +183,7 @@ std::vector<std::string> prerequisites(std::string_view rule)
         }
         file.clear();
     };
+    // Make escapes a space or `#` with a backslash and `$` as `$$`. A backslash continues a line.
     for (std::size_t at = colon == std::string_view::npos ? rule.size() : colon + 2;
          at < rule.size(); ++at) {
         char const letter = rule[at];

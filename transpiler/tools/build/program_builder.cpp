@@ -42,6 +42,7 @@ std::vector<std::string> strong_symbols(std::string const& file)
         std::string name;
         std::string kind;
         std::istringstream{line} >> name >> kind;
+        // These are the letters of nm for code, data, zero-initialised data and read-only data.
         if ((kind == "T" || kind == "D" || kind == "B" || kind == "R") &&
             !is_toolchain_symbol(name)) {
             symbols.push_back(name.substr(0, name.find('@'))); // without its version
@@ -575,8 +576,8 @@ BuiltProgram attempt(Toolchain const& toolchain, BuildCache const* cache, Progra
             return Build{toolchain, *cache, parts, use_fast_path}.run();
         }
         TemporaryFolder const folder{fs::temp_directory_path()};
-        BuildCache const own{folder.path(), 0};
-        static_cast<void>(own.prepare()); // the build notices if it failed
+        BuildCache const own{folder.path(), /*limit=*/0};
+        static_cast<void>(own.prepare()); // a failure shows up in the build below
         BuiltProgram built = Build{toolchain, own, parts, use_fast_path}.run();
         built.entry.clear();
         return built;
@@ -603,12 +604,13 @@ BuiltProgram build_program(Toolchain const& toolchain, BuildCache const& cache,
                            ProgramParts const& parts)
 {
     std::optional<std::string> problem = cache.prepare();
-    BuiltProgram built = attempt(toolchain, problem ? nullptr : &cache, parts, true);
+    BuiltProgram built =
+        attempt(toolchain, problem ? nullptr : &cache, parts, /*use_fast_path=*/true);
     if (built.has_mistake) {
         return built;
     }
     if (!built.executable) {
-        built = attempt(toolchain, nullptr, parts, false);
+        built = attempt(toolchain, nullptr, parts, /*use_fast_path=*/false);
         if (!built.executable) {
             return built;
         }

@@ -103,10 +103,10 @@ std::optional<CompilerVersion> query_compiler(std::string const& command)
     std::string const& macros = preprocessor.output();
     // clang defines the macros of g++ as well.
     if (int const major = macro_value(macros, "__clang_major__")) {
-        return CompilerVersion{true, major, macro_value(macros, "__clang_minor__")};
+        return CompilerVersion{/*is_clang=*/true, major, macro_value(macros, "__clang_minor__")};
     }
     if (int const major = macro_value(macros, "__GNUC__")) {
-        return CompilerVersion{false, major, macro_value(macros, "__GNUC_MINOR__")};
+        return CompilerVersion{/*is_clang=*/false, major, macro_value(macros, "__GNUC_MINOR__")};
     }
     return std::nullopt;
 }

@@ -47,7 +47,7 @@ struct Toolchain {
     std::vector<std::string> user_link_flags; // from JANUS_CXXFLAGS
     std::vector<LinkItem> link_items;         // passed after the objects, in this order
     std::vector<std::filesystem::path> include_folders; // the runtime's own
-    Components components;                              // those that `link_items` link
+    Components components;                              // the components in `link_items`
     /// Hashes for cache keys. They cover everything in the toolchain that affects, in this order,
     /// an object file, the runtime's shared library and a program.
     std::string compile_identity;

@@ -309,6 +309,7 @@ public:
             std::string const literal = content ? content : "";
             cmark_node_type const type = cmark_node_get_type(node);
             if (type == CMARK_NODE_HEADING) {
+                // The page uses `h1` for the module and `h3` for an entry. HTML ends at `h6`.
                 int const level = cmark_node_get_heading_level(node) + (origin_.entry ? 3 : 1);
                 cmark_node_set_heading_level(node, std::min(level, 6));
             } else if (type == CMARK_NODE_HTML_INLINE) {

@@ -154,7 +154,9 @@ std::vector<ColouredName> name_colours(driver::Workspace& program, std::uint32_t
     for (CallSite const& call : index.calls) {
         // A built-in function such as `ask` has no declaration, and therefore no reference.
         bool const is_method = tokens.is_dot(tokens.first_from(call.name.begin) - 1);
-        ColouredName const name{call.name, is_method ? Kind::method : Kind::function, false, true};
+        ColouredName const name{.span = call.name,
+                                .kind = is_method ? Kind::method : Kind::function,
+                                .is_built_in = true};
         if (!call.name.empty()) {
             by_offset.emplace(name.span.begin, name).first->second.waits |= call.waits;
         }

@@ -306,12 +306,12 @@ std::optional<Location> declaration_of(driver::Workspace& program, Target const&
         if (auto const* const field = target_as<Field>(target); field && span->empty()) {
             span->end += static_cast<std::uint32_t>(field->name.size());
         }
-        return Location{&program.sources()[span->file], *span, false};
+        return Location{&program.sources()[span->file], *span};
     }
     std::optional<Span> const span = declared_at(*program.environment(), target);
     for (source::SourceFile const& part : program.environment()->program.prelude_sources) {
         if (span && span->file == part.id()) {
-            return Location{&part, *span, true};
+            return Location{&part, *span, /*is_in_prelude=*/true};
         }
     }
     return std::nullopt;
@@ -389,7 +389,7 @@ public:
     Signature operator()(Struct const* type) const
     {
         return with_fields(fmt::format("struct {}{}", type->name, generics(type->generics)),
-                           type->fields, false);
+                           type->fields, /*is_tuple=*/false);
     }
 
     Signature operator()(Variants const* type) const

@@ -364,6 +364,7 @@ Json semantic_tokens(Session& session, Json const& params)
         std::uint32_t const line = positions.line(name.span.begin);
         std::uint32_t const column = positions.column(name.span.begin);
         auto const type = std::ranges::find(token_types, protocol_kinds(name.kind).token_type);
+        // The bits are in the order of `token_modifiers`.
         int const modifiers = (name.is_declaration ? 1 : 0) |
                               (name.kind == ide::Kind::constant ? 2 : 0) |
                               (name.is_built_in ? 4 : 0) | (name.waits ? 8 : 0);
@@ -548,6 +549,7 @@ std::vector<FileEdit> merged_edits(std::vector<FileEdit> const& edits, std::stri
     std::vector<FileEdit> merged;
     for (auto& [file, own] : by_file) {
         std::ranges::sort(own, [](FileEdit const& left, FileEdit const& right) {
+            // By start, and then with the longer range and the longer text first.
             return std::tuple(left.edit.span.begin, right.edit.span.end, right.edit.text.size()) <
                    std::tuple(right.edit.span.begin, left.edit.span.end, left.edit.text.size());
         });

@@ -87,7 +87,7 @@ constexpr Builtin all_builtins[] = {
     {After::actor_ref, "ask",
      "(message: M, timeout: i64 = 5000, key: ?String = null) -> T ! AskError",
      "Sends a request and returns the reply. A grain handles it at most once for each `key`.",
-     true},
+     /*waits=*/true},
     {After::actor_ref, "send_after", "(delay: Duration, message: M) -> Timer",
      "Sends a message later."},
     {After::actor_ref, "deactivate", "()", "Deactivates a grain."},
@@ -102,7 +102,7 @@ constexpr Builtin all_builtins[] = {
     {After::supervisor_ref, "child", "(id: String) -> ActorRef[M]",
      "Returns the reference of a child."},
     {After::supervisor_ref, "start_child", "(id: String, arguments…) -> ActorRef[M]",
-     "Adds a member to a pool, and returns its reference.", true},
+     "Adds a member to a pool, and returns its reference.", /*waits=*/true},
     {After::self, "stop", "(reason: ExitReason = .normal)", "Stops this actor."},
     {After::self_of_grain, "remind",
      "(name: String, after: Duration, at: Timestamp, every: Duration, cron: String, zone: String)",
@@ -113,20 +113,22 @@ constexpr Builtin all_builtins[] = {
      "Returns a reference without activating the grain."},
     {After::grain_name, "all",
      "(prefix: String = \"\", after: ?K = null, limit: i64 = 1000) -> [K] ! AskError",
-     "Returns one page of the stored keys.", true},
+     "Returns one page of the stored keys.", /*waits=*/true},
     {After::indexed_grain_name, "by_",
      "(value: T, from: T, to: T, descending: bool = false, limit: i64 = 100, after: ?Row = null)"
      " -> ![Row]",
      "Returns the rows of the grains whose indexed field has this value, or is in this range. "
      "In a compound index that is the last field, and values for the others come first.",
-     true},
+     /*waits=*/true},
     {After::indexed_grain_name, "count_by_", "(value: T, from: T, to: T) -> !i64",
-     "Counts the rows that the query of the same name finds, by reading all of them.", true},
+     "Counts the rows that the query of the same name finds, by reading all of them.",
+     /*waits=*/true},
     {After::supervisor_name, "start", "(arguments…)", "Starts the supervisor and its children.",
-     true},
+     /*waits=*/true},
     {After::void_type, "ok", "()", "Returns the value of a `void` that has succeeded."},
-    {After::cluster, "idle", "()", "Returns when every message has been handled.", true},
-    {After::cluster, "run", "()", "Returns when the program receives SIGINT or SIGTERM.", true},
+    {After::cluster, "idle", "()", "Returns when every message has been handled.", /*waits=*/true},
+    {After::cluster, "run", "()", "Returns when the program receives SIGINT or SIGTERM.",
+     /*waits=*/true},
     {After::log, "debug", "(message: String, fields…)", "Logs a line at the level `debug`."},
     {After::log, "info", "(message: String, fields…)", "Logs a line at the level `info`."},
     {After::log, "warn", "(message: String, fields…)", "Logs a line at the level `warn`."},
@@ -505,7 +507,7 @@ private:
         }
     }
 
-    /// Leaves only the methods that send an error if the receiver is a `Local::only_fails`.
+    /// Keeps only `send` and `fail` if the receiver is a `reply` that can only carry an error.
     void remove_unusable_replies()
     {
         if (tokens_.text(dot_ - 1) == "reply" &&
@@ -783,8 +785,9 @@ private:
         }
     }
 
-    /// Adds the free functions that can be called as methods. Those that take any type are left
-    /// out, because they would follow every dot.
+    /// Adds the free functions that can be called as methods, because their first parameter has
+    /// this type or bounds that the type satisfies. Functions that take any type are left out,
+    /// because they would follow every dot.
     void add_functions_taking(TypeRef type)
     {
         if (!visible_.region.names) {
@@ -863,7 +866,8 @@ Candidates meanings_of(Cursor const& at, Tokens const& tokens, std::uint32_t wor
                            ? members_after(at, tokens, word - 1)
                            : names_in_scope({at.program, at.file, span.begin}, tokens.text(word));
     std::erase_if(found, [&](Candidate const& candidate) {
-        return candidate.name != tokens.text(word) || candidate.meaning.index() == 0;
+        return candidate.name != tokens.text(word) ||
+               std::holds_alternative<std::monostate>(candidate.meaning);
     });
     Reference const* const reference = at.index().reference_at(span.begin);
     if (!reference || reference->span != span) {

@@ -178,9 +178,11 @@ private:
         if (types.empty() || is_block_after_type()) {
             return false;
         }
-        return types.front().as<Struct>() ? add(types.front().as<Struct>()->fields)
-               : types.front().as<Case>() ? add(types.front().as<Case>()->fields)
-                                          : false;
+        if (auto const* const structure = types.front().as<Struct>()) {
+            return add(structure->fields);
+        }
+        auto const* const variant = types.front().as<Case>();
+        return variant && add(variant->fields);
     }
 
     /// Returns whether the brace opens a body, as in `impl Point {` or `-> Point {`.
@@ -289,7 +291,7 @@ Completions complete(
     std::function<std::vector<std::string>(std::string const& folder)> const& neighbours)
 {
     Tokens const tokens{at.source()};
-    Completions result{{at.file, at.offset, at.offset}, {}, false};
+    Completions result{{at.file, at.offset, at.offset}, {}};
     if (tokens.is_in_comment_or_literal(at.offset)) {
         return result;
     }

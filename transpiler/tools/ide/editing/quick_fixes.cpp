@@ -140,7 +140,7 @@ std::optional<Fix> add_handlers_in(Cursor const& at, ast::List<ast::Item> items)
 /// Returns the fix for the diagnostic of a `match` that is not exhaustive, which must have an edit.
 Fix add_missing_arms(driver::Workspace& program, Diagnostic const& problem)
 {
-    // The checker knows the patterns but not the layout of the text, so only they are kept.
+    // The checker does not know the layout of the text, so only the patterns of its edit are kept.
     std::string_view rest = problem.edits.front().text;
     std::vector<std::string> patterns;
     for (std::size_t end = rest.find(arm_body); end != rest.npos; end = rest.find(arm_body)) {

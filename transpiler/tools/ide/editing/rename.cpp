@@ -563,6 +563,8 @@ public:
         }
         copy.update();
         reject_new_errors(copy);
+        // The first renamed name must have exactly the expected references. A shorthand has two
+        // targets at one position, and either may match.
         std::set<Offset> found;
         if (!expected.empty() && copy.sources().size() == program_.sources().size()) {
             for (Reference const& name : copy.index(expected.begin()->first).references) {
@@ -593,6 +595,7 @@ private:
     void rename_reference(Reference const& reference)
     {
         auto const& all = program_.index(reference.span.file).references;
+        // In `Point { x }`, one name is both a field and a variable, so it must be written out.
         bool const is_shorthand = std::ranges::any_of(all, [&](Reference const& other) {
             return other.span == reference.span &&
                    !target_as<Field>(other.target) != !target_as<Field>(reference.target) &&
