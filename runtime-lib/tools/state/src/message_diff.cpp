@@ -210,7 +210,8 @@ std::optional<Difference> describe_required(LayoutDifference const& change, Type
     bool const varies = refused == RefusedValues::all;
     std::string const text = fmt::format(
         "is {}, and `{}` is stored, so {} nodes refuse {}. {} can then fail, or wait as a post or "
-        "a step; to avoid that, {}{}. A `send` with such a value is dropped",
+        "a step; to avoid that, {}{}. A `send` with such a value is dropped, and a call whose "
+        "reply is refused has still run",
         is_new ? "new" : "gone", change.owner, is_new ? "old" : "new",
         varies ? "every value, because its default varies"
                : "a value in which it is not the default",

@@ -192,8 +192,10 @@ struct RollbackLimits {
             if (one.reverse == ReadEffect::skips) {
                 found.push_back({false, one.place,
                                  "the old version keeps it, but cannot change, replace or move a "
-                                 "value that has it, nor pass one on in which it is set. The grain "
-                                 "stays on new nodes while one serves",
+                                 "value that has it. If the field is set, a grain can neither pass "
+                                 "the value on nor remove it before an `ask`, and other callers "
+                                 "read it without the field. In a cluster, this applies only while "
+                                 "no new node serves",
                                  is_listed_in("edited") ? expected : possible});
             }
         }
@@ -319,15 +321,10 @@ void compare_fields(Schema const& before, Schema const& now, std::vector<Differe
     }
     bool const needs_new_nodes = std::ranges::any_of(
         found, [](Difference const& one) { return one.text.ends_with(no_rollback); });
-    bool const limits_old_nodes = std::ranges::any_of(
-        found, [](Difference const& one) { return one.refusal != Difference::Refusal::none; });
-    if ((needs_new_nodes || limits_old_nodes) && now.revision() == before.revision()) {
-        found.push_back(
-            {false, now.name(),
-             fmt::format(
-                 "in a cluster, raise its @revision, with an empty `migrate` step, so that old "
-                 "nodes do not host a state that they cannot {}",
-                 needs_new_nodes ? "read" : "change")});
+    if (needs_new_nodes && now.revision() == before.revision()) {
+        found.push_back({false, now.name(),
+                         "in a cluster, raise its @revision, with an empty `migrate` step, so that "
+                         "old nodes do not host a state that they cannot read"});
     }
     if (!rollback.empty()) {
         found.push_back({false, now.name(), rollback});
