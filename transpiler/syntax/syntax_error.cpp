@@ -29,7 +29,9 @@ public:
         : error_(error), file_(file), list_(list), at_(error.token)
     {}
 
-    /// Returns a specific diagnostic, or nothing if no such syntax is recognised.
+    /// Returns a specific diagnostic, or nothing if no such syntax is recognised. The first rule
+    /// that matches wins: operators and keywords here, then statements and declarations, then
+    /// expressions and arms, and last the punctuation of names, types and defaults.
     std::optional<Diagnostic> diagnose() const
     {
         // `===`, `!==` and `<>`
@@ -40,9 +42,9 @@ public:
             return not_janus(at_ - 1, at_, "write `!=`", "!=");
         }
         if (touches(at_, T::greater) && kind(at_ - 1) == T::less) {
-            bool const text = at_ > 1 && is_string(kind(at_ - 2));
-            return text ? not_janus(at_ - 1, at_, "strings are joined with `++`", "++")
-                        : not_janus(at_ - 1, at_, "write `!=`", "!=");
+            bool const joins_strings = at_ > 1 && is_string(kind(at_ - 2));
+            return joins_strings ? not_janus(at_ - 1, at_, "strings are joined with `++`", "++")
+                                 : not_janus(at_ - 1, at_, "write `!=`", "!=");
         }
         if (auto const sign = increment_operator(); sign != 0) {
             bool const is_minus = kind(sign) == T::minus;
@@ -57,11 +59,11 @@ public:
                              text(at_ - 1, at_ - 1));
         }
         // `for (int i = 0; …)`
-        bool const counts =
+        bool const has_c_header =
             kind(at_) == T::semicolon || kind(at_) == T::keyword_var ||
             kind(at_) == T::keyword_let || kind(at_) == T::walrus ||
             (kind(line() + 1) == T::paren_open && is_name(kind(at_)) && is_name(kind(at_ - 1)));
-        if (counts && kind(line()) == T::keyword_for) {
+        if (has_c_header && kind(line()) == T::keyword_for) {
             return Diagnostic(Code::P0018, span(line(), line()),
                               "`for` iterates over ranges and collections")
                 .suggest("write `for i in 0..<n do` or `while … do`");
@@ -83,10 +85,10 @@ public:
         if (auto block = foreign_block()) {
             return block;
         }
-        if (auto value = foreign_value()) {
+        if (auto value = foreign_expression_or_arm()) {
             return value;
         }
-        return missing_colon();
+        return foreign_name_or_type();
     }
 
 private:
@@ -151,8 +153,9 @@ private:
     /// Returns the `?` of `a ? b : c`, or 0 if the error is not that.
     [[nodiscard]] std::uint32_t ternary() const
     {
-        bool const asks = at_ > 0 && kind(at_ - 1) == T::question && list_.spaced(at_ - 1);
-        return asks && on_line(T::colon) ? at_ - 1 : 0;
+        bool const follows_question =
+            at_ > 0 && kind(at_ - 1) == T::question && list_.spaced(at_ - 1);
+        return follows_question && on_line(T::colon) ? at_ - 1 : 0;
     }
 
     /// Returns the `try` of `try:` or of `try {` at the end of a line, or 0 if there is none.
@@ -250,7 +253,7 @@ private:
     }
 
     /// Recognises forms such as `f(var x: i64)`, `f"{x}"`, `x => x + 1` and `fn(x) -> x + 1`.
-    [[nodiscard]] std::optional<Diagnostic> foreign_value() const
+    [[nodiscard]] std::optional<Diagnostic> foreign_expression_or_arm() const
     {
         if (at_ == 0) {
             return std::nullopt;
@@ -286,11 +289,11 @@ private:
                               "declaring several names requires a pattern")
                 .suggest("write `let (a, b) = …`");
         }
-        if (auto value = foreign_collection()) {
+        if (auto value = foreign_compound_expression()) {
             return value;
         }
-        bool const begins = kind(at_ - 1) == T::paren_open || kind(at_ - 1) == T::comma;
-        if (kind(at_) == T::keyword_var && begins) {
+        bool const begins_item = kind(at_ - 1) == T::paren_open || kind(at_ - 1) == T::comma;
+        if (kind(at_) == T::keyword_var && begins_item) {
             return Diagnostic(Code::P0018, span(at_, at_),
                               "a parameter cannot be declared with `var`")
                 .suggest("remove `var`, and copy the value in the body: `var x := x`");
@@ -374,7 +377,7 @@ private:
     }
 
     /// Recognises `[x * 2 for x in xs]`, `a if b else c`, `%{a: 1}`, `return a, b` and `chan int`.
-    [[nodiscard]] std::optional<Diagnostic> foreign_collection() const
+    [[nodiscard]] std::optional<Diagnostic> foreign_compound_expression() const
     {
         bool const inside = error_.expected == std::string_view("`,` or `]`") ||
                             error_.expected == std::string_view("`,` or `)`");
@@ -420,7 +423,7 @@ private:
     }
 
     /// Recognises a missing colon, as in `f(n = 3)` and `var x int`.
-    [[nodiscard]] std::optional<Diagnostic> missing_colon() const
+    [[nodiscard]] std::optional<Diagnostic> foreign_name_or_type() const
     {
         bool const named = kind(at_) == T::equal && at_ > 0 && is_name(kind(at_ - 1)) &&
                            error_.expected == std::string_view("`,` or `)`");
@@ -632,9 +635,9 @@ void suggest_repair(Diagnostic& result, SyntaxError const& error, std::uint32_t 
                     source::SourceFile const& file, TokenList const& list)
 {
     auto const kind = list.kinds[token];
-    bool const head =
+    bool const expects_do =
         error.code == Code::P0006 && std::string_view(error.expected).starts_with("`do`");
-    if (kind == T::equal && head) {
+    if (kind == T::equal && expects_do) {
         result.suggest("compare with `==`", "==");
     }
     if (error.code == Code::P0002 && kind != T::keyword_end && starts_statement(kind)) {

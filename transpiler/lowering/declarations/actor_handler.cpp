@@ -193,15 +193,15 @@ public:
                                    {cpp::name(names_.message)}),
                          handle_in_runtime(message_of(workflow))));
         }
-        bool falls = false;
+        bool may_be_unhandled = false;
         if (actor_.protocols.size() == 1) {
-            body = choose_case(actor_.message, names_.message, falls);
+            body = choose_case(actor_.message, names_.message, may_be_unhandled);
         } else if (protocols.size() == 1) {
-            cpp::append(body, choose_case_of(protocols[0], falls));
+            cpp::append(body, choose_case_of(protocols[0], may_be_unhandled));
         } else {
-            body.push_back(choose_protocol(protocols, falls));
+            body.push_back(choose_protocol(protocols, may_be_unhandled));
         }
-        if (falls) {
+        if (may_be_unhandled) {
             add_unhandled(body);
         } else if (names_.waits && !ends_with_return(body)) {
             body.push_back(nothing_to_await()); // never reached, but g++ cannot tell
@@ -235,7 +235,7 @@ private:
     {
         std::vector<cpp::Expr> arguments{cpp::name(names_.message)};
         if (actor_.has_effects_in_guards) {
-            arguments.push_back(cpp::name("true"));
+            arguments.push_back(cpp::name("true")); // for the parameter `maybe_executed`
         }
         body.push_back(cpp::expression(cpp::call("janus::unhandled", std::move(arguments))));
         if (names_.waits) {
@@ -253,9 +253,9 @@ private:
 
     static cpp::Stmt nothing_to_await() { return cpp::jump("return", cpp::construct("", {})); }
 
-    /// Returns the code that chooses among the cases of one protocol. Sets `falls` if a message may
-    /// match no arm.
-    Stmts choose_case(TypeRef protocol_type, std::string const& message, bool& falls)
+    /// Returns the code that chooses among the cases of one protocol. Sets `may_be_unhandled` if a
+    /// message may match no arm.
+    Stmts choose_case(TypeRef protocol_type, std::string const& message, bool& may_be_unhandled)
     {
         Variants const& protocol = *protocol_type->variants;
         std::string const type = module_.spell(protocol_type);
@@ -286,17 +286,17 @@ private:
             cpp::SwitchCase entry;
             entry.labels.push_back(label);
             locals_.open();
-            bool const done = dispatch({protocol_type, one, message}, matching, entry.body);
+            bool const done = add_arms_of_case({protocol_type, one, message}, matching, entry.body);
             locals_.close();
             if (!done) {
                 entry.body.push_back(cpp::statement(cpp::StmtKind::break_));
-                falls = true;
+                may_be_unhandled = true;
             }
             choice.cases.push_back(std::move(entry));
         }
         if (!unmatched.labels.empty()) {
             unmatched.body.push_back(cpp::statement(cpp::StmtKind::break_));
-            falls = true;
+            may_be_unhandled = true;
             choice.cases.push_back(std::move(unmatched));
         }
         Stmts body;
@@ -313,11 +313,11 @@ private:
     }
 
     /// Works like `choose_case`, for one of several protocols.
-    Stmts choose_case_of(TypeRef protocol, bool& falls)
+    Stmts choose_case_of(TypeRef protocol, bool& may_be_unhandled)
     {
         locals_.open();
         std::string const part = name_for(protocol->variants->name);
-        Stmts body = choose_case(protocol, part, falls);
+        Stmts body = choose_case(protocol, part, may_be_unhandled);
         locals_.close();
         if (cpp::mentions(body, part)) {
             body.insert(body.begin(), cpp::declare("auto&", part, message_of(protocol)));
@@ -326,7 +326,7 @@ private:
     }
 
     /// Returns the switch over some of the protocols of an actor that has several.
-    cpp::Stmt choose_protocol(std::vector<TypeRef> const& protocols, bool& falls)
+    cpp::Stmt choose_protocol(std::vector<TypeRef> const& protocols, bool& may_be_unhandled)
     {
         cpp::Stmt choice = cpp::statement(cpp::StmtKind::switch_);
         choice.value = cpp::method(cpp::field(cpp::name(names_.message), "value"), "index", {});
@@ -334,7 +334,7 @@ private:
             cpp::SwitchCase entry;
             entry.labels.push_back(std::to_string(std::ranges::find(actor_.protocols, protocol) -
                                                   actor_.protocols.begin()));
-            entry.body = choose_case_of(protocol, falls);
+            entry.body = choose_case_of(protocol, may_be_unhandled);
             if (!ends_with_return(entry.body)) {
                 entry.body.push_back(cpp::statement(cpp::StmtKind::break_));
             }
@@ -372,8 +372,8 @@ private:
     }
 
     /// Tries the arms for one case in order. Returns true if one of them always matches.
-    bool dispatch(Subject const& subject, std::vector<LoweredArm const*> const& matching,
-                  Stmts& body)
+    bool add_arms_of_case(Subject const& subject, std::vector<LoweredArm const*> const& matching,
+                          Stmts& body)
     {
         Case const& one = subject.one;
         std::string const type = case_type(module_, subject.protocol, one);
@@ -491,10 +491,12 @@ private:
         std::vector<cpp::Expr> arguments;
         // A message that is passed on whole must still be whole, so nothing is moved out of it.
         bool const takes_any_reply = arm.acknowledgement && matches_reply_field(arm);
-        bool whole = arm.names_message || takes_any_reply;
+        bool keeps_message = arm.names_message || takes_any_reply;
+        // A local may name all of the message, or its part `message` for one of several protocols.
         for (auto const& [local, path] : bindings.locals) {
-            whole = whole || (path.kind == cpp::ExprKind::name && bindings.locals.size() > 1 &&
-                              (path.text == names_.message || path.text == message));
+            keeps_message =
+                keeps_message || (path.kind == cpp::ExprKind::name && bindings.locals.size() > 1 &&
+                                  (path.text == names_.message || path.text == message));
         }
         if (arm.names_message) {
             arguments.push_back(cpp::name(names_.message));
@@ -508,7 +510,7 @@ private:
             bool const is_temporary =
                 is_rest_of_list(value) ||
                 (value.kind == cpp::ExprKind::call && value.parts[0].kind == cpp::ExprKind::member);
-            bool const keep = is_scalar(parameter->type) || whole || is_temporary;
+            bool const keep = is_scalar(parameter->type) || keeps_message || is_temporary;
             arguments.push_back(keep ? value : cpp::move(value));
         }
         if (takes_any_reply) {
@@ -605,7 +607,7 @@ public:
             add_after();
         }
         std::ranges::move(functions_, std::back_inserter(made_.functions));
-        loop();
+        add_receive_loop();
     }
 
 private:
@@ -728,17 +730,18 @@ private:
         cpp::Function made;
         made.owner = made_.name;
         made.name = "handle";
-        waits_ = actor_.message_suspends;
-        made.result = waits_ ? "janus::Task<std::int64_t>" : "std::int64_t";
+        bool const waits = actor_.message_suspends;
+        made.result = waits ? "janus::Task<std::int64_t>" : "std::int64_t";
         made.comments.push_back("// Handles one message. A result other than 0 stops the actor.");
         made.place = actor_.message_body->span.begin;
         made.written = actor_.message_body->span;
         TypeRef const result = actor_.stop_code;
         Body body(module_, names,
-                  {.result = result, .coroutine = waits_, .throws_errors = true, .actor = &actor_});
+                  {.result = result, .coroutine = waits, .throws_errors = true, .actor = &actor_});
         bind_members(module_, actor_, body);
         LocalUsage const usage = local_usage_in(*actor_.message_body);
         Local const& local = *actor_.message_local;
+        // The checker calls the message `__msg` if the program gives it no name.
         std::string const name = names.take(local.name == "__msg" ? "message" : local.name);
         body.bind(&local, cpp::name(name), /*owned=*/true);
         made.parameters.push_back({made_.message + "&", name, !usage.uses(&local)});
@@ -765,7 +768,7 @@ private:
     }
 
     /// Generates the body of the loop in `run`, which receives and handles one message.
-    void loop()
+    void add_receive_loop()
     {
         LocalNames names = names_around(module_, &actor_);
         made_.inbox = names.make("inbox");
@@ -803,7 +806,7 @@ private:
     void stop_on_nonzero_result(cpp::Expr call, LocalNames& names, Stmts& body)
     {
         std::string const code = names.make("code");
-        if (waits_) {
+        if (actor_.message_suspends) {
             std::string const handled = names.make("handled");
             body.push_back(cpp::declare("auto", handled, std::move(call)));
             call = cpp::prefix("co_await ", cpp::name(handled));

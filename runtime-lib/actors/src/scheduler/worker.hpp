@@ -1,5 +1,6 @@
 #pragma once
-// A Worker is one thread's run queue, with what that thread measures about its turns.
+// A Worker is one thread's run queue, with what that thread measures about its turns. It holds two
+// heuristics, which come first: StealTrial for stealing, and TimeSlice for the length of a turn.
 
 #include <algorithm>
 #include <array>
@@ -38,7 +39,10 @@ public:
     // A new system speeds up by itself as its page faults subside, which would distort a trial.
     static bool is_too_early(Sample now) noexcept { return now.nanoseconds < warm_up; }
     // Returns whether turns are long enough to be worth their own core.
-    static bool is_heavy(Sample before, Sample now) noexcept { return rate(before, now) < cheap; }
+    static bool is_heavy(Sample before, Sample now) noexcept
+    {
+        return rate(before, now) < min_light_rate;
+    }
 
     // Starts a trial for a steal at `now`. Work had been waiting since `before`.
     void begin(Sample before, Sample now) noexcept
@@ -46,7 +50,7 @@ public:
         rate_before_ = rate(before, now);
         turn_time_ = (now.nanoseconds - before.nanoseconds) /
                      std::max<std::int64_t>(now.turns - before.turns, 1);
-        knows_before_ = now.turns - before.turns >= min_turns;
+        has_baseline_ = now.turns - before.turns >= min_turns;
         begun_ = now;
         runs_.store(true, std::memory_order_relaxed);
     }
@@ -64,10 +68,10 @@ public:
             return Verdict::open;
         }
         runs_.store(false, std::memory_order_relaxed);
-        if (!knows_before_ && !is_heavy(begun_, now)) {
+        if (!has_baseline_ && !is_heavy(begun_, now)) {
             return Verdict::unknown;
         }
-        if (!knows_before_ || rate_before_ < cheap ||
+        if (!has_baseline_ || rate_before_ < min_light_rate ||
             rate(begun_, now) >= rate_before_ * min_gain) {
             losses_ = 0;
             eager_until_ = now.nanoseconds + eager_time;
@@ -84,17 +88,22 @@ public:
         return runs() || nanoseconds < eager_until_;
     }
     // Returns whether this many queued actors are enough work to move to another core.
-    bool is_worth(std::uint32_t queued) const noexcept { return queued * turn_time_ >= worth; }
+    bool is_worth(std::uint32_t queued) const noexcept
+    {
+        return queued * turn_time_ >= min_eager_work;
+    }
 
-    static constexpr std::int64_t duration = 2'000'000; // all times here are in nanoseconds
-    static constexpr std::int64_t warm_up = 20'000'000;
-    static constexpr std::int64_t min_turns = 10;
-    static constexpr std::int64_t eager_time = 50'000'000;
-    static constexpr std::int64_t min_backoff = 20'000'000;
-    static constexpr int max_doublings = 5;
-    static constexpr double min_gain = 1.2;
-    static constexpr double cheap = 500; // fewer turns and messages per millisecond are heavy work
-    static constexpr std::int64_t worth = 20'000; // the least queued work that is stolen eagerly
+    // Times are in nanoseconds, like those of a Sample. The shortest backoff lasts ten trials, so
+    // steals that do not pay off slow the system for less than a tenth of the time.
+    static constexpr std::int64_t duration = 2'000'000;     // of one trial
+    static constexpr std::int64_t warm_up = 20'000'000;     // see `is_too_early`
+    static constexpr std::int64_t min_turns = 10;           // fewer turns give no baseline
+    static constexpr std::int64_t eager_time = 50'000'000;  // follows a trial that has paid off
+    static constexpr std::int64_t min_backoff = 20'000'000; // follows the first lost trial
+    static constexpr int max_doublings = 5;                 // limits the backoff to 640 ms
+    static constexpr double min_gain = 1.2;       // the factor by which the throughput must grow
+    static constexpr double min_light_rate = 500; // turns and messages per millisecond
+    static constexpr std::int64_t min_eager_work = 20'000; // in the other worker's queue
 
 private:
     // Returns the turns and messages per millisecond between two samples.
@@ -107,7 +116,7 @@ private:
     }
 
     std::atomic<bool> runs_{false};
-    bool knows_before_ = false;
+    bool has_baseline_ = false;
     int losses_ = 0;
     double rate_before_ = 0;
     std::int64_t turn_time_ = 0; // the average length of a turn before the trial
@@ -154,6 +163,7 @@ struct alignas(128) Worker {
     static constexpr std::uint32_t ring_size = 2048;
     // The ring is served after this many consecutive turns from `lifo`.
     static constexpr std::uint32_t lifo_limit = 64;
+    static constexpr std::size_t deferred_capacity = 8192;
 
     Worker(Scheduler& owner, std::uint32_t number) : scheduler(&owner), id(number) {}
 
@@ -163,13 +173,13 @@ struct alignas(128) Worker {
     Runnable* lifo = nullptr;
     Runnable* free = nullptr; // the worker's free list of cells
     std::uint32_t free_count = 0;
-    bool called_watcher = false;
-    bool expects_input = false; // a reply or the next request may arrive within microseconds
+    bool called_watcher = false; // this busy period needs no further `call_watcher`
+    bool expects_input = false;  // a reply or the next request may arrive within microseconds
     // Actors that wait for a reply with a distant deadline and have no timer yet. Most get their
     // reply before this list is flushed. The others are woken and then arm their timers.
     std::atomic<std::uint32_t> deferred_count{0};
     std::int64_t deferred_since = 0; // coarse milliseconds
-    std::array<Runnable*, 8192> deferred{};
+    std::array<Runnable*, deferred_capacity> deferred{};
     std::atomic<std::uint64_t> picks{0};
     std::atomic<std::uint64_t> messages{0};    // excludes the first message of each turn
     std::atomic<std::uint64_t> preemptions{0}; // turns that ended in the middle of a loop
@@ -181,7 +191,7 @@ struct alignas(128) Worker {
     std::atomic<bool> replaced{false}; // the thread ends after its turn
     std::atomic<bool> overdue{false};  // the turn has lasted longer than the shutdown timeout
     std::atomic<bool> ended{false};    // the thread runs no more turns
-    Lock taking;
+    Lock taking;                       // held by a thread that takes over the private state
     std::atomic<std::int64_t> busy_since_ns{0}; // when the worker last found work after being idle
     std::atomic<std::uint64_t> picks_when_idle{0}; // the value of `picks` at that time
     std::uint64_t dice = 0;                        // the state for fair choices in `select`

@@ -255,10 +255,12 @@ public:
     std::uint32_t const child;
 };
 
+constexpr NodeId no_home_node = 0;
+
 // Records that the child has no node, so that its next start chooses freely.
 void forget_home(Cell& cell)
 {
-    cold_state_of(cell).home = std::make_unique<ChildHome>(0);
+    cold_state_of(cell).home = std::make_unique<ChildHome>(no_home_node);
 }
 
 // Chooses the node for the next start, and records it as the child's home.
@@ -266,9 +268,13 @@ ChosenNode choose_home(Cell& cell, RemoteChild const& child)
 {
     Runtime& runtime = *cell.runtime;
     std::unique_ptr<ChildHome>& home = cold_state_of(cell).home;
+    // A child without a ChildHome has run on this node, unless this is its first incarnation.
     bool const was_local =
         home == nullptr && cell.cold_state->incarnation != 0 && runtime.nodes != nullptr;
-    NodeId const former = home != nullptr ? home->node : was_local ? runtime.nodes->home_of({}) : 0;
+    NodeId former = home != nullptr ? home->node : no_home_node;
+    if (was_local) {
+        former = runtime.nodes->home_of({}); // the empty address yields this node
+    }
     ChosenNode chosen = choose_node(runtime, child.node, child.type, former);
     if (NodeId const* const host = std::get_if<NodeId>(&chosen)) {
         if (home == nullptr || home->node != *host) {
@@ -316,14 +322,16 @@ public:
                 if (progress().has_started || is_halting()) {
                     co_return;
                 }
+                // The actor itself has failed to start, which is for its supervisor to handle.
                 if (progress().end == StartProgress::End::exited) {
-                    ConditionWait arriving(cell_, plain_wait, [this] { return have_arrived(); });
+                    ConditionWait arriving(cell_, plain_wait, [this] { return poll_arrivals(); });
                     co_await arriving;
                     throw PropagatedExit{progress().reason};
                 }
                 start_.reset();
                 forget_home(cell_);
             }
+            // No node has started the actor, so the choice is repeated after a pause.
             Countdown const retry(cell_, start_retry_delay);
             ConditionWait pausing(cell_, plain_wait,
                                   [&] { return retry.has_ended() || is_halting(); });
@@ -334,6 +342,7 @@ public:
             chosen_ = choose_home(cell_, child_);
         }
         set_start_timeout_paused(false);
+        // This node is chosen. The replacement destroys this coroutine during the wait.
         replace_by_local_body();
         ConditionWait replacing(cell_, plain_wait, [this] { return is_halting(); });
         co_await replacing;
@@ -386,7 +395,7 @@ public:
             ConditionWait ending(cell_, plain_wait, [this] { return progress().has_ended(); });
             co_await ending;
         }
-        ConditionWait arriving(cell_, plain_wait, [this] { return have_arrived(); });
+        ConditionWait arriving(cell_, plain_wait, [this] { return poll_arrivals(); });
         co_await arriving;
         adopt_exit_reason();
     }
@@ -402,10 +411,11 @@ private:
         return progress().has_ended() || progress().is_host_draining || is_halting();
     }
 
-    // Returns whether the messages of the ended actor have reached those who monitor this proxy,
-    // and asks the host about each new one. A plain actor of this node needs no question, because
-    // its messages take the same link as the report of the end.
-    bool have_arrived()
+    // Asks the host to confirm that the ended actor's messages have reached each watcher of this
+    // proxy, and returns whether all calls have ended. Each poll asks about the monitors that were
+    // added since the last. A plain actor of this node is left out, because its messages take the
+    // same link as the report of the end.
+    bool poll_arrivals()
     {
         constexpr Duration arrival_timeout = seconds(5); // a cut link must not prevent a restart
         if (progress().end != StartProgress::End::exited) {
@@ -415,9 +425,10 @@ private:
         PeerContext const& host =
             static_cast<RemoteHome const&>(*cold_state.home).peer.peer->context();
         for (auto const& [number, watcher] : cold_state.monitors) {
-            if ((is_elsewhere(watcher) || watcher.is_grain()) && followed_.insert(number).second) {
-                ++*open_questions_;
-                auto const on_end = [open = open_questions_, &cell = cell_](auto const&) {
+            if ((is_elsewhere(watcher) || watcher.is_grain()) &&
+                asked_monitors_.insert(number).second) {
+                ++*arrival_calls_;
+                auto const on_end = [open = arrival_calls_, &cell = cell_](auto const&) {
                     --*open;
                     wake(cell);
                 };
@@ -425,7 +436,7 @@ private:
                 host.peers.call<ArrivalFrame>(host.node, question, arrival_timeout, on_end);
             }
         }
-        return *open_questions_ == 0;
+        return *arrival_calls_ == 0;
     }
 
     Duration time_until_kill() const
@@ -496,10 +507,10 @@ private:
     Cell& cell_;
     RemoteChild const child_;
     ChosenNode chosen_;
-    std::optional<RemoteStart> start_; // empty until a node has been asked
-    std::string_view reported_error_;  // the cause of waiting that was logged last
-    std::set<std::uint64_t> followed_; // the monitors about whose watchers the host was asked
-    std::shared_ptr<std::atomic<int>> const open_questions_ = std::make_shared<std::atomic<int>>(0);
+    std::optional<RemoteStart> start_;       // empty until a node has been asked
+    std::string_view reported_error_;        // the cause of waiting that was logged last
+    std::set<std::uint64_t> asked_monitors_; // the monitors about whose watchers the host was asked
+    std::shared_ptr<std::atomic<int>> const arrival_calls_ = std::make_shared<std::atomic<int>>(0);
     bool is_timeout_paused_ = false;
 };
 

@@ -110,6 +110,7 @@ void Incarnation::check_row()
 try {
     check_lease(); // throws if the row has revealed that the lease is lost
     LoadResult& result = std::get<LoadedRow>(*load_).result;
+    // An alarm stands for due work of the parts, which is now up to the process that has the grain.
     if (result.status == StoreStatus::elsewhere && grain_.alarm_) {
         grain_.leave();
         if (!has_message(grain_.cell())) {
@@ -126,7 +127,7 @@ try {
 void Incarnation::restore()
 try {
     LoadedRow& loaded = std::get<LoadedRow>(*load_);
-    bool const varies =
+    bool const may_restore_differently =
         restore_state(grain_, loaded, state_) && grain_.type().persist != Persist::never;
     if (StateObserver* const observer = grain_.host().state_observer) {
         observer->on_restore(grain_, state_, loaded.result.row);
@@ -138,8 +139,9 @@ try {
     }
     state_.unstored_fields.reset(); // a request may have come before the row
     restore_parts(loaded.result.row);
-    state_.unstored_values =
-        varies && !is_for_maintenance() ? UnstoredValues::unseen : UnstoredValues::none;
+    state_.unstored_values = may_restore_differently && !is_for_maintenance()
+                                 ? UnstoredValues::unseen
+                                 : UnstoredValues::none;
     begin_tracking_changes(grain_, loaded, state_);
 } catch (...) {
     record_failure();
@@ -173,9 +175,11 @@ void Incarnation::restore_parts(StoreRow const& row)
         return is_screening() ? !is_waiting_for_lease_ && has_message(grain_.cell())
                               : transfers_state(grain_.type()) || has_message(grain_.cell());
     };
-    if (is_for_maintenance() && (std::exchange(grain_.is_activation_requested_, false) ||
-                                 has_work() || scheduler_.needs_hooks())) {
-        purpose_ = Purpose::use;
+    if (is_for_maintenance()) {
+        bool const was_requested = std::exchange(grain_.is_activation_requested_, false);
+        if (was_requested || has_work() || scheduler_.needs_hooks()) {
+            purpose_ = Purpose::use;
+        }
     }
 }
 
@@ -244,10 +248,11 @@ Incarnation::Step Incarnation::before_wait(Activation::Wait wait)
                          (grain_.phase() == Phase::running && scheduler_.is_between_handlers());
     Step const step = settle(wait);
     may_requests_stay_ = false;
-    if (grain_.alarm_ && wait == Activation::Wait::message && step != Step::failed &&
-        grain_.phase() == Phase::running && !committer_.is_committing() && !is_for_maintenance())
-        [[unlikely]] {
-        grain_.alarm_.reset(); // the activation has succeeded, including its first commit
+    if (grain_.alarm_ && wait == Activation::Wait::message) [[unlikely]] {
+        bool const is_running = step != Step::failed && grain_.phase() == Phase::running;
+        if (is_running && !committer_.is_committing() && !is_for_maintenance()) {
+            grain_.alarm_.reset(); // the activation has succeeded, including its first commit
+        }
     }
     return step;
 }
@@ -286,6 +291,7 @@ try {
     if (grain_.phase() == Phase::starting) {
         bind_own_messages();
         auto const* const loaded = std::get_if<LoadedRow>(load_.get());
+        // The state is not restored yet or has expired, so the effects have no commit to wait for.
         if (loaded == nullptr || !loaded->is_restored || committer_.expiry().is_due()) {
             committer_.take_task_effects();
             committer_.effects().release();

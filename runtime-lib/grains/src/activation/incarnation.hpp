@@ -103,6 +103,8 @@ private:
     std::unique_ptr<Hibernation> resumed_from_;
     std::unique_ptr<Failure> failure_; // null unless the runtime has failed the incarnation
     Purpose purpose_;
+    // Whether `try_intercept` may leave a request in the mailbox. It is true only during `settle`,
+    // which reaches that function through the mailbox and so cannot pass an argument.
     bool may_requests_stay_ = false;
     bool is_waiting_for_lease_ = false;
     bool is_shutting_down_ = false;

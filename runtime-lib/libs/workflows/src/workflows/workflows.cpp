@@ -1,5 +1,8 @@
 // The part of a grain that runs its workflow, and the functions of <janus/workflow.hpp>, through
 // which generated code reaches that part. Only the turns of the grain's cell use them.
+//
+// A segment runs the workflow's code from a step that has ended to the next step. A probe runs the
+// code of a step that has not ended, to test its condition or to obtain its effect.
 
 #include "workflows/workflows.hpp"
 
@@ -127,8 +130,10 @@ struct ActiveWorkflow {
     bool times_out = false; // The probe that is about to run fails the step, or ends it.
     // The workflow's code has been the last to run, and the commit has yet to follow.
     bool has_just_run = false;
-    bool has_probed = false;         // This version of the condition has been tested.
-    bool yields_to_messages = false; // No message has had its chance since the last segment.
+    bool has_probed = false; // This version of the condition has been tested.
+    // No message has had its chance since the last segment. Every segment sets it. It is cleared
+    // when a message has been handled, or when neither a message nor a commit is pending.
+    bool yields_to_messages = false;
     int segments_in_a_row = 0; // So many segments have run although `yields_to_messages` was set.
     // The last incarnation may have ended because it could not store the next segment.
     bool is_recovering = false;
@@ -342,7 +347,9 @@ public:
     }
 
     // A condition is evaluated before the commit of each turn, so that a crash after that commit
-    // cannot leave the workflow waiting for something that has already happened.
+    // cannot leave the workflow waiting for something that has already happened. This also
+    // prepares the turn that it asks for: it decides `times_out`, or obtains a segment's
+    // permission.
     bool extends_commit() override
     {
         if (!active_ || active_->has_just_run || !is_between_turns() || waits_for_main()) {
@@ -428,8 +435,9 @@ public:
             return;
         }
         active_->assign_input = nullptr;
-        bool const is_probed = std::exchange(active_->has_just_run, false) || !grain_.is_in_use() ||
-                               grain_.incarnation().state().is_untouched();
+        bool const has_just_run = std::exchange(active_->has_just_run, false);
+        bool const is_probed =
+            has_just_run || !grain_.is_in_use() || grain_.incarnation().state().is_untouched();
         if (commit.stores_fields() && awaits_condition() && !is_probed &&
             !stored().has_untested_condition()) {
             active_->instance.field().edit().step.untested_since = active_->instance.now();
@@ -546,6 +554,7 @@ private:
     {
         Incarnation& incarnation = grain_.incarnation();
         auto const* const posts = incarnation.state().hidden.find<PostState>();
+        // The key of a post begins with its clock, so the last entry of the outbox is the newest.
         bool const has_new_post =
             posts != nullptr && posts->has_pending_work() &&
             std::get<0>(*posts->stored().outbox.end().previous()) > posts->written_clock();
@@ -617,7 +626,7 @@ private:
     bool accept_verdict(Attempt& permission, std::string_view culprit)
     {
         AttemptVerdict const verdict = permission.verdict();
-        if (verdict > AttemptVerdict::run) {
+        if (verdict == AttemptVerdict::skip || verdict == AttemptVerdict::quarantined) {
             permission = {};
             active_->instance.get_stuck(fmt::format(
                 "its {} has ended several processes; see `janusc state quarantine ls`", culprit));
