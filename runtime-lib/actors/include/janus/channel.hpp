@@ -1,7 +1,6 @@
 #pragma once
 // Channel, a bounded queue between tasks and actors, and the awaitables of its operations.
 
-#include <array>
 #include <coroutine>
 #include <cstdint>
 #include <deque>

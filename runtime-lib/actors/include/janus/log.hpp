@@ -3,7 +3,6 @@
 // key=value` to standard error. Lines below `--log-level` are dropped. Any thread may log.
 
 #include <initializer_list>
-#include <string>
 #include <string_view>
 
 #include <janus/seams.hpp>

@@ -3,9 +3,7 @@
 
 #include <coroutine>
 #include <cstdint>
-#include <memory>
 #include <type_traits>
-#include <utility>
 
 #include <janus/detail/message/cell.hpp>
 #include <janus/detail/message/envelope.hpp>

@@ -4,7 +4,6 @@
 // with its incarnation.
 
 #include <functional>
-#include <memory>
 #include <utility>
 
 #include <janus/actor_ref.hpp>

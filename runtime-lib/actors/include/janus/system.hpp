@@ -2,7 +2,6 @@
 // ActorSystem is the entry point for hand-written C++ that runs actors.
 
 #include <memory>
-#include <string_view>
 #include <tuple>
 #include <utility>
 

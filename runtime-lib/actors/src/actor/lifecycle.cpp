@@ -3,7 +3,6 @@
 
 #include "actor/lifecycle.hpp"
 
-#include <string>
 #include <utility>
 
 #include <janus/detail/actor/actor_body.hpp>

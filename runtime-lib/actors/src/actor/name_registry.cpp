@@ -6,7 +6,6 @@
 #include <algorithm>
 #include <utility>
 
-#include <janus/detail/scheduler/current.hpp>
 #include <janus/spawn.hpp>
 
 #include "message/runtime.hpp"

@@ -3,7 +3,6 @@
 #include "actor/pledge.hpp"
 
 #include <array>
-#include <string>
 #include <string_view>
 
 #include <fmt/format.h>

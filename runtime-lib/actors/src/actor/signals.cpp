@@ -3,7 +3,6 @@
 
 #include "actor/signals.hpp"
 
-#include <algorithm>
 #include <utility>
 
 #include <janus/detail/message/address.hpp>

@@ -5,7 +5,6 @@
 #include "actor/turn.hpp"
 
 #include <algorithm>
-#include <memory>
 #include <utility>
 
 #include <janus/detail/actor/actor_body.hpp>

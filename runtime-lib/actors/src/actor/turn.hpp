@@ -4,7 +4,6 @@
 // (signals.cpp) and the steps of the actor's life (lifecycle.cpp).
 
 #include <cstdint>
-#include <optional>
 
 #include <janus/detail/message/address.hpp>
 #include <janus/detail/message/cell.hpp>

@@ -5,7 +5,6 @@
 
 #include <cstdint>
 #include <memory>
-#include <utility>
 
 #include <janus/detail/message/address.hpp>
 #include <janus/detail/message/envelope.hpp>

@@ -10,7 +10,6 @@
 #include <janus/detail/actor/cancellation.hpp>
 #include <janus/detail/message/actor_kind.hpp>
 #include <janus/detail/message/cell.hpp>
-#include <janus/detail/message/suspend.hpp>
 #include <janus/registry.hpp>
 #include <janus/spawn.hpp>
 #include <janus/system.hpp>

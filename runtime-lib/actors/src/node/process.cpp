@@ -3,7 +3,6 @@
 
 #include <cstdlib>
 #include <ctime>
-#include <string>
 
 #include <janus/detail/scheduler/current.hpp>
 #include <janus/process.hpp>

@@ -7,7 +7,6 @@
 #include <charconv>
 #include <cmath>
 #include <deque>
-#include <functional>
 #include <iterator>
 #include <tuple>
 #include <utility>

@@ -1,7 +1,6 @@
 #pragma once
 // The output streams of the process, and the log lines that go to them. Any thread may use them.
 
-#include <atomic>
 #include <cstdint>
 #include <string>
 #include <string_view>

@@ -1,7 +1,6 @@
 #pragma once
 // How the runtime's own coroutines wait: for a condition, for a callback, or for a grain's commits.
 
-#include <algorithm>
 #include <atomic>
 #include <coroutine>
 #include <functional>

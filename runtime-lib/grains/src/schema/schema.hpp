@@ -4,7 +4,6 @@
 // Methods throw if that JSON is malformed.
 
 #include <functional>
-#include <optional>
 #include <stdexcept>
 #include <string>
 #include <string_view>

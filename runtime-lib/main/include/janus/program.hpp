@@ -5,7 +5,6 @@
 #include <functional>
 #include <string_view>
 #include <type_traits>
-#include <utility>
 
 #include <janus/detail/node/not_simulable.hpp>
 #include <janus/detail/node/readiness.hpp>

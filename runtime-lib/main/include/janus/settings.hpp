@@ -7,7 +7,6 @@
 #include <memory>
 #include <source_location>
 #include <string_view>
-#include <utility>
 
 #include <janus/detail/values/components.hpp>
 #include <janus/detail/wire/wire_type.hpp>

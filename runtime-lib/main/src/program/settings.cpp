@@ -3,7 +3,6 @@
 
 #include "program/settings.hpp"
 
-#include <algorithm>
 #include <cmath>
 #include <optional>
 #include <set>

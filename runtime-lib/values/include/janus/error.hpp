@@ -2,7 +2,6 @@
 // Janus's open error type, and the exception that carries an unhandled error.
 
 #include <exception>
-#include <memory>
 #include <source_location>
 #include <string>
 #include <type_traits>

@@ -6,7 +6,6 @@
 #include <cstdint>
 #include <initializer_list>
 #include <source_location>
-#include <tuple>
 #include <type_traits>
 #include <utility>
 

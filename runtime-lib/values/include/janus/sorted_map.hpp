@@ -3,7 +3,6 @@
 
 #include <initializer_list>
 #include <tuple>
-#include <utility>
 
 #include <janus/list.hpp>
 #include <janus/option.hpp>

@@ -4,7 +4,6 @@
 // more than a small multiple of their size. These functions may be called on any thread that owns
 // the envelope.
 
-#include <cstdint>
 #include <string>
 #include <string_view>
 #include <vector>

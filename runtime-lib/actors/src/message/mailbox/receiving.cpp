@@ -3,7 +3,6 @@
 
 #include "message/mailbox/receiving.hpp"
 
-#include <memory>
 #include <utility>
 
 #include <janus/detail/message/actor_kind.hpp>

@@ -14,7 +14,6 @@
 
 #include "message/dead_letter.hpp"
 #include "message/observation/simulation_observer.hpp"
-#include "scheduler/this_thread.hpp"
 
 namespace janus::detail {
 

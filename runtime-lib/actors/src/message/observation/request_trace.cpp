@@ -15,7 +15,6 @@
 #include "message/grain_directory.hpp"
 #include "message/runtime.hpp"
 #include "spans/span.hpp"
-#include "values/assertion.hpp"
 
 namespace janus::detail {
 

@@ -3,7 +3,6 @@
 
 #include "peer/link/link.hpp"
 
-#include <algorithm>
 #include <utility>
 
 #include <fmt/format.h>

@@ -12,7 +12,6 @@
 
 #include "activation/due_work.hpp"
 #include "activation/grain_host.hpp"
-#include "activation/grain_types.hpp"
 #include "activation/incarnation.hpp"
 #include "activation/part_kind.hpp"
 #include "codec/change_log.hpp"

@@ -2,7 +2,6 @@
 // Estimates the memory that a value uses.
 
 #include <cstddef>
-#include <string_view>
 #include <tuple>
 #include <type_traits>
 

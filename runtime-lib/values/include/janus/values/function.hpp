@@ -1,7 +1,6 @@
 #pragma once
 // Janus's `fn(A) -> R`.
 
-#include <functional>
 #include <type_traits>
 #include <utility>
 

@@ -3,7 +3,6 @@
 
 #include <cstdint>
 #include <type_traits>
-#include <utility>
 
 #include <janus/values/indexed.hpp>
 #include <janus/values/unrolled.hpp>

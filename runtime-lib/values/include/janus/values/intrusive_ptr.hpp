@@ -5,7 +5,6 @@
 
 #include <atomic>
 #include <cstddef>
-#include <utility>
 
 #include <janus/values/deep_drop.hpp>
 #include <janus/values/light_utilities.hpp>

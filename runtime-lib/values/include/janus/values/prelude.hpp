@@ -1,7 +1,6 @@
 #pragma once
 // The free functions of Janus's prelude that belong to no value type. Any thread may call them.
 
-#include <cstdint>
 #include <source_location>
 
 #include <janus/list.hpp>

@@ -1,12 +1,10 @@
 #pragma once
 // Converts Janus values to the text that `println` shows. Any thread may use it.
 
-#include <cstdint>
 #include <string>
 #include <string_view>
 #include <tuple>
 #include <type_traits>
-#include <utility>
 
 #include <janus/list.hpp>
 #include <janus/string.hpp>

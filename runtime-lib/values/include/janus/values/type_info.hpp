@@ -3,10 +3,8 @@
 // of messages. Generated code specializes these templates, and hand-written types may do the same.
 
 #include <concepts>
-#include <cstdint>
 #include <string_view>
 #include <type_traits>
-#include <utility>
 
 #include <janus/values/variant.hpp>
 

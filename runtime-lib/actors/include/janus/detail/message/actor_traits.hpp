@@ -4,7 +4,6 @@
 // Logs show the last part of the name.
 
 #include <concepts>
-#include <cstdint>
 #include <string_view>
 #include <type_traits>
 

@@ -7,7 +7,6 @@
 #include <iterator>
 #include <string>
 #include <type_traits>
-#include <utility>
 
 #include <janus/detail/message/message.hpp>
 

@@ -8,7 +8,6 @@
 #include <source_location>
 #include <string_view>
 #include <type_traits>
-#include <utility>
 
 #include <boost/core/nvp.hpp>
 

@@ -4,7 +4,6 @@
 // record unless a member says otherwise.
 
 #include <atomic>
-#include <cstdint>
 #include <exception>
 #include <memory>
 #include <optional>

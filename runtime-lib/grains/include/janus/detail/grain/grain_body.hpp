@@ -2,7 +2,6 @@
 // `GrainBody<T>` holds the object of a grain of class `T` for one incarnation, and connects its
 // fields and hooks to the runtime. Everything that does not depend on `T` is in the base `Grain`.
 
-#include <memory>
 #include <string>
 #include <tuple>
 #include <type_traits>

@@ -3,7 +3,6 @@
 // grain has stored. Fields are read by name, as the type that the caller asks for. `get` ends the
 // activation with StorageFailed if a field is absent or has another type. Not thread-safe.
 
-#include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
