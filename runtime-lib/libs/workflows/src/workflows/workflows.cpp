@@ -554,7 +554,7 @@ private:
     {
         Incarnation& incarnation = grain_.incarnation();
         auto const* const posts = incarnation.state().hidden.find<PostState>();
-        // The key of a post begins with its clock, so the last entry of the outbox is the newest.
+        // The key of a post is the clock at its creation, so the last entry is the newest.
         bool const has_new_post =
             posts != nullptr && posts->has_pending_work() &&
             std::get<0>(*posts->stored().outbox.end().previous()) > posts->written_clock();
