@@ -199,6 +199,17 @@ TEST_CASE("another node knows whether a grain has made a request")
     }
 }
 
+TEST_CASE("a reply that is forwarded to another node may be for a grain")
+{
+    Pair nodes;
+    Caller<std::int64_t> caller;
+    std::string const bytes = nodes.a.send(packed(PortMsg::Count{4, caller.reply()}));
+    auto forwarded = unpacked<PortMsg::Count>(nodes.b.receive(bytes, port_type));
+    auto const& type = janus::detail::reply_wire_type<std::int64_t>;
+    CHECK(janus::detail::is_from_grain(*type.slot_of(&forwarded.reply)));
+    forwarded.reply.send(1);
+}
+
 TEST_CASE("a request keeps its slot and its time on another node")
 {
     Pair nodes;
