@@ -131,7 +131,7 @@ expect_output '<secret>'
 sed '\,// new$,d' "$here/unknown_fields.txt" >old/bags.jan
 sed '\,// old$,d' "$here/unknown_fields.txt" >new/bags.jan
 bags() { run run --store bags.db "$1/bags.jan" -- "${@:2}"; }
-refused=(ask take wait send keyed post enlist publish later hidden edit erase peek keyed_peek)
+refused=(ask take wait send local keyed post enlist publish later hidden edit erase peek keyed_peek)
 allowed=(read keyed_read fresh remove default)
 bags new fill "${refused[@]}" "${allowed[@]}"
 expect_code 0

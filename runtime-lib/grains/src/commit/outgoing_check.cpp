@@ -43,6 +43,7 @@ std::string encode_outgoing(void const* value, WireType const& type)
 {
     NoReferences references;
     ValueWriter writer(references);
+    writer.ignore_failures(); // a local message may hold a channel or a function
     writer.field(wire_field::content, const_cast<void*>(value), type);
     return writer.take_bytes();
 }

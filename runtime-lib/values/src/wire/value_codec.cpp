@@ -22,7 +22,7 @@ constexpr std::string_view cannot_travel = "holds something that cannot leave it
 
 void ValueWriter::fail(std::string_view reason)
 {
-    if (reason_.empty()) {
+    if (reason_.empty() && !ignores_failures_) {
         reason_ = reason;
     }
 }

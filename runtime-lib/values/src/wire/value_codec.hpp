@@ -106,6 +106,9 @@ public:
     std::size_t add_call(ReplySlot& slot, ReplyWireType const& type);
     bool has_call(ReplySlot const& slot) const { return places_.contains(&slot); }
 
+    /// Makes the writer leave out what it cannot encode, and continue with the rest.
+    void ignore_failures() { ignores_failures_ = true; }
+
     std::size_t depth() const { return depth_; }
     /// Returns whether encoding has failed. `reason` is then a predicate such as `too_large`.
     bool failed() const { return !reason_.empty(); }
@@ -132,6 +135,7 @@ private:
 
     ReferenceTable& table_;
     std::string reason_;
+    bool ignores_failures_ = false;
     std::vector<RemoteCall> calls_;
     std::unordered_map<ReplySlot const*, std::size_t> places_; // of the calls
     RequiredFields required_;
