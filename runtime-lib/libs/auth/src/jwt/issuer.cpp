@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include <janus/detail/wire/error_codec.hpp>
+#include <janus/encoding.hpp>
 #include <janus/process.hpp>
 
 #include "actor/cold_state.hpp"
@@ -387,10 +388,55 @@ JANUS_COMPONENT(jwt)
 
 // -- issuers
 
+// The claims of the tokens that one issuer has accepted. Any thread may use the object. A token is
+// found by its SHA-256 digest, so that the time of a search reveals nothing about other tokens.
+class TokenCache {
+public:
+    Option<JwtClaims> find(Bytes const& digest)
+    {
+        LockGuard const guard(lock_);
+        auto const found = entries_.find(digest);
+        return found == entries_.end() ? Option<JwtClaims>()
+                                       : Option<JwtClaims>(found->second.claims);
+    }
+
+    void add(Bytes const& digest, JwtClaims const& claims, std::int64_t token_bytes)
+    {
+        LockGuard const guard(lock_);
+        // Digests are evenly spread, so evicting the next one is random eviction. Unlike a random
+        // number, it does not change the course of a simulation.
+        while (total_token_bytes_ + token_bytes > max_token_bytes) {
+            auto const next = entries_.upper_bound(digest);
+            auto const evicted = next == entries_.end() ? entries_.begin() : next;
+            total_token_bytes_ -= evicted->second.token_bytes;
+            entries_.erase(evicted);
+        }
+        if (entries_.emplace(digest, Entry{claims, token_bytes}).second) {
+            total_token_bytes_ += token_bytes;
+        }
+    }
+
+private:
+    struct Entry {
+        JwtClaims claims;
+        std::int64_t token_bytes;
+    };
+
+    // This is enough for about 4,000 usual tokens, whose parsed claims take a few times as much.
+    static constexpr std::int64_t max_token_bytes = 1024 * 1024;
+    static_assert(ReceivedToken::max_bytes <= max_token_bytes);
+
+    Lock lock_;
+    std::map<Bytes, Entry> entries_;
+    std::int64_t total_token_bytes_ = 0;
+};
+
 struct TokenIssuer {
     TokenRules rules;
     std::variant<List<JwtKey>, KeySource> keys;
     Duration lifetime = {};
+    // A remote issuer has no such cache, because it may withdraw the key of a token at any time.
+    std::unique_ptr<TokenCache> accepted_tokens = nullptr;
 };
 
 namespace {
@@ -406,6 +452,25 @@ void record_expiry(Timestamp expiry)
     }
 }
 
+// The keys and the rules of the issuer never change, so only time can invalidate a cached token.
+JwtClaims accept_with_own_keys(TokenIssuer const& issuer, String const& text)
+{
+    // An oversized token is not worth hashing, because ReceivedToken refuses it.
+    Bytes const digest = text.len() <= ReceivedToken::max_bytes ? crypto_sha256(text) : Bytes();
+    if (Option<JwtClaims> const cached = issuer.accepted_tokens->find(digest)) {
+        check_token_times(*cached, issuer.rules.leeway);
+        return *cached;
+    }
+    ReceivedToken const token(text);
+    std::string const problem = token.signature_problem(std::get<List<JwtKey>>(issuer.keys));
+    if (!problem.empty()) {
+        refuse_token(problem);
+    }
+    JwtClaims claims = token.accept(issuer.rules);
+    issuer.accepted_tokens->add(digest, claims, text.len());
+    return claims;
+}
+
 Task<Verified> verify_token(std::shared_ptr<TokenIssuer const> issuer, Option<String> text,
                             bool needs_subject)
 {
@@ -413,18 +478,18 @@ Task<Verified> verify_token(std::shared_ptr<TokenIssuer const> issuer, Option<St
         co_return JwtError{JwtError::Missing{}};
     }
     try {
-        ReceivedToken const token(*text);
-        std::string problem;
+        JwtClaims claims;
         if (auto const* const source = std::get_if<KeySource>(&issuer->keys)) {
+            ReceivedToken const token(*text);
             auto checking = check_with_remote_keys(*source, token);
-            problem = co_await checking;
+            std::string const problem = co_await checking;
+            if (!problem.empty()) {
+                refuse_token(problem);
+            }
+            claims = token.accept(issuer->rules);
         } else {
-            problem = token.signature_problem(std::get<List<JwtKey>>(issuer->keys));
+            claims = accept_with_own_keys(*issuer, *text);
         }
-        if (!problem.empty()) {
-            refuse_token(problem);
-        }
-        JwtClaims const claims = token.accept(issuer->rules);
         if (needs_subject && claims.subject.is_empty()) {
             refuse_token("it has no `sub`, and so identifies no caller");
         }
@@ -586,8 +651,9 @@ JsonValue JwtIssuer::jwks() const
 JwtIssuer jwt_issuer(String const& name, List<JwtKey> const& keys, JwtIssuerOptions options)
 {
     String const audience = options.audience.is_empty() ? name : options.audience;
+    detail::TokenRules const rules{name, audience, options.kind, options.leeway};
     return JwtIssuer(std::make_shared<detail::TokenIssuer>(detail::TokenIssuer{
-        {name, audience, options.kind, options.leeway}, keys, options.lifetime}));
+        rules, keys, options.lifetime, std::make_unique<detail::TokenCache>()}));
 }
 
 Result<JwtIssuer, JwtError> jwt_remote_issuer(String const& name, String const& audience,

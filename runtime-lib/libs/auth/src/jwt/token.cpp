@@ -598,6 +598,17 @@ bool has_audience(JsonValue const& claims, String const& wanted)
 
 } // namespace
 
+void check_token_times(JwtClaims const& claims, Duration leeway)
+{
+    Timestamp const time = now();
+    if (optional_time(claims.all, "nbf").unwrap_or(Timestamp()) > time + leeway) {
+        refuse_token("it is not valid yet, according to its `nbf`");
+    }
+    if (claims.expires <= time - leeway) {
+        throw JwtError{JwtError::Expired{}};
+    }
+}
+
 ReceivedToken::ReceivedToken(String const& text)
 {
     if (text.len() > max_bytes) {
@@ -667,14 +678,9 @@ JwtClaims ReceivedToken::accept(TokenRules const& rules) const
     if (!expires) {
         refuse_token("it has no `exp`, and so would never expire");
     }
-    Timestamp const time = now();
-    if (optional_time(claims, "nbf").unwrap_or(Timestamp()) > time + rules.leeway) {
-        refuse_token("it is not valid yet, according to its `nbf`");
-    }
-    if (*expires <= time - rules.leeway) {
-        throw JwtError{JwtError::Expired{}};
-    }
-    return {subject, rules.issuer, *expires, claims};
+    JwtClaims accepted{subject, rules.issuer, *expires, claims};
+    check_token_times(accepted, rules.leeway);
+    return accepted;
 }
 
 } // namespace janus::detail

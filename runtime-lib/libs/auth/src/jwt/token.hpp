@@ -85,6 +85,10 @@ struct TokenRules {
     throw JwtError{JwtError::Invalid{problem}};
 }
 
+/// Checks `nbf` and `exp`, which are the only checks whose result depends on the present time.
+/// Throws `Invalid` or `Expired`.
+void check_token_times(JwtClaims const& claims, Duration leeway);
+
 /// A token that is not trusted yet. Call `signature_problem` first, and then `accept`.
 class ReceivedToken {
 public:
