@@ -136,7 +136,7 @@ def measure_requests(service, bank, busy_requests):
 
 def compare_with_go(bench):
     options = bench.options
-    go, go_bank = bench.build_go(), create_go_bank(bench.postgresql, options.rows)
+    go, go_bank = bench.build_go("accounts"), create_go_bank(bench.postgresql, options.rows)
 
     def measure_go():
         service = Service(go_bank.database, [go, go_bank.database.url])

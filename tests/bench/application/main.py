@@ -82,10 +82,10 @@ class Bench:
     def postgresql(self):
         return Postgresql(self.options.commit_delay)
 
-    def build_go(self):
+    def build_go(self, name):
         debian_packages = {"GO111MODULE": "off", "GOPATH": "/usr/share/gocode"}
-        run("go", "build", "-o", "go_accounts", HERE / "accounts.go", env=debian_packages)
-        return "./go_accounts"
+        run("go", "build", "-o", f"go_{name}", HERE / f"{name}.go", env=debian_packages)
+        return f"./go_{name}"
 
     def compare(self, title, systems, group_size=None):
         """Prints a column for each system, which is a function that returns its figures by name.

@@ -1,4 +1,7 @@
-"""The parts `orders` and `idle` of `./dev bench application`, which run examples/marketplace."""
+"""The parts `orders` and `idle` of `./dev bench application`, which run examples/marketplace.
+
+The part `orders` sends the same requests to shop.go.
+"""
 
 import asyncio
 import contextlib
@@ -10,25 +13,33 @@ import re
 import time
 
 from processes import expect_equal
-from servers import Connection, start_janus
+from servers import Connection, Service, start_janus
 
 SELLER_CODE = "code"
 PRODUCTS = 12
 PRODUCTS_PER_ORDER = 2
 BUYERS = 100
 ORDERS_PER_SECOND = 30
+ORDER_NODES = 3
 IDLE_NODES = 16
 WARM_UP_SECONDS = 6
 
 
-def start_marketplace(database, program, cluster_size, provider_port=1):
-    settings = {
+def settings(provider_port):
+    return {
         "JANUS_SESSION_KEY": "k" * 32,
         "JANUS_SELLER_CODE": SELLER_CODE,
         "JANUS_PACKING_TIME": "200ms",
         "JANUS_PROVIDER_URL": f"http://127.0.0.1:{provider_port}",
     }
-    return start_janus(database, program, cluster_size, ["--port", 0], settings)
+
+
+def start_marketplace(program, cluster_size, database, provider_port=1):
+    return start_janus(database, program, cluster_size, ["--port", 0], settings(provider_port))
+
+
+def start_go_shop(program, database, provider_port):
+    return Service(database, [program, database.url], env=settings(provider_port))
 
 
 async def accept_payments(reader, writer):
@@ -72,7 +83,7 @@ class User:
         self._connection.close()
 
 
-async def place_orders(database, service, seconds):
+async def place_orders(database, service, seconds, tables="janus_grains"):
     """Returns the usage before and after `seconds`, and checks that all orders are shipped.
 
     The load is steady before and during that time, so the late work of earlier orders makes up for
@@ -90,7 +101,7 @@ async def place_orders(database, service, seconds):
     )
     ordering = asyncio.gather(*(buyer.order_at(times[n::BUYERS]) for n, buyer in enumerate(buyers)))
     await asyncio.sleep(WARM_UP_SECONDS - 2)
-    await asyncio.to_thread(database.sql, "ANALYZE janus_grains")  # as autovacuum would
+    await asyncio.to_thread(database.sql, f"ANALYZE {tables}")  # as autovacuum would
     usages = []
     for second in WARM_UP_SECONDS, WARM_UP_SECONDS + seconds:
         await asyncio.sleep(start + second - time.monotonic())
@@ -102,11 +113,11 @@ async def place_orders(database, service, seconds):
     return usages
 
 
-async def measure_orders(postgresql, program, seconds):
+async def measure_orders(postgresql, start, tables, seconds):
     database = postgresql.new_database()
     provider = await asyncio.start_server(accept_payments, "127.0.0.1", 0)
-    with start_marketplace(database, program, 3, provider.sockets[0].getsockname()[1]) as service:
-        before, after = await place_orders(database, service, seconds)
+    with start(database, provider.sockets[0].getsockname()[1]) as service:
+        before, after = await place_orders(database, service, seconds, tables)
     provider.close()
     totals = {
         "CPU microseconds": (after.cpu_seconds - before.cpu_seconds) * 1e6,
@@ -118,7 +129,7 @@ async def measure_orders(postgresql, program, seconds):
 
 
 def measure_idle(postgresql, program, seconds):
-    with start_marketplace(postgresql.new_database(), program, IDLE_NODES) as service:
+    with start_marketplace(program, IDLE_NODES, postgresql.new_database()) as service:
         time.sleep(WARM_UP_SECONDS)
         before = service.usage()
         time.sleep(seconds)
@@ -130,20 +141,24 @@ def measure_idle(postgresql, program, seconds):
     return {name: total / (after.seconds - before.seconds) for name, total in totals.items()}
 
 
-def compare_builds(bench, title, measure):
-    systems = {
-        build.title("Janus"): functools.partial(
-            measure, bench.postgresql, build.program("marketplace"), bench.options.seconds
-        )
-        for build in bench.builds
-    }
-    bench.compare(title, systems)
-
-
 def compare_orders(bench):
-    title = f"an order, {ORDERS_PER_SECOND}/s on 3 nodes"
-    compare_builds(bench, title, lambda *arguments: asyncio.run(measure_orders(*arguments)))
+    def measure(start, tables):
+        return asyncio.run(measure_orders(bench.postgresql, start, tables, bench.options.seconds))
+
+    start = functools.partial(start_go_shop, bench.build_go("shop"))
+    systems = {"Go": functools.partial(measure, start, "carts, orders, products")}
+    for build in bench.builds:
+        start = functools.partial(start_marketplace, build.program("marketplace"), ORDER_NODES)
+        title = build.title(f"{ORDER_NODES} nodes")
+        systems[title] = functools.partial(measure, start, "janus_grains")
+    bench.compare(f"an order, {ORDERS_PER_SECOND}/s", systems)
 
 
 def compare_idle(bench):
-    compare_builds(bench, f"a second of {IDLE_NODES} idle nodes", measure_idle)
+    systems = {
+        build.title("Janus"): functools.partial(
+            measure_idle, bench.postgresql, build.program("marketplace"), bench.options.seconds
+        )
+        for build in bench.builds
+    }
+    bench.compare(f"a second of {IDLE_NODES} idle nodes", systems)

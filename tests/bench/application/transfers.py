@@ -123,7 +123,7 @@ def measure(start, bank, route, seconds):
 
 
 def compare_transfers(bench):
-    go, go_bank = bench.build_go(), accounts.create_go_bank(bench.postgresql, GO_ROWS)
+    go, go_bank = bench.build_go("accounts"), accounts.create_go_bank(bench.postgresql, GO_ROWS)
     start_go = functools.partial(Service, go_bank.database, [go, go_bank.database.url])
     seconds = bench.options.seconds
     systems = {"Go": functools.partial(measure, start_go, go_bank, "transfer", seconds)}
