@@ -29,7 +29,7 @@ TypeRef FunctionBodies::common_result(Frame const& frame)
 /// Returns the span of the body's `end`, which is the best place to report a missing value.
 static Span end_keyword_span(Span body)
 {
-    constexpr std::uint32_t length = std::string_view("end").size();
+    constexpr std::uint32_t length = sizeof "end" - 1;
     return body.size() > length ? Span{body.file, body.end - length, body.end} : body;
 }
 

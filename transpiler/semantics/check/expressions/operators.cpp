@@ -342,7 +342,7 @@ Expr* Operators::bad_operands(BinaryOp op, Expr* left, Expr* right, Span span)
         if (op == BinaryOp::concatenate && is_numeric(inference_.shown(left->type)) &&
             resolve(right->type)->kind == TypeKind::void_) {
             // The statement after `n++` was parsed as the right operand.
-            constexpr std::uint32_t length = std::string_view("++").size();
+            constexpr std::uint32_t length = sizeof "++" - 1;
             problem.fix({{{span.file, left->span.end, left->span.end + length}, " += 1"}});
         }
     } else if (resolve(left->type) == environment_.string() ||
