@@ -289,7 +289,7 @@ TurnScheduler::Decision TurnScheduler::decide_for_parts(Moment moment, bool is_c
     if (sampled_turn != nullptr) [[unlikely]] {
         ++sampled_turn->messages_taken;
     }
-    has_had_turn_ = true;
+    has_progressed = true;
     return start_turn_of(*offering);
 }
 
@@ -338,7 +338,7 @@ TurnScheduler::Step TurnScheduler::step_to_next_message(bool may_hibernate)
     }
     idle_.begin_message();
     committer_.begin_turn(TurnCause::message, !is_ask(*cell.queue));
-    has_had_turn_ = true;
+    has_progressed = true;
     if (sampled_turn != nullptr && !must_yield) [[unlikely]] {
         ++sampled_turn->messages_taken;
     }
@@ -442,9 +442,9 @@ TurnScheduler::Decision TurnScheduler::decide_deactivation()
     if (idle_.is_deactivation_requested()) {
         return Step::sleep;
     }
-    // Grains with pending work could activate each other without end, and without any turn.
+    // Grains with pending work could activate each other without end, and without progress.
     if (grain_.runtime().should_inject(Faults::Site::grain_deactivates) &&
-        (has_had_turn_ || !grain_.parts.need(PartNeed::to_stay_active))) {
+        (has_progressed || !grain_.parts.need(PartNeed::to_stay_active))) {
         return deactivate(DeactivationReason::memory);
     }
     if (idle_.has_timed_out()) {

@@ -127,6 +127,8 @@ public:
     /// True from the start of a part's turn until the state is next known to be stored. The runtime
     /// or a client repeats such a turn if its result cannot be stored.
     bool has_unstored_part_turn = false;
+    /// Each turn sets this. A turn that the next incarnation would only repeat clears it again.
+    bool has_progressed = false;
 
 private:
     // A stage that returns no step leaves the decision to the next stage.
@@ -161,7 +163,6 @@ private:
     std::uint32_t messages_ = 0;      // counts towards `turn_budget`
     std::uint32_t taken_messages_ = 0;
     std::optional<std::uint32_t> taken_at_stop_; // `taken_messages_` at which a stopped grain ends
-    bool has_had_turn_ = false;
 };
 
 } // namespace janus::detail

@@ -967,6 +967,8 @@ void await_workflow_result(ReplySlot* request)
         note_wait_for_workflow(*request);
         part.skip_queue_of_effects();
         part.note_awaited();
+        // A deactivation would put the request back into the mailbox.
+        own_activation().incarnation().scheduler().has_progressed = false;
     }
     if (!workflow.stored().has_ended() && own_activation().incarnation().committer().is_atomic()) {
         declare_not_executed(request);
