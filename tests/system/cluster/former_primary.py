@@ -4,7 +4,7 @@ from pathlib import Path
 
 from nodes import ANY_PORT, configure, join
 from postgresql import Server
-from processes import Process, expect_equal, wait_until
+from processes import Process, expect, expect_equal, wait_until
 
 FAILED = -1
 program = ["janusc", "run", Path(__file__).with_name("former_primary.jan"), "--"]
@@ -36,7 +36,8 @@ standby.promote()
 wait_until(lambda: execute(writer, "add") != FAILED, "the new primary has confirmed a write")
 expect_equal(execute(reader, "query"), FAILED)
 
-# A process without a cluster fails too, and then moves to the new primary.
+# A process without a cluster fails too, unless it has already moved to the new primary.
 for command, process in without_cluster.items():
-    expect_equal(execute(process, command), FAILED)
+    has_failed = execute(process, command) == FAILED
+    expect(has_failed or execute(process, "query") > 1, f"`{command}` has read the former primary")
 wait_until(lambda: execute(without_cluster["query"], "query") > 1, "the query sees the write")
