@@ -3,7 +3,11 @@
 #include <catch2.hpp>
 
 #include <algorithm>
+#include <cstdint>
 #include <cstring>
+#include <fstream>
+#include <sstream>
+#include <string>
 #include <vector>
 
 #include <janus/detail/memory/memory_pool.hpp>
@@ -14,6 +18,24 @@
 namespace unused_memory_test {
 
 using namespace janus::detail;
+
+// Returns whether Linux has been advised to use a huge page at this address.
+bool prefers_huge_page(void const* pointer)
+{
+    auto const address = reinterpret_cast<std::uintptr_t>(pointer);
+    std::ifstream mappings("/proc/self/smaps");
+    bool is_inside = false;
+    for (std::string line; std::getline(mappings, line);) {
+        std::istringstream fields(line);
+        std::uintptr_t begin = 0, end = 0;
+        if (fields >> std::hex >> begin && fields.get() == '-' && fields >> end) {
+            is_inside = begin <= address && address < end;
+        } else if (is_inside && line.starts_with("VmFlags:")) {
+            return line.find(" hg") != std::string::npos;
+        }
+    }
+    return false;
+}
 
 TEST_CASE("the pool returns the memory of a burst, and keeps the blocks in use", "[pool]")
 {
@@ -41,6 +63,8 @@ TEST_CASE("the pool returns the memory of a burst, and keeps the blocks in use",
             CHECK(*platform::resident_bytes() < peak - count * size * 3 / 4);
         }
     }
+    // The kernel would otherwise bring the pages back within minutes.
+    CHECK(!prefers_huge_page(blocks[count / 2 + kept_every / 2]));
     for (std::size_t i = 0; i < count; i += kept_every) {
         CHECK(std::count(blocks[i], blocks[i] + size, 1) == size);
         free_block(blocks[i], size);

@@ -91,8 +91,15 @@ void prefer_huge_pages(void* first, std::size_t size) noexcept
     ::madvise(first, size, MADV_HUGEPAGE);
 }
 
+// khugepaged would fill the gaps in each huge page again, by default at 16 MiB every ten seconds.
+// The advice against that covers whole huge pages, because each range becomes a mapping.
 void discard_pages(void* first, std::size_t size) noexcept
 {
+    constexpr std::uintptr_t huge_page = std::uintptr_t{2} << 20;
+    auto const address = reinterpret_cast<std::uintptr_t>(first);
+    std::uintptr_t const begin = address / huge_page * huge_page;
+    std::uintptr_t const end = (address + size + huge_page - 1) / huge_page * huge_page;
+    ::madvise(reinterpret_cast<void*>(begin), end - begin, MADV_NOHUGEPAGE);
     ::madvise(first, size, MADV_DONTNEED);
 }
 
