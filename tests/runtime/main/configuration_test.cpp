@@ -5,6 +5,7 @@
 #include <filesystem>
 #include <fstream>
 
+#include "../grains/sample_grains.hpp"
 #include "../stores/temporary_folder.hpp"
 #include "forked_program.hpp"
 
@@ -15,6 +16,12 @@ using forked_program::Finished;
 using Words = std::vector<std::string>;
 
 void do_nothing() {}
+
+// A program opens its store only if it has a type of grain, which this function registers.
+auto sample_account()
+{
+    return janus::grain<sample::Account>(janus::String("ann"));
+}
 
 // A working folder with a janus.toml.
 class Project {
