@@ -131,19 +131,18 @@ expect_output '<secret>'
 sed '\,// new$,d' "$here/unknown_fields.txt" >old/bags.jan
 sed '\,// old$,d' "$here/unknown_fields.txt" >new/bags.jan
 bags() { run run --store bags.db "$1/bags.jan" -- "${@:2}"; }
-refused=(ask take wait send local keyed post enlist publish later hidden edit erase peek keyed_peek)
-allowed=(read keyed_read fresh remove default)
+refused=(ask take wait send local keyed post enlist publish later hidden edit erase peek keyed_peek
+    read keyed_read)
+allowed=(fresh remove default)
 bags new fill "${refused[@]}" "${allowed[@]}"
 expect_code 0
 bags old act "${refused[@]}" "${allowed[@]}"
 expect_code 0 '`items` holds a value with fields that only another version' \
     'cannot pass that value on' 'cannot move that value out' 'cannot remove that value before'
 expect_output "$(printf '%s: refused\n' "${refused[@]}")
-read: 1 2
-keyed_read: 1 2
-fresh: 1 2
-remove: 1
-default: 1"
+$(printf '%s: \n' "${allowed[@]}")"
+bags new show "${allowed[@]}"
+expect_output $'1/7 2/7\n1/7\n1/7'
 bags old go
 expect_output Stuck
 bags new show "${refused[@]}"

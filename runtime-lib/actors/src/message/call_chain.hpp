@@ -64,13 +64,6 @@ inline ReplySlot* served_request(Cell const& cell) noexcept
     }
     return request;
 }
-/// The `waiter_generation` of a request that a grain on another node has made.
-inline constexpr std::uint32_t remote_grain_generation = ~std::uint32_t{0};
-/// Returns whether the caller is a grain on any node. The task of a grain does not count.
-inline bool is_from_grain(ReplySlot const& request) noexcept
-{
-    return (request.waiter_generation & grain_generation) != 0;
-}
 // Returns whether `actor` is the caller that waits for the request's reply.
 bool was_made_by(ReplySlot const& request, Address actor) noexcept;
 // Returns whether the actor `to` waits, directly or indirectly, for the sender of this request.

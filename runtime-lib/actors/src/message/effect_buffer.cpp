@@ -141,11 +141,26 @@ std::vector<EffectBuffer::Effect> EffectBuffer::take_all() noexcept
     return std::exchange(effects_, {});
 }
 
+// The stored reply can be replaced because it was never published.
+static void fail_held_reply(ReplySlot& slot, AskError const& error) noexcept
+{
+    slot.state.store(ReplySlot::open, std::memory_order_release);
+    slot.operations->fail(slot, error);
+    drop_owner(slot);
+}
+
 void EffectBuffer::hold_slot(ReplySlot& slot, bool is_sending)
 {
     slot.state.store(ReplySlot::held_back, std::memory_order_release);
     slot.owners.fetch_add(1, std::memory_order_relaxed);
     add(Effect{{}, nullptr, &slot, /*is_admitted=*/false, is_sending});
+}
+
+void EffectBuffer::replace_reply(ReplySlot& slot, AskError const& error)
+{
+    totals_.reset();
+    std::erase_if(effects_, [&](Effect const& effect) { return effect.reply == &slot; });
+    fail_held_reply(slot, error);
 }
 
 bool EffectBuffer::holds_message() const
@@ -201,10 +216,7 @@ void EffectBuffer::drop(AskError const& reason) noexcept
     WithoutCommit const at_once;
     for (Effect const& effect : take_all()) {
         if (effect.reply != nullptr) {
-            // The stored reply can be replaced because it was never published.
-            effect.reply->state.store(ReplySlot::open, std::memory_order_release);
-            effect.reply->operations->fail(*effect.reply, reason);
-            drop_owner(*effect.reply);
+            fail_held_reply(*effect.reply, reason);
         } else {
             drop_silently(effect.envelope, reason);
         }

@@ -143,6 +143,8 @@ public:
     /// Works like `hold_reply` for an AfterCommit that sends a message, such as a publication. It
     /// counts for `holds_message`, so that a grain commits and releases it before a wait.
     void hold_sending(ReplySlot& sending) { hold_slot(sending, /*is_sending=*/true); }
+    /// Replaces a held reply with an error, which is held too. Call it in the buffer's own turn.
+    void replace_reply(ReplySlot& slot, AskError const& error);
     // Moves the other buffer's effects to the end of this buffer.
     void append(EffectBuffer& other);
     /// Takes over the effects of a buffer with the same `clock`, and orders all effects by it.

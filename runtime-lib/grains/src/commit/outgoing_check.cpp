@@ -5,9 +5,9 @@
 #include <algorithm>
 #include <iterator>
 
-#include "message/call_chain.hpp"
 #include "message/dead_letter.hpp"
 #include "wire/message_codec.hpp"
+#include "wire/required_fields.hpp"
 
 namespace janus::detail {
 
@@ -51,7 +51,7 @@ std::string encode_outgoing(void const* value, WireType const& type)
 } // namespace
 
 OutgoingCheck::OutgoingCheck(GrainContext const& grain, GrainState& state, GrainSession* session,
-                             EffectBuffer const& effects)
+                             EffectBuffer& effects)
     : state_(state), session_(session), effects_(effects), values_(list_values())
 {
     ReplyTypeCollector collector;
@@ -71,9 +71,9 @@ void OutgoingCheck::add_message(Envelope& message)
     }
 }
 
-void OutgoingCheck::add_reply(std::string_view encoded, bool is_for_grain)
+void OutgoingCheck::add_reply(std::string_view encoded, bool is_passed_on)
 {
-    (is_for_grain ? added_.passed_on : added_.read) += encoded;
+    (is_passed_on ? added_.passed_on : added_.read) += encoded;
 }
 
 IncompleteValues OutgoingCheck::list_values() const
@@ -84,6 +84,20 @@ IncompleteValues OutgoingCheck::list_values() const
         session_->unknown().list_values(values, session_->kept_layout());
     }
     return values;
+}
+
+// Returns the tag of a variable that has unknown fields for one of the values in the bytes.
+std::optional<std::uint32_t> OutgoingCheck::find_variable(std::string_view encoded) const
+{
+    for (auto const& [place, values] : values_) {
+        auto const& [variable, signature] = place;
+        for (std::string_view const value : signature.find_values(encoded)) {
+            if (values.contains(value) || values.contains("")) {
+                return variable;
+            }
+        }
+    }
+    return std::nullopt;
 }
 
 // Returns nothing for a turn that only reads, which saves encoding the state.
@@ -104,7 +118,8 @@ void OutgoingCheck::verify(std::optional<IncompleteValues> const& current, bool 
     if (values_.empty()) {
         return clear();
     }
-    effects_.for_each_effect([this](Envelope* message, ReplySlot const* slot) {
+    std::vector<ReplySlot*> refused;
+    effects_.for_each_effect([&](Envelope* message, ReplySlot* slot) {
         AskError const* error = nullptr;
         if (message != nullptr) {
             add_message(*message);
@@ -112,17 +127,22 @@ void OutgoingCheck::verify(std::optional<IncompleteValues> const& current, bool 
                    type == reply_types_.end()) {
             return;
         } else if (void const* const value = type->second->inspect(*slot, error)) {
-            add_reply(encode_outgoing(value, *type->second->content), is_from_grain(*slot));
-        }
-    });
-    auto const [passed_on, read] = std::exchange(added_, {});
-    for (auto const& [place, values] : values_) {
-        auto const& [variable, signature] = place;
-        for (std::string_view const value : signature.find_values(passed_on)) {
-            if (values.contains(value) || values.contains("")) {
-                refuse_for_unknown_fields(state_.types, variable, "pass that value on");
+            std::string const encoded = encode_outgoing(value, *type->second->content);
+            add_reply(encoded, /*is_passed_on=*/false);
+            if (is_incomplete(encoded)) {
+                refused.push_back(slot);
             }
         }
+    });
+    for (ReplySlot* const slot : refused) {
+        effects_.replace_reply(*slot, unknown_field_error());
+    }
+    auto const [passed_on, read] = std::exchange(added_, {});
+    if (std::optional<std::uint32_t> const variable = find_variable(passed_on)) {
+        refuse_for_unknown_fields(state_.types, *variable, "pass that value on");
+    }
+    for (auto const& [place, values] : values_) {
+        auto const& [variable, signature] = place;
         IncompleteValues::mapped_type removed;
         if (current && current->contains(place)) {
             std::ranges::set_difference(values, current->at(place),

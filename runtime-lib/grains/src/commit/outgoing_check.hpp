@@ -1,7 +1,7 @@
 #pragma once
 // UnknownFieldKeeper keeps the unknown fields of a value in the state, but a copy of the value
-// lacks them. OutgoingCheck therefore refuses a turn that passes such a value on (decision 57).
-// Only the grain's turns use it.
+// lacks them. OutgoingCheck therefore refuses to let such a copy leave (decision 57). Only the
+// grain's turns use it.
 
 #include <map>
 #include <optional>
@@ -17,34 +17,40 @@ class OutgoingCheck {
 public:
     /// The state must be unchanged since it was decoded. `session` may be null.
     OutgoingCheck(GrainContext const& grain, GrainState& state, GrainSession* session,
-                  EffectBuffer const& effects);
+                  EffectBuffer& effects);
 
-    /// These two add to the next `verify` what it would not find in the effects.
+    /// These two add to the next `verify` what it would not find in the effects. The receiver of a
+    /// reply that is not `is_passed_on` is a browser, or gets an error if the reply
+    /// `is_incomplete`.
     void add_message(Envelope& message);
-    void add_reply(std::string_view encoded, bool is_for_grain);
+    void add_reply(std::string_view encoded, bool is_passed_on);
     /// Forgets what was added.
     void clear() { added_ = {}; }
 
-    /// Throws `StorageFailed` if a message, or a reply to a grain, holds a value with unknown
-    /// fields, or if any reply may hold one that the message has removed. `commits_early` refuses
-    /// every removal, because the handler could still send the value after that commit.
+    /// Returns whether the bytes hold a value whose unknown fields they lack.
+    bool is_incomplete(std::string_view bytes) const { return find_variable(bytes).has_value(); }
+    /// Throws `StorageFailed` if a message holds a value with unknown fields, or if a reply may
+    /// hold one that the message has removed. `commits_early` refuses every removal, because the
+    /// handler could still send the value after that commit. Any other held reply with such a value
+    /// fails with `UnknownField`, so that a read does not crash the grain.
     void verify(bool commits_early = false) { verify(current_values(), commits_early); }
     /// Calls `verify`, and then forgets the values that the message has removed.
     void end_message();
 
 private:
     struct Encodings {
-        std::string passed_on; // the messages, and the replies to grains
+        std::string passed_on; // the messages, and the results of steps
         std::string read;      // the other replies
     };
 
     IncompleteValues list_values() const;
+    std::optional<std::uint32_t> find_variable(std::string_view encoded) const;
     std::optional<IncompleteValues> current_values();
     void verify(std::optional<IncompleteValues> const& current, bool commits_early);
 
     GrainState& state_;
     GrainSession* const session_;
-    EffectBuffer const& effects_;
+    EffectBuffer& effects_;
     std::map<ReplyOperations const*, ReplyWireType const*> reply_types_;
     IncompleteValues values_; // as the present message has found them
     Encodings added_;

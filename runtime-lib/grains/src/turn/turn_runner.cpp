@@ -19,6 +19,7 @@
 #include "message/observation/simulation_observer.hpp"
 #include "message/runtime.hpp"
 #include "quarantine/quarantine.hpp"
+#include "wire/required_fields.hpp"
 
 namespace janus::detail {
 
@@ -207,15 +208,19 @@ void leave_turn(GrainActivation& grain, GrainTurn const& turn, TurnResult result
 }
 
 // The commit would be too late for this check, because a transaction may store the turn earlier.
-// Without a caller, the reply is for the step of a workflow.
-void verify_outgoing(GrainActivation& grain, TurnOutcome const& outcome, ReplySlot const* caller)
+// Without a caller, the reply is for the step of a workflow, which must wait instead of failing.
+void verify_outgoing(GrainActivation& grain, TurnOutcome& outcome, bool has_caller,
+                     bool is_for_browser)
 {
     OutgoingCheck* const check = grain.incarnation().committer().outgoing_check();
-    if (check != nullptr && outcome.refusal() == nullptr) [[unlikely]] {
-        if (Bytes const* const reply = outcome.reply()) {
-            check->add_reply(reply->view(), caller == nullptr || is_from_grain(*caller));
-        }
-        check->verify();
+    if (check == nullptr || outcome.refusal() != nullptr) [[likely]] {
+        return;
+    }
+    Bytes const reply = outcome.reply() != nullptr ? *outcome.reply() : Bytes();
+    check->add_reply(reply.view(), /*is_passed_on=*/!has_caller);
+    check->verify();
+    if (!is_for_browser && check->is_incomplete(reply.view())) {
+        outcome = TurnOutcome::refused(unknown_field_error());
     }
 }
 
@@ -241,14 +246,14 @@ Behaviour follow_turn(GrainActivation& grain, GrainTurn turn)
             message->wants_reply = true; // an error in it undoes the turn
             holder->begin_handler(turn);
         }
-        ReplySlot const* const caller = message->caller;
+        bool const has_caller = message->caller != nullptr;
         InjectedAsk const ask(grain.cell(), std::move(*message));
         co_await NextPhase{}; // until the handler has returned
         result.outcome = ask.outcome();
         if (!wants_reply && result.outcome.reply() != nullptr) {
             result.outcome = {};
         }
-        verify_outgoing(grain, result.outcome, caller);
+        verify_outgoing(grain, result.outcome, has_caller, turn.is_from_client);
     } else {
         co_await NextPhase{}; // until the grain runs this coroutine
         try {

@@ -192,9 +192,9 @@ struct RollbackLimits {
             if (one.reverse == ReadEffect::skips) {
                 found.push_back({false, one.place,
                                  "the old version keeps it, but cannot change, replace or move a "
-                                 "value that has it. If the field is set, a grain can neither pass "
-                                 "the value on nor remove it before an `ask`, and other callers "
-                                 "read it without the field. In a cluster, this applies only while "
+                                 "value that has it. If the field is set, a grain cannot send the "
+                                 "value, reply with it except to a browser, or remove it before an "
+                                 "`ask`. In a cluster, this applies only while "
                                  "no new node serves",
                                  is_listed_in("edited") ? expected : possible});
             }

@@ -8,7 +8,6 @@
 #include <janus/detail/message/mailbox_level.hpp>
 
 #include "codec/encoded_fields.hpp"
-#include "message/call_chain.hpp"
 #include "message/dead_letter.hpp"
 #include "message/observation/request_trace.hpp"
 #include "scheduler/this_thread.hpp"
@@ -35,9 +34,6 @@ void write_request(ValueWriter& writer, Envelope const& envelope, ReferenceTable
     writer.write(wire_field::request, place);
     writer.write(wire_field::acknowledged, acknowledged);
     writer.write(wire_field::time_left, slot->deadline - table.elapsed_milliseconds());
-    if (!acknowledged && is_from_grain(*slot)) {
-        writer.write(wire_field::from_grain, true);
-    }
 }
 
 // Reverses `write_request`, and attaches the slot of the call to the envelope.
@@ -65,9 +61,6 @@ void read_request(ValueReader& reader, Envelope& envelope, ReferenceTable& table
     } else if (slot != nullptr) {
         slot->owners.fetch_add(1, std::memory_order_relaxed);
         envelope.slot = reinterpret_cast<std::uintptr_t>(slot);
-        bool from_grain = false;
-        reader.read(wire_field::from_grain, from_grain);
-        slot->waiter_generation = from_grain ? remote_grain_generation : 0;
     }
     if (slot != nullptr) {
         slot->deadline = table.elapsed_milliseconds() +

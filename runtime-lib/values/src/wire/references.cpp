@@ -5,7 +5,6 @@
 #include <janus/detail/scheduler/current.hpp>
 #include <janus/option.hpp>
 
-#include "message/call_chain.hpp"
 #include "wire/value_codec.hpp"
 
 namespace janus::detail {
@@ -137,8 +136,6 @@ ReplySlot* open_remote_caller(std::uint64_t call, ReplyWireType const& type, Ref
 {
     ReplySlot* const slot = type.create();
     begin_sending(*slot, 2); // one owner for the waiting end, and one for all senders
-    // A forwarded `Reply` does not say who waits for it, and a grain is the safe assumption.
-    slot->waiter_generation = remote_grain_generation;
     slot->listener = new RemoteCaller(call, *slot, type, table);
     table.call_opened(call, *slot);
     return slot;

@@ -10,13 +10,18 @@
 #include <string_view>
 
 #include <janus/detail/wire/wire_type.hpp>
+#include <janus/values/ask_error.hpp>
 
 namespace janus::detail {
 
 /// The last part of the reason with which a reader refuses a value whose required field it lacks.
-
 inline constexpr std::string_view lacks_required_field =
     "has a field that only another version of the program knows";
+/// Returns the error of a call whose reply would lose such a field.
+inline AskError unknown_field_error()
+{
+    return {AskError::Failed{String("UnknownField")}};
+}
 
 /// Records the types that one revision of a grain stores, as its `GrainSchema` lists them. Call it
 /// before `main`.

@@ -513,9 +513,8 @@ void ValueReader::read_pid(Pid& pid)
 
 AskError ValueReader::error_of_reply() const
 {
-    return reason_.ends_with(lacks_required_field)
-               ? AskError{AskError::Failed{String("UnknownField")}}
-               : AskError{AskError::NoReply{}};
+    return reason_.ends_with(lacks_required_field) ? unknown_field_error()
+                                                   : AskError{AskError::NoReply{}};
 }
 
 bool ValueReader::expect(std::string_view name)

@@ -34,8 +34,7 @@ inline constexpr std::string_view layout = "#9";      // see `append_value_layou
 inline constexpr std::string_view error_hint = "#10"; // the AskErrorHint of `error`
 /// The error only says why the node has dropped its copies of the `Reply`. Others may still reply.
 inline constexpr std::string_view unused = "#11";
-inline constexpr std::string_view required = "#12";   // see `RequiredFields`
-inline constexpr std::string_view from_grain = "#13"; // is absent unless a grain makes the request
+inline constexpr std::string_view required = "#12"; // see `RequiredFields`
 
 } // namespace janus::detail::wire_field
 

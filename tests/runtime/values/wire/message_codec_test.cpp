@@ -4,7 +4,6 @@
 
 #include <janus/codec.hpp>
 
-#include "message/call_chain.hpp"
 #include "sample_messages.hpp"
 #include "two_nodes.hpp"
 #include "wire/references.hpp"
@@ -179,35 +178,6 @@ TEST_CASE("Reply values cross inside lists, options and other replies")
     got.nested.send(inner.reply());
     asks_back.take().unwrap().send(String("3"));
     CHECK(inner.take().unwrap() == String("3"));
-}
-
-TEST_CASE("another node knows whether a grain has made a request")
-{
-    for (bool const from_grain : {false, true}) {
-        Pair nodes;
-        Caller<std::int64_t> caller;
-        caller.slot().waiter_generation = from_grain ? janus::detail::grain_generation | 5 : 5;
-        caller.slot().owners.fetch_add(1);
-        Envelope* envelope = packed(PortMsg::Count{4, caller.reply()});
-        envelope->slot = reinterpret_cast<std::uintptr_t>(&caller.slot());
-        envelope = nodes.b.receive(nodes.a.send(envelope), port_type);
-        REQUIRE(envelope != nullptr);
-        auto* const slot = janus::detail::request_slot(envelope->slot);
-        CHECK(janus::detail::is_from_grain(*slot) == from_grain);
-        unpacked<PortMsg::Count>(envelope).reply.send(1);
-        janus::detail::drop_owner(*slot);
-    }
-}
-
-TEST_CASE("a reply that is forwarded to another node may be for a grain")
-{
-    Pair nodes;
-    Caller<std::int64_t> caller;
-    std::string const bytes = nodes.a.send(packed(PortMsg::Count{4, caller.reply()}));
-    auto forwarded = unpacked<PortMsg::Count>(nodes.b.receive(bytes, port_type));
-    auto const& type = janus::detail::reply_wire_type<std::int64_t>;
-    CHECK(janus::detail::is_from_grain(*type.slot_of(&forwarded.reply)));
-    forwarded.reply.send(1);
 }
 
 TEST_CASE("a request keeps its slot and its time on another node")
