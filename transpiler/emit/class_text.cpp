@@ -441,6 +441,7 @@ std::string actor_traits_text(cpp::Actor const& actor)
     facts += flag_text("is_movable", actor.is_movable);
     facts += flag_text("is_pinned", actor.is_pinned);
     facts += names_text("writing_messages", actor.writing_messages);
+    facts += names_text("repeatable_messages", actor.repeatable_messages);
     facts += constant_text("std::int64_t", "idle_timeout_ms", actor.idle_timeout_ms);
     facts += constant_text("std::int64_t", "expiry_ms", actor.expiry_ms);
     return traits_text(actor, facts);

@@ -193,6 +193,7 @@ struct Actor {
     std::vector<std::string> reentrant;        // messages: "PeerMsg.Get"
     std::vector<std::string> atomic;           // messages that begin a transaction
     std::vector<std::string> writing_messages; // messages that may change the stored state
+    std::vector<std::string> repeatable_messages;
     bool posts = false;
     std::string returned; // the type of the message in `on_returned`; empty without that hook
     std::string workflow; // the type of `Workflow[In, Out]`; empty for any other actor

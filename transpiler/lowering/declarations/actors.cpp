@@ -443,6 +443,10 @@ private:
             [&](Arm const&, Case const& one) { return atomic_arm_of(actor_, one) != nullptr; });
         made_.writing_messages =
             messages_where([](Arm const& arm, Case const&) { return arm.may_write; });
+        if (!made_.has_transient_state) {
+            made_.repeatable_messages =
+                messages_where([](Arm const& arm, Case const&) { return arm.is_repeatable; });
+        }
         for (std::string_view const pledge : actor_.options.pledges) {
             made_.pledges.push_back("janus::Pledge::" + std::string(pledge));
         }

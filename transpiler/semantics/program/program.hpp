@@ -338,6 +338,7 @@ struct Arm {
     bool reentrant = false;     // @reentrant
     bool keeps_state = false;   // the arm certainly leaves stored and session fields unchanged
     bool may_write = false;     // the arm may end with a commit of a grain's state
+    bool is_repeatable = false; // a grain may discard its activation and this turn, and run again
     std::optional<Span> atomic; // the place of `@atomic`; see `atomic_arm_of`
     std::optional<std::int64_t> reductions; // @reductions
     std::vector<TypeRef> resumes;           // @resume: errors that do not end the actor

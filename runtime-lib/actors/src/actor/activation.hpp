@@ -31,7 +31,8 @@ public:
         begin_turn,       // a turn that the runtime starts, instead of the next message
         yield,            // let other actors run first
         hibernate,        // call `hibernate`
-        sleep             // deactivate the grain
+        sleep,            // deactivate the grain
+        discard           // end the incarnation without its hooks; see `is_provisional`
     };
     // What the grain is about to wait for.
     enum class Wait : std::uint8_t {
@@ -82,7 +83,11 @@ public:
     virtual std::shared_ptr<TaskEffectQueue> task_effect_queue() = 0;
     // Returns this object for the layers that know grains; see `activation_of`.
     virtual GrainActivation& grain_activation() noexcept = 0;
-    /// Returns true if monitors must not fire, because the incarnation has only denied requests.
+    /// Returns true while the incarnation has had no effect, and its message can run again. Its
+    /// failure is then no crash.
+    virtual bool is_provisional() const = 0;
+    /// Returns true if monitors must not fire, because the incarnation is provisional or has only
+    /// denied requests.
     virtual bool ends_unnoticed(ExitReason const& reason) const = 0;
 
 protected:

@@ -400,6 +400,10 @@ Turn begin_stop(Cell& cell)
 
 Turn crash(Cell& cell, std::exception_ptr const& failure)
 {
+    Activation const* const grain = cell.cold_state != nullptr ? cell.cold_state->grain : nullptr;
+    if (grain != nullptr && grain->is_provisional()) {
+        return end_incarnation(cell, ExitReason{ExitReason::error{String(repeated_turn_failed)}});
+    }
     FailureText const described = describe_failure(failure);
     report_crash(cell, described);
     abort_turn_span(cell.request, described.error.name());
@@ -413,7 +417,6 @@ Turn crash(Cell& cell, std::exception_ptr const& failure)
             report_failed_hook(cell, "on_crash", std::current_exception());
         }
     }
-    Activation const* const grain = cell.cold_state != nullptr ? cell.cold_state->grain : nullptr;
     if (grain != nullptr && grain->repeats_turn()) {
         return end_incarnation(cell, ExitReason{ExitReason::error{String(repeated_turn_failed)}});
     }

@@ -242,6 +242,8 @@ std::optional<Turn> settle_grain(Cell& cell, ColdState& cold_state)
             cold_state.exit_reason = cold_state.grain->exit_reason();
         }
         return begin_stop(cell);
+    case Activation::Step::discard:
+        return end_incarnation(cell, ExitReason{ExitReason::idle{}});
     }
     return std::nullopt;
 }

@@ -38,6 +38,7 @@ inline constexpr PlantedBug misses_end_of_activation{"misses_end_of_activation",
                                                      PlantedBug::always};
 inline constexpr PlantedBug ignores_failed_proof{"ignores_failed_proof", PlantedBug::always};
 inline constexpr PlantedBug places_on_starting_node{"places_on_starting_node", PlantedBug::always};
+inline constexpr PlantedBug reads_without_fencing{"reads_without_fencing", PlantedBug::always};
 inline constexpr PlantedBug drops_transferred_state{"drops_transferred_state"};
 
 // -- rebalancing

@@ -81,6 +81,13 @@ void Hosting::load(StoreKey key, Store::Loaded done)
     });
 }
 
+void Hosting::continue_provisional()
+{
+    forget_row();
+    ownership_->revision = type_.revision;
+    before_activation();
+}
+
 // -- The version of the state
 
 void Hosting::note_row(StoreRow const& row)

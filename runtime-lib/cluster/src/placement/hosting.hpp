@@ -100,6 +100,8 @@ public:
     void forget_row() { row_.reset(); }
     /// See GrainRoute::load.
     void load(StoreKey key, Store::Loaded done);
+    /// Takes the place of `load` for an incarnation that has been provisional until now.
+    void continue_provisional();
     /// Returns whether the row has turned out to belong to another node.
     bool is_lost() const { return is_lost_->load(std::memory_order_acquire); }
     /// Returns whether a newer revision of the program has written the row.

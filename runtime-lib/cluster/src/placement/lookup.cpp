@@ -67,6 +67,9 @@ PolledTask<Location> Lookup::run(NodeId hint)
             auto finding = find_owner(hint == context_.self);
             owned = co_await finding;
             release_permits();
+            if (provisional_) {
+                co_return std::move(provisional_);
+            }
             if (!owned && !has_open_request()) {
                 break; // the grain is no longer needed
             }
@@ -189,7 +192,7 @@ PolledTask<Lookup::Attempt> Lookup::recover(StoreRetry& retry, StoreFailure fail
 
 // Yields the row once a living member owns it. The owner is 0 if no member can host the grain.
 // Yields nothing if the grain is no longer needed before a request to the store has been sent, or
-// if `request_` has proposed a host whose reply will decide.
+// if `request_` has proposed a host whose reply will decide, or if the grain is now provisional.
 PolledTask<std::optional<LoadResult>> Lookup::find_owner(bool expects_own_row)
 {
     co_await until([&] { return try_acquire_permit() || !context_.is_needed(); });
@@ -199,9 +202,10 @@ PolledTask<std::optional<LoadResult>> Lookup::find_owner(bool expects_own_row)
     View former_view = context_.runtime().should_inject(bugs::trusts_view_before_claim)
                            ? context_.placement.membership()
                            : nullptr;
+    provisional_ = expects_own_row ? nullptr : Provisional::plan(context_);
     auto reading = read_and_place(expects_own_row ? 0 : choose_blindly());
     LoadResult result = co_await reading;
-    if (has_open_request()) {
+    if (has_open_request() || provisional_) {
         co_return std::nullopt;
     }
     auto claiming = claim_unless_owned(std::move(result), std::move(former_view));
@@ -224,8 +228,10 @@ NodeId Lookup::choose_blindly()
     if (!has_lease || !membership->is_active(context_.self)) {
         return 0;
     }
-    NodeId const chosen = placement.chooser.choose_blindly(
-        *membership, context_.grain.type(), context_.grain.store_shard(), is_proposed);
+    // A grain that only reads adds nothing to this node's load.
+    bool const stays = is_proposed || (provisional_ && provisional_->only_reads());
+    NodeId const chosen = placement.chooser.choose_blindly(*membership, context_.grain.type(),
+                                                           context_.grain.store_shard(), stays);
     if (chosen != 0 && chosen != context_.self && std::exchange(has_proposed_host_, true)) {
         placement.chooser.retract(chosen);
         return 0;
@@ -245,16 +251,21 @@ PolledTask<LoadResult> Lookup::read_and_place(NodeId chosen)
                            .load = placement.chooser.own_load()});
     }
     // The claim names its new owner, because this node may have another id by the time it runs.
+    std::shared_ptr<FormerOwners const> const former = placement.former_owners();
     auto reading = is_local ? context_.claim_row({.key = row_of(context_.grain),
                                                   .to = chosen,
-                                                  .from_any = placement.former_owners()})
+                                                  .from_any = former,
+                                                  .is_deferred = provisional_ != nullptr})
                             : context_.read_row();
     LoadResult result = co_await reading;
+    if (provisional_ && !(is_local && provisional_->try_begin(result, *former))) {
+        provisional_.reset();
+    }
     NodeId const owner = result.row.owner;
     bool const may_be_host =
         result.status == StoreStatus::done &&
         (owner == chosen || (has_open_request() && !placement.membership()->is_live(owner)));
-    if (chosen != 0 && !may_be_host) {
+    if (chosen != 0 && !may_be_host && !(provisional_ && !provisional_->only_reads())) {
         withdraw();
         placement.chooser.retract(chosen);
     }

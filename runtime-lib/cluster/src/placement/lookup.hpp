@@ -4,6 +4,7 @@
 #include <variant>
 
 #include "placement/hosting.hpp"
+#include "placement/provisional.hpp"
 #include "placement/route_context.hpp"
 #include "placement/subscription.hpp"
 #include "store/store_health.hpp"
@@ -17,7 +18,8 @@ struct Unlocated {
 
 /// A Location is what a route knows about its grain when no protocol is running. Every protocol of
 /// a route ends with one.
-using Location = std::variant<Unlocated, Subscription, std::unique_ptr<Hosting>>;
+using Location =
+    std::variant<Unlocated, Subscription, std::unique_ptr<Hosting>, std::unique_ptr<Provisional>>;
 
 /// Lookup finds a grain's host and subscribes to it, and assigns a host if there is none. The row
 /// is the only directory. Its owner changes only through that owner's own write or after its death,
@@ -62,6 +64,7 @@ private:
     RouteContext& context_;
     ExchangeId request_; // empty unless a subscription has been requested
     std::optional<GrainControl> reply_;
+    std::unique_ptr<Provisional> provisional_; // from the read of the row to the end of the lookup
     bool has_proposed_host_ = false;
     StorePermit permit_;
     StorePermit stall_permit_; // of `StoreGates::stalled_lookups`

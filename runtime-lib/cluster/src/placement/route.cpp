@@ -160,7 +160,7 @@ GrainRoute::Place Route::locate(bool is_wanted)
     } else if (!undelivered_) {
         undelivered_.emplace(context_.placement.undelivered);
     }
-    if (place == Place::here) {
+    if (place == Place::here && !is_provisional()) {
         active_hosting().before_activation();
     }
     context_.release_pending_if_empty();
@@ -239,6 +239,16 @@ std::optional<GrainRoute::Place> Route::advance(std::unique_ptr<Hosting>& hostin
     return std::nullopt;
 }
 
+// Whatever has become of the incarnation's write, the row will tell.
+std::optional<GrainRoute::Place> Route::advance(std::unique_ptr<Provisional>& provisional)
+{
+    if (!std::exchange(provisional->has_activated, true)) {
+        return Place::here;
+    }
+    state_ = Unlocated{};
+    return std::nullopt;
+}
+
 bool Route::try_reset()
 {
     NodeId const member = context_.placement.lease.holder();
@@ -291,6 +301,9 @@ bool Route::expects_messages() const
 
 void Route::load(StoreKey key, Store::Loaded done)
 {
+    if (auto* const provisional = state_as<Provisional>()) {
+        return done(provisional->take_row());
+    }
     active_hosting().load(std::move(key), std::move(done));
 }
 
@@ -304,8 +317,16 @@ GrainRoute::Permit Route::permit()
     if (is_lost()) {
         return Permit::lost;
     }
-    active_hosting().note_progress();
-    serve(active_hosting());
+    if (auto* const provisional = state_as<Provisional>(); provisional && grain().owns_row()) {
+        ExitReason const unknown_end{ExitReason::migrated{}};
+        state_ = std::make_unique<Hosting>(context_, provisional->take_row(), unknown_end);
+        active_hosting().continue_provisional();
+        resume_watching(context_, context_.self, active_hosting().epoch(), unknown_end);
+    }
+    if (!is_provisional()) {
+        active_hosting().note_progress();
+        serve(active_hosting());
+    }
     if (context_.has_lease() || context_.runtime().should_inject(bugs::replies_without_lease)) {
         return Permit::held;
     }
@@ -452,7 +473,7 @@ void Route::ended(ExitReason const& reason)
             here->revoke_subscriptions();
         }
         here->after_incarnation(reason);
-    } else {
+    } else if (!is_provisional() || holds<ExitReason::killed>(reason)) {
         context_.pending().commands.push_back({GrainControl::kill});
     }
 }
@@ -567,7 +588,8 @@ void Route::on_offer(GrainControl const& control)
     auto const* const earlier = state_as<MigrationTarget>();
     bool const is_outdated = (subscription != nullptr && subscription->epoch() >= control.epoch) ||
                              (earlier != nullptr && earlier->source_epoch() > control.epoch) ||
-                             hosting() != nullptr || state_as<MigrationSource>() != nullptr;
+                             hosting() != nullptr || state_as<MigrationSource>() != nullptr ||
+                             is_provisional();
     if (is_outdated || is_lost() || context_.self == 0 || context_.placement.is_draining ||
         !context_.placement.can_activate(grain())) {
         return context_.reply(ExchangeId::of(control), 0);
@@ -612,6 +634,9 @@ void post_to_route(Address grain, std::function<void(Route&)> work)
 
 bool Route::try_release_cell()
 {
+    if (is_provisional()) { // its message was withdrawn before the incarnation could begin
+        state_ = Unlocated{};
+    }
     // A kill that this host has just signalled would otherwise look for the host again, forever.
     bool const has_signal = context_.cell().signal_list.load(std::memory_order_acquire) != nullptr;
     if (!is_settled() || context_.is_needed() || has_signal) {

@@ -22,15 +22,24 @@ public:
     bool try_release_cell() override;
     bool try_give_up_row(bool row_stays) override;
     bool expects_messages() const override;
-    bool has_row() const override { return active_hosting().has_row(); }
+    bool has_row() const override { return is_provisional() || active_hosting().has_row(); }
     void load(StoreKey key, Store::Loaded done) override;
     void note_session_layout(std::string_view layout) override;
     Permit permit() override;
     bool try_begin_migration() override { return active_hosting().try_begin_migration(); }
-    bool try_abandon_activation() override { return active_hosting().try_abandon_activation(); }
+    bool try_abandon_activation() override
+    {
+        return !is_provisional() && active_hosting().try_abandon_activation();
+    }
     Option<String> destination() const override;
-    bool is_migrating() const override { return active_hosting().is_migrating(); }
-    bool has_watchers() const override { return active_hosting().has_watchers(); }
+    bool is_migrating() const override
+    {
+        return !is_provisional() && active_hosting().is_migrating();
+    }
+    bool has_watchers() const override
+    {
+        return !is_provisional() && active_hosting().has_watchers();
+    }
     bool prepare_hibernation() override;
     std::unique_ptr<HibernatingRoute> hibernate() override;
     RecentReceivers& receivers() override { return context_.receivers; }
@@ -63,19 +72,21 @@ public:
 
 private:
     // The protocols are on the heap, so that they take no memory while the grain is idle.
-    using State =
-        std::variant<Unlocated, Subscription, std::unique_ptr<Hosting>, std::unique_ptr<Lookup>,
-                     std::unique_ptr<MigrationSource>, std::unique_ptr<MigrationTarget>>;
+    using State = std::variant<Unlocated, Subscription, std::unique_ptr<Hosting>,
+                               std::unique_ptr<Provisional>, std::unique_ptr<Lookup>,
+                               std::unique_ptr<MigrationSource>, std::unique_ptr<MigrationTarget>>;
 
     // Returns null unless `state_` holds a pointer to a `T`.
     template <class T> T* state_as() const;
-    // Returns the state of an active grain.
+    bool is_provisional() const { return grain().deferred_claim != nullptr; }
+    // Returns the state of an active grain that is not provisional.
     Hosting& active_hosting() const;
 
     // These return nothing if they have changed the state, which then needs to advance too.
     std::optional<Place> advance(Unlocated const& unlocated);
     std::optional<Place> advance(Subscription& subscription);
     std::optional<Place> advance(std::unique_ptr<Hosting>& hosting);
+    std::optional<Place> advance(std::unique_ptr<Provisional>& provisional);
     template <class Protocol> std::optional<Place> advance(std::unique_ptr<Protocol>& protocol);
     // Resets a lost route. Returns false while other nodes may still send to this node.
     bool try_reset();

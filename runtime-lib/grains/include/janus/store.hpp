@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <stdexcept>
 #include <string>
 #include <utility>
@@ -170,6 +171,14 @@ private:
 
 struct GuestWrite;
 
+/// Describes the row that a write takes from a former owner, as a deferred claim has read it. The
+/// write conflicts if the row differs, or if the store knows that this owner is alive.
+struct WriteClaim {
+    std::uint64_t from = 0;     ///< The row's owner, or 0 if the write must create the row.
+    std::uint64_t write_id = 0; ///< Tells the row from one that was deleted and created again.
+    std::uint64_t to = 0; ///< The write fails if its process has another `Store::owner` by then.
+};
+
 /// Describes one conditional write to a row.
 struct StoreWrite {
     StoreKey key;                  ///< The row to write.
@@ -194,12 +203,15 @@ struct StoreWrite {
     /// The writes to other rows that form a *group* with this one, or null. Copies of the write
     /// share the list, so it must not change once the write has been passed to a store.
     std::shared_ptr<std::vector<GuestWrite>> guests = {};
+    /// Makes the write also claim the row, whose epoch must then be one less than `epoch`. A write
+    /// that creates its row must not be in a group.
+    std::optional<WriteClaim> claim = {};
 };
 
 /// Describes a write that a process makes on behalf of the row's owner, as part of a group.
 struct GuestWrite {
     StoreWrite write;        ///< The write, which has no guests of its own.
-    std::uint64_t owner = 0; ///< The write conflicts unless the row has this `Store::owner`.
+    std::uint64_t owner = 0; ///< The `Store::owner` that the row must have, or is claimed for.
 };
 
 /// Holds the result of `commit`.
@@ -229,6 +241,9 @@ struct StoreClaim {
     /// missing or has one of these owners. Otherwise it changes nothing, and waits for no lock on
     /// the row. In both cases it succeeds, with the row that `locate` would return afterwards.
     std::shared_ptr<FormerOwners const> from_any = {};
+    /// Allows a blind claim to change nothing, and to return the whole row that it would have
+    /// taken. A write can then claim that row. A store without such writes ignores this field.
+    bool is_deferred = false;
 };
 
 /// Holds the times of a row that a listing or a query has found; see `StoreRow`.
@@ -404,9 +419,10 @@ public:
     /// `elsewhere` if another process owns the row and is alive. Taking a row over from a process
     /// that has ended raises its epoch.
     virtual void load(StoreKey key, Loaded done) = 0;
-    /// Writes a row that this process owns. Requests for one key are carried out in order. While
-    /// another client locks the row, they wait, and requests for other rows overtake them. A write
-    /// that is repeated after it has succeeded changes nothing, and fails with `conflict`.
+    /// Writes a row that this process owns or claims. Requests for one key are carried out in
+    /// order. While another client locks the row, they wait, and requests for other rows overtake
+    /// them. A write that is repeated after it has succeeded changes nothing, and fails with
+    /// `conflict`.
     ///
     /// A write with guests changes all rows of its group at one instant, or none. It fails with
     /// `conflict` if the condition of any row fails, or if it expects one etag of a row twice. It

@@ -18,6 +18,7 @@
 #include "activation/row_loading.hpp"
 #include "actor/cold_state.hpp"
 #include "actor/lifecycle.hpp"
+#include "commit/deferred_claim.hpp"
 #include "commit/grain_metrics.hpp"
 #include "commit/grain_session.hpp"
 #include "commit/outgoing_check.hpp"
@@ -460,8 +461,17 @@ bool GrainActivation::repeats_turn() const
                : scheduler.is_crash_uncounted && holds<AskError::ActorCrashed>(error);
 }
 
+bool GrainActivation::is_provisional() const
+{
+    return incarnation_ && deferred_claim != nullptr &&
+           deferred_claim->stage == DeferredClaim::Stage::pending;
+}
+
 bool GrainActivation::ends_unnoticed(ExitReason const& reason) const
 {
+    if (is_provisional()) {
+        return !holds<ExitReason::killed>(reason);
+    }
     return incarnation_ && incarnation_->is_screening() && holds<ExitReason::idle>(reason);
 }
 
@@ -529,6 +539,11 @@ std::shared_ptr<TaskEffectQueue> GrainActivation::task_effect_queue()
 
 void GrainActivation::ended(Phase phase, ExitReason const& reason)
 {
+    bool const was_provisional = is_provisional();
+    if (was_provisional) { // a stop is meant for the grain's host, and a repetition counts instead
+        cell().cold_state->stop_requested = phase == Phase::draining;
+        turn_began_ns_ = no_turn;
+    }
     if (turn_began_ns_ != no_turn) {
         note_turn_ended(reason.is_abnormal());
     }
@@ -539,7 +554,9 @@ void GrainActivation::ended(Phase phase, ExitReason const& reason)
     AskError error = error_for_callers();
     if (incarnation_) {
         std::optional<Duration> const delay = incarnation_->end(phase, reason);
-        set_alarm(delay, phase == Phase::starting || (alarm_ && reason.is_abnormal()));
+        if (!was_provisional) {
+            set_alarm(delay, phase == Phase::starting || (alarm_ && reason.is_abnormal()));
+        }
         former_commits_ = incarnation_->committer().queue();
         if (incarnation_->idle().eviction == IdleTracker::Eviction::begun) {
             host().memory_guard.end_deactivation();
@@ -548,7 +565,7 @@ void GrainActivation::ended(Phase phase, ExitReason const& reason)
         idle_since.store(not_active, std::memory_order_relaxed);
         runtime().get<GrainMetrics>().grains.add(-1, type().name);
     }
-    if (phase == Phase::starting) {
+    if (phase == Phase::starting && !was_provisional) {
         runtime().get<GrainMetrics>().activations.increment(type().name, "failed");
         if (auto* const crashed = get_if<AskError::ActorCrashed>(&error.value)) {
             crashed->was_activating = {true};

@@ -106,6 +106,7 @@ public:
     void note_outgoing(Envelope& message) override;
     std::shared_ptr<TaskEffectQueue> task_effect_queue() override;
     GrainActivation& grain_activation() noexcept override { return *this; }
+    bool is_provisional() const override;
     bool ends_unnoticed(ExitReason const& reason) const override;
 
     // -- Commands

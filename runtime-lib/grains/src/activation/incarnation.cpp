@@ -17,6 +17,7 @@
 #include "activation/state_restoring.hpp"
 #include "actor/cold_state.hpp"
 #include "actor/failure.hpp"
+#include "commit/deferred_claim.hpp"
 #include "commit/grain_metrics.hpp"
 #include "commit/grain_session.hpp"
 #include "commit/grain_state.hpp"
@@ -232,7 +233,8 @@ bool Incarnation::try_intercept(Envelope& request)
     if (is_for_maintenance() && role != RequestRole::query && role != RequestRole::command) {
         return kind->screens(grain_.type()) && may_screen() && kind->try_deny(grain_, request);
     }
-    if (may_requests_stay_ && grain_.parts.need(PartNeed::turns_first)) {
+    if (!scheduler_.may_take(request) ||
+        (may_requests_stay_ && grain_.parts.need(PartNeed::turns_first))) {
         return false;
     }
     bool const is_taken = kind->ensure(grain_).accept(request, may_requests_stay_);
@@ -270,6 +272,9 @@ try {
     if (grain_.host().outage().has_retries()) [[unlikely]] {
         admit_messages();
     }
+    if (grain_.deferred_claim != nullptr) [[unlikely]] {
+        committer_.collect(); // so that the route learns of a stored claim
+    }
     bool const has_lease = check_lease();
     poll_store();
     if (!has_lease) {
@@ -297,6 +302,9 @@ try {
             committer_.effects().release();
             return Step::proceed;
         }
+    }
+    if (grain_.is_provisional()) [[unlikely]] {
+        grain_.deferred_claim->give_up(); // the wait may need effects to leave
     }
     committer_.settle_wait(wait == Activation::Wait::independent);
     if (grain_.phase() == Phase::starting && !committer_.is_committing() &&
@@ -341,6 +349,9 @@ std::exception_ptr Incarnation::failure() const
 
 AskError Incarnation::error_for_callers() const
 {
+    if (grain_.is_provisional()) {
+        return AskError{AskError::Restarting{}};
+    }
     return failure_ ? failure_->for_callers : AskError{AskError::ActorCrashed{}};
 }
 

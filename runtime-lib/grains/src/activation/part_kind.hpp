@@ -28,6 +28,13 @@ enum class ScanNeed : std::uint8_t {
     always,   ///< The grain's alarm is not set for these due times.
 };
 
+/// Says whether a request may be handled before the grain's row is claimed; see DeferredClaim.
+enum class LateClaim : std::uint8_t {
+    refused,
+    needs_row, ///< Only if the row exists.
+    allowed
+};
+
 /// Gives access to the object that is about to receive a row.
 struct RowReceiver {
     std::function<std::string()> encode;          ///< Returns the object's initial fields.
@@ -66,6 +73,9 @@ public:
     virtual RequestRole role_of(Envelope const&) const { return RequestRole::none; }
     /// Returns the name of the message in a request with the role `call`, such as `Bank.Deposit`.
     virtual std::string name_of_call(Envelope&) const { return {}; }
+    /// Returns other than `refused` only for a call whose sender repeats it after `Restarting`,
+    /// and has no later request that could overtake it.
+    virtual LateClaim late_claim_for(Envelope&) const { return LateClaim::refused; }
     /// Returns the wall time since which the runtime may have been repeating a request, if it may.
     virtual std::optional<Timestamp> repeated_since(Envelope&) const { return std::nullopt; }
     /// Returns how much due work of the node waits for this kind of part, which delays further

@@ -15,6 +15,7 @@
 #include "activation/part_kind.hpp"
 #include "actor/cold_state.hpp"
 #include "actor/turn.hpp"
+#include "commit/deferred_claim.hpp"
 #include "commit/grain_bugs.hpp"
 #include "message/mailbox/backpressure.hpp"
 #include "message/observation/observer.hpp"
@@ -59,6 +60,14 @@ bool TurnScheduler::may_leave() const
 bool TurnScheduler::needs_hooks() const
 {
     return committer_.expiry().is_due() || grain_.parts.need(PartNeed::hooks);
+}
+
+bool TurnScheduler::may_take(Envelope const& message) const
+{
+    DeferredClaim const* const claim = grain_.deferred_claim;
+    return claim == nullptr || (taken_messages_ == 0 && claim->is_for(message)) ||
+           (grain_.is_provisional() &&
+            grain_.runtime().should_inject(bugs::reads_for_later_message));
 }
 
 // -- The steps that have an effect of their own
@@ -229,9 +238,33 @@ void TurnScheduler::commit_turn(Moment moment)
 
 // -- 3 to 5: what precedes the mailbox
 
+// A part runs the one message, because it must be able to put that message back. After a turn that
+// has only read, the grain is forgotten.
+TurnScheduler::Step TurnScheduler::step_while_provisional()
+{
+    if (!grain_.is_provisional()) {
+        return grain_.owns_row() ? Step::yield : Step::wait;
+    }
+    bool const is_over =
+        state_.turns_begun != 0 && !grain_.runtime().should_inject(bugs::reads_for_later_message);
+    if (is_over || grain_.phase() != Phase::running || !grain_.is_in_use()) {
+        return Step::discard;
+    }
+    if (GrainPart* const offering = grain_.parts.first_with(PartNeed::turn)) {
+        grain_.cell().messages_left.store(1, std::memory_order_relaxed);
+        idle_.begin_message();
+        return start_turn_of(*offering);
+    }
+    has_message(grain_.cell()); // passes a request to its part, which examines it at the next step
+    return grain_.parts.need(PartNeed::to_reply) ? Step::yield : Step::discard;
+}
+
 // A deactivation begins only when the commits are complete.
 TurnScheduler::Decision TurnScheduler::decide_before_messages()
 {
+    if (grain_.deferred_claim != nullptr) [[unlikely]] {
+        return step_while_provisional();
+    }
     bool const is_committing = committer_.is_committing();
     if (GrainRoute* const route = grain_.route()) {
         // The hooks of a migration could otherwise leave work that keeps the state alive.

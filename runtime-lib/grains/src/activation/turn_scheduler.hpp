@@ -119,6 +119,9 @@ public:
     /// Returns true if there is work that runs the grain's code, and so needs its hooks first.
     bool needs_hooks() const;
 
+    /// Returns false if the message must stay in the mailbox until the grain's row has an owner.
+    bool may_take(Envelope const& message) const;
+
     /// Counts the messages and requests that have been taken from the mailbox. It wraps around.
     std::uint32_t taken_messages() const { return taken_messages_; }
     void count_taken_message() { ++taken_messages_; }
@@ -138,6 +141,7 @@ private:
     Step step_while_held();
     void poll_parts(Moment moment);
     void commit_turn(Moment moment);
+    Step step_while_provisional();
     Decision decide_before_messages();
     Decision decide_for_parts(Moment moment, bool is_committing);
     Decision decide_during_commit(Moment moment);

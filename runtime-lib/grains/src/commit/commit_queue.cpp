@@ -102,6 +102,11 @@ PolledTask<CommitResult> retry_write(GrainContext const& grain, Store& store,
         bool is_permanent =
             !is_transient(result) || grain.runtime().should_inject(bugs::drops_failed_write);
         may_be_stored = may_be_stored || result.status == StoreStatus::unknown;
+        if (write.claim &&
+            (!may_be_stored || grain.runtime().should_inject(bugs::repeats_unknown_claim))) {
+            result.status = StoreStatus::unavailable; // a lookup will wait for the store instead
+            co_return result;
+        }
         // A conflict may be a conflict with an earlier copy of this very write.
         if (result.status == StoreStatus::unknown || (may_be_stored && is_permanent)) {
             Completion<LoadResult> reading(grain.cell());
@@ -321,6 +326,9 @@ void CommitQueue::poll()
     }
     if (result.status == StoreStatus::done) {
         return on_row_written();
+    }
+    if (in_flight_.row && in_flight_.row->claim && result.status != StoreStatus::unknown) {
+        return fail({AskError{AskError::Restarting{}}, {}, in_flight_.row->write_id});
     }
     grain_.storage().outage().report_permanent(grain_.text(), result.failure);
     bool const maybe_committed = result.status == StoreStatus::unknown || in_flight_.continues_turn;

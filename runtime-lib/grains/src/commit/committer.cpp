@@ -15,6 +15,7 @@
 #include "actor/cold_state.hpp"
 #include "actor/failure.hpp"
 #include "codec/encoded_fields.hpp"
+#include "commit/deferred_claim.hpp"
 #include "commit/grain_bugs.hpp"
 #include "commit/grain_session.hpp"
 #include "commit/outgoing_check.hpp"
@@ -134,6 +135,21 @@ void complete_row_write(GrainContext const& grain, GrainState const& state, Stor
     write.revision = state.stores_only_bookkeeping()
                          ? no_fields_revision
                          : std::max(grain.type().revision, state.newer_revision);
+}
+
+// Makes the first write of a provisional incarnation claim the row. That write must hold the turn,
+// because the incarnation would otherwise become an ordinary one in the middle of its message.
+void add_claim(GrainContext const& grain, GrainState const& state, StoreWrite& write)
+{
+    DeferredClaim* const claim = grain.deferred_claim;
+    if (claim == nullptr || claim->stage != DeferredClaim::Stage::pending) [[likely]] {
+        return;
+    }
+    if (state.turns_begun == 0 || grain.now() > claim->deadline) {
+        claim->give_up();
+    }
+    write.claim = claim->row;
+    claim->stage = DeferredClaim::Stage::sent;
 }
 
 // Setting the time costs the store a statement. The purge postpones only a row without obsolete
@@ -422,6 +438,7 @@ StoreWrite Committer::preview_write()
     auto const before = std::pair(state_.row.snapshot_at, state_.row.needs_cleanup);
     schedule_cleanup(grain_, state_, *commit.row);
     std::tie(state_.row.snapshot_at, state_.row.needs_cleanup) = before;
+    add_claim(grain_, state_, *commit.row);
     return *std::move(commit.row);
 }
 
@@ -436,6 +453,9 @@ void Committer::await_write(PolledTask<CommitResult> write)
 void Committer::confirm_write(StoreWrite const& stored, Moment moment)
 {
     JANUS_ASSERT(std::holds_alternative<turn_state::Atomic>(turn_) && !is_committing());
+    if (stored.claim) {
+        grain_.deferred_claim->stage = DeferredClaim::Stage::stored;
+    }
     if (build_commit(moment, Save::all_changes, &stored).row->checksum != stored.checksum) {
         state_.row.contents.require_snapshot();
         state_.require_write();
@@ -521,6 +541,11 @@ void Committer::end_message(Moment moment)
         try_commit(moment, take_due_save(moment));
     }
     reset_turn(moment);
+    // Without an owner, nothing would keep the messages of two turns in order.
+    if (grain_.deferred_claim != nullptr && !grain_.owns_row() && !is_committing() &&
+        effects_.holds_message() && !grain_.runtime().should_inject(bugs::sends_without_claim)) {
+        grain_.deferred_claim->give_up();
+    }
     // A new commit has taken the effects along. Otherwise they follow the earlier commits.
     if (is_committing() && !grain_.runtime().should_inject(bugs::sends_before_commit)) {
         queue_->add(effects_);
@@ -612,6 +637,9 @@ bool Committer::try_commit(Moment moment, Save save)
     if (!commit.row && commit.replicas.empty()) {
         return false;
     }
+    if (commit.row) {
+        add_claim(grain_, state_, *commit.row);
+    }
     if (grain_.runtime().spans != nullptr) {
         begin_commit_span(grain_, commit);
     }
@@ -700,14 +728,20 @@ void Committer::collect()
     case CommitQueue::State::stored: {
         CommitState const former = std::exchange(commit_state_, CommitState::settled);
         state_.row.etag = std::exchange(queue_, nullptr)->etag();
+        if (grain_.deferred_claim != nullptr && !is_atomic()) { // see also `confirm_write`
+            grain_.deferred_claim->stage = DeferredClaim::Stage::stored;
+        }
         if (former == CommitState::awaited_with_tasks) {
             wake(grain_.cell()); // to commit what the tasks have done meanwhile
         }
         return;
     }
     case CommitQueue::State::failed:
-        // A cause with a text is already in the log, so the crash needs no report of its own.
         CommitQueue::Failure const& failure = queue_->failure();
+        if (holds<AskError::Restarting>(failure.error)) {
+            grain_.deferred_claim->give_up();
+        }
+        // A cause with a text is already in the log, so the crash needs no report of its own.
         if (failure.cause.text.empty()) {
             throw EscapedError(failure.error);
         }

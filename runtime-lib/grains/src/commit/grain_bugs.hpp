@@ -34,6 +34,12 @@ inline constexpr PlantedBug read_passes_held_grain{"read_passes_held_grain", Pla
 inline constexpr PlantedBug keeps_aborted_turn{"keeps_aborted_turn", PlantedBug::always};
 inline constexpr PlantedBug merge_drops_guests{"merge_drops_guests", PlantedBug::always};
 
+// -- provisional incarnations
+inline constexpr PlantedBug reads_for_later_message{"reads_for_later_message", PlantedBug::always};
+inline constexpr PlantedBug replies_before_claim{"replies_before_claim", PlantedBug::always};
+inline constexpr PlantedBug sends_without_claim{"sends_without_claim", PlantedBug::always};
+inline constexpr PlantedBug repeats_unknown_claim{"repeats_unknown_claim", PlantedBug::always};
+
 // -- purge
 inline constexpr PlantedBug purges_needed_mark{"purges_needed_mark", PlantedBug::always};
 inline constexpr PlantedBug purges_active_grain{"purges_active_grain", PlantedBug::always};

@@ -6,6 +6,7 @@
 
 #include <janus/detail/message/timer.hpp>
 
+#include "commit/deferred_claim.hpp"
 #include "commit/store_gate.hpp"
 #include "message/dead_letter.hpp"
 #include "message/runtime.hpp"
@@ -42,6 +43,11 @@ bool GrainContext::is_store_away(StoreAccess access) const
 void GrainContext::note_store_success(StoreAccess access) const
 {
     storage_.outage().note_success(access, store_shard());
+}
+
+bool GrainContext::owns_row() const
+{
+    return deferred_claim == nullptr || deferred_claim->stage == DeferredClaim::Stage::stored;
 }
 
 Timestamp wall_time(GrainContext const& grain)

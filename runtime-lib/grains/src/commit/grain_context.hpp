@@ -19,6 +19,7 @@ class StateObserver;
 class StoreGate;
 class StoreGates;
 class StoreOutage;
+struct DeferredClaim;
 enum class StoreAccess : std::uint8_t;
 
 /// GrainStorage is what the grains of a node share to reach the store. Any thread may use it.
@@ -67,6 +68,10 @@ public:
     bool is_store_away(StoreAccess access) const;
     /// Calls `StoreOutage::note_success` for the grain's shard.
     void note_store_success(StoreAccess access) const;
+    /// Returns false while a claim is deferred and not known to be stored.
+    bool owns_row() const;
+
+    DeferredClaim* deferred_claim = nullptr; ///< The route sets it for a provisional incarnation.
 
 protected:
     /// `key` must outlive the context.

@@ -25,12 +25,14 @@ void BatchingStore::locate(StoreKey key, Loaded done)
 
 void BatchingStore::claim(StoreClaim claim, Loaded done)
 {
+    bool const is_deferred = claim.is_deferred && can_defer_claim(claim.key);
     enqueue({.call = Call::claim,
              .write = {.key = std::move(claim.key), .epoch = claim.epoch},
              .from = claim.from,
              .to = claim.to != 0 ? claim.to : owner(),
              .only_if_owner_dead = claim.only_if_owner_dead,
              .from_any = std::move(claim.from_any),
+             .is_deferred = is_deferred,
              .loaded = std::move(done)});
 }
 
@@ -149,7 +151,8 @@ void BatchingStore::fail(Requests requests, StoreFailure const& failure, bool is
 {
     for (Request& request : requests) {
         request.list_result = ListResult{StoreStatus::unavailable, {}, failure};
-        bool const may_own = is_outcome_unknown && request.call == Call::claim;
+        bool const may_own =
+            is_outcome_unknown && request.call == Call::claim && !request.is_deferred;
         request.load_result =
             LoadResult{may_own ? StoreStatus::unknown : StoreStatus::unavailable, {}, 0, failure};
         request.commit_result = CommitResult{

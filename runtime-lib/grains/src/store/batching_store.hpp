@@ -66,10 +66,11 @@ public:
         /// Every call keeps its key here. So that requests stay small, `claim` also keeps its
         /// `epoch` here.
         StoreWrite write;
-        std::uint64_t from = 0; // only `claim` uses this field and the next three
+        std::uint64_t from = 0; // only `claim` uses this field and the next four
         std::uint64_t to = 0;
         bool only_if_owner_dead = false;
         std::shared_ptr<FormerOwners const> from_any = {};
+        bool is_deferred = false;
         RowTime due_from = {}; // only `due` uses this field and the next
         RowTime due_until = {};
         std::uint64_t limit = 0;
@@ -86,7 +87,10 @@ public:
         /// Is set if an engine has made this request from one of the guests of another request.
         std::optional<std::uint64_t> guest_owner = {};
 
-        bool only_reads() const { return call == Call::read || call == Call::locate || listed; }
+        bool only_reads() const
+        {
+            return call == Call::read || call == Call::locate || is_deferred || listed;
+        }
     };
     using Requests = std::span<Request>;
 
@@ -113,6 +117,8 @@ protected:
     /// Passes the request to a BatchQueue. Any thread may call both methods.
     virtual void enqueue(Request&& request) = 0;
     virtual void enqueue_commit(StoreWrite&& write, Committed&& done);
+    /// Returns whether a write can claim this row; see `StoreClaim::is_deferred`.
+    virtual bool can_defer_claim(StoreKey const&) const { return false; }
 
 private:
     std::string const name_;

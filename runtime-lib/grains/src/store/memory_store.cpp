@@ -273,6 +273,9 @@ public:
 
     void claim(StoreClaim claim, Loaded done) override
     {
+        if (claim.is_deferred) {
+            return read(std::move(claim.key), std::move(done));
+        }
         done(locked([&] {
             StoreRow& row = rows_[claim.key];
             table_->index(claim.key, row);
@@ -300,9 +303,9 @@ public:
             CommitResult outcome = check_conditions(row, write);
             bool has_new_candidate = false;
             if (outcome.status == StoreStatus::done) {
-                has_new_candidate = apply(row, write);
+                has_new_candidate = apply(row, write, owner_);
                 for (GuestWrite const& guest : guests_of(write)) {
-                    has_new_candidate |= apply(rows_.at(guest.write.key), guest.write);
+                    has_new_candidate |= apply(rows_.at(guest.write.key), guest.write, guest.owner);
                 }
             } else if (row.etag == 0) { // the lookup may have created the row
                 table_->index(write.key, row);
@@ -443,7 +446,10 @@ private:
     }
     static bool is_as_expected(StoreRow const& row, StoreWrite const& write, std::uint64_t owner)
     {
-        return row.owner == owner && row.etag == write.expect_etag && row.epoch == write.epoch;
+        return row.etag == write.expect_etag &&
+               (write.claim ? row.owner == write.claim->from && row.epoch + 1 == write.epoch &&
+                                  row.write_id == write.claim->write_id && owner == write.claim->to
+                            : row.owner == owner && row.epoch == write.epoch);
     }
     // Returns the result that the write and its guests will have, and changes nothing.
     CommitResult check_conditions(StoreRow const& row, StoreWrite const& write) const
@@ -466,8 +472,10 @@ private:
         });
     }
     // Returns whether the row is a candidate for the purge afterwards.
-    bool apply(StoreRow& row, StoreWrite const& write)
+    bool apply(StoreRow& row, StoreWrite const& write, std::uint64_t owner)
     {
+        row.owner = owner;
+        row.epoch = write.epoch;
         commit_to(row, write);
         bool const is_candidate = leaves_candidate(write);
         if (is_candidate) {

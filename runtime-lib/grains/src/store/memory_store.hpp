@@ -1,23 +1,16 @@
 #pragma once
 // The store that holds its rows in memory, and its rules for claims and commits.
 
-#include <algorithm>
 #include <cstdint>
 #include <map>
 #include <memory>
 
 #include <janus/store.hpp>
 
+#include "store/store_engine.hpp"
 #include "store/view/columns.hpp"
 
 namespace janus::detail {
-
-/// Returns whether a blind claim takes the row, provided that no process counts as alive.
-inline bool is_vacant(StoreRow const& row, FormerOwners const& former)
-{
-    return row.owner == 0 || std::ranges::count(former.gone, row.owner) != 0 ||
-           std::ranges::count(former.if_dead, row.owner) != 0;
-}
 
 /// Applies the write to the row, or returns `conflict` if the etag or the epoch differs.
 inline CommitResult commit_to(StoreRow& row, StoreWrite const& write)

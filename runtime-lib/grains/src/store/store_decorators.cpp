@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "store/store_engine.hpp"
 #include "store/view/view_request.hpp"
 
 namespace janus::detail {
@@ -78,8 +79,10 @@ void FencedStore::locate(StoreKey key, Loaded done)
     }
 }
 
+// A deferred claim is a plain read, which a former primary would serve too.
 void FencedStore::claim(StoreClaim claim, Loaded done)
 {
+    claim.is_deferred = claim.is_deferred && !may_be_former_primary();
     if (!try_refuse(Access::all, done)) {
         store_->claim(claim, recording_owner(claim.key, std::move(done)));
     }
@@ -87,8 +90,10 @@ void FencedStore::claim(StoreClaim claim, Loaded done)
 
 void FencedStore::commit(StoreWrite write, Committed done)
 {
+    auto const claims = [](GuestWrite const& guest) { return guest.write.claim.has_value(); };
+    bool const changes_owner = write.claim || std::ranges::any_of(guests_of(write), claims);
     ++unqueued_commits_;
-    if (access_ == Access::none) {
+    if (access_ < (changes_owner ? Access::all : Access::own_rows)) {
         --unqueued_commits_;
         return done({.failure = {failing_over}});
     }
@@ -261,6 +266,11 @@ public:
 
     void claim(StoreClaim claim, Loaded done) override
     {
+        if (claim.is_deferred) {
+            return store_->claim(std::move(claim), [=, this](LoadResult found) {
+                maybe_delay([=] { done(found); });
+            });
+        }
         maybe_delay([=, this] {
             bool const is_unknown = faults_.should_inject(Faults::Site::outcome_unknown);
             store_->claim(claim, [=](LoadResult found) {

@@ -2,6 +2,7 @@
 // The store engines of this program: how `--store` chooses and opens one, and the conventions that
 // all of them follow. See docs/internals/store-engines.md.
 
+#include <algorithm>
 #include <cstdint>
 #include <filesystem>
 #include <memory>
@@ -135,6 +136,13 @@ std::string table_name_of(std::string_view type);
 inline Duration time_since_boot()
 {
     return nanoseconds(RealClock().boot_nanoseconds());
+}
+
+/// Returns whether a blind claim takes the row, provided that no process counts as alive.
+inline bool is_vacant(StoreRow const& row, FormerOwners const& former)
+{
+    return row.owner == 0 || std::ranges::count(former.gone, row.owner) != 0 ||
+           std::ranges::count(former.if_dead, row.owner) != 0;
 }
 
 /// Returns the writes that form a group with `write`, which are none for a plain write.

@@ -219,8 +219,11 @@ TEST_CASE("batches look their keys up, also in tables that were nearly empty", "
     session.run();
     auto const statements = janus::detail::statements_for(
         janus::detail::Tables::plain().with_partition(janus::detail::table_of_type("t")));
-    for (auto const& [name, parameters] :
-         {std::pair{"read", 3}, {"claim", 6}, {"replace_all", 13}, {"append_all", 13}}) {
+    for (auto const& [name, parameters] : {std::pair{"read", 3},
+                                           {"read_vacant", 4},
+                                           {"claim", 6},
+                                           {"replace_all", 15},
+                                           {"append_all", 15}}) {
         session.prepare(name, statements.at(name).c_str());
         std::string sql = std::string("EXPLAIN (FORMAT YAML) EXECUTE ") + name + "(NULL";
         for (int i = 1; i < parameters; ++i) {

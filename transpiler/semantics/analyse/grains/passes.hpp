@@ -108,7 +108,8 @@ void find_varying_state(Program& program);
 /// Reports W0032 for each `let` of a grain whose value is random or depends on the time.
 void warn_of_varying_constants(Program const& program, diagnostics::Diagnostics& diagnostics);
 
-/// Sets `Arm::keeps_state` and `Arm::may_write` in every grain that is persisted after each turn.
+/// Sets `Arm::keeps_state`, `Arm::may_write` and `Arm::is_repeatable` in every grain that is
+/// persisted after each turn.
 void find_unchanged_state(Program& program);
 
 /// Sets `Actor::in_place` and `Actor::edited`. Call it after a check of the whole program.

@@ -259,6 +259,59 @@ Accesses summary_of_turn(Program const& program, Actor const& grain, Arm const& 
     return with_indirect_calls(program, std::move(turn));
 }
 
+/// Returns whether the code affects nothing but its grain's state and what the turn sends. Reading
+/// a clock or drawing a random number does no harm, because nobody sees the result of the first
+/// run.
+bool is_repeatable(Program const& program, Accesses code)
+{
+    if (code.effects.has({EffectKind::runs_defaults})) {
+        for (Expr* const value : field_defaults_of(program)) {
+            code.add(with_indirect_calls(program, accesses_of(*value)));
+        }
+    }
+    return code.effects.is_within(
+               {EffectKind::clock, EffectKind::random, EffectKind::panics, EffectKind::sends,
+                EffectKind::names_grain, EffectKind::uses_self, EffectKind::changes_grain,
+                EffectKind::erases, EffectKind::dispatches, EffectKind::runs_defaults}) &&
+           std::ranges::none_of(code.places, [](Access const& access) {
+               return access.kind == Access::Kind::write && access.path.global;
+           });
+}
+
+/// Returns whether a repeatable turn may be all that an activation of the grain does. The other
+/// hooks that are allowed here run only for a grain that has pending work or has really crashed.
+bool has_repeatable_activation(Program const& program, Actor const& grain)
+{
+    using enum ast::HookKind;
+    Accesses code;
+    for (Field const& field : grain.state) {
+        for (Expr* const value : initialising_code(field.initial, field.type)) {
+            code.add(accesses_of(*value));
+        }
+    }
+    for (Hook const& hook : grain.hooks) {
+        if (hook.kind == init || hook.kind == on_start || hook.kind == on_activate) {
+            code.add(accesses_of(*hook.body));
+        } else if (hook.kind != on_reminder && hook.kind != on_returned && hook.kind != on_crash &&
+                   hook.kind != on_down && hook.kind != on_authorize) {
+            return false;
+        }
+    }
+    code = with_indirect_calls(program, std::move(code));
+    return !grain.after_timeout && !grain.shares_variables &&
+           !code.effects.has({EffectKind::sends}) && is_repeatable(program, std::move(code));
+}
+
+/// Returns whether the arm sends a message. Unless it writes too, it could not claim its row.
+bool sends_message(Program const& program, Actor const& grain, Arm const& arm)
+{
+    auto const is_send = [](ReachedNode reached) {
+        return reached.node->kind == ExprKind::intrinsic &&
+               as<IntrinsicCall>(*reached.node).intrinsic == Intrinsic::send;
+    };
+    return find_reached({program, Reach::named_calls, &grain}, {arm.body}, is_send).has_value();
+}
+
 void find_migrated_fields(Program const& program, Actor const& grain, Migration& step)
 {
     Accesses const code = with_indirect_calls(program, accesses_of(*step.body));
@@ -286,6 +339,7 @@ void find_unchanged_state(Program& program)
         // A task or a callback may run such a function before or during the turn of any arm.
         bool const has_changing_value =
             writes_state(program.of_function_values, actor, Sessions::counted);
+        bool const may_repeat = has_repeatable_activation(program, actor);
         for (Arm& arm : actor.arms) {
             Accesses const turn = summary_of_turn(program, actor, arm);
             bool const writes_borrowed = writes_borrowed_value(turn);
@@ -302,6 +356,8 @@ void find_unchanged_state(Program& program)
                 arm.keeps_state = false;
                 arm.may_write = true;
             }
+            arm.is_repeatable = may_repeat && is_repeatable(program, turn) &&
+                                (arm.may_write || !sends_message(program, actor, arm));
         }
     }
 }

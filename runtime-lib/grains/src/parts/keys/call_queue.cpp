@@ -16,11 +16,13 @@
 #include "activation/grain_route.hpp"
 #include "activation/incarnation.hpp"
 #include "actor/cold_state.hpp"
+#include "commit/deferred_claim.hpp"
 #include "commit/grain_bugs.hpp"
 #include "message/call_chain.hpp"
 #include "message/observation/simulation_observer.hpp"
 #include "message/runtime.hpp"
 #include "parts/keys/keyed_ask.hpp"
+#include "parts/keys/plain_calls.hpp"
 #include "parts/keys/request_record.hpp"
 #include "turn/turn_runner.hpp"
 #include "values/assertion.hpp"
@@ -41,6 +43,7 @@ struct QueuedCall : CallTerms {
     Attempt attempt = {};
     std::unique_ptr<TurnRepetition> repetition = {};
     std::function<void()> take_back_reply = {};
+    std::optional<TurnOutcome> outcome = {}; // of a provisional turn
 };
 
 // Examines the first call before each commit, and offers a turn once that call is ready to run.
@@ -77,6 +80,9 @@ public:
     // is examined again, because another turn may have come first.
     void before_commit() override
     {
+        if (first_ == Progress::running && calls_.front().outcome && grain_.owns_row()) {
+            reply_to_first(*std::move(calls_.front().outcome));
+        }
         if (first_ == Progress::running) {
             return;
         }
@@ -91,6 +97,9 @@ public:
                                           !follows_repeated_call(*call)) {
                 calls_.splice(later, parked_, call);
             }
+        }
+        if (grain_.is_provisional()) {
+            take_plain_call(grain_);
         }
         take_from_mailbox();
         // The purge wakes the cell of an idle grain whose replies have expired.
@@ -121,14 +130,15 @@ public:
         }
         first_ = Progress::running;
         JANUS_ASSERT(call.key.is_none() || stores_each_turn());
-        return start_turn(grain_,
-                          {.cause = stores_each_turn() ? TurnCause::call : TurnCause::message,
-                           .code = TurnMessage{call.pending->take_message(), call.request},
-                           .record = [this](TurnResult end) { record(std::move(end)); },
-                           .attempt = &call.attempt,
-                           .is_from_client = call.is_exposed,
-                           .stage = [this](TurnOutcome const* outcome) { stage(outcome); },
-                           .repetition = std::move(call.repetition)});
+        return start_turn(
+            grain_,
+            {.cause = stores_each_turn() && call.is_atomic ? TurnCause::call : TurnCause::message,
+             .code = TurnMessage{call.pending->take_message(), call.request},
+             .record = [this](TurnResult end) { record(std::move(end)); },
+             .attempt = &call.attempt,
+             .is_from_client = call.is_exposed,
+             .stage = [this](TurnOutcome const* outcome) { stage(outcome); },
+             .repetition = std::move(call.repetition)});
     }
 
     // Setting the time costs the store a statement, which can only lower it. The purge does not
@@ -153,6 +163,13 @@ public:
     // `Restarting` tells the callers whose handlers have not begun to repeat their calls.
     std::optional<Duration> on_end(IncarnationEnd const& end) override
     {
+        bool const is_provisional = grain_.is_provisional();
+        if (first_ == Progress::running && calls_.front().outcome &&
+            (is_provisional ? holds<ExitReason::idle>(end.reason) : grain_.owns_row())) {
+            reply_to_first(*std::move(calls_.front().outcome));
+        } else if (is_provisional && !calls_.empty() && calls_.front().key.is_some()) {
+            calls_.front().request->maybe_executed = false;
+        }
         calls_.splice(calls_.end(), parked_);
         for (QueuedCall& call : std::exchange(calls_, {})) {
             bool const has_begun = std::exchange(first_, Progress::unexamined) == Progress::running;
@@ -353,8 +370,24 @@ private:
             replies().evict_overflow(wall_now());
             warn_if_half_full();
         }
-        call.pending->reply(std::move(result.outcome));
-        has_just_run_ = call.is_exposed;
+        if (grain_.owns_row() || grain_.runtime().should_inject(bugs::replies_before_claim) ||
+            grain_.runtime().should_inject(bugs::reads_for_later_message)) {
+            return reply_to_first(std::move(result.outcome));
+        }
+        // The reply waits here instead of among the effects, so that the message can still run
+        // again.
+        first_ = Progress::running;
+        call.outcome = std::move(result.outcome);
+        if (call.is_send && !call.is_atomic && call.outcome->refusal() != nullptr) {
+            grain_.deferred_claim->give_up(); // the error of a `send` has other consequences
+        }
+    }
+
+    void reply_to_first(TurnOutcome outcome)
+    {
+        first_ = Progress::unexamined;
+        calls_.front().pending->reply(std::move(outcome));
+        has_just_run_ = calls_.front().is_exposed;
         calls_.pop_front();
     }
 
@@ -533,6 +566,12 @@ public:
     {
         return std::make_unique<PendingKeyedCall>(grain, std::move(keyed_call_in(request)));
     }
+    void before_activation(GrainActivation& grain) const override
+    {
+        if (grain.deferred_claim != nullptr) {
+            ensure(grain);
+        }
+    }
     void read_fields(StateReader& reader, GrainState& state) const override
     {
         Option<StoredReplies> stored;
@@ -550,6 +589,10 @@ public:
     {
         return request.operations == &payload_operations<KeyedCall> ? RequestRole::call
                                                                     : RequestRole::none;
+    }
+    LateClaim late_claim_for(Envelope& request) const override
+    {
+        return keyed_call_in(request).has_lost_node ? LateClaim::refused : LateClaim::allowed;
     }
     std::optional<Timestamp> repeated_since(Envelope& request) const override
     {

@@ -41,6 +41,8 @@ struct CallTerms {
     std::optional<Timestamp> repeated_since;
     bool is_exposed = false;
     PlantedBug ignores_key;
+    bool is_atomic = true; ///< Otherwise no error undoes the turn.
+    bool is_send = false;
 };
 
 /// A call that has left the mailbox. It speaks the protocol of its caller.

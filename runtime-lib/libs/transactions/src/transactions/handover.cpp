@@ -4,6 +4,8 @@
 
 #include <optional>
 
+#include "activation/grain_host.hpp"
+#include "activation/grain_route.hpp"
 #include "commit/commit_queue.hpp"
 #include "commit/store_gate.hpp"
 #include "delivery/grain_ids.hpp"
@@ -29,8 +31,9 @@ TransactionMetrics::TransactionMetrics(MetricFamily::Registry& registry)
 
 HandedWrite to_handed_write(GrainContext const& grain, StoreWrite const& write)
 {
+    WriteClaim const claim = write.claim.value_or(WriteClaim());
     return {.grain = id_of(grain),
-            .owner = grain.storage().store().owner(),
+            .owner = write.claim ? claim.to : grain.storage().store().owner(),
             .epoch = write.epoch,
             .expect_etag = write.expect_etag,
             .write_id = write.write_id,
@@ -43,7 +46,10 @@ HandedWrite to_handed_write(GrainContext const& grain, StoreWrite const& write)
             .appends = write.appends,
             .bytes = Bytes(std::string_view(write.bytes.str())),
             .indexed_columns = Bytes(std::string_view(write.columns.indexed)),
-            .plain_columns = Bytes(std::string_view(write.columns.plain))};
+            .plain_columns = Bytes(std::string_view(write.columns.plain)),
+            .claims = write.claim.has_value(),
+            .former_owner = claim.from,
+            .former_write_id = claim.write_id};
 }
 
 std::shared_ptr<std::vector<GuestWrite>> to_guests(List<HandedWrite> const& writes)
@@ -67,6 +73,9 @@ std::shared_ptr<std::vector<GuestWrite>> to_guests(List<HandedWrite> const& writ
                          .columns = {std::string(one.indexed_columns.view()),
                                      std::string(one.plain_columns.view())},
                          .purge_at = RowTime(one.purge_at)};
+        if (one.claims) {
+            write.claim = {one.former_owner, one.former_write_id, one.owner};
+        }
         guests->push_back({std::move(write), one.owner});
     }
     return guests;
@@ -92,6 +101,35 @@ StoreWrite unchanged_write_of(GrainContext const& grain, StoreRow row, std::uint
             .columns = std::move(row.columns)};
 }
 
+// Changes the owner of the row that `write` would claim, unless that has happened. The write has
+// then been stored or never can be. Yields the row, which the write cannot have left without its
+// `write_id`, because no row is taken from a node that still has its lease.
+PolledTask<LoadResult> settle_claim(GrainContext const& grain, StoreWrite const& write)
+{
+    Store& store = grain.storage().store();
+    StoreRetry retry(grain, StoreAccess::write);
+    for (;;) {
+        Completion<LoadResult> reading(grain.cell());
+        store.locate(write.key, reading.callback());
+        LoadResult found = co_await reading;
+        if (found.status == StoreStatus::done && found.row.owner == write.claim->from &&
+            found.row.epoch + 1 == write.epoch &&
+            !grain.runtime().should_inject(bugs::settles_without_claim)) {
+            Completion<LoadResult> claiming(grain.cell());
+            store.claim({write.key, found.row.owner, found.row.epoch, write.claim->to, true},
+                        claiming.callback());
+            found = co_await claiming;
+        }
+        if (found.status == StoreStatus::done
+                ? grain.host().routes->holds_lease()
+                : found.status == StoreStatus::elsewhere || found.failure.is_row_specific) {
+            co_return found;
+        }
+        retry.back_off(found.failure);
+        co_await until([&] { return retry.is_due(); });
+    }
+}
+
 // Writes the row back unchanged until that succeeds. This raises the etag, so the write that was
 // handed over has either been stored or never can be, and the row's `write_id` says which. Unlike a
 // read, it also waits for a synchronous standby.
@@ -99,6 +137,16 @@ PolledTask<CommitResult> settle_row(GrainContext const& grain, Handover& handove
 {
     grain.runtime().get<TransactionMetrics>().events.increment("settled");
     StoreWrite const& write = handover.write;
+    if (write.claim) {
+        PolledTask<LoadResult> claiming = settle_claim(grain, write);
+        LoadResult found = co_await claiming;
+        if (found.status != StoreStatus::done) {
+            co_return CommitResult{StoreStatus::unknown, 0, std::move(found.failure)};
+        }
+        if (found.row.write_id != write.write_id) {
+            co_return CommitResult{StoreStatus::done, write.expect_etag};
+        }
+    }
     std::uint8_t const kind_unless_stored = handover.verdict.kind;
     Store& store = grain.storage().store();
     StoreRetry retry(grain, StoreAccess::write);
@@ -203,6 +251,9 @@ PolledTask<CommitResult> commit_group(GrainContext const& grain, std::shared_ptr
         grain.note_store_success(StoreAccess::write);
         handover->verdict.kind = TransactionVerdict::done;
         co_return CommitResult{StoreStatus::done, handover->write.expect_etag + 1};
+    }
+    if (result.status == StoreStatus::conflict && handover->write.claim) {
+        co_return CommitResult{StoreStatus::done, handover->write.expect_etag};
     }
     handover->verdict.is_unstorable = is_duplicate || !is_transient(result);
     if (is_duplicate) {

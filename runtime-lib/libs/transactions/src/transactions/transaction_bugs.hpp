@@ -19,6 +19,10 @@ inline constexpr PlantedBug settling_only_reads{"settling_only_reads", PlantedBu
 inline constexpr PlantedBug settling_always_undoes{"settling_always_undoes", PlantedBug::always};
 inline constexpr PlantedBug ends_while_held{"ends_while_held", PlantedBug::always};
 inline constexpr PlantedBug keeps_duplicate_turn{"keeps_duplicate_turn", PlantedBug::always};
+inline constexpr PlantedBug merges_claim{"merges_claim", PlantedBug::always};
+inline constexpr PlantedBug settles_without_claim{"settles_without_claim", PlantedBug::always};
+inline constexpr PlantedBug trusts_provisional_refusal{"trusts_provisional_refusal",
+                                                       PlantedBug::always};
 } // namespace bugs
 
 /// A simulation without faults sets this, to show that no transaction needs a timer to end.

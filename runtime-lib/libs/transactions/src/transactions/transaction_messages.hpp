@@ -49,10 +49,13 @@ struct HandedWrite {
     Bytes bytes = {};
     Bytes indexed_columns = {};
     Bytes plain_columns = {};
+    bool claims = false; ///< The next two fields are those of a WriteClaim.
+    std::uint64_t former_owner = 0;
+    std::uint64_t former_write_id = 0;
 
     JANUS_NUMBERED_FIELDS(grain, owner, epoch, expect_etag, write_id, checksum, stored_at,
                           next_reminder, purge_at, revision, erase, appends, bytes, indexed_columns,
-                          plain_columns)
+                          plain_columns, claims, former_owner, former_write_id)
 };
 
 /// The writes of the grains that are held, and the reply for which the last of them waits.

@@ -14,6 +14,7 @@
 #include "activation/grain_host.hpp"
 #include "activation/incarnation.hpp"
 #include "activation/part_kind.hpp"
+#include "commit/deferred_claim.hpp"
 #include "delivery/grain_ids.hpp"
 #include "delivery/stored_message.hpp"
 #include "message/call_chain.hpp"
@@ -21,11 +22,11 @@
 #include "message/mailbox/receiving.hpp"
 #include "message/observation/request_trace.hpp"
 #include "node/component.hpp"
+#include "parts/keys/plain_calls.hpp"
 #include "seams/backoff.hpp"
 #include "store/hashes.hpp"
 #include "store/view/columns.hpp"
 #include "task/until.hpp"
-#include "transactions/atomic_asks.hpp"
 #include "transactions/handover.hpp"
 #include "transactions/transaction_bugs.hpp"
 #include "transactions/unique_values.hpp"
@@ -143,7 +144,16 @@ public:
                 co_return verdict;
             }
         }
-        if (is_last() && (request_.writes.unique_field.is_empty() || is_workflow)) {
+        // Another node may claim a guest's row first, which must not fail the turns that would
+        // share this commit. A busy grain would be held too long, so that guest claims and repeats.
+        bool const may_conflict =
+            is_last() && grain_.owns_row() && !grain_.runtime().should_inject(bugs::merges_claim) &&
+            std::ranges::any_of(std::as_const(request_.writes.rows), &HandedWrite::claims);
+        if (may_conflict && is_busy()) {
+            co_return {again};
+        }
+        if (is_last() && !may_conflict &&
+            (request_.writes.unique_field.is_empty() || is_workflow)) {
             if (is_late()) {
                 co_return {again, {AskError::Timeout{}}};
             }
@@ -348,7 +358,7 @@ public:
             return;
         }
         if (grain_.phase() == Phase::running && grain_.is_in_use()) {
-            take_atomic_message(grain_); // also passes a request at the front to `accept`
+            take_plain_call(grain_); // also passes a request at the front to `accept`
         }
         waiting_.remove_if([this](Waiting& next) {
             std::optional<TransactionVerdict> verdict = examine(next);
@@ -400,6 +410,11 @@ public:
             PolledTask<TransactionVerdict> running = turn_->run(turn, result.outcome);
             co_await until([&] { return poll_hold(running); });
             verdict_ = final_verdict(running.take(), turn);
+            // The verdict may rest on a state that another node has changed since it was read.
+            if (verdict_.kind != done && !grain_.owns_row() &&
+                !grain_.runtime().should_inject(bugs::trusts_provisional_refusal)) {
+                grain_.deferred_claim->give_up();
+            }
             end_hold(result);
             if (verdict_.kind != done) {
                 span.fail(verdict_.error.name().view());
@@ -443,7 +458,10 @@ public:
             commits && hold_ && grain_.runtime().should_inject(bugs::ends_while_held)) {
             commits->stop_retrying(end.error);
         }
-        if (turn_) { // the transaction is not to blame if the node ends or gives the grain away
+        if (turn_ && grain_.is_provisional()) {
+            turn_->request().writes.reply.send(TransactionVerdict{});
+        } else if (turn_) { // the transaction is not to blame if the node ends or gives the grain
+                            // away
             bool const is_leaving =
                 grain_.host().is_stopping() || holds<ExitReason::migrated>(end.reason);
             turn_->request().writes.reply.fail(is_leaving ? AskError{AskError::NoReply{}}
@@ -710,6 +728,13 @@ public:
     {
         auto const& messages = request_in(request)->messages;
         return messages.is_empty() ? std::string() : text_of_message(messages[0].message);
+    }
+    // An initiator that has kept its write would merge the claim into its commit.
+    LateClaim late_claim_for(Envelope& message) const override
+    {
+        TransactionRequest const& request = *request_in(message);
+        return request.to_initiator || request.has_lost_node ? LateClaim::refused
+                                                             : LateClaim::needs_row;
     }
     std::optional<Timestamp> repeated_since(Envelope& request) const override
     {

@@ -138,6 +138,12 @@ public:
         return shards_ != nullptr ? shards_->shard_count() : 1;
     }
     bool has_one_database() const override { return shards_ == nullptr; }
+    // A worker of Citus knows neither the locks of owners nor whether it is still a primary. The
+    // purge relies on a claim to keep the record of a long key.
+    bool can_defer_claim(StoreKey const& key) const override
+    {
+        return has_one_database() && key.key.size() <= max_plain_key;
+    }
 
     // After a failure, the first grain to be loaded will report the error.
     std::vector<StoredType> types(StoreUser const&) override

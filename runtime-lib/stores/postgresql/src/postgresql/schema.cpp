@@ -391,13 +391,9 @@ void require_whole_store(Pipeline& server, std::string_view name)
     }
 }
 
-// The root of a negative number fails with a code that no other statement of the store causes.
 void queue_restore_guard(Pipeline& server)
 {
-    auto const make_sql = [] {
-        return "SELECT sqrt(-count(*)::float8) FROM janus_format WHERE restore <> 0";
-    };
-    server.queue_cached("guard_restore", make_sql, {});
+    server.queue_cached("guard_restore", [] { return restore_guard_sql; }, {});
 }
 
 bool is_from_restore_guard(PostgresError const& error)

@@ -128,7 +128,11 @@ std::int64_t process_of(std::uint64_t owner);
 /// Throws StoreError or PostgresError if `janusc state restore` or `pg_restore` has not finished.
 /// The store must have the present format.
 void require_whole_store(Pipeline& server, std::string_view name);
-/// Queues a statement that fails its transaction while the store has the mark.
+/// Fails its transaction while the store has the mark. The root of a negative number has an error
+/// code that no other statement of the store causes.
+inline constexpr char const* restore_guard_sql =
+    "SELECT sqrt(-count(*)::float8) FROM janus_format WHERE restore <> 0";
+/// Queues that statement.
 void queue_restore_guard(Pipeline& server);
 /// Returns whether that statement has caused the error.
 bool is_from_restore_guard(PostgresError const& error);

@@ -161,12 +161,13 @@ void prepare_claims(Preparer const& prepare)
 // once.
 void prepare_reads(Preparer const& prepare)
 {
-    prepare("read", R"(
+    constexpr char const* pattern = R"(
         SELECT owner, etag, epoch, write_id, revision, stored_at, checksum,
             substr(whole, generate_series(1, greatest(length(whole), 1), 1048576), 1048576),
             next_reminder, place, indexed_fields::text, plain_fields::text, deleted, length(whole)
+            {0}
         FROM (SELECT owner, etag, epoch, write_id, revision, stored_at, checksum,
-            CASE WHEN owner = reader OR reader = 0 THEN bytes || coalesce((
+            CASE WHEN owner = reader OR {1} THEN bytes || coalesce((
                 SELECT string_agg(c.bytes, '' ORDER BY c.etag) FROM janus_changes c
                 WHERE c.type = g.type AND c.key = g.key /*+AND c.bucket = ?*/), '') END AS whole,
             next_reminder, place, indexed_fields, plain_fields,
@@ -174,7 +175,10 @@ void prepare_reads(Preparer const& prepare)
                  /*+AND d.bucket = ?*/ ORDER BY d.etag DESC LIMIT 1) AS deleted
         FROM unnest($1::text[], $2::bytea[], $3::int8[]) WITH ORDINALITY r(type, key, reader, place)
         LEFT JOIN janus_grains g ON g.type = ANY (ARRAY[r.type]) AND g.key = r.key
-        /*+AND g.bucket = ? WHERE length(r.key) * 0 = 0*/ OFFSET 0) found)");
+        /*+AND g.bucket = ? WHERE length(r.key) * 0 = 0*/ OFFSET 0) found)";
+    prepare("read", fmt::format(pattern, "", "reader = 0"));
+    prepare("read_vacant", fmt::format(pattern, fmt::format(", ({})", restore_guard_sql),
+                                       "owner = ANY ($4::int8[])"));
     prepare("owners", R"(
         SELECT owner FROM unnest($1::text[], $2::bytea[]) r(type, key)
         JOIN janus_grains g ON g.type = ANY (ARRAY[r.type]) AND g.key = r.key
@@ -208,18 +212,29 @@ void prepare_listings(Preparer const& prepare)
                                whole_key_sql()));
 }
 
+// Returns the condition of a write to the row `g`, apart from its key and its etag. `from` is null
+// unless the write claims the row.
+std::string ownership_sql(std::string_view owner, std::string_view epoch, std::string_view from,
+                          std::string_view former_write)
+{
+    return fmt::format(R"(
+        /*-CASE WHEN {2} IS NOT NULL THEN g.owner = {2} AND g.epoch + 1 = {1}
+            AND coalesce(g.write_id, 0) = {3} AND pg_try_advisory_xact_lock_shared({2})
+        ELSE*/ g.owner = {0} AND g.epoch = {1} /*-END*/ /*+AND coalesce({2}, {3}) IS NULL*/)",
+                       owner, epoch, from, former_write);
+}
+
 // The condition on owner, etag and epoch is what keeps a replaced owner from writing. It includes
 // the owner because a failover may lose a claim, after which two processes have the same epoch.
 void prepare_commits(Preparer const& prepare)
 {
     auto const guarded = [](std::string const& columns, std::string const& rest) {
-        return "WITH written AS (UPDATE janus_grains SET etag = etag + 1, write_id = $6,"
+        return "WITH written AS (UPDATE janus_grains g SET etag = etag + 1, write_id = $6,"
+               " /*-owner = $3, epoch = $5,*/"
                " revision = $7, stored_at = $8, checksum = $9, next_reminder = $11,"
                " indexed_fields = $12::text::jsonb, plain_fields = $13::text::jsonb" +
-               columns +
-               " WHERE type = $1 AND key = $2 /*+AND bucket = ?*/ AND owner = $3 AND etag = $4"
-               " AND epoch = $5 RETURNING etag)" +
-               rest;
+               columns + " WHERE type = $1 AND key = $2 /*+AND bucket = ?*/ AND etag = $4 AND" +
+               ownership_sql("$3", "$5", "$14::int8", "$15::int8") + " RETURNING etag)" + rest;
     };
     std::string const drop_changes = R"(,
         dropped AS (DELETE FROM janus_changes WHERE type = $1 AND key = $2 /*+AND bucket = ?*/
@@ -236,23 +251,30 @@ void prepare_commits(Preparer const& prepare)
 // to every server.
 void prepare_grouped_commits(Preparer const& prepare)
 {
+    constexpr char const* writes = R"(
+        (SELECT unnest($1::text[]), unnest($2::bytea[]), unnest($4::int8[]), unnest($5::int8[]),
+                unnest($6::int8[]), unnest($7::int8[]), unnest($8::int8[]), unnest($9::int8[]),
+                unnest($10::bytea[]), unnest($11::int8[]), unnest($12::text[]),
+                unnest($13::text[]), generate_series(1, cardinality($1)) {})
+            AS w(type, key, etag, epoch, write_id, revision, stored_at, checksum, bytes,
+                 next_reminder, indexed, plain, place))";
     constexpr char const* pattern = R"(
         WITH written AS (
             UPDATE janus_grains g SET etag = g.etag + 1, write_id = w.write_id,
+                /*-owner = {2}, epoch = w.epoch,*/
                 revision = w.revision, stored_at = w.stored_at, checksum = w.checksum,
                 next_reminder = w.next_reminder, indexed_fields = w.indexed::jsonb,
                 plain_fields = w.plain::jsonb {0}
-            FROM (SELECT unnest($1::text[]), unnest($2::bytea[]), unnest($4::int8[]),
-                         unnest($5::int8[]), unnest($6::int8[]), unnest($7::int8[]),
-                         unnest($8::int8[]), unnest($9::int8[]), unnest($10::bytea[]),
-                         unnest($11::int8[]), unnest($12::text[]), unnest($13::text[]),
-                         generate_series(1, cardinality($1)) {1})
-                AS w(type, key, etag, epoch, write_id, revision, stored_at, checksum, bytes,
-                     next_reminder, indexed, plain, place)
+            FROM {1}
             WHERE g.type = ANY (ARRAY[w.type]) AND g.key = w.key /*+AND g.bucket = ?*/
-                AND g.owner = {2} AND g.etag = w.etag AND g.epoch = w.epoch
-                /*+AND length(w.key) * 0 = 0*/
+                AND g.etag = w.etag AND {4} /*+AND length(w.key) * 0 = 0*/
             RETURNING g.type, g.key, {3}))";
+    auto const update = [&](char const* columns, char const* owners, char const* owner,
+                            char const* result) {
+        return fmt::format(
+            pattern, columns, fmt::format(writes, owners), owner, result,
+            ownership_sql(owner, "w.epoch", "($14::int8[])[w.place]", "($15::int8[])[w.place]"));
+    };
     std::string const drop = R"(,
         dropped AS (DELETE FROM janus_changes c USING written w
                     WHERE c.type = ANY (ARRAY[w.type]) AND c.key = w.key /*+AND c.bucket = ?*/))";
@@ -260,13 +282,21 @@ void prepare_grouped_commits(Preparer const& prepare)
         INSERT INTO janus_changes (type, key, etag, bytes/*+, bucket*/)
         SELECT type, key, etag, bytes/*+, ?*/ FROM written RETURNING type, key)";
     auto const replace = [&](char const* owners, char const* owner) {
-        return fmt::format(pattern, ", bytes = w.bytes", owners, owner, "w.place") + drop;
+        return update(", bytes = w.bytes", owners, owner, "w.place") + drop;
     };
     auto const append = [&](char const* owners, char const* owner) {
-        return fmt::format(pattern, "", owners, owner, "g.etag, w.bytes");
+        return update("", owners, owner, "g.etag, w.bytes");
     };
     prepare("replace_all", replace("", "$3") + " SELECT place FROM written");
     prepare("append_all", append("", "$3") + insert);
+    prepare("insert_all", fmt::format(R"(
+        INSERT INTO janus_grains (type, key, owner, etag, write_id, revision, stored_at, checksum,
+                                  bytes, next_reminder, indexed_fields, plain_fields)
+        SELECT type, key, $3::int8, 1, write_id, revision, stored_at, checksum, bytes,
+               next_reminder, indexed::jsonb, plain::jsonb
+        FROM {} WHERE ($14::int8[])[place] = 0 AND ($15::int8[])[place] = 0
+        ON CONFLICT DO NOTHING RETURNING type, key)",
+                                      fmt::format(writes, "")));
 
     // Plain SQL cannot raise an error, but the logarithm of zero does, with a code of its own.
     constexpr char const* require_all =

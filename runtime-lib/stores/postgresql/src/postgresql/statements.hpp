@@ -60,16 +60,19 @@ std::string stored_key_sql(std::string_view whole);
 // arrays.
 //
 //   read              type[], key[], reader[]
+//   read_vacant       type[], key[], reader[], former owner[]
 //   adopt             type[], key[], owner, dead owner[]
 //   claim_new         type[], key[], owner[]
 //   claim             type[], key[], new owner[], former owner[], epoch[], only if dead[]
 //   claim_vacant      type[], key[], new owner[], gone owner[], owner to replace if dead[]
 //   owners            type[], key[]
 //   release           type, key, owner
-//   replace, append,  type, key, owner, etag, epoch, write id, revision, stored at, checksum,
-//   restore           bytes, next reminder, indexed fields, plain fields
-//   replace_all,      as `replace`, with arrays for everything except the owner
-//   append_all
+//   replace, append   type, key, owner, etag, epoch, write id, revision, stored at, checksum,
+//                     bytes, next reminder, indexed fields, plain fields, and the owner and write
+//                     id of a WriteClaim or null
+//   replace_all,      as `replace`, with arrays for everything except the owner; the last two may
+//   append_all,       be empty
+//   insert_all
 //   replace_groups,   as `replace`, with arrays for everything
 //   append_groups
 //   list              type, key, limit
@@ -77,15 +80,16 @@ std::string stored_key_sql(std::string_view whole);
 //
 // `read` returns owner, etag, epoch, write id, revision, stored at, checksum, bytes, next reminder,
 // the position in the arrays, and the indexed and plain fields. It returns the bytes only if the
-// reader is the owner or 0.
+// reader is the owner or 0. `read_vacant` returns those of the former owners too, and fails during
+// a restore.
 // `adopt` claims the rows that have no living owner. With buckets, it creates no rows and must be
 // told which owners are dead, and `claim` fails wherever "only if dead" is set.
 // With buckets, `claim_vacant` takes every owner in its last array for dead.
-// `claim_new`, `claim` and `append_all` return the type and key of each row that they have written.
-// `replace`, `append` and `restore` return one row if they have written, and `replace_all` returns
-// the positions that it has written. Positions count from 1.
-// `replace_groups` and `append_groups` fail their transaction unless they have written every row.
-// `list` and `due` return whole keys, and all other statements use stored keys (see `StoredKeys`).
+// `claim_new`, `claim`, `append_all` and `insert_all` return the type and key of each row that they
+// have written. `replace` and `append` return one row if they have written, and `replace_all`
+// returns the positions that it has written. Positions count from 1. `replace_groups` and
+// `append_groups` fail their transaction unless they have written every row. `list` and `due`
+// return whole keys, and all other statements use stored keys (see `StoredKeys`).
 std::map<std::string, std::string> statements_for(Tables const& tables);
 
 /// Returns whether `replace_groups` or `append_groups` has failed because of a row's condition.

@@ -114,6 +114,9 @@ struct GrainType {
     std::span<std::string_view const> atomic_messages = {};
     /// Is `is_atomic_message` if there are any, so that only such a program links their code.
     bool (*is_atomic)(GrainType const& type, Envelope& message) = nullptr;
+    /// The messages whose turns, and the activation before them, may be discarded and run again.
+    /// They never wait or save, and affect nothing but the state and what the turn sends.
+    std::span<std::string_view const> repeatable_messages = {};
 };
 
 /// Returns whether the type's `atomic_messages` include this one.

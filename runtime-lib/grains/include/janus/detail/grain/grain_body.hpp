@@ -335,7 +335,8 @@ inline constexpr GrainType grain_type_of{grain_name_of<T>(),
                                          is_durable<T>(),
                                          atomic_messages_of<T>(),
                                          atomic_messages_of<T>().empty() ? nullptr
-                                                                         : &is_atomic_message};
+                                                                         : &is_atomic_message,
+                                         repeatable_messages_of<T>()};
 
 // Registers a grain type before `main` runs. If any registered type is durable, the program opens
 // the store at startup.

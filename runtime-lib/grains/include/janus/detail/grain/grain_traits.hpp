@@ -144,6 +144,15 @@ template <class T> constexpr std::span<std::string_view const> writing_messages_
     }
 }
 
+template <class T> constexpr std::span<std::string_view const> repeatable_messages_of()
+{
+    if constexpr (requires { actor_traits<T>::repeatable_messages; }) {
+        return detail::span_of(actor_traits<T>::repeatable_messages);
+    } else {
+        return {};
+    }
+}
+
 template <class T> constexpr std::span<std::string_view const> atomic_messages_of()
 {
     if constexpr (requires { actor_traits<T>::atomic; }) {

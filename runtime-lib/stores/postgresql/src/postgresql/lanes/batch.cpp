@@ -91,6 +91,28 @@ CommitResult result_of(StoreWrite const& write, bool is_written)
             write.expect_etag + (is_written ? 1 : 0)};
 }
 
+// Divides writes among statements.
+std::vector<std::vector<BatchingStore::Request*>> split_by_size(
+    std::vector<BatchingStore::Request*> const& writes)
+{
+    std::vector<std::vector<BatchingStore::Request*>> parts;
+    std::size_t size = max_statement_bytes;
+    for (BatchingStore::Request* const one : writes) {
+        if (size >= max_statement_bytes) {
+            parts.emplace_back();
+            size = 0;
+        }
+        parts.back().push_back(one);
+        size += one->write.bytes.size();
+    }
+    return parts;
+}
+
+Pipeline::Value of_claim(StoreWrite const& write, std::uint64_t WriteClaim::* field)
+{
+    return write.claim ? Pipeline::Value((*write.claim).*field) : nullptr;
+}
+
 } // namespace
 
 void Batch::expect_locks()
@@ -169,19 +191,24 @@ void Batch::queue_each_type()
 void Batch::queue_gathered()
 {
     Group new_rows, claims, loads, reads, snapshots, changes, edits, scheduling;
+    Group deferred_claims, inserts;
     Group joint_snapshots, joint_changes; // of writes that have guests or are guests
     std::map<FormerOwners const*, Group> blind_claims;
     for (auto const& [key, request] : std::exchange(gathered_, {})) {
         StoreWrite const& write = request->write;
         if (request->loaded) {
             request->load_result = {StoreStatus::done, {}};
-            reads.push_back(request);
+            (request->is_deferred ? deferred_claims : reads).push_back(request);
         }
         if (write.purge_at.is_set()) {
             scheduling.push_back(request);
         }
         if (request->call == Call::edit) {
             edits.push_back(request);
+        } else if (request->is_deferred) {
+            continue;
+        } else if (write.claim && write.claim->from == 0) {
+            inserts.push_back(request);
         } else if (request->from_any) {
             new_rows.push_back(request);
             blind_claims[request->from_any.get()].push_back(request);
@@ -208,6 +235,8 @@ void Batch::queue_gathered()
     }
     queue_loads(loads);
     queue_reads(reads);
+    queue_reads(deferred_claims);
+    queue_inserts(inserts);
     queue_commits(snapshots);
     queue_commits(changes);
     queue_all_or_none(joint_snapshots);
@@ -313,7 +342,7 @@ void Batch::queue_reads(Group const& reads)
     for (Request const* const one : reads) {
         readers.add(one->call == Call::read ? 0 : owner_);
     }
-    queue("read", {rows.types, rows.keys, readers}, [this, reads](Rows const& found) {
+    auto const take = [this, reads](Rows const& found) {
         note_deleted(Timestamp::from_microseconds(
             static_cast<std::int64_t>(found.number(ReadColumn::deleted))));
         for (int row = 0; row < found.count();) {
@@ -321,7 +350,35 @@ void Batch::queue_reads(Group const& reads)
             one.load_result.row = take_row(found, row);
             one.load_result.row.checksum = written_checksum(one.write.key, one.load_result.row);
         }
-    });
+    };
+    if (!reads[0]->is_deferred) {
+        return queue("read", {rows.types, rows.keys, readers}, take);
+    }
+    Array former;
+    FormerOwners const* last = nullptr;
+    for (Request const* const one : reads) {
+        if (std::exchange(last, one->from_any.get()) != one->from_any.get()) {
+            for (auto const* const owners : {&last->gone, &last->if_dead}) {
+                std::ranges::for_each(*owners, [&](std::uint64_t owner) { former.add(owner); });
+            }
+        }
+    }
+    queue("read_vacant", {rows.types, rows.keys, readers, former}, take);
+}
+
+void Batch::queue_inserts(Group const& inserts)
+{
+    for (Group const& part : split_by_size(inserts)) {
+        for (Request* const one : part) {
+            one->commit_result = result_of(one->write, /*is_written=*/false);
+        }
+        queue_writes("insert_all", part, owner_, [this, part](Rows const& made) {
+            for (int row = 0; row < made.count(); ++row) {
+                Request& one = request_for(part, made, row);
+                one.commit_result = result_of(one.write, /*is_written=*/true);
+            }
+        });
+    }
 }
 
 void Batch::queue_commits(Group const& commits)
@@ -347,13 +404,10 @@ void Batch::queue_commits(Group const& commits)
 
 void Batch::queue_all_or_none(Group const& commits)
 {
-    for (auto next = commits.begin(); next != commits.end();) {
-        Group part;
+    for (Group const& part : split_by_size(commits)) {
         Array owners;
-        for (std::size_t size = 0; next != commits.end() && size < max_statement_bytes; ++next) {
-            part.push_back(*next);
-            owners.add((*next)->guest_owner.value_or(owner_));
-            size += (*next)->write.bytes.size();
+        for (Request const* const one : part) {
+            owners.add(one->guest_owner.value_or(owner_));
         }
         queue_writes(part[0]->write.appends ? "append_groups" : "replace_groups", part, owners,
                      [part](Rows const&) {
@@ -369,7 +423,9 @@ void Batch::queue_writes(char const* statement, Group const& commits, Pipeline::
 {
     KeyArrays const rows(keys_, commits);
     Array etags, epochs, ids, revisions, times, checksums, bytes(Array::bytea), reminders;
-    Array indexed(Array::text), plain(Array::text);
+    Array indexed(Array::text), plain(Array::text), former_owners, former_ids;
+    bool const has_claims =
+        std::ranges::any_of(commits, [](Request const* one) { return bool(one->write.claim); });
     for (Request* const one : commits) {
         StoreWrite const& write = one->write;
         etags.add(write.expect_etag);
@@ -382,10 +438,14 @@ void Batch::queue_writes(char const* statement, Group const& commits, Pipeline::
         reminders.add(static_cast<std::uint64_t>(write.next_reminder.millis()));
         indexed.add(json_or_null(columns_after(write).indexed));
         plain.add(json_or_null(columns_after(write).plain));
+        if (has_claims) {
+            former_owners.add(of_claim(write, &WriteClaim::from));
+            former_ids.add(of_claim(write, &WriteClaim::write_id));
+        }
     }
     queue(statement,
           {rows.types, rows.keys, owners, etags, epochs, ids, revisions, times, checksums, bytes,
-           reminders, indexed, plain},
+           reminders, indexed, plain, former_owners, former_ids},
           std::move(take));
 }
 
@@ -400,8 +460,8 @@ void Batch::queue_alone(Request& request)
               {type, key, owner_, write.expect_etag, write.epoch, write.write_id, write.revision,
                static_cast<std::uint64_t>(write.stored_at.millis()), stored_checksum(write),
                write.erase ? Pipeline::Value(nullptr) : write.bytes.str(), reminder,
-               json_or_null(columns_after(write).indexed),
-               json_or_null(columns_after(write).plain)},
+               json_or_null(columns_after(write).indexed), json_or_null(columns_after(write).plain),
+               of_claim(write, &WriteClaim::from), of_claim(write, &WriteClaim::write_id)},
               [&request](Rows const& written) {
                   request.commit_result = result_of(request.write, written.count() == 1);
               });

@@ -66,6 +66,8 @@ private:
     void queue_loads(Group const& loads);
     void queue_reads(Group const& reads);
     void queue_commits(Group const& commits);
+    // Queues the writes that create their rows.
+    void queue_inserts(Group const& inserts);
     // Queues writes that have guests or are guests. If one has a conflict, the transaction fails.
     void queue_all_or_none(Group const& commits);
     // Queues a statement that takes arrays of writes.

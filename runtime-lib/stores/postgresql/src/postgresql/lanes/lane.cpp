@@ -472,7 +472,16 @@ Lane::Requests Lane::admit(Requests requests)
             /*is_outcome_unknown=*/false);
         return {};
     }
-    return requests;
+    // A row must not be claimed for a new owner number, which may have yet to join its cluster.
+    auto const is_current = [this](Request const& one) {
+        return !one.write.claim || one.write.claim->to == owner_;
+    };
+    if (std::ranges::all_of(requests, is_current)) {
+        return requests;
+    }
+    Requests const outdated = std::ranges::stable_partition(requests, is_current);
+    BatchingStore::fail(outdated, session_failure(), /*is_outcome_unknown=*/false);
+    return requests.first(requests.size() - outdated.size());
 }
 
 void Lane::execute(Requests requests, Locks locks)
@@ -544,7 +553,9 @@ Batch Lane::begin_batch(Requests requests, StoredKeys const& keys, Locks locks, 
     if (locks == Locks::expected) {
         batch.expect_locks();
     }
-    auto const takes_grain = [this](Request const& one) { return context_.store.takes_grain(one); };
+    auto const takes_grain = [this](Request const& one) {
+        return context_.store.takes_grain(one) && !one.is_deferred; // its read has the guard
+    };
     if (context_.watch_log != nullptr && std::ranges::any_of(requests, takes_grain)) {
         queue_restore_guard(session_.server());
         batch.skip_result();

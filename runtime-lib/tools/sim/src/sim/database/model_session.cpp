@@ -339,6 +339,10 @@ void ModelSession::read(StoreKey key, Loaded done)
 
 void ModelSession::claim(StoreClaim claim, Loaded done)
 {
+    if (claim.is_deferred && has_one_database()) {
+        return read(std::move(claim.key), std::move(done));
+    }
+    claim.is_deferred = false;
     Target target = write_to(claim.key);
     if (claim.from_any) {
         target.would_write = [this, claim] {
@@ -399,6 +403,11 @@ void ModelSession::commit(StoreWrite write, Committed done)
                 result.failure = {"another process has written a grain that is active here.", true};
             }
             auto const on_row = [&](StoreWrite const& one) {
+                if (result.status == StoreStatus::done && one.claim) {
+                    NodeId const to = present_row(one.key).owner;
+                    model_.check_.on_claim(model_.server_of(node_),
+                                           {one.key, one.claim->from, one.epoch - 1, to}, to);
+                }
                 if (result.status == StoreStatus::done) {
                     model_.written(model_.server_of(node_), one, owner_);
                 }

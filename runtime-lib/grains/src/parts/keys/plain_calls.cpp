@@ -1,6 +1,6 @@
 // The call keeps the original envelope, and gives the handler a decoded copy for each run.
 
-#include "transactions/atomic_asks.hpp"
+#include "parts/keys/plain_calls.hpp"
 
 #include <fmt/format.h>
 
@@ -29,10 +29,11 @@ SharedRequest request_of(GrainContext const& grain, Envelope const& message)
     return request;
 }
 
-class PendingAtomicCall final : public PendingCall {
+class PendingPlainCall final : public PendingCall {
 public:
-    PendingAtomicCall(GrainContext const& grain, Envelope* original)
-        : grain_(grain), original_(original), request_(request_of(grain, *original)),
+    PendingPlainCall(GrainContext const& grain, Envelope* original, bool is_atomic)
+        : grain_(grain), is_atomic_(is_atomic), original_(original),
+          request_(request_of(grain, *original)),
           reply_(is_ask(*original) ? request_.get() : nullptr)
     {
         ReplyFieldFinder found;
@@ -62,7 +63,9 @@ public:
                 .key = none,
                 .retention = {},
                 .repeated_since = {},
-                .ignores_key = {}};
+                .ignores_key = {},
+                .is_atomic = is_atomic_,
+                .is_send = !is_ask(*original_)};
     }
     Envelope* load() override
     {
@@ -81,6 +84,9 @@ public:
         if (AskError const* const error = outcome.refusal()) {
             report(*error);
         } else if (reply_ == nullptr) {
+            if (grain_.deferred_claim != nullptr || !is_atomic_) {
+                return; // no commit is left to wait for
+            }
             std::string const text = fmt::format("{} to {}, whose commit has failed",
                                                  text_of_message(message_), grain_.text());
             current().effects->hold_reply(
@@ -96,7 +102,11 @@ public:
             report(*unreadable);
         }
     }
-    void refuse(CallRefusal) override { report(AskError{AskError::TransactionNotSupported{}}); }
+    void refuse(CallRefusal) override
+    {
+        fail(is_atomic_ ? AskError{AskError::TransactionNotSupported{}}
+                        : AskError{AskError::Restarting{}});
+    }
 
     // `Restarting` means that the incarnation has ended before a run. The sender does not repeat
     // its message, which therefore returns to the mailbox.
@@ -132,6 +142,7 @@ private:
     }
 
     GrainContext const& grain_;
+    bool const is_atomic_;
     OwnedEnvelope original_;
     SharedRequest const request_;
     ReplySlot* reply_; // null for a `send` without a `Reply`, whose error makes a dead letter
@@ -144,11 +155,17 @@ private:
 
 // Like a call with a key, the message waits in the mailbox until it is next, so that admission
 // control sees it.
-void take_atomic_message(GrainActivation& grain)
+void take_plain_call(GrainActivation& grain)
 {
     Cell& cell = grain.cell();
+    GrainType const& type = grain.type();
     refuse_late_writes(grain, grain.has_unstored_turns());
-    if (!has_message(cell) || !is_atomic_message(grain.type(), *cell.queue) ||
+    if (!has_message(cell) || cell.queue->operations->is_for_runtime) {
+        return;
+    }
+    bool const is_atomic = type.is_atomic != nullptr && type.is_atomic(type, *cell.queue);
+    if (!(is_atomic || grain.is_provisional()) ||
+        !grain.incarnation().scheduler().may_take(*cell.queue) ||
         cell.cold_state->full_target.cell != nullptr || grain.parts.need(PartNeed::to_reply)) {
         return;
     }
@@ -156,7 +173,7 @@ void take_atomic_message(GrainActivation& grain)
     count_out(cell, *message);
     end_probe_if_any(cell, *message);
     grain.incarnation().scheduler().count_taken_message();
-    add_call(grain, std::make_unique<PendingAtomicCall>(grain, message));
+    add_call(grain, std::make_unique<PendingPlainCall>(grain, message, is_atomic));
 }
 
 } // namespace janus::detail

@@ -1,0 +1,42 @@
+#pragma once
+// In a cluster, a grain without a host can handle one message *provisionally*: it has only read its
+// row, and its first write also claims that row. See docs/internals/late-claims.md.
+
+#include <cstdint>
+
+#include <janus/error.hpp>
+#include <janus/store.hpp>
+
+#include "message/call_chain.hpp"
+
+namespace janus::detail {
+
+/// What a provisional incarnation shares with its route. Only the grain's turns use it.
+struct DeferredClaim {
+    enum class Stage : std::uint8_t {
+        pending, ///< Nothing is or ever will be stored, so the message may run again elsewhere.
+        sent,    ///< A write has left for the store or for another grain.
+        stored   ///< This node owns the row.
+    };
+
+    /// Returns whether this is the message that was waiting before the row was read. A later one
+    /// might have to see a write that another node has made since.
+    bool is_for(Envelope const& next) const { return &next == message && next.slot == slot; }
+
+    /// Ends the incarnation without a trace. Its message returns to the mailbox, and runs again
+    /// once the row has an owner. No write of the incarnation may be able to succeed.
+    [[noreturn]] void give_up()
+    {
+        stage = Stage::pending;
+        throw EscapedError(AskError{AskError::Restarting{}});
+    }
+
+    Envelope const* message = nullptr; // is only compared, because it may have been freed
+    std::uintptr_t slot = 0;
+    SharedRequest request = {}; // keeps another request from getting the same slot
+    Duration deadline = {};     ///< The `GrainContext::now` by which the write must leave.
+    WriteClaim row = {};
+    Stage stage = Stage::pending;
+};
+
+} // namespace janus::detail
