@@ -14,8 +14,7 @@ namespace {
 // A region takes small pieces until it has `small_total` bytes, and then pieces of huge pages.
 constexpr std::size_t small_piece = std::size_t{64} << 10;
 constexpr std::size_t small_total = std::size_t{1} << 20;
-constexpr std::size_t huge_page = std::size_t{2} << 20;
-constexpr std::size_t large_piece = 2 * huge_page;
+constexpr std::size_t large_piece = 2 * platform::huge_page;
 
 constexpr std::size_t min_prefaulted = std::size_t{1} << 20;
 
@@ -36,7 +35,7 @@ void MemoryRegion::fetch(std::size_t size)
     pieces_.reserve(pieces_.size() + 1);
     bool const small = fetched_ < small_total;
     std::size_t const length = std::max(size, small ? small_piece : large_piece);
-    std::align_val_t const alignment{small ? 64 : huge_page};
+    std::align_val_t const alignment{small ? 64 : platform::huge_page};
     void* const piece = ::operator new(length, alignment);
     pieces_.push_back(piece);
     if (!small) {

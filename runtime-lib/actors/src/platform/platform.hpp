@@ -57,6 +57,8 @@ extern clockid_t const coarse_clock;
 
 // -- memory. The first three functions are advice, which the system may ignore.
 
+/// The bytes of a huge page.
+inline constexpr std::size_t huge_page = std::size_t{2} << 20;
 /// Asks for huge pages behind a range that is aligned to them.
 void prefer_huge_pages(void* first, std::size_t size) noexcept;
 /// Makes the pages of a range present and writable, without a fault for each of them.

@@ -95,7 +95,6 @@ void prefer_huge_pages(void* first, std::size_t size) noexcept
 // The advice against that covers whole huge pages, because each range becomes a mapping.
 void discard_pages(void* first, std::size_t size) noexcept
 {
-    constexpr std::uintptr_t huge_page = std::uintptr_t{2} << 20;
     auto const address = reinterpret_cast<std::uintptr_t>(first);
     std::uintptr_t const begin = address / huge_page * huge_page;
     std::uintptr_t const end = (address + size + huge_page - 1) / huge_page * huge_page;
