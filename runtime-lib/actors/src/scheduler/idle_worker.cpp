@@ -80,8 +80,9 @@ Runnable* Scheduler::find_work(Worker& worker)
     if (active_.fetch_sub(1, std::memory_order_seq_cst) == 1) {
         bool const was_quiet = turn_watch_->rests().begin_rest(nanoseconds(elapsed_nanoseconds()));
         went_idle();
-        spin(worker);
-        if (was_quiet && worker.is_empty()) {
+        if (!was_quiet) {
+            spin(worker);
+        } else if (worker.is_empty()) {
             turn_watch_thread_->cancel_wake([this] { return !has_work(); });
         }
     }
@@ -95,28 +96,27 @@ Runnable* Scheduler::find_work(Worker& worker)
         watched_.store(false, std::memory_order_seq_cst);
     }
     bool const was_idle = active_.fetch_add(1, std::memory_order_seq_cst) == 0;
-    begin_busy_period(worker, was_idle, had_long_turns);
-    if (found != nullptr) {
-        worker.running.store(found, std::memory_order_seq_cst);
-        turn_watch_thread_->wake();
-    }
-    return found;
-}
-
-// No thread may be waiting for the sockets now. That delays input only briefly while turns are
-// short, so another worker is woken at once only if they are long. A quiet node wakes none, not
-// even to watch this worker's queue. In both cases TurnWatch wakes one after a millisecond.
-void Scheduler::begin_busy_period(Worker& worker, bool was_idle, bool had_long_turns) noexcept
-{
-    std::int64_t const now = elapsed_nanoseconds();
-    bool const is_quiet = was_idle && turn_watch_->rests().end_rest(nanoseconds(now));
+    Duration const now = nanoseconds(elapsed_nanoseconds());
+    bool const is_quiet = was_idle && turn_watch_->rests().end_rest(now);
     worker.called_watcher = is_quiet;
-    worker.busy_since_ns.store(now, std::memory_order_relaxed);
+    worker.busy_since_ns.store(now.nanoseconds(), std::memory_order_relaxed);
     worker.picks_when_idle.store(worker.picks.load(std::memory_order_relaxed),
                                  std::memory_order_relaxed);
+    // No thread may be waiting for the sockets now. That delays input only briefly while turns are
+    // short, so another worker is woken at once only if they are long. A quiet node wakes none, not
+    // even to watch this worker's queue. In both cases TurnWatch wakes one if the burst lasts.
     if (had_long_turns && !is_quiet) {
         call_watcher();
     }
+    if (found != nullptr) {
+        worker.running.store(found, std::memory_order_seq_cst);
+        if (is_quiet && !turn_watch_->rests().has_had_long_burst(now)) {
+            turn_watch_thread_->wake_lazily(now, TurnWatch::max_quiet_wait);
+        } else {
+            turn_watch_thread_->wake();
+        }
+    }
+    return found;
 }
 
 // The last active worker spins briefly if pending work on another thread may be about to finish, or
@@ -159,6 +159,10 @@ bool Scheduler::poll_input() noexcept
 
 void Scheduler::poll_if_due() noexcept
 {
+    if (turn_watch_thread_->is_asleep() &&
+        turn_watch_->rests().burst_age(nanoseconds(elapsed_nanoseconds())) >= Rests::max_burst) {
+        turn_watch_thread_->wake();
+    }
     Poller const* const poller = open_poller_.load();
     if (poller != nullptr && !poller->is_claimed() &&
         nanoseconds(elapsed_nanoseconds() - polled_at_ns_.load(std::memory_order_relaxed)) >=

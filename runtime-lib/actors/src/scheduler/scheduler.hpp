@@ -89,7 +89,7 @@ public:
     std::shared_ptr<Poller> poller();
     bool has_poller() const noexcept { return open_poller_.load() != nullptr; }
     // Reads the sockets between two turns of a busy worker, unless an idle worker is waiting for
-    // them or they were read a moment ago.
+    // them or they were read a moment ago. It also wakes TurnWatch if a burst has become long.
     void poll_if_due() noexcept;
 
     // -- threads
@@ -180,7 +180,6 @@ private:
     void end_worker(Worker& worker) noexcept;
     Runnable* find_work(Worker& worker);
     bool spares_processor() const noexcept;
-    void begin_busy_period(Worker& worker, bool was_idle, bool had_long_turns) noexcept;
     void spin(Worker& worker) noexcept;
     bool poll_input() noexcept;
     void sleep(std::uint32_t epoch, std::optional<Duration> timeout);

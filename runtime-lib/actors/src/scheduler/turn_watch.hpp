@@ -23,13 +23,29 @@ public:
     static constexpr Duration min_rest = microseconds(300);
     /// Other workers begin to steal from a burst of this length.
     static constexpr Duration max_burst = milliseconds(1);
+    /// One request often causes several bursts in quick succession, so longer rests make up for
+    /// the shorter ones that follow them, by at most this much.
+    static constexpr Duration max_credit = min_rest * 10;
+    /// A burst of this length delays other work noticeably, and suggests that more will follow.
+    static constexpr Duration long_burst = milliseconds(3);
+    /// A long burst is remembered for this multiple of its length, so that unexpected long bursts
+    /// delay other work for at most 2 % of the time. No burst delays it for more than 20 ms.
+    static constexpr std::int64_t long_burst_memory = 50;
+    static constexpr Duration max_memory = seconds(1);
 
     /// Call it when the first worker becomes busy. Returns whether the node is quiet.
     bool end_rest(Duration now) noexcept
     {
         Duration const idle_since = idle_since_.load(std::memory_order_relaxed);
         Duration const burst = idle_since - busy_since_.load(std::memory_order_relaxed);
-        bool const is_quiet = burst < max_burst && now - idle_since >= std::max(min_rest, burst);
+        Duration const credit =
+            credit_.load(std::memory_order_relaxed) + now - idle_since - std::max(min_rest, burst);
+        bool const is_quiet = burst < max_burst && credit >= Duration();
+        credit_.store(std::clamp(credit, Duration(), max_credit), std::memory_order_relaxed);
+        if (burst >= long_burst) {
+            Duration const memory = std::min(burst * long_burst_memory, max_memory);
+            remembered_until_.store(std::max(remembered_until_.load(), idle_since + memory));
+        }
         busy_since_.store(now, std::memory_order_relaxed);
         is_quiet_.store(is_quiet, std::memory_order_relaxed);
         return is_quiet;
@@ -46,8 +62,20 @@ public:
         return !is_quiet_.load(std::memory_order_relaxed) &&
                now - idle_since_.load(std::memory_order_relaxed) < min_rest;
     }
+    /// Returns whether a long burst is still remembered.
+    bool has_had_long_burst(Duration now) const noexcept
+    {
+        return now < remembered_until_.load(std::memory_order_relaxed);
+    }
+    /// Returns the time since the last rest has ended.
+    Duration burst_age(Duration now) const noexcept
+    {
+        return now - busy_since_.load(std::memory_order_relaxed);
+    }
 
 private:
+    std::atomic<Duration> credit_{Duration()};
+    std::atomic<Duration> remembered_until_{Duration()};
     std::atomic<Duration> idle_since_{Duration()};
     std::atomic<Duration> busy_since_{Duration()};
     std::atomic<bool> is_quiet_{false};
@@ -111,6 +139,9 @@ public:
     // After this time a turn's queue goes to other workers. A burst of work that is shorter needs
     // no check.
     static constexpr Duration max_queue_wait = milliseconds(1);
+    // The first long burst of a quiet node is noticed only after this time, so that the short
+    // bursts need no system call for a timer.
+    static constexpr Duration max_quiet_wait = milliseconds(20);
 
     TurnWatch(Scheduler& scheduler, Limits limits) : scheduler_(scheduler), limits_(limits) {}
 

@@ -229,7 +229,18 @@ void WatchThread::wake_up() noexcept
     std::lock_guard const guard(mutex_);
     if (asleep_.exchange(false, std::memory_order_seq_cst)) {
         is_waking_ = true;
+        postpone_at_ = {};
         timer_->set(wake_delay_);
+    }
+}
+
+// The thread still counts as asleep, so that a `wake` can shorten the delay.
+void WatchThread::wake_lazily(Duration now, Duration delay) noexcept
+{
+    std::lock_guard const guard(mutex_);
+    if (is_asleep() && now >= postpone_at_) {
+        postpone_at_ = now + nanoseconds(delay.nanoseconds() / 2);
+        timer_->set(delay);
     }
 }
 
@@ -254,6 +265,7 @@ void WatchThread::stay_awake() noexcept
 {
     std::lock_guard const guard(mutex_);
     is_waking_ = false;
+    postpone_at_ = {};
     asleep_.store(false, std::memory_order_seq_cst);
 }
 

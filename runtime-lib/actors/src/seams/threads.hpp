@@ -92,10 +92,14 @@ public:
     // Wakes the thread. This costs only one load if the thread is already awake.
     void wake() noexcept
     {
-        if (asleep_.load(std::memory_order_seq_cst)) [[unlikely]] {
+        if (is_asleep()) [[unlikely]] {
             wake_up();
         }
     }
+    // Wakes the thread within `delay`, and moves the timer at most once in half of that time. While
+    // such calls keep coming the thread stays asleep, so each one replaces the earlier ones.
+    void wake_lazily(Duration now, Duration delay) noexcept;
+    bool is_asleep() const noexcept { return asleep_.load(std::memory_order_seq_cst); }
     // Takes back a `wake` whose delay is not over, provided that `is_unneeded` returns true. A
     // caller of `wake` must first make that result false.
     void cancel_wake(std::function<bool()> const& is_unneeded) noexcept;
@@ -112,6 +116,7 @@ private:
     std::atomic<bool> asleep_{false};
     std::mutex mutex_;
     bool is_waking_ = false; // the timer was set by `wake`, and not by the thread itself
+    Duration postpone_at_;   // before this instant, the timer is set as `wake_lazily` needs it
     std::thread thread_;
 };
 

@@ -228,6 +228,12 @@ bool BatchQueue::run_queued()
     if (count == 0) {
         return false;
     }
+    // A grain that writes in a loop sends its next write right after a completion. One request
+    // causes only a few such short rests, and is not worth polling for.
+    constexpr Duration max_short_rest = microseconds(300); // includes waking this thread
+    constexpr int min_short_rests = 8;
+    bool const was_short = time_since_boot() - idle_since_ < max_short_rest;
+    short_rests_ = was_short ? std::min(short_rests_ + 1, min_short_rests) : 0;
     if (order_ == Order::route) {
         std::ranges::stable_sort(Requests(running_).first(count), {}, &Request::route);
     }
@@ -240,9 +246,12 @@ bool BatchQueue::run_queued()
     if (running_.capacity() > 4 * BatchingStore::max_batch) {
         running_ = std::vector<Request>();
     }
-    is_polling_ = true; // a grain often sends its next write right after a completion
-    polling_.until([this] { return has_queued_.load(); });
-    is_polling_ = false;
+    idle_since_ = time_since_boot();
+    if (short_rests_ == min_short_rests) {
+        is_polling_ = true;
+        polling_.until([this] { return has_queued_.load(); });
+        is_polling_ = false;
+    }
     return true;
 }
 

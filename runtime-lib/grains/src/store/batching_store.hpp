@@ -165,6 +165,8 @@ private:
     std::atomic<bool> has_queued_{false};
     std::atomic<bool> is_polling_{false};
     BusyPoll polling_;
+    Duration idle_since_; // the end of the last batch
+    int short_rests_ = 0; // in a row, between the last batches
     WorkThread thread_{[this] { return run_queued(); }};
 };
 

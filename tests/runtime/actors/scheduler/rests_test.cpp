@@ -4,6 +4,7 @@
 
 #include <atomic>
 #include <future>
+#include <random>
 
 #include <janus/system.hpp>
 
@@ -34,6 +35,29 @@ TEST_CASE("a node is quiet while its bursts are short and its rests are longer",
     CHECK_FALSE(is_quiet_after(1'000, 1'000'000));
 }
 
+TEST_CASE("a long rest makes up for a few short ones, and a long burst is remembered",
+          "[scheduler]")
+{
+    Rests rests;
+    Duration now;
+    auto const is_quiet_after = [&](std::int64_t burst_us, std::int64_t rest_us) {
+        rests.begin_rest(now = now + microseconds(burst_us));
+        return rests.end_rest(now = now + microseconds(rest_us));
+    };
+    CHECK(is_quiet_after(100, 1'000'000));
+    int quiet_bursts = 0;
+    while (is_quiet_after(100, 50)) {
+        ++quiet_bursts;
+    }
+    CHECK(quiet_bursts == 12);
+    CHECK_FALSE(rests.has_had_long_burst(now));
+    CHECK_FALSE(is_quiet_after(3'000, 100'000));
+    CHECK(is_quiet_after(100, 40'000));
+    CHECK(rests.has_had_long_burst(now));
+    CHECK(is_quiet_after(100, 10'000));
+    CHECK_FALSE(rests.has_had_long_burst(now));
+}
+
 TEST_CASE("the watch sleeps after one look at an idle node", "[scheduler]")
 {
     ManualClock clock;
@@ -59,14 +83,22 @@ TEST_CASE("the thread of the watch misses no wake-up that was not cancelled", "[
             return 0;
         },
         microseconds(1));
+    std::minstd_rand random;
     std::vector<std::promise<void>> looks(500);
     for (std::promise<void>& look : looks) {
         std::future<void> const done = look.get_future();
+        if (random() % 2 == 0) {
+            thread.wake_lazily(Duration(), microseconds(100));
+        }
         thread.wake();
         auto cancelling = std::async(
             std::launch::async, [&] { thread.cancel_wake([&] { return awaited == nullptr; }); });
         awaited = &look;
-        thread.wake();
+        if (random() % 2 == 0) {
+            thread.wake_lazily(Duration(), microseconds(100));
+        } else {
+            thread.wake();
+        }
         done.wait();
     }
     thread.stop();
