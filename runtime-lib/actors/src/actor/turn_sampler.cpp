@@ -67,6 +67,8 @@ constexpr std::uint32_t max_step = 256;
 // The dashboard lists only the few busiest grains, so it needs fewer samples than rebalancing. All
 // three intervals are this many times as long while only the dashboard takes samples.
 constexpr std::int64_t dashboard_slowdown = 8;
+// On a quiet node the usual intervals would cover nearly every turn.
+constexpr std::int64_t quiet_slowdown = 64;
 // A shorter turn cannot have been preempted, so its CPU time equals its duration.
 constexpr Duration min_preempted_time = microseconds(20);
 // One long turn among many short ones must not count as seconds of load.
@@ -109,7 +111,10 @@ std::uint32_t TurnSampler::run_turn(Cell& cell) noexcept
         is_sampling_ = false;
         return step_ = std::min(max_step_, timer_.gap());
     }
-    std::int64_t const slowdown = for_rebalancing != nullptr ? 1 : dashboard_slowdown;
+    bool const is_detailed = for_rebalancing != nullptr && for_rebalancing->wants_details();
+    std::int64_t const slowdown = is_detailed                ? 1
+                                  : for_dashboard != nullptr ? dashboard_slowdown
+                                                             : quiet_slowdown;
     // The first sample does not stand for the turns that ran before sampling was switched on.
     turns_ += std::exchange(is_sampling_, true) ? step_ : 1;
     if (turns_ < gap_ && milliseconds(runtime_.coarse_milliseconds()) - sampled_at_ <
@@ -123,7 +128,11 @@ std::uint32_t TurnSampler::run_turn(Cell& cell) noexcept
             for_dashboard->add(sample);
         }
         if (for_rebalancing != nullptr) {
-            sample.receivers = std::move(receivers);
+            if (is_detailed) {
+                sample.receivers = std::move(receivers);
+            } else {
+                sample.actor = {}; // the large weight would distort the history of a grain
+            }
             for_rebalancing->add(std::move(sample));
         }
     }

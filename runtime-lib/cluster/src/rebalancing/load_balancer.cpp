@@ -142,6 +142,8 @@ private:
     // Returns the time since the runtime started.
     Duration now() const { return nanoseconds(placement_.host.runtime().elapsed_nanoseconds()); }
 
+    bool is_busy() const { return now() < busy_until_ || history_.load() >= negligible_load; }
+
     // Adds the new samples to the history. Turns are sampled only while the cluster has several
     // members and rebalancing is not paused.
     void update_history()
@@ -155,6 +157,7 @@ private:
             std::vector<TurnSample> samples = samples_.take();
             Duration const time = now();
             history_.add(samples, time - std::exchange(updated_at_, time));
+            samples_.want_details(is_busy());
             report_saturated_grains();
         } else {
             restart_history();
@@ -440,8 +443,7 @@ private:
     {
         // While the history is this short, heavy grains are not known yet or are still migrating.
         constexpr Duration min_quiet_time = min_history * 3;
-        bool const is_busy = now() < busy_until_ || history_.load() >= negligible_load;
-        return is_busy && (history_.age() < min_quiet_time || is_heavy(grain));
+        return is_busy() && (history_.age() < min_quiet_time || is_heavy(grain));
     }
 
     // Returns whether the grain is known to have enough load for the policy to migrate it.

@@ -41,3 +41,18 @@ TEST_CASE("samples do not stand for turns that ran before sampling was switched 
     REQUIRE(!taken.empty());
     CHECK(taken.front().weight == 1);
 }
+
+TEST_CASE("samples name no actor while only the load of the node is wanted", "[metrics]")
+{
+    janus::detail::TurnSamples samples;
+    samples.want_details(GENERATE(false, true));
+    janus::Options options;
+    options.store = "memory";
+    janus::ActorSystem system{options};
+    system.runtime().turn_samples.store(&samples);
+    system.run([] { return ping_a_looper(1'000); });
+
+    std::vector<janus::detail::TurnSample> const taken = samples.take();
+    REQUIRE(!taken.empty());
+    CHECK((taken.front().actor.cell != nullptr) == samples.wants_details());
+}

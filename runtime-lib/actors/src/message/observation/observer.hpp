@@ -154,10 +154,14 @@ public:
     {
         return time < wanted_until_.load(std::memory_order_relaxed);
     }
+    /// Without details, few samples are taken, which show only the load of the whole node.
+    void want_details(bool are_wanted) noexcept { wants_details_.store(are_wanted); }
+    bool wants_details() const noexcept { return wants_details_.load(); }
 
 private:
     std::atomic<Duration> wanted_until_{Duration()};
     Lock lock_;
+    std::atomic<bool> wants_details_{true};
     std::vector<TurnSample> samples_;
 };
 
