@@ -276,7 +276,7 @@ void add_messages(Samples& samples)
     append_message(frames, {}, request);
     samples.add("frame/message", frames);
     samples.add("frame/piece", framed(FrameKind::piece, frames.substr(0, 8)));
-    samples.kinds.insert({FrameKind::message, FrameKind::piece});
+    samples.kinds.insert({FrameKind::message, FrameKind::piece, FrameKind::ack_request});
     samples.add("message/all-types", write_for_wire(wire_sample::Cargo{}),
                 rewrite_for_wire<wire_sample::Cargo>);
 

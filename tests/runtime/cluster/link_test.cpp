@@ -62,6 +62,7 @@ public:
             ++connections;
             stream = std::move(made);
             reader_ = FrameReader();
+            reader_.allow(FrameReader::max_member_frame);
             stream->write(to_frame(
                 Hello{.cluster = "sim", .node = 9, .to = 1, .types = message_type_digest()}));
             stream->read([this](std::string_view piece) { count_heartbeats(piece); });
@@ -75,6 +76,7 @@ public:
     std::unique_ptr<Stream> stream;
     int connections = 0;
     int heartbeats = 0;
+    int ack_requests = 0;
 
 private:
     void count_heartbeats(std::string_view piece)
@@ -82,6 +84,7 @@ private:
         reader_.add(piece);
         while (auto const frame = reader_.next()) {
             heartbeats += frame->kind == FrameKind::received ? 1 : 0;
+            ack_requests += frame->kind == FrameKind::ack_request ? 1 : 0;
         }
     }
 
@@ -132,6 +135,43 @@ TEST_CASE("an idle link between members carries 30 frames a minute each way", "[
     }
     CHECK(other.connections == 1);
     CHECK(other.heartbeats == 30);
+}
+
+TEST_CASE("an acknowledgement waits for other frames, unless it is requested", "[link]")
+{
+    MuteMember other;
+    // The median leaves out the heartbeats, and the network's occasional long delays.
+    auto const median_delay_ms = [&](std::string const& frames) {
+        std::array<int, 9> delays_ms{};
+        for (int& delay_ms : delays_ms) {
+            other.heartbeats = 0;
+            for (other.stream->write(frames); other.heartbeats == 0; delay_ms += 10) {
+                other.sim.pass(janus::milliseconds(10));
+            }
+        }
+        std::ranges::sort(delays_ms);
+        return delays_ms[delays_ms.size() / 2];
+    };
+    std::string const frame = to_frame(GreetingFrame{"hello"});
+    CHECK(median_delay_ms(frame + framed(FrameKind::ack_request, "")) <= 20);
+    int const delay_ms = median_delay_ms(frame);
+    CHECK((delay_ms >= 90 && delay_ms <= 120));
+}
+
+TEST_CASE("a node requests an acknowledgement only for a token or a backlog", "[link]")
+{
+    MuteMember other;
+    Peers& peers = other.sim.world.peers(0);
+    peers.send(9, GreetingFrame{"hello"});
+    other.sim.pass(janus::milliseconds(220)); // longer than any delay of the network
+    REQUIRE(other.ack_requests == 0);
+    if (GENERATE(false, true)) {
+        peers.keep_until_acked(peers.cell_for(9), std::make_shared<int>());
+    } else {
+        peers.send(9, GreetingFrame{janus::String(std::string(20'000, 'x'))});
+    }
+    other.sim.pass(janus::milliseconds(220));
+    CHECK(other.ack_requests == 1);
 }
 
 TEST_CASE("a frame that arrives slowly keeps its connection open", "[link]")

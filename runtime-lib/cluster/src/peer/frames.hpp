@@ -71,8 +71,9 @@ enum class FrameKind : std::uint8_t {
     client_find, // this kind and the next are in client/client_frames.hpp
     client_found,
     withdrawal,
-    call_check, // see deadlock_check.hpp
-    arrival,    // see actor_frames.hpp
+    call_check,  // see deadlock_check.hpp
+    arrival,     // see actor_frames.hpp
+    ack_request, // has no content, and asks for a prompt acknowledgement
 };
 
 /// Returns whether frames of this kind are acknowledged, and sent again after a reconnect.

@@ -33,23 +33,28 @@ void MessageSender::measure_load()
 {
     // This is longer than a round trip between continents.
     constexpr Duration min_stall = milliseconds(500);
-    ReliableLink const& link = queue_.reliable();
-    if (!load_.predictor.is_in_round() && link.unacked_bytes() == 0) {
+    ReliableLink& link = queue_.reliable();
+    bool const had_unacked = std::exchange(load_.has_unacked, link.unacked_bytes() != 0);
+    if (!had_unacked && !load_.has_unacked) {
         return;
     }
     Duration const now = milliseconds(context_.runtime.coarse_milliseconds());
     std::uint64_t const acked = link.end() - link.unacked_bytes();
-    if (std::exchange(load_.last_acked, acked) != acked || !load_.predictor.is_in_round()) {
+    if (std::exchange(load_.last_acked, acked) != acked || !had_unacked) {
         load_.last_progress = now;
     }
     load_.is_stalled = now - load_.last_progress >= min_stall;
     if (load_.predictor.is_in_round() && acked >= load_.round_end) {
         load_.predictor.end_round(acked - load_.round_start, now);
     }
-    if (!load_.predictor.is_in_round() && link.unacked_bytes() != 0) {
+    // A few bytes are not worth a prompt acknowledgement, without which a round would seem slow.
+    std::size_t const min_round_bytes = ClusterThresholds::send_window_bytes() / 256;
+    if (!load_.predictor.is_in_round() && load_.has_unacked &&
+        (load_.is_stalled || pending_bytes() >= min_round_bytes)) {
+        link.request_ack();
         load_.round_start = acked;
         load_.round_end = link.end();
-        load_.predictor.begin_round(now);
+        load_.predictor.begin_round(load_.is_stalled ? load_.last_progress : now);
     }
 }
 

@@ -78,6 +78,7 @@ private:
         std::uint64_t round_end = 0;
         std::uint64_t last_acked = 0;
         Duration last_progress{};
+        bool has_unacked = false; // at the last update
         // At the last update, no byte had been acknowledged for half a second.
         bool is_stalled = false;
     };

@@ -181,8 +181,8 @@ Turn Peer::work()
         pacing_.try_yield_for_more(cell(), link_.unwritten(), calls_.is_awaited())) {
         return Turn::over;
     }
+    publish_progress(); // it may queue frames, which should share the write
     link_.flush();
-    publish_progress();
     // Yield between batches, so that receivers handle their messages while those are in the cache.
     if (link_.has_unread() && Pacing::try_yield(cell())) {
         return Turn::over;

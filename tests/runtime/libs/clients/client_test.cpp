@@ -388,7 +388,8 @@ TEST_CASE("a node drops a client that sends anything outside the allow-list", "[
         FrameKind::reply,         FrameKind::cancel,         FrameKind::watch,
         FrameKind::ended,         FrameKind::piece,          FrameKind::message,
         FrameKind::client_locate, FrameKind::client_release, FrameKind::client_describe,
-        FrameKind::client_find,   FrameKind::withdrawal,     FrameKind::call_check};
+        FrameKind::client_find,   FrameKind::withdrawal,     FrameKind::call_check,
+        FrameKind::ack_request};
     std::vector<std::string> frames;
     // The range includes kinds that do not exist yet.
     for (auto kind = static_cast<int>(FrameKind::message); kind < 40; ++kind) {

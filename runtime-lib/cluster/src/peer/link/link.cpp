@@ -23,8 +23,10 @@ constexpr Duration min_redial_delay = milliseconds(50);
 constexpr Duration max_redial_delay = milliseconds(500);
 // A client may never reach a node, for example behind a firewall, and then uses another one.
 constexpr Duration max_first_dial_delay = seconds(3);
-// An acknowledgement waits this long for other frames with which it can share a write.
-constexpr Duration ack_delay = milliseconds(5);
+// An acknowledgement waits for other frames with which it can share a write, because a write of its
+// own wakes both nodes. The longer delay must not make the link look stalled to `MessageSender`.
+constexpr Duration ack_delay = milliseconds(100);
+constexpr Duration requested_ack_delay = milliseconds(5);
 
 bool is_silent(LinkConnection const& connection)
 {
@@ -390,9 +392,13 @@ std::optional<Frame> Link::next_frame()
         std::optional<Frame> const frame = working.reader.next();
         if (frame && is_counted(frame->kind)) [[likely]] {
             reliable_.count_received(*frame);
-            return frame;
-        }
-        if (working.reader.failed()) {
+            if (frame->kind != FrameKind::ack_request) [[likely]] {
+                return frame;
+            }
+            if (!std::exchange(is_ack_requested_, true)) {
+                ack_timer_.stop(); // `flush` starts it again with the shorter delay
+            }
+        } else if (working.reader.failed()) {
             fail("a frame of an impossible length; reconnecting");
         } else if (!frame) {
             has_unread_ = false;
@@ -427,11 +433,12 @@ void Link::flush()
     if (reliable_.unwritten() != 0 || is_ack_due ||
         reliable_.bytes_to_ack() >= ClusterThresholds::large_write_bytes()) {
         reliable_.flush(*working);
+        is_ack_requested_ = false;
         if (ack_timer_.is_running()) {
             ack_timer_.stop(); // it would wake the node with nothing left to acknowledge
         }
     } else if (reliable_.bytes_to_ack() != 0) {
-        ack_timer_.start(ack_delay);
+        ack_timer_.start(is_ack_requested_ ? requested_ack_delay : ack_delay);
     }
 }
 

@@ -98,7 +98,7 @@ public:
     {
         return unwritten() >= ClusterThresholds::large_write_bytes();
     }
-    /// Writes the queued frames. An acknowledgement goes with them, or else after a short delay.
+    /// Writes the queued frames. An acknowledgement goes with them, or else after a delay.
     void flush();
     /// Returns the stream of the working connection, or null if there is none.
     Stream* stream() const noexcept;
@@ -157,6 +157,7 @@ private:
     bool has_been_up_ = false;
     bool has_failed_ = false;
     std::atomic<bool> is_connected_{false};
+    bool is_ack_requested_ = false;
     Duration without_contact_; // since the last byte on a working connection, like `silence`
     std::atomic<bool> is_reported_down_{false};
     PeerTimer redial_;

@@ -117,6 +117,9 @@ bool SendQueue::feed()
     while (can_feed()) {
         feed_piece();
     }
+    if (has_pieces && !tokens_.empty()) {
+        reliable_.request_ack();
+    }
     return has_pieces;
 }
 
@@ -124,6 +127,9 @@ void SendQueue::keep_until_acked(std::shared_ptr<void const> token)
 {
     tokens_.push_back({end(), std::move(token)});
     release_acked_tokens();
+    if (!tokens_.empty()) {
+        reliable_.request_ack();
+    }
 }
 
 void SendQueue::release_acked_tokens()

@@ -31,6 +31,8 @@ public:
     {
         append_message(bytes_, head, content);
     }
+    /// Asks for a prompt acknowledgement of everything that has been queued.
+    void request_ack() { send_framed(framed(FrameKind::ack_request, {})); }
     std::size_t unwritten() const noexcept { return bytes_.size() - written_; }
     /// Writes the buffered frames, and acknowledges the bytes that have been received.
     void flush(Stream& stream);
