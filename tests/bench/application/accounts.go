@@ -1,4 +1,4 @@
-// A stateless service with the routes of accounts.jan. Each request is one prepared statement, and
+// A stateless service with the routes of transfers.jan. Each request is one prepared statement, and
 // so one round trip and one transaction. Its argument is the URL of the database.
 package main
 

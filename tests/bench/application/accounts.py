@@ -1,10 +1,11 @@
-"""The parts `go` and `indexes` of `./dev bench application`, which run accounts.jan."""
+"""The parts `go` and `indexes` of `./dev bench application`."""
 
 import asyncio
 import collections
 import functools
 import itertools
 import random
+import statistics
 import time
 
 from nodes import fetch
@@ -18,6 +19,8 @@ LOW_RATE = 200  # requests per second
 # The seconds after the last request in which the deposits, and the clean-up of the posts, count.
 TRANSFER_TAIL = 1.5
 MORE_TYPES = 30
+DISTANCE_MS = 2  # is added to each round trip to the far database
+LOW, BUSY, FAR = f"{LOW_RATE}/s", "busy", f"{DISTANCE_MS} ms away"
 
 
 class Bank:
@@ -83,16 +86,21 @@ def await_indexes(database):
     return int(seen[-1].partition("|")[0])
 
 
-async def send_requests(service, bank, operation, pairs, rate):
-    """Returns the CPU microseconds of a request. Without a rate, all connections stay busy."""
+async def send_requests(service, bank, operation, pairs, rate, tail=0):
+    """Returns the usage before and `tail` seconds after the requests, and their latencies.
+
+    Without a rate, all connections stay busy.
+    """
     connections = [await service.connect(number) for number in range(CONNECTIONS)]
     delays = sorted(random.uniform(0, len(pairs) / rate) if rate else 0 for _ in pairs)
     requests = zip(delays, pairs)
+    latencies = []
 
     async def send_share(connection):
         for delay, (account, payee) in requests:
             if rate:
                 await asyncio.sleep(before.seconds + delay - time.monotonic())
+            start = time.monotonic()
             if operation == "read":
                 _, balance = await connection.request(f"GET /read/{account}")
                 expect_equal(int(balance), 1 + bank.changes[account])
@@ -103,56 +111,92 @@ async def send_requests(service, bank, operation, pairs, rate):
                 await connection.request(f"GET /transfer/{account}/{payee}")
                 bank.changes[account] -= 1
                 bank.changes[payee] += 1
+            latencies.append(time.monotonic() - start)
 
     before = service.usage()
     await asyncio.gather(*map(send_share, connections))
-    await asyncio.sleep(TRANSFER_TAIL if operation == "transfer" else 0)
+    await asyncio.sleep(tail if operation == "transfer" else 0)
     after = service.usage()
     for connection in connections:
         connection.close()
     # The latest deposits are checked first, so that they cannot arrive during the check.
     for side in {"read": [], "write": [0], "transfer": [1, 0]}[operation]:
         bank.check(service, list(dict.fromkeys(pair[side] for pair in reversed(pairs))))
-    return (after.cpu_seconds - before.cpu_seconds) * 1e6 / len(pairs)
+    return before, after, latencies
 
 
-def measure_requests(service, bank, busy_requests):
-    """Returns the CPU microseconds of each kind of request, and stops the service."""
+def measure_requests(service, bank, cases, busy_requests, tail):
+    """Returns the figures of each case, and stops the service."""
     figures = {}
     with service:
         warm_up = [(account, None) for account in bank.hot] + bank.draw("cold", CONNECTIONS)
         for operation in "read", "write":
             asyncio.run(send_requests(service, bank, operation, warm_up, 0))
-        loads = {f"{LOW_RATE}/s": (LOW_RATE, busy_requests // 16), "busy": (0, busy_requests)}
-        # Transfers come last, so that no other request pays for their late work.
-        for operation, load, kind in itertools.product(
-            ["read", "write", "transfer"], loads, ["hot", "cold"]
-        ):
-            rate, count = loads[load]
-            sending = send_requests(service, bank, operation, bank.draw(kind, count), rate)
-            figures[f"{kind} {operation}, {load}"] = asyncio.run(sending)
+        for operation, load, kind in cases:
+            rate, count = (0, busy_requests) if load == BUSY else (LOW_RATE, busy_requests // 16)
+            sending = send_requests(service, bank, operation, bank.draw(kind, count), rate, tail)
+            before, after, latencies = asyncio.run(sending)
+            name = name_of(operation, load, kind)
+            if load == FAR:
+                percentiles = statistics.quantiles(latencies, n=100, method="inclusive")
+                figures[f"{name}, median ms"] = 1000 * percentiles[49]
+                figures[f"{name}, p99 ms"] = 1000 * percentiles[98]
+                continue
+            figures[f"{name}, CPU microseconds"] = (
+                (after.cpu_seconds - before.cpu_seconds) * 1e6 / count
+            )
+            if (load, kind) == (LOW, "cold"):
+                commits = bank.database.postgresql.commits(before, after)
+                figures[f"{name}, commits"] = commits / count
     return figures
 
 
+def name_of(operation, load, kind):
+    return f"{kind} {operation}, {load}"
+
+
 def compare_with_go(bench):
-    options = bench.options
-    go, go_bank = bench.build_go("accounts"), create_go_bank(bench.postgresql, options.rows)
+    options, postgresql = bench.options, bench.postgresql
+    proxy = Service(None, [bench.build_go("delay"), postgresql.port, f"{DISTANCE_MS}ms"])
+    systems = {}
 
-    def measure_go():
-        service = Service(go_bank.database, [go, go_bank.database.url])
-        return measure_requests(service, go_bank, options.requests)
+    def add_system(title, create_bank, start, tail=0):
+        def cases_of(*loads):
+            # Transfers come last, so that no other request pays for their late work.
+            cases = itertools.product(["read", "write", "transfer"], loads, ["hot", "cold"])
+            return [case for case in cases if not bench.skips(f"{title}: {name_of(*case)}")]
 
-    def measure_janus(program, bank, cluster_size):
-        service = start_janus(bank.database, program, cluster_size)
-        return measure_requests(service, bank, options.requests)
+        near, far = cases_of(LOW, BUSY), cases_of(FAR)
+        if not near + far:
+            return
+        bank = create_bank()
 
-    systems = {"Go": measure_go}
+        def measure():
+            figures = {}
+            for cases, port in (near, postgresql.port), (far, proxy.ports[0]):
+                if cases:
+                    service = start(bank.database.through(port))
+                    figures |= measure_requests(service, bank, cases, options.requests, tail)
+            return figures
+
+        systems[title] = measure
+
+    def start_go(database):
+        return Service(database, [bench.build_go("accounts"), database.url])
+
+    add_system("Go", functools.partial(create_go_bank, postgresql, options.rows), start_go)
     for build in bench.builds:
-        program = build.program("accounts")
-        bank = create_janus_bank(bench.postgresql, program, options.rows)
+        # A transfer is a post in a Janus that has no transactions.
+        name, tail = ("transfers", 0) if build.has("transfers") else ("accounts", TRANSFER_TAIL)
+        program = build.program(name)
+        create_bank = functools.cache(
+            functools.partial(create_janus_bank, postgresql, program, options.rows)
+        )
         for title, size in ("no cluster", 0), ("3 nodes", 3):
-            systems[build.title(title)] = functools.partial(measure_janus, program, bank, size)
-    bench.compare("CPU microseconds of a request", systems)
+            start = functools.partial(start_janus, program=program, cluster_size=size)
+            add_system(build.title(title), create_bank, start, tail)
+    with proxy:
+        bench.compare("a request", systems)
 
 
 def write_more_types(path):

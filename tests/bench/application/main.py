@@ -7,6 +7,7 @@ of the rounds, and its parentheses hold the median of its ratios to the first co
 import argparse
 import functools
 import os
+import re
 import shutil
 import statistics
 import sys
@@ -21,14 +22,14 @@ import marketplace
 import processes
 import transfers
 from nodes import ROOT
-from processes import run
+from processes import attempt, run
 from servers import Postgresql
 
 processes.COMMAND_TIMEOUT = 1800  # seconds, for an optimised build of more than thirty grain types
 
 # The function of each part, and the programs that it needs.
 PARTS = {
-    "go": (accounts.compare_with_go, ["accounts"]),
+    "go": (accounts.compare_with_go, ["transfers"]),
     "transfers": (transfers.compare_transfers, ["transfers"]),
     "indexes": (accounts.compare_indexes, ["accounts", "accounts_with_more_types"]),
     "orders": (marketplace.compare_orders, ["marketplace"]),
@@ -46,6 +47,15 @@ class Build:
 
     def title(self, system):
         return f"older: {system}" if self._is_older else system
+
+    def has(self, name):
+        """Returns whether there is such a program. An older Janus may lack a feature for it."""
+        janusc = self._folder / "bin/janusc"
+        if not janusc.exists():
+            return (self._folder / name).exists()
+        main = ROOT / "examples" / name / "main.jan"
+        main = main if main.exists() else HERE / f"{name}.jan"
+        return not self._is_older or attempt(janusc, "check", main).returncode == 0
 
     @functools.cache
     def program(self, name):
@@ -82,6 +92,10 @@ class Bench:
     def postgresql(self):
         return Postgresql(self.options.commit_delay)
 
+    def skips(self, cell):
+        return any(re.search(pattern, cell) for pattern in self.options.skip)
+
+    @functools.cache
     def build_go(self, name):
         debian_packages = {"GO111MODULE": "off", "GOPATH": "/usr/share/gocode"}
         run("go", "build", "-o", f"go_{name}", HERE / f"{name}.go", env=debian_packages)
@@ -96,16 +110,29 @@ class Bench:
         rounds = []
         for number in range(self.options.rounds):
             rounds.append({name: systems[name]() for name in names[:: -1 if number % 2 else 1]})
-        print(f"{title:34}" + "".join(f"{name:>22}" for name in names))
-        for row in rounds[0][names[0]]:
-            cells = []
-            for column, name in enumerate(names):
-                base = names[column - column % (group_size or len(names))]
-                figure = statistics.median(each[name][row] for each in rounds)
-                ratio = statistics.median(each[name][row] / each[base][row] for each in rounds)
-                cell = f"{figure:.{0 if figure >= 100 else 1}f}"
-                cells.append(cell if name == base else f"{cell} ({ratio:.2f})")
-            print(f"{row:34}" + "".join(f"{cell:>22}" for cell in cells))
+
+        def ratio(row, name, base):
+            pairs = [(each[name].get(row), each[base].get(row)) for each in rounds]
+            if any(figure is None or not divisor for figure, divisor in pairs):
+                return ""
+            return f"({statistics.median(figure / divisor for figure, divisor in pairs):.2f})"
+
+        def cell(row, column, name):
+            if row not in rounds[0][name]:
+                return ""
+            base = names[column - column % (group_size or len(names))]
+            figure = statistics.median(each[name][row] for each in rounds)
+            text = f"{figure:.{0 if figure >= 100 else 1 if figure >= 10 else 2}f}"
+            return text if name == base else f"{text} {ratio(row, name, base)}"
+
+        def print_row(heading, cells):
+            print(f"{heading:40}" + "".join(f"{text:>20}" for text in cells))
+
+        newer = [name for name in names if f"older: {name}" in names]
+        print_row(title, names + [f"{name} / older" for name in newer])
+        for row in dict.fromkeys(row for name in names for row in rounds[0][name]):
+            cells = [cell(row, column, name) for column, name in enumerate(names)]
+            print_row(row, cells + [ratio(row, name, f"older: {name}") for name in newer])
         print()
 
 
@@ -123,6 +150,13 @@ def parse_options():
     add("--rounds", type=int, default=3, metavar="N")
     add("--rows", type=int, default=1_000_000, metavar="N", help="stored accounts, for `go`")
     add("--requests", type=int, default=4000, metavar="N", help="of each kind, for `go`")
+    add(
+        "--skip",
+        action="append",
+        default=[],
+        metavar="REGEX",
+        help="leave out the figures of `go` that match, such as 'older: 3 nodes: hot read, busy'",
+    )
     add("--seconds", type=int, default=10, metavar="N", help="for each timed measurement")
     add("--commit-delay", type=int, default=0, metavar="N", help="microseconds added to each sync")
     options = parser.parse_intermixed_args()

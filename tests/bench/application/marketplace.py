@@ -122,6 +122,7 @@ async def measure_orders(postgresql, start, tables, seconds):
     totals = {
         "CPU microseconds": (after.cpu_seconds - before.cpu_seconds) * 1e6,
         "bytes in the log": after.log_position - before.log_position,
+        "commits": postgresql.commits(before, after),
         "rows written": postgresql.rows_written(before, after),
         "statements": after.statements - before.statements,
     }
@@ -147,7 +148,7 @@ def compare_orders(bench):
 
     start = functools.partial(start_go_shop, bench.build_go("shop"))
     systems = {"Go": functools.partial(measure, start, "carts, orders, products")}
-    for build in bench.builds:
+    for build in (build for build in bench.builds if build.has("marketplace")):
         start = functools.partial(start_marketplace, build.program("marketplace"), ORDER_NODES)
         title = build.title(f"{ORDER_NODES} nodes")
         systems[title] = functools.partial(measure, start, "janus_grains")

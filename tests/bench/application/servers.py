@@ -3,6 +3,7 @@
 import asyncio
 import collections
 import contextlib
+import copy
 import itertools
 import os
 import signal
@@ -44,7 +45,8 @@ class Postgresql:
     def __init__(self, commit_delay=0):
         """Each sync of the log takes `commit_delay` more microseconds, as on a slower disk."""
         with socket.create_server(("127.0.0.1", 0)) as probe:
-            os.environ["PGPORT"] = str(probe.getsockname()[1])
+            self.port = probe.getsockname()[1]
+        os.environ["PGPORT"] = str(self.port)
         self.server = Server(address="127.0.0.1").create()
         with open(self.server.data / "postgresql.conf", "a") as settings:
             settings.write(f"{SETTINGS}commit_delay = {commit_delay}\ncommit_siblings = 0\n")
@@ -81,10 +83,13 @@ class Postgresql:
         return self._log_records(before, after, "^Transaction/COMMIT")
 
     def _log_records(self, before, after, pattern):
+        # The server refuses a span without a whole record, and a record has at least 24 bytes.
+        if after.log_position - before.log_position < 24:
+            return 0
         span = ", ".join(f"'0/0'::pg_lsn + {usage.log_position}" for usage in (before, after))
         return int(
             self._catalogue.sql(
-                f"SELECT sum(count) FROM pg_get_wal_stats({span}, true) WHERE"
+                f"SELECT coalesce(sum(count), 0) FROM pg_get_wal_stats({span}, true) WHERE"
                 f" \"resource_manager/record_type\" ~ '{pattern}'"
             )
         )
@@ -95,7 +100,7 @@ class Database:
 
     def __init__(self, postgresql, name):
         self.postgresql = postgresql
-        self.url = f"{postgresql.server.url(name)}&port={os.environ['PGPORT']}&sslmode=disable"
+        self.url = f"{postgresql.server.url(name)}&port={postgresql.port}&sslmode=disable"
         self._psql = subprocess.Popen(
             postgresql.server.psql(name),
             stdin=subprocess.PIPE,
@@ -104,6 +109,12 @@ class Database:
             process_group=processes.process_group,
         )
         postgresql.own_backends.add(int(self.sql("SELECT pg_backend_pid()")))
+
+    def through(self, port):
+        """Returns the same database, with a URL that leads to another port, such as a proxy's."""
+        other = copy.copy(self)
+        other.url = self.url.replace(f"&port={self.postgresql.port}&", f"&port={port}&")
+        return other
 
     def sql(self, statements):
         print(statements + ";\n\\echo done", file=self._psql.stdin, flush=True)
