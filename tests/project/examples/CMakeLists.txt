@@ -31,6 +31,8 @@ add_test(NAME "${JANUS_TEST_PREFIX}examples/marketplace sign-in"
   COMMAND ${harness} "${CMAKE_CURRENT_SOURCE_DIR}/marketplace_sign_in.py")
 add_test(NAME "${JANUS_TEST_PREFIX}examples/marketplace writes"
   COMMAND ${harness} "${CMAKE_CURRENT_SOURCE_DIR}/marketplace_writes.py")
+add_test(NAME "${JANUS_TEST_PREFIX}examples/marketplace writes on three nodes"
+  COMMAND ${harness} "${CMAKE_CURRENT_SOURCE_DIR}/marketplace_writes.py" cluster)
 foreach(engine sqlite postgresql)
   add_test(NAME "${JANUS_TEST_PREFIX}examples/conduit ${engine}"
     COMMAND ${harness} "${CMAKE_CURRENT_SOURCE_DIR}/conduit.py" ${engine})

@@ -1,18 +1,22 @@
-"""Counts the writes and the bytes that an order of examples/marketplace gives to PostgreSQL."""
+"""Counts the writes and the bytes that an order of examples/marketplace gives to PostgreSQL.
+
+With the argument `cluster`, the marketplace runs on three nodes.
+"""
 
 import http.client
 import http.server
 import itertools
 import json
+import sys
 import threading
 from http.cookies import SimpleCookie
 
-from postgresql import Server
-from processes import Process, expect, expect_equal, wait_until
+from nodes import ANY_PORT, configure, join
+from processes import Failure, Process, expect, expect_equal, wait_until
+from store_counts import CountingServer, Counts
 
-ORDERS = 5
-# The server also prunes and splits pages, so this bound is a tenth above the usual value.
-MAX_LOG_BYTES = 10_900
+MAX_ORDERS = 20
+BOUNDS = Counts(commits=11, statements=15, rows=14, log_bytes=10_900)
 
 
 class Provider(http.server.BaseHTTPRequestHandler):
@@ -44,7 +48,6 @@ def total(expression, grain):
 def totals():
     counts = {f"writes of {grain}": total("etag", grain) for grain in ("Cart", "Order", "Product")}
     counts["bytes of an ended Order"] = total("length(bytes)", "Order")
-    counts["log"] = int(server.sql("SELECT pg_current_wal_insert_lsn() - '0/0'"))
     return counts
 
 
@@ -60,14 +63,19 @@ def place_order(number):
 
 provider = http.server.HTTPServer(("127.0.0.1", 0), Provider)
 threading.Thread(target=provider.serve_forever, daemon=True).start()
-server = Server().create().start()
+server = CountingServer()
 environment = {
     "JANUS_SESSION_KEY": "k" * 32,
     "JANUS_SELLER_CODE": "invitation",
     "JANUS_PACKING_TIME": "200ms",
     "JANUS_PROVIDER_URL": f"http://127.0.0.1:{provider.server_port}",
 }
-node = Process(["marketplace", "--store", server.url(), "--port", 0], "node.log", environment)
+command = ["marketplace", "--store", server.url(), "--port", 0]
+if "cluster" in sys.argv:
+    configure(cluster="marketplace", listen=ANY_PORT)
+    node, *_ = [join(name, *command, env=environment) for name in "abc"]
+else:
+    node = Process(command, "node.log", environment)
 port = int(node.await_log(r"listening on \S+:(\d+)"))
 connection = http.client.HTTPConnection("127.0.0.1", port)
 sequence = itertools.count(1)
@@ -77,16 +85,20 @@ cookie = "session=" + SimpleCookie(signed_in.headers["Set-Cookie"])["session"].v
 for name in "jam", "tea":
     post(f"/api/Product/ann/{name}/Offer", price=5, quantity=100)
 
-# A slow machine can make an order repeat a step, so the cheapest order counts.
-costs = []
-for order in range(1, ORDERS + 1):
-    before = totals()
-    place_order(order)
-    costs.append({name: value - before[name] for name, value in totals().items()})
-lowest = {name: min(cost[name] for cost in costs) for name in costs[0]}
-print(costs)
-log_bytes = lowest.pop("log")
-expect_equal([lowest[f"writes of {grain}"] for grain in ("Cart", "Order", "Product")], [4, 4, 4])
+# A slow machine can make an order repeat a step, and the nodes check their indexes for some time
+# after the start. Both only add work, so the cheapest order counts.
 # The last snapshot may still hold the order's two posts, which a later change removes.
-expect(lowest["bytes of an ended Order"] <= 1_350, f"an order takes too much space: {costs}")
-expect(log_bytes <= MAX_LOG_BYTES, f"an order writes too much to the log: {costs}")
+limits = {**BOUNDS._asdict(), "bytes of an ended Order": 1_350}
+writes = {f"writes of {grain}": 4 for grain in ("Cart", "Order", "Product")}
+for order in range(1, MAX_ORDERS + 1):
+    before = totals()
+    with server.count() as span:
+        place_order(order)
+    cost = {name: value - before[name] for name, value in totals().items()} | span.counts._asdict()
+    print(cost)
+    if all(cost[name] <= limit for name, limit in (limits | writes).items()):
+        break
+else:
+    raise Failure(f"every order exceeds {limits | writes}. The last one had:\n{span.listing}")
+expect_equal({name: cost[name] for name in writes}, writes)
+expect(cost["rows"] >= sum(writes.values()), "the write-ahead log shows too few rows")
