@@ -16,7 +16,7 @@ from processes import Failure, Process, expect, expect_equal, wait_until
 from store_counts import CountingServer, Counts
 
 MAX_ORDERS = 20
-BOUNDS = Counts(commits=11, statements=15, rows=14, log_bytes=10_900)
+BOUNDS = Counts(commits=10, statements=14, rows=14, log_bytes=10_900)
 
 
 class Provider(http.server.BaseHTTPRequestHandler):

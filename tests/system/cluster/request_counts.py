@@ -15,9 +15,9 @@ REQUESTS = 30
 WARM_UP = 6
 # The strictest bounds come last, so that work which follows a response would break them too.
 BOUNDS = {
-    "transfer": Counts(commits=3.1, statements=10.6, rows=4.1, log_bytes=600),
-    "write": Counts(commits=2.1, statements=5.6, rows=2.1, log_bytes=320),
-    "read": Counts(commits=1.1, statements=4.6, rows=1.1, log_bytes=150),
+    "transfer": Counts(commits=1.2, statements=3.5, rows=2.2, log_bytes=600),
+    "write": Counts(commits=1.1, statements=2.3, rows=1.1, log_bytes=260),
+    "read": Counts(commits=0.1, statements=1.3, rows=0.1, log_bytes=26),
 }
 
 
