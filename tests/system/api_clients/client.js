@@ -21,7 +21,7 @@ function recording() {
     constructor(url) {
       super(url);
       record.sockets.push(this);
-      this.on("message", (text) => record.received.push(JSON.parse(text)));
+      this.on("message", (data, isBinary) => record.received.push(isBinary ? [0, `${Buffer.from(data)}`] : JSON.parse(data)));
     }
     send(text) {
       record.sent.push(JSON.parse(text));

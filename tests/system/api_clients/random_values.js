@@ -54,9 +54,9 @@ async function check(seed) {
   const server = await start("exec janusc run holder.jan");
   const url = `http://127.0.0.1:${server.ports[0]}/api`;
   const sockets = [];
-  let deltas = 0;
+  let deltas = 0, steps = 0;
   const api = connect(url, { WebSocket: class extends WebSocket {
-    constructor(address) { sockets.push(super(address).on("message", (text) => { deltas += /^\[\d/.test(text); })); }
+    constructor(address) { sockets.push(super(address).on("message", (data, isBinary) => { deltas += isBinary || /^\[\d/.test(data); steps += isBinary; })); }
   } });
   const holder = api.Holder(), samples = [];
 
@@ -90,8 +90,8 @@ async function check(seed) {
   await compile("--noEmit samples.mts");
   api.close();
   await server.end();
-  assert(deltas > TYPES * CHANGES / 4);
-  console.log(`seed ${seed}: ${declarations.length} declarations, ${TYPES * CHANGES} changes, ${deltas} deltas`);
+  assert(deltas > TYPES * CHANGES / 4 && steps > 0);
+  console.log(`seed ${seed}: ${declarations.length} declarations, ${TYPES * CHANGES} changes, ${deltas} deltas, ${steps} with number steps`);
 }
 
 (async () => {

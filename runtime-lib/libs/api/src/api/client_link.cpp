@@ -6,7 +6,6 @@
 
 #include <fmt/format.h>
 
-#include "api/conversion/api_json.hpp"
 #include "api/feeds.hpp"
 #include "api/instrumentation.hpp"
 
@@ -116,6 +115,28 @@ String stale_frame(std::int64_t id, ApiFailure const& reason)
     return String(fmt::format(R"(["stale",{},{},{}])", id, reason.status, reason.json()));
 }
 
+ClientLink::Frame data_frame(std::int64_t id, ViewDelta const& delta, std::string_view tag)
+{
+    if (!delta.steps.empty()) {
+        std::string frame;
+        append_varint(frame, static_cast<std::uint64_t>(id));
+        return Bytes(frame.append(delta.steps).append(delta.text));
+    }
+    fmt::memory_buffer frame;
+    fmt::format_to(fmt::appender(frame), "[{},{}", id,
+                   delta.text.empty() ? std::string_view("{}") : delta.text);
+    if (!tag.empty()) {
+        fmt::format_to(fmt::appender(frame), ",\"{}\"", tag);
+    }
+    frame.push_back(']');
+    return String(std::string_view(frame.data(), frame.size()));
+}
+
+std::size_t size_of(ClientLink::Frame const& frame)
+{
+    return std::visit([](auto const& content) { return content.view().size(); }, frame);
+}
+
 } // namespace
 
 void ClientLink::add(std::int64_t id, Subscription subscription)
@@ -199,13 +220,13 @@ void ClientLink::send_in_order(String const& frame)
 }
 
 // A page sees no progress within a frame, and would take a slow connection for a dead one.
-void ClientLink::send(String const& frame) const
+void ClientLink::send(Frame const& frame) const
 {
     constexpr std::size_t min_announced_bytes = 32 * 1024;
-    if (std::size_t const bytes = frame.view().size(); bytes >= min_announced_bytes) {
+    if (std::size_t const bytes = size_of(frame); bytes >= min_announced_bytes) {
         socket_.send(String(fmt::format(R"(["ping",{}])", bytes)));
     }
-    socket_.send(frame);
+    std::visit([this](auto const& content) { socket_.send(content); }, frame);
 }
 
 void ClientLink::close() const
@@ -226,11 +247,13 @@ bool ClientLink::has_capacity(std::int64_t id, Duration now)
     return false;
 }
 
-void ClientLink::send_data(std::int64_t id, String const& frame, Duration now)
+void ClientLink::send_data(std::int64_t id, ViewDelta const& delta, std::string_view tag,
+                           Duration now)
 {
+    Frame const frame = data_frame(id, delta, tag);
     LockGuard const guard(lock_);
-    unacknowledged_.push_back(frame.view().size());
-    unacknowledged_bytes_ += frame.view().size();
+    unacknowledged_.push_back(size_of(frame));
+    unacknowledged_bytes_ += size_of(frame);
     if (held_.empty() && now < confirmed_until_) {
         return send(frame);
     }
@@ -248,7 +271,7 @@ void ClientLink::confirm_until(Duration time)
     confirmed_until_ = time;
     held_data_frames_ = 0;
     held_ids_.clear();
-    for (String const& frame : std::exchange(held_, {})) {
+    for (Frame const& frame : std::exchange(held_, {})) {
         send(frame);
     }
 }

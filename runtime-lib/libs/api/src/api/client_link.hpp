@@ -8,11 +8,13 @@
 #include <optional>
 #include <set>
 #include <unordered_map>
+#include <variant>
 #include <vector>
 
 #include <janus/api.hpp>
 #include <janus/values/hash.hpp>
 
+#include "api/conversion/api_json.hpp"
 #include "api/failure.hpp"
 #include "seams/lock.hpp"
 
@@ -66,6 +68,8 @@ enum ApiCloseCode : std::int64_t {
 /// credentials may have expired. Any thread may use it.
 class ClientLink {
 public:
+    using Frame = std::variant<String, Bytes>;
+
     struct Subscription {
         std::shared_ptr<Feed> feed;
         std::uint64_t viewer; ///< The number by which the feed knows the subscription.
@@ -93,14 +97,15 @@ public:
     /// Tells the client that the frames so far cover the refresh with this number.
     void send_fresh(std::int64_t id, std::int64_t number);
     /// Sends a frame that the client does not acknowledge. It overtakes the frames that are held.
-    void send(String const& frame) const;
+    void send(Frame const& frame) const;
     /// Closes the connection so that the client opens another.
     void close() const;
 
     /// Returns true if a data frame may be sent. Otherwise the subscription's feed is told later.
     bool has_capacity(std::int64_t id, Duration now);
     /// Sends a data frame, or holds it and wakes the socket's actor; see `confirm_until`.
-    void send_data(std::int64_t id, String const& frame, Duration now);
+    /// `tag` is empty except in the first frame of a subscription, which cannot have number steps.
+    void send_data(std::int64_t id, ViewDelta const& delta, std::string_view tag, Duration now);
     /// Returns false if the client cannot have received `total` data frames.
     bool acknowledge(std::int64_t total);
     /// Allows data frames until this time of `front_end_time`, and none after it.
@@ -113,6 +118,8 @@ public:
     void report_held(ApiFailure const& reason);
 
     Caller const caller;
+    /// Whether the client has asked for number steps. It is set before the first subscription.
+    bool accepts_steps = false;
     /// Is set when the link begins to hold frames. The socket's actor clears it.
     std::atomic<bool> needs_confirmation{false};
 
@@ -133,7 +140,7 @@ private:
     std::int64_t acknowledged_ = 0;
     Duration expires_at_;
     Duration confirmed_until_;
-    std::vector<String> held_;              // begins with a data frame, unless it is empty
+    std::vector<Frame> held_;               // begins with a data frame, unless it is empty
     std::int64_t held_data_frames_ = 0;     // they are also the last ones in `unacknowledged_`
     std::map<std::int64_t, bool> held_ids_; // true once `report_held` has reported the id
     Cell* actor_;                           // null after `remove_all`

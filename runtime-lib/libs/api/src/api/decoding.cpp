@@ -511,7 +511,10 @@ ClientFrame decode_client_frame(String const& text)
             bool const is_absent = frame.at(position).unwrap_or(JsonValue()).is_null();
             return is_absent ? none : Option<String>(text_at(frame, position));
         };
-        return frames::Hello{optional_text(1), optional_text(2)};
+        // Unknown options are ignored, so that a later client can use this server.
+        JsonValue const steps =
+            frame.at(3).unwrap_or(JsonValue()).get("steps").unwrap_or(JsonValue());
+        return frames::Hello{optional_text(1), optional_text(2), steps.as_bool().unwrap_or(false)};
     }
     if (kind == "unsubscribe") {
         return frames::Unsubscribe{number_at(frame, 1)};

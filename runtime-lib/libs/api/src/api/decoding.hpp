@@ -59,6 +59,7 @@ namespace frames {
 struct Hello {
     Option<String> token;
     Option<String> caller_digest; ///< Of the caller to which the client is bound.
+    bool accepts_steps;
 };
 /// A call or a subscription, whose content `decode_target` decodes.
 struct Request {

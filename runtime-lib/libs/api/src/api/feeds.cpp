@@ -286,7 +286,8 @@ private:
         Base base;
         Duration expires_at;
     };
-    using Deltas = std::vector<std::pair<Base, std::string>>; // from each base to `latest_`
+    using DeltaKey = std::pair<Base, bool>; // the base, and whether number steps are allowed
+    using Deltas = std::vector<std::pair<DeltaKey, ViewDelta>>; // from each base to `latest_`
 
     void handle(FeedCommand command)
     {
@@ -426,24 +427,29 @@ private:
     void set_latest(ApiValue value, Deltas& deltas)
     {
         ApiCase const& api_case = *feed_.target.api_case;
-        std::string delta;
+        // The other viewers most likely need the same form as the first one.
+        bool const allows_steps = viewers_.begin()->second.link->accepts_steps;
+        ViewDelta delta;
         try {
-            if (latest_ != nullptr && !write_api_delta(delta, latest_->content.get(), value.get(),
-                                                       api_case.reply->wire, max_api_bytes)) {
-                return;
+            if (latest_ != nullptr) {
+                delta = view_delta(latest_->content.get(), value.get(), api_case.reply->wire,
+                                   allows_steps);
+                if (delta.is_empty()) {
+                    return;
+                }
             }
         } catch (...) {
             latest_ = nullptr; // `json_of` reports the problem
         }
-        max_json_bytes_ += delta.size();
+        max_json_bytes_ += delta.max_growth();
         if (latest_ == nullptr || max_json_bytes_ > max_api_bytes) {
             std::string whole = json_of(value, api_case);
             max_json_bytes_ = whole.size();
             make_replacement(whole, 0);
-            deltas.emplace_back(nullptr, std::move(whole));
+            deltas.emplace_back(DeltaKey(), ViewDelta{std::move(whole)});
         }
         if (latest_ != nullptr) {
-            deltas.emplace_back(std::move(latest_), std::move(delta));
+            deltas.emplace_back(DeltaKey(std::move(latest_), allows_steps), std::move(delta));
         }
         WireType const& type = api_case.reply->wire;
         std::size_t const size = type.size + footprint_of(value.get(), type);
@@ -451,22 +457,23 @@ private:
     }
 
     // Every value here has passed `set_latest`, so writing it cannot fail.
-    std::string const& delta_from(Base const& base, Deltas& deltas) const
+    ViewDelta const& delta_from(Base const& base, bool allows_steps, Deltas& deltas) const
     {
-        if (auto const known = std::ranges::find(deltas, base, &Deltas::value_type::first);
+        DeltaKey key(base, allows_steps && base != nullptr);
+        if (auto const known = std::ranges::find(deltas, key, &Deltas::value_type::first);
             known != deltas.end()) {
             return known->second;
         }
         ApiValueType const& type = *feed_.target.api_case->reply;
-        std::string delta;
+        ViewDelta delta;
         if (base == nullptr) {
-            write_api(delta, latest_->content.get(), type.wire);
-            make_replacement(delta, 0);
+            write_api(delta.text, latest_->content.get(), type.wire);
+            make_replacement(delta.text, 0);
         } else if (base != latest_) {
-            write_api_delta(delta, base->content.get(), latest_->content.get(), type.wire,
-                            max_api_bytes);
+            delta =
+                view_delta(base->content.get(), latest_->content.get(), type.wire, allows_steps);
         }
-        return deltas.emplace_back(base, std::move(delta)).second;
+        return deltas.emplace_back(std::move(key), std::move(delta)).second;
     }
 
     void update(Viewer& viewer, Deltas& deltas, Duration now)
@@ -476,18 +483,14 @@ private:
             if (viewer.is_blocked) {
                 return;
             }
-            std::string const& delta = delta_from(viewer.base, deltas);
+            bool const is_first = viewer.position.frames == 0;
+            ViewDelta const& delta =
+                delta_from(viewer.base, viewer.link->accepts_steps && !is_first, deltas);
             viewer.base = latest_;
-            if (!delta.empty() || !viewer.is_live) {
-                fmt::memory_buffer frame;
-                fmt::format_to(fmt::appender(frame), "[{},{}", viewer.id,
-                               delta.empty() ? std::string_view("{}") : delta);
-                if (viewer.position.frames++ == 0) {
-                    fmt::format_to(fmt::appender(frame), ",\"{}\"", viewer.position.tag.view());
-                }
-                frame.push_back(']');
-                viewer.link->send_data(viewer.id,
-                                       String(std::string_view(frame.data(), frame.size())), now);
+            if (!delta.is_empty() || !viewer.is_live) {
+                ++viewer.position.frames;
+                viewer.link->send_data(viewer.id, delta, is_first ? viewer.position.tag.view() : "",
+                                       now);
                 viewer.is_live = true;
                 viewer.stale_reason = {};
             }

@@ -226,6 +226,7 @@ private:
         permit_ = limits.acquire(caller.id, CallerLimits::Resource::connection, settings_.options);
         link_ = std::make_shared<ClientLink>(socket_, std::move(caller), request_.client,
                                              refusal_log_, current_cell());
+        link_->accepts_steps = hello.accepts_steps;
         link_->confirm_until(identified_at_ + confirmation_interval);
         link_->set_expiry(identity_expires_at_);
         link_->send(String(fmt::format(R"(["ready","{}"])", digest.view())));

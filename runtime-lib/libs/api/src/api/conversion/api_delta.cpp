@@ -1,6 +1,7 @@
 // Writes the difference between two values of one type; see docs/internals/api.md.
 
 #include <algorithm>
+#include <cmath>
 #include <cstdint>
 #include <cstring>
 #include <forward_list>
@@ -429,6 +430,220 @@ std::vector<CommonRun> find_common_runs(std::span<std::uint64_t const> before,
     return std::move(finder.runs);
 }
 
+// -- number steps
+
+// Orders UTF-8 by its UTF-16 code units, as JavaScript and RFC 8785 do. That differs from the order
+// of the bytes only in that U+E000 to U+FFFF, which begin with 0xEE or 0xEF, come last.
+bool name_precedes(std::string_view a, std::string_view b)
+{
+    auto const rank = [](unsigned char byte) { return (byte | 1) == 0xEF ? byte + 0x10 : byte; };
+    auto const [left, right] = std::ranges::mismatch(a, b);
+    return right != b.end() && (left == a.end() || rank(static_cast<unsigned char>(*left)) <
+                                                       rank(static_cast<unsigned char>(*right)));
+}
+
+// Collects the integers that have changed, and finds their positions among the numbers in the JSON
+// of the old value. A position is at first relative to the integer itself, and each enclosing value
+// then adds the numbers that come before. Nothing is counted unless an integer has changed.
+class NumberSteps {
+public:
+    // Is thrown if the change must be sent as an ordinary delta.
+    struct Unsuitable {};
+
+    std::size_t size() const { return steps_.size(); }
+
+    // Adds a step between two different integers, unless JavaScript could not compute it exactly.
+    bool try_add(void const* before, void const* after, WireType const& type)
+    {
+        if (!is_number_in_json(type)) {
+            return false;
+        }
+        bool const is_signed = type.kind == WireKind::signed_number;
+        auto const from = static_cast<std::int64_t>(load_bits(before, type.size, is_signed));
+        auto const to = static_cast<std::int64_t>(load_bits(after, type.size, is_signed));
+        constexpr std::int64_t limit = max_safe_integer / 4; // The encoding doubles a difference.
+        if (std::min(from, to) < -limit || std::max(from, to) > limit) {
+            return false;
+        }
+        steps_.reserve(usual_count);
+        steps_.push_back({.difference = to - from});
+        return true;
+    }
+
+    // Records that the steps from `first` on are inside the element or field with this index.
+    void set_part(std::size_t first, std::size_t index)
+    {
+        for (Step& step : std::span(steps_).subspan(first)) {
+            step.part = index;
+        }
+    }
+
+    // Makes the positions of the steps from `first` on relative to the value that has those parts.
+    void locate(std::size_t first, void const* value, WireType const& type)
+    {
+        if (first != steps_.size()) {
+            parts_.reserve(usual_count);
+            count_in_parts(value, type, std::span(steps_).subspan(first));
+        }
+    }
+
+    std::string encode()
+    {
+        std::string out;
+        if (!steps_.empty()) {
+            append_varint(out, steps_.size());
+        }
+        std::ranges::sort(steps_, {}, &Step::position);
+        std::size_t next = 0;
+        for (Step const& step : steps_) {
+            append_varint(out, step.position - std::exchange(next, step.position + 1));
+            auto const doubled = static_cast<std::uint64_t>(step.difference) << 1;
+            append_varint(out, step.difference < 0 ? ~doubled : doubled);
+        }
+        return out;
+    }
+
+private:
+    struct Step {
+        std::int64_t difference;
+        std::size_t position = 0;
+        std::size_t part = 0;
+    };
+    struct Part {
+        std::string_view name; // empty in an array
+        std::size_t index;
+        std::size_t numbers;
+    };
+
+    static constexpr std::size_t usual_count = 32;
+    // Both sides must go through the value to count its numbers. These limits keep that work in
+    // proportion to the bytes that it saves.
+    static constexpr std::size_t free_parts = 1'024;
+    static constexpr std::size_t parts_per_step = 128;
+
+    static bool is_number_in_json(WireType const& type)
+    {
+        return is_integer_number(type) &&
+               (type.size < 8 || (type.size == 8 && type.kind == WireKind::signed_number));
+    }
+
+    // Returns how many numbers `write_api` writes for a value.
+    std::size_t count(void const* value, WireType const& type)
+    {
+        switch (type.form) {
+        case WireForm::integer:
+            return is_number_in_json(type);
+        case WireForm::floating:
+            return std::isfinite(type.size == sizeof(float) ? *static_cast<float const*>(value)
+                                                            : *static_cast<double const*>(value));
+        case WireForm::duration:
+        case WireForm::timestamp:
+            return 1;
+        case WireForm::option:
+        case WireForm::wrapper: {
+            void const* const content = first_part(value, type);
+            return content != nullptr ? count(content, *type.element) : 0;
+        }
+        case WireForm::record:
+        case WireForm::sum:
+        case WireForm::sequence:
+        case WireForm::array:
+            return type.variety == WireVariety::json_value
+                       ? count_in_json(*static_cast<JsonValue const*>(value))
+                       : count_in_parts(value, type, {});
+        default:
+            return 0;
+        }
+    }
+
+    std::size_t count_in_json(JsonValue const& value)
+    {
+        if (auto const members = value.as_object()) {
+            return count(&*members, wire_type<HashMap<String, JsonValue>>);
+        }
+        if (auto const elements = value.as_array()) {
+            return count(&*elements, wire_type<List<JsonValue>>);
+        }
+        return std::isfinite(value.as_number().unwrap_or(HUGE_VAL));
+    }
+
+    // Works like `count`, and adds to each of `steps` the numbers that come before its part.
+    std::size_t count_in_parts(void const* value, WireType const& type, std::span<Step> steps)
+    {
+        std::size_t const first = parts_.size();
+        push_parts(value, type);
+        std::span<Part> const parts = std::span(parts_).subspan(first);
+        auto const has_name = [](Part const& part) { return !part.name.empty(); };
+        if (type.is_map || (!steps.empty() && std::ranges::any_of(parts, has_name))) {
+            std::ranges::sort(parts, name_precedes, &Part::name);
+            // Different keys can have the same JSON, and a client keeps only one of them.
+            if (std::ranges::adjacent_find(parts, {}, &Part::name) != parts.end()) {
+                throw Unsuitable{};
+            }
+        }
+        numbers_before_.resize(std::max({numbers_before_.size(), parts.size(), usual_count}));
+        std::size_t total = 0;
+        for (Part const& part : parts) {
+            numbers_before_[part.index] = std::exchange(total, total + part.numbers);
+        }
+        for (Step& step : steps) {
+            step.position += numbers_before_[step.part];
+        }
+        parts_.resize(first);
+        return total;
+    }
+
+    void push_parts(void const* value, WireType const& type)
+    {
+        check_nesting();
+        std::size_t index = 0;
+        auto const push = [&](std::string_view name, void const* part, WireType const& its_type) {
+            if (++counted_parts_ > free_parts + parts_per_step * steps_.size()) {
+                throw Unsuitable{};
+            }
+            parts_.push_back({name, index++, count(part, its_type)});
+        };
+        if (type.form == WireForm::record || type.form == WireForm::sum) {
+            std::string_view const case_name =
+                type.json->cases.empty() ? "" : type.json->cases[type.count(value)];
+            return visit_fields(value, type, [&](WireField const& field) {
+                bool const is_named =
+                    type.variety != WireVariety::tuple && !is_positional_field(field.name);
+                push(is_named ? json_name(*type.json, case_name, field.name) : "", field.value,
+                     field.type);
+            });
+        }
+        visit_elements(value, type, [&](void const* element) {
+            if (type.is_map) {
+                EntryParts const entry = parts_of_entry(element, *type.element);
+                push(name_of_key(entry.key, *entry.key_type), entry.value, *entry.value_type);
+            } else {
+                push("", element, *type.element);
+            }
+        });
+    }
+
+    // Returns the name of a member as a client has it after parsing.
+    std::string_view name_of_key(void const* key, WireType const& type)
+    {
+        if (type.form == WireForm::string && static_cast<String const*>(key)->is_valid_utf8()) {
+            return static_cast<String const*>(key)->view();
+        }
+        std::string const quoted = api_key(key, type);
+        return names_
+            .emplace_front(quoted.find('\\') == quoted.npos
+                               ? String(std::string_view(quoted).substr(1, quoted.size() - 2))
+                               : *JsonValue::parse(quoted)->as_string())
+            .view();
+    }
+
+    std::vector<Step> steps_;
+    std::vector<Part> parts_;                 // of all values that are being counted, as a stack
+    std::vector<std::size_t> numbers_before_; // by the index of a part
+    std::forward_list<String> names_;         // of the keys that are not strings
+    std::size_t counted_parts_ = 0;
+};
+
 // -- deltas
 
 using ElementSpan = std::span<void const* const>;
@@ -449,13 +664,21 @@ bool try_write_growth(std::string& out, String const& before, String const& afte
 }
 
 // Writes deltas. Its methods append a delta and return true, or append nothing if both values have
-// the same JSON. A delta contains all the text that the new value has gained.
+// the same JSON. A delta contains all the text that the new value has gained. An integer that
+// becomes a number step counts as unchanged.
 class DeltaWriter {
 public:
-    explicit DeltaWriter(std::string& out) : out_(out) {}
+    explicit DeltaWriter(std::string& out, bool allows_steps = false)
+        : out_(out), allows_steps_(allows_steps)
+    {}
 
     bool write(void const* before, void const* after, WireType const& type)
     {
+        std::size_t const first_step = steps.size();
+        auto const located = [&](bool has_changed) {
+            steps.locate(first_step, before, type);
+            return has_changed;
+        };
         switch (type.form) {
         case WireForm::string:
             return write_text(*static_cast<String const*>(before),
@@ -470,16 +693,18 @@ public:
         case WireForm::sequence:
         case WireForm::array:
             return !share_elements(before, after, type) &&
-                   (type.is_map ? write_map(before, after, type) : write_list(before, after, type));
+                   located(type.is_map ? write_map(before, after, type)
+                                       : write_list(before, after, type));
         case WireForm::sum:
-            return write_sum(before, after, type);
+            return located(write_sum(before, after, type));
         case WireForm::record:
             return type.variety == WireVariety::json_value
                        ? write_json_value(*static_cast<JsonValue const*>(before),
                                           *static_cast<JsonValue const*>(after))
-                       : write_fields(before, after, type, {});
+                       : located(write_fields(before, after, type, {}));
         default:
-            return !pairs_.are_identical(before, after, type) && replace(after, type);
+            return !pairs_.are_identical(before, after, type) &&
+                   !(allows_steps_ && steps.try_add(before, after, type)) && replace(after, type);
         }
     }
 
@@ -492,10 +717,21 @@ public:
         return true;
     }
 
+    NumberSteps steps;
+
 private:
     // Comparing a list reads everything in it, and so does each list inside it that has changed.
     // Below this many changed lists, elements are matched by position, which keeps the time linear.
     static constexpr int max_compared_levels = 6;
+
+    // Works like `write` for the element or field that has this index in the old value.
+    bool write_part(std::size_t index, void const* before, void const* after, WireType const& type)
+    {
+        std::size_t const first_step = steps.size();
+        bool const has_changed = write(before, after, type);
+        steps.set_part(first_step, index);
+        return has_changed;
+    }
 
     template <class T> bool write_typed(T const& before, T const& after)
     {
@@ -534,6 +770,7 @@ private:
         MemberDeltas members(out_);
         Option<ElementDeltas> elements; // for positional fields
         bool is_bare = false;           // A single positional field has no array around it.
+        std::size_t index = 0;
         pairs_.all_fields(before, after, type,
                           [&](std::string_view name, void const* former, void const* latter,
                               WireType const& field) {
@@ -541,7 +778,7 @@ private:
                                   is_bare = !is_tuple && count_fields(after, type) == 1;
                                   elements.emplace(out_);
                               }
-                              bool const has_changed = write(former, latter, field);
+                              bool const has_changed = write_part(index++, former, latter, field);
                               if (elements.is_some() && !is_bare) {
                                   elements->update(has_changed);
                               } else if (elements.is_none() && has_changed) {
@@ -602,19 +839,20 @@ private:
             void const* const old = in(former[at], parts.value);
             void const* const value = in(latter[at], parts.value);
             if (!(may_compare && pairs_.are_identical(old, value, *parts.value_type)) &&
-                write(old, value, *parts.value_type)) {
+                write_part(at, old, value, *parts.value_type)) {
                 members.add(key_of(latter[at]));
             }
         }
-        HashMap<String, void const*> unmatched;
-        for (void const* const entry : ElementSpan(former).subspan(at)) {
-            unmatched.set(key_of(entry), in(entry, parts.value));
+        HashMap<String, std::size_t> unmatched;
+        for (std::size_t index = at; index < former.size(); ++index) {
+            unmatched.set(key_of(former[index]), index);
         }
         for (void const* const entry : ElementSpan(latter).subspan(at)) {
             String const key = key_of(entry);
             void const* const value = in(entry, parts.value);
-            Option<void const*> const old = unmatched.remove(key);
-            if (old ? write(*old, value, *parts.value_type) : replace(value, *parts.value_type)) {
+            Option<std::size_t> const old = unmatched.remove(key);
+            if (old ? write_part(*old, in(former[*old], parts.value), value, *parts.value_type)
+                    : replace(value, *parts.value_type)) {
                 members.add(key.view());
             }
         }
@@ -653,7 +891,7 @@ private:
         ElementDeltas elements(out_);
         ++compared_levels_;
         elements.keep(head);
-        write_around_runs(elements, {old_rest, new_rest, element}, std::move(runs));
+        write_around_runs(elements, {old_rest, new_rest, element, head}, std::move(runs));
         elements.keep(tail);
         --compared_levels_;
         return elements.finish();
@@ -677,6 +915,7 @@ private:
         ElementSpan before;
         ElementSpan after;
         WireType const& type;
+        std::size_t first_index; // in the whole lists
     };
 
     // The runs only decide which elements are compared, so a collision of hashes does no harm.
@@ -688,9 +927,9 @@ private:
         std::size_t old_at = 0;
         std::size_t new_at = 0;
         auto const match = [&](std::size_t count) {
-            for (; count > 0; --count) {
-                elements.update(
-                    write(middle.before[old_at++], middle.after[new_at++], middle.type));
+            for (; count > 0; --count, ++old_at, ++new_at) {
+                elements.update(write_part(middle.first_index + old_at, middle.before[old_at],
+                                           middle.after[new_at], middle.type));
             }
         };
         for (CommonRun const& run : runs) {
@@ -705,6 +944,7 @@ private:
     }
 
     std::string& out_;
+    bool const allows_steps_;
     ValuePairs pairs_;
     int compared_levels_ = 0; // the lists around the value that is being written
     int compared_maps_ = 0;   // the maps around that value
@@ -723,6 +963,26 @@ bool write_api_delta(std::string& out, void const* before, void const* after, Wi
         writer.replace(after, type);
     }
     return has_changed;
+}
+
+ViewDelta view_delta(void const* before, void const* after, WireType const& type, bool allows_steps)
+{
+    if (allows_steps) {
+        try {
+            ViewDelta delta;
+            DeltaWriter writer(delta.text, allows_steps);
+            writer.write(before, after, type);
+            delta.steps = writer.steps.encode();
+            if (delta.text.size() + delta.steps.size() <= max_api_bytes) {
+                return delta;
+            }
+        } catch (NumberSteps::Unsuitable const&) {
+        } catch (Panic const&) { // Counting may need more of the stack than writing does.
+        }
+    }
+    ViewDelta delta;
+    write_api_delta(delta.text, before, after, type, max_api_bytes);
+    return delta;
 }
 
 } // namespace janus::detail

@@ -14,9 +14,6 @@ namespace janus::detail {
 
 namespace {
 
-// JavaScript's Number.MAX_SAFE_INTEGER.
-constexpr std::int64_t max_safe_integer = (std::int64_t{1} << 53) - 1;
-
 template <class Float> void write_api_float(std::string& out, Float value)
 {
     if (std::isfinite(value)) {
