@@ -49,7 +49,9 @@ function activity(reports, windowMs) {
     const latencies = last[field].map((count, index) => perSecond(count, first[field][index]));
     return { latencies, calls: sum(latencies, (count) => count) };
   });
-  return { types, groups, cores, http, commits, calls: sum(types, (type) => type.calls) };
+  const [failedCalls, lateTicks] = ["failed_calls", "late_ticks"]
+    .map((field) => perSecond(last.clients?.[field], first.clients?.[field]));
+  return { ...last.clients, failedCalls, lateTicks, types, groups, cores, http, commits, calls: sum(types, (type) => type.calls) };
 }
 
 function totalsOf(types, bounds) {

@@ -133,7 +133,9 @@ ApiFailure ApiFailure::of_ask(AskError const& error)
                 error.maybe_executed()};
     }
     if (holds<AskError::ActorCrashed>(error) || holds<AskError::Failed>(error)) {
-        return internal(/*maybe_executed=*/true);
+        ApiFailure failure = internal(/*maybe_executed=*/true);
+        failure.is_crash = holds<AskError::ActorCrashed>(error);
+        return failure;
     }
     if (Option<ApiFailure> outage = holds<AskError::Timeout>(error) ? of_store_outage() : none) {
         outage->maybe_executed = error.maybe_executed();
@@ -233,6 +235,14 @@ std::string json_of(ApiValue const& value, ApiCase const& api_case)
 
 // -- the log of refusals
 
+void RefusalLog::count_failed_call(ApiFailure const& failure)
+{
+    char const* const cause = failure.is_crash        ? "crash"
+                              : failure.status == 409 ? "error"
+                                                      : "other";
+    runtime_.get<ApiMetrics>().failed_calls.increment(cause);
+}
+
 // The line has neither the caller's id nor the grain's key, because both may be secret.
 void RefusalLog::report(ApiFailure const& failure, String const& client)
 {
@@ -261,7 +271,8 @@ void RefusalLog::report(ApiFailure const& failure, String const& client)
         line += fmt::format("; {}", failure.cause.view());
     }
     // A message may quote the client, which must not be able to begin a line of its own.
-    std::ranges::replace_if(line, [](unsigned char letter) { return letter < ' '; }, ' ');
+    std::ranges::replace_if(
+        line, [](unsigned char letter) { return letter < ' '; }, ' ');
     if (unreported != 0) {
         line += fmt::format(" ({} more since the last such line)", unreported);
     }

@@ -17,8 +17,9 @@ struct ApiFailure {
     String name;
     String message;
     bool maybe_executed = false; ///< The call may have had an effect despite the failure.
-    String fields = {}; ///< The fields of a handler's error as a JSON object, or empty for none.
-    String cause = {};  ///< Appears only in the log.
+    String fields = {};    ///< The fields of a handler's error as a JSON object, or empty for none.
+    String cause = {};     ///< Appears only in the log.
+    bool is_crash = false; ///< The grain has crashed.
 
     static ApiFailure bad_request(String message) { return {400, "BadRequest", message}; }
     static ApiFailure forbidden();
@@ -58,6 +59,8 @@ public:
     /// Counts and logs a failure, unless it is an error of the program's own arms. `client` is the
     /// address of the client.
     void report(ApiFailure const& failure, String const& client);
+    /// Counts the failure of a call, in addition to `report`.
+    void count_failed_call(ApiFailure const& failure);
 
 private:
     struct Kind {

@@ -383,7 +383,11 @@ Task<HttpResponse> serve_api(HttpRequest request, ApiTypes types, HttpIdentify i
         auto responding = respond_below_prefix(request, *path, settings, headers);
         response = co_await responding;
     } catch (ApiFailure const& failure) {
-        current_runtime().get<RefusalLog>().report(failure, request.client);
+        RefusalLog& log = current_runtime().get<RefusalLog>();
+        log.report(failure, request.client);
+        if (request.method == "POST" && *path != "caller") {
+            log.count_failed_call(failure);
+        }
         response = failure.response();
     }
     for (auto const& [name, value] : headers) {

@@ -10,7 +10,10 @@ namespace janus::detail {
 
 struct ApiMetrics {
     explicit ApiMetrics(MetricFamily::Registry& registry)
-        : viewers(registry, "janus_api_subscriptions", "Live views that clients follow here."),
+        : failed_calls(registry, "janus_api_failed_calls_total",
+                       "Calls of clients that have failed, for any reason.",
+                       {MetricLabel{"cause", {"crash", "error", "other"}}}),
+          viewers(registry, "janus_api_subscriptions", "Live views that clients follow here."),
           view_bytes(registry, "janus_api_view_bytes",
                      "Estimated size of the values that are kept for those clients."),
           refusals(registry, "janus_api_refusals_total",
@@ -21,6 +24,7 @@ struct ApiMetrics {
                                  "Unauthenticated", "Unavailable"}}})
     {}
 
+    CounterMetric<1> failed_calls; ///< by cause
     GaugeMetric<0> viewers;
     GaugeMetric<0> view_bytes;
     CounterMetric<1> refusals; ///< by error

@@ -321,7 +321,7 @@ private:
             batch.outage = co_await identifying;
         }
         if (batch.outage) {
-            co_return refuse(request.id, *batch.outage);
+            co_return refuse(request, *batch.outage);
         }
         FrontEnd& front_end = own_front_end();
         Caller const& caller = link_->caller;
@@ -344,7 +344,7 @@ private:
                 calls_.emplace_back(request.id, target, caller);
             }
         } catch (ApiFailure const& failure) {
-            refuse(request.id, failure);
+            refuse(request, failure);
         }
     }
 
@@ -363,9 +363,12 @@ private:
         }
     }
 
-    void refuse(std::int64_t id, ApiFailure const& failure)
+    void refuse(frames::Request const& request, ApiFailure const& failure)
     {
-        link_->send_error(id, failure);
+        if (!request.is_view) {
+            refusal_log_.count_failed_call(failure);
+        }
+        link_->send_error(request.id, failure);
         if (++refusals_ > max_refusals_per_ping) {
             throw ApiFailure::too_many("too many requests were refused");
         }
@@ -396,6 +399,7 @@ private:
         std::string const value = json_of(value_in(*reply, call.api_case), call.api_case);
         link_->send(String(fmt::format(R"(["reply",{},{}])", call.id, value)));
     } catch (ApiFailure const& failure) {
+        refusal_log_.count_failed_call(failure);
         link_->send_error(call.id, failure);
     }
 

@@ -23,16 +23,25 @@ function figures(cluster) {
     `p99 of ${format.rate(now[field].calls)} per second`,
     [["p99", "accent"], ["median", "muted"]].map(([label, colour]) => ({ label, colour, value: (point) => point[field][label] })),
     format.latency);
-  const cores = now.calls === undefined ? null : sum(cluster.nodes, (node) => node.now?.cores);
+  const ofAllNodes = (field) => (point) => point.calls === undefined ? null : sum([...point.nodes.values()], (node) => node?.[field]);
+  const [cores, failedCalls] = [ofAllNodes("cores")(now), ofAllNodes("failedCalls")];
+  const fewDigits = (value) => format.short(value && Number(value.toPrecision(2)));
+  const hasClients = cluster.history.some(ofAllNodes("connections")) || cluster.history.some(ofAllNodes("viewers"));
   return h("div", { class: "figures", key: "figures" },
     figure(cluster, "Calls", format.rate(now.calls), "per second", byNode("calls"), (value) => format.short(value >= 10 ? Math.round(value) : value)),
-    figure(cluster, "Errors", format.rate(now.errors), "per second",
-      [total("crashed calls", "bad", "errors")], (value) => format.short(value && Number(value.toPrecision(2)))),
+    figure(cluster, "Errors", format.rate(now.errors + failedCalls(now)), "per second",
+      [total("crashed", "bad", "errors"), { label: "failed for clients", colour: "series-2", value: failedCalls }], fewDigits),
     figure(cluster, "CPU", format.percent(cores), "of one core", byNode("cores"), format.percent),
     figure(cluster, "Handler latency", format.latency(now.p99), "99th percentile",
       [total("p99", "accent", "p99"), total("median", "muted", "median")], format.latency),
     latency("HTTP latency", "http"),
-    latency("Commit latency", "commits"));
+    latency("Commit latency", "commits"),
+    hasClients && [
+      figure(cluster, "Connections", format.count(ofAllNodes("connections")(now)), "open", byNode("connections"), format.short),
+      figure(cluster, "Viewers", format.count(ofAllNodes("viewers")(now)),
+        `and ${format.count(ofAllNodes("subscriptions")(now))} live views`, byNode("viewers"), format.short),
+      figure(cluster, "Late ticks", format.rate(ofAllNodes("lateTicks")(now)), "per second", byNode("lateTicks"), fewDigits),
+    ]);
 }
 
 export function statusOf(node) {

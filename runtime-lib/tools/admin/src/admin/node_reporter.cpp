@@ -215,6 +215,52 @@ double with_four_decimals(double value)
     return std::round(value * 1e4) / 1e4;
 }
 
+// The metrics about clients, some of which belong to a component that the program may lack. Each
+// field of the report is the sum of a metric's series, except for the one labelled `excluded`.
+struct ClientMetric {
+    std::string_view field;
+    std::string_view name;
+    std::string_view excluded = {};
+};
+constexpr std::array client_metrics{
+    ClientMetric{"connections", "janus_connections", "client"},
+    ClientMetric{"subscriptions", "janus_api_subscriptions"},
+    ClientMetric{"viewers", "janus_api_viewers"},
+    ClientMetric{"late_ticks", "janus_api_late_ticks_total"},
+    ClientMetric{"failed_calls", "janus_api_failed_calls_total", "crash"}}; // see `crashed`
+
+// Enables those metrics, and returns the family of each one, or null.
+std::vector<MetricFamily const*> enable_client_metrics(Runtime& runtime)
+{
+    std::vector<MetricFamily const*> found(client_metrics.size());
+    for (MetricFamily* const family : runtime.metrics.registry().families) {
+        auto const metric =
+            std::ranges::find(client_metrics, family->values().name, &ClientMetric::name);
+        if (metric != client_metrics.end()) {
+            family->enable({});
+            found[static_cast<std::size_t>(metric - client_metrics.begin())] = family;
+        }
+    }
+    return found;
+}
+
+json::object client_counts(std::vector<MetricFamily const*> const& families)
+{
+    json::object counts;
+    for (std::size_t index = 0; index < families.size(); ++index) {
+        double total = 0;
+        if (MetricFamily const* const family = families[index]) {
+            for (SeriesValues const& series : family->values().series) {
+                bool const is_excluded =
+                    !series.labels.empty() && series.labels[0] == client_metrics[index].excluded;
+                total += is_excluded ? 0 : series.value;
+            }
+        }
+        counts[client_metrics[index].field] = std::llround(total);
+    }
+    return counts;
+}
+
 // Returns the numbers of each grain type, by the type's name.
 json::object counts_by_type(ObservedNode const& node)
 {
@@ -335,13 +381,16 @@ json::array supervisors_json(Runtime& runtime)
 
 } // namespace
 
+// The metrics about clients are recorded from the start, because a gauge would miss earlier
+// clients.
 NodeReporter::NodeReporter(ObservedNode node, RecentEvents& events)
-    : node_(node), events_(events), survey_(std::make_unique<ActorSurvey>(node.runtime))
+    : node_(node), events_(events), survey_(std::make_unique<ActorSurvey>(node.runtime)),
+      client_metrics_(enable_client_metrics(node.runtime))
 {}
 
 NodeReporter::~NodeReporter() = default;
 
-// A member without `--admin` records no metrics until a dashboard first asks for them.
+// A member without `--admin` records these metrics only once a dashboard asks for them.
 void NodeReporter::enable_shown_metrics()
 {
     std::vector<std::string_view> names;
@@ -374,6 +423,7 @@ json::object NodeReporter::counts()
             {"http_latency_counts", total_latency_counts(runtime.get<NetMetrics>().http_duration)},
             {"commit_latency_counts",
              total_latency_counts(runtime.get<GrainMetrics>().commit_duration)},
+            {"clients", client_counts(client_metrics_)},
             {"types", counts_by_type(node_)}};
 }
 

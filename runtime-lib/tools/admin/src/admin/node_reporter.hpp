@@ -59,6 +59,7 @@ private:
     RecentEvents& events_;
     Lock lock_;
     std::unique_ptr<ActorSurvey> const survey_;
+    std::vector<MetricFamily const*> const client_metrics_; // null where the program lacks one
     Duration last_migration_at_; // the wall time of the newest migration that the survey knows
 };
 
