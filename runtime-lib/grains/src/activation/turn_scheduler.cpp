@@ -475,8 +475,11 @@ TurnScheduler::Decision TurnScheduler::decide_deactivation()
     if (idle_.is_deactivation_requested()) {
         return Step::sleep;
     }
-    // Grains with pending work could activate each other without end, and without progress.
+    // A real node spares a grain with timers, because nothing would start them again. Grains with
+    // pending work could activate each other without end, and without progress.
     if (grain_.runtime().should_inject(Faults::Site::grain_deactivates) &&
+        grain_.cell().cold_state->resources.have_ended() &&
+        !grain_.parts.need(PartNeed::to_keep_timers) &&
         (has_progressed || !grain_.parts.need(PartNeed::to_stay_active))) {
         return deactivate(DeactivationReason::memory);
     }
