@@ -149,6 +149,9 @@ std::string GrainSession::decode(std::string_view bytes)
         return conflict;
     }
     GrainState const& state = *state_;
+    for (auto const& field : state.hidden) {
+        field->read_session(reader);
+    }
     state.object->decode_session(reader);
     NoKnownFields rest;
     reader.read_record(rest);
@@ -203,8 +206,11 @@ std::string GrainSession::encoded()
         writer.write_field(session_layout_tag,
                            Bytes(std::string_view(keeps ? kept_layout_ : types->encoded_session)));
     }
-    std::size_t const layout_size = writer.bytes().size();
     GrainState const& state = *state_;
+    for (auto const& field : state.hidden) {
+        field->write_session(writer);
+    }
+    std::size_t const own_begin = writer.bytes().size();
     state.object->encode_session(writer);
     if (writer.failed()) {
         throw EscapedError(Error(
@@ -215,7 +221,7 @@ std::string GrainSession::encoded()
     if (unknown_.is_empty()) {
         return writer.take();
     }
-    follow_or_refuse(unknown_, std::string_view(writer.bytes()).substr(layout_size), state.types);
+    follow_or_refuse(unknown_, std::string_view(writer.bytes()).substr(own_begin), state.types);
     // The layout changes when the last value with unknown fields is removed.
     return unknown_.is_empty() ? encoded() : with_unknown_fields(writer.bytes(), unknown_.fields());
 }

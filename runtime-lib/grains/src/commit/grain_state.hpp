@@ -129,6 +129,9 @@ public:
     /// These two add nothing to the encoding while the field is empty.
     virtual void write(StateWriter& writer) const = 0;
     virtual void show(StateParts& parts) const = 0;
+    /// These two keep a copy of the field in the grain's session, if the field needs one.
+    virtual void write_session(StateWriter&) const {}
+    virtual void read_session(StateReader&) {}
     /// Reports that a write of the present value has begun.
     virtual void note_written() {}
     /// Discards what the program has changed since the last write, which `written` reads.

@@ -15,6 +15,7 @@ inline constexpr int calls = 40;
 inline constexpr int posts = 50;
 inline constexpr int durable_caller = 55; // after `posts`, to see a reply before it is committed
 inline constexpr int columns = 60;
+inline constexpr int viewers = 85;
 inline constexpr int live_views = 90; // after the parts that change the state, to show the changes
 inline constexpr int screening = 95;
 } // namespace part_rank
@@ -27,6 +28,7 @@ inline constexpr int own_fields = 0; // the fields that the grain declares
 inline constexpr int reminders = 10;
 inline constexpr int replies = 25;
 inline constexpr int workflow = 30;
+inline constexpr int viewers = 35;
 } // namespace field_rank
 
 } // namespace janus::detail

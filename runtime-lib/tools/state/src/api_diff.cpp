@@ -193,9 +193,13 @@ private:
         if (now.is_null()) {
             return error(place, "is no longer exposed");
         }
-        if (now.at("view") != before.at("view")) {
-            return error(place, now.at("view") == true ? "was a call, is a live view"
-                                                       : "was a live view, is a call");
+        auto const role_of = [](json::value const& one) -> std::string {
+            return one.at("view") == true            ? "a live view"
+                   : member_of(one, "input") == true ? "an input"
+                                                     : "a call";
+        };
+        if (role_of(now) != role_of(before)) {
+            return error(place, "was " + role_of(before) + ", is " + role_of(now));
         }
         compare(place, before.at("arguments"), now.at("arguments"), Sender::page);
         compare(place + ".reply", before.at("reply"), now.at("reply"), Sender::server);

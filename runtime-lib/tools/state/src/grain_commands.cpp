@@ -345,6 +345,7 @@ int get(Command const& command)
     state.as_object().erase(fmt::format("#{}", detail::StoredPosts::tag)); // see `outbox ls`
     state.as_object().erase(fmt::format("#{}", detail::StoredReplies::tag));
     state.as_object().erase(fmt::format("#{}", detail::field_tag("@delays")));
+    state.as_object().erase(fmt::format("#{}", detail::field_tag("@viewers")));
     json::value const workflow =
         detail::extract_workflow_json(row.bytes, schema.state(), state.as_object());
     if (!workflow.is_null()) {

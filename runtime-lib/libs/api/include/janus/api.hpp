@@ -20,13 +20,19 @@ struct HttpApiOptions {
     /// Other sites whose pages may call, such as `https://example.org`. `*` allows all sites, but
     /// ignores the cookies of those that are not listed.
     List<String> origins = {};
-    /// How many calls, reads and new subscriptions each caller may make in a second.
+    /// How many calls, reads and new subscriptions each caller may make in a second. It may send
+    /// as many inputs besides.
     std::int64_t rate = 100;
     /// How many subscriptions each caller may have.
     std::int64_t max_subscriptions = 256;
     /// How many bytes the values that are kept for viewers may have together.
     std::int64_t view_memory = 256 * 1024 * 1024;
 };
+
+/// Returns the viewers of the running grain by their ids, in the order in which they have joined.
+/// The grain must be a room; see docs/internals/api.md. Takes constant time, and panics outside a
+/// grain's own code.
+JANUS_NEEDS_API HashMap<String, Caller> grain_viewers();
 
 namespace detail {
 

@@ -42,7 +42,8 @@ Duration& CallerLimits::requests_until(String const& caller, Duration now)
     if (callers_.size() > next_sweep_) {
         std::erase_if(callers_, [now](auto const& entry) {
             Usage const& usage = entry.second;
-            return usage.requests_until <= now && usage.held == Usage().held;
+            return std::max(usage.requests_until, usage.inputs_until) <= now &&
+                   usage.held == Usage().held;
         });
         next_sweep_ = 2 * callers_.size() + 64;
     }
@@ -75,6 +76,19 @@ void CallerLimits::admit_request(String const& caller, std::size_t bytes,
             fmt::format("a caller may make {} requests a second", rate.per_second));
     }
     until = until + rate.cost * std::min(weight, rate.per_second);
+}
+
+bool CallerLimits::try_admit_input(String const& caller, HttpApiOptions const& options,
+                                   Duration now)
+{
+    RequestRate const rate(options);
+    LockGuard const guard(lock_);
+    Duration& until = callers_[caller].inputs_until;
+    if (until - now >= seconds(1)) {
+        return false;
+    }
+    until = std::max(until, now) + rate.cost;
+    return true;
 }
 
 CallerLimits::Permit CallerLimits::acquire(String const& caller, Resource resource,

@@ -34,6 +34,9 @@ public:
     /// Counts a request of `bytes`. Throws ApiFailure if the caller has exceeded its rate.
     void admit_request(String const& caller, std::size_t bytes, HttpApiOptions const& options,
                        Duration now);
+    /// Counts an input, or returns false if the caller has exceeded its rate. Inputs are counted
+    /// apart from requests, so that too many of them keep out no call.
+    bool try_admit_input(String const& caller, HttpApiOptions const& options, Duration now);
     /// Takes one unit of a resource. Throws ApiFailure if the caller has reached the limit.
     Permit acquire(String const& caller, Resource resource, HttpApiOptions const& options);
 
@@ -43,6 +46,7 @@ private:
     // `requests_until` is when the token bucket will be full again (generic cell rate algorithm).
     struct Usage {
         Duration requests_until;
+        Duration inputs_until;
         std::array<std::int64_t, 2> held{}; // by Resource
     };
 

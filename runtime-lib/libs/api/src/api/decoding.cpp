@@ -335,7 +335,7 @@ ApiTarget find_case(ApiTypes types, std::string_view type_name, std::string_view
 {
     for (ApiType const* const type : types) {
         auto const found = std::ranges::find(type->cases, case_name, &ApiCase::name);
-        if (type->name == type_name && found != type->cases.end()) {
+        if (type->name == type_name && found != type->cases.end() && !found->is_input) {
             return {type, &*found};
         }
     }
@@ -506,6 +506,9 @@ ClientFrame decode_client_frame(String const& text)
     if (kind == "ack") {
         return frames::Ack{number_at(frame, 1)};
     }
+    if (kind == "input" && frame.len() >= 4) {
+        return frames::Input{number_at(frame, 1), frame, text};
+    }
     if (kind == "hello" && frame.len() >= 2) {
         auto const optional_text = [&](std::int64_t position) -> Option<String> {
             bool const is_absent = frame.at(position).unwrap_or(JsonValue()).is_null();
@@ -554,6 +557,28 @@ ApiTarget decode_target(ApiTypes types, frames::Request const& request)
     decode_key(target, *frame.at(3), /*is_text=*/false);
     decode_arguments(target, *frame.at(5), request.text_bytes);
     return target;
+}
+
+std::pair<ApiCase const*, OwnedEnvelope> decode_input(ApiType const& type,
+                                                      frames::Input const& input)
+{
+    constexpr std::size_t max_input_bytes = 4 * 1024; // because inputs wait in queues
+    std::string_view const text = input.text.view();
+    String const name = text_at(input.frame, 2);
+    auto const found = std::ranges::find(type.cases, name.view(), &ApiCase::name);
+    if (found == type.cases.end() || !found->is_input) {
+        throw ApiFailure::not_found();
+    }
+    if (text.size() > max_input_bytes) {
+        throw ApiFailure{413, "TooLarge", "an input has more than 4 KiB"};
+    }
+    if (auto const refusal = find_refusal_of_text("an input", text, max_levels + 1)) {
+        throw *refusal;
+    }
+    RequestRules rules(text.size());
+    return {&*found, decode_part("an input", [&] {
+                return read_api_arguments(*found, {.value = *input.frame.at(3), .api = &rules});
+            })};
 }
 
 } // namespace janus::detail

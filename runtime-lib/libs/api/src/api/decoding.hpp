@@ -70,6 +70,12 @@ struct Request {
     std::size_t text_bytes;
     Option<ApiFailure> refusal; ///< Fails only this request, so `decode_target` throws it.
 };
+/// An input, whose content `decode_input` decodes.
+struct Input {
+    std::int64_t subscription;
+    JsonValue frame;
+    String text;
+};
 struct Unsubscribe {
     std::int64_t id;
 };
@@ -83,12 +89,15 @@ struct Ack {
 
 } // namespace frames
 
-using ClientFrame =
-    std::variant<frames::Hello, frames::Request, frames::Unsubscribe, frames::Refresh, frames::Ack>;
+using ClientFrame = std::variant<frames::Hello, frames::Request, frames::Unsubscribe,
+                                 frames::Refresh, frames::Ack, frames::Input>;
 
 /// Decodes a text frame, except for the key and the arguments of a request.
 ClientFrame decode_client_frame(String const& text);
 /// Finds the case that a frame names, and decodes the grain's key and the arguments.
 ApiTarget decode_target(ApiTypes types, frames::Request const& request);
+/// Finds the input of `type` that a frame names, and decodes its message without the callers.
+std::pair<ApiCase const*, OwnedEnvelope> decode_input(ApiType const& type,
+                                                      frames::Input const& input);
 
 } // namespace janus::detail

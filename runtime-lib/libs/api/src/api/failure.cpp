@@ -165,6 +165,9 @@ HttpResponse ApiFailure::response() const
 
 ApiValue value_in(ApiReply const& reply, ApiCase const& api_case)
 {
+    if (reply.value != nullptr) {
+        return reply.value;
+    }
     bool const is_view = api_case.read != nullptr;
     switch (reply.outcome) {
     case ApiOutcome::replied:
@@ -209,11 +212,6 @@ ApiValue value_in(ApiReply const& reply, ApiCase const& api_case)
         throw ApiFailure{500, "Internal", "another version has made the reply", !is_view};
     }
     return value;
-}
-
-ApiValue value_in(PollReply const& reply, ApiCase const& api_case)
-{
-    return reply.value != nullptr ? reply.value : value_in(reply.result, api_case);
 }
 
 std::string json_of(ApiValue const& value, ApiCase const& api_case)

@@ -45,7 +45,6 @@ struct ApiFailure {
 
 /// Returns the value in a grain's reply. Throws ApiFailure if there is none.
 ApiValue value_in(ApiReply const& reply, ApiCase const& api_case);
-ApiValue value_in(PollReply const& reply, ApiCase const& api_case);
 /// Returns the JSON of such a value. Throws ApiFailure.
 std::string json_of(ApiValue const& value, ApiCase const& api_case);
 

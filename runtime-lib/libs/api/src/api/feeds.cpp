@@ -1,6 +1,6 @@
-// Delivers live views. Each feed has a FeedActor, which polls the grain, and an Audience, which
-// sends every viewer the change since its last value. Feeds starts them, and keeps their memory
-// within the node's budget. See docs/internals/api.md.
+// Delivers live views. Each feed has a FeedActor, which polls the grain. Its Audiences send every
+// viewer the change since its last value, and its InputQueue passes inputs the other way. Feeds
+// starts the feeds, and keeps their memory within the node's budget. See docs/internals/api.md.
 #include "api/feeds.hpp"
 
 #include <functional>
@@ -58,22 +58,26 @@ bool Feed::try_close(bool is_forced)
     return is_closed_;
 }
 
-void Feed::count_for_caller(String const& caller, std::int64_t change)
+void Feed::count_for_caller(std::atomic<std::int64_t> const& needed_bytes, String const& caller,
+                            std::int64_t change)
 {
     LockGuard const guard(lock_);
-    if ((counts_by_caller_[caller] += change) == 0) {
-        counts_by_caller_.erase(caller);
+    auto& counts = counts_by_caller_[&needed_bytes];
+    if ((counts[caller] += change) == 0 && counts.erase(caller) != 0 && counts.empty()) {
+        counts_by_caller_.erase(&needed_bytes);
     }
 }
 
-std::vector<String> Feed::callers()
+std::map<String, std::int64_t> Feed::shares()
 {
     LockGuard const guard(lock_);
-    std::vector<String> ids;
-    for (auto const& [caller, count] : counts_by_caller_) {
-        ids.push_back(caller);
+    std::map<String, std::int64_t> bytes;
+    for (auto const& [needed_bytes, counts] : counts_by_caller_) {
+        for (auto const& [caller, count] : counts) {
+            bytes[caller] += needed_bytes->load(std::memory_order_relaxed) / std::ssize(counts);
+        }
     }
-    return ids;
+    return bytes;
 }
 
 // -- the viewers of a feed
@@ -112,13 +116,25 @@ constexpr Duration max_absence = seconds(30);
 // An estimate for the actor and the poll of a feed, so that small views count too.
 constexpr std::size_t feed_overhead_bytes = 2'048;
 
-// Audience holds the viewers of one feed, and the value that each of them has. It sends each viewer
-// the difference to the latest value. Only the feed's actor uses it.
+class Audience;
+
+// What the audiences of one feed have in common.
+struct FeedViewers {
+    std::map<std::uint64_t, Audience*> audience_of; // by the number of the viewer
+    std::set<String> unsubscribed;                  // the callers that a room has yet to hear of
+    bool is_poll_outdated = false; // the grain must not keep the poll that is in flight
+    bool needs_sweep = false;      // an audience may have become empty
+    std::function<void()> enforce_budget;
+};
+
+// Audience holds the viewers of a feed that see the same value, and the value that each of them
+// has. It sends each viewer the difference to the latest value. Only the feed's actor uses it.
 class Audience {
 public:
     // All arguments must outlive the audience.
-    Audience(Runtime& runtime, Feeds& feeds, Feed& feed)
-        : runtime_(runtime), feeds_(feeds), feed_(feed), metrics_(runtime.get<ApiMetrics>())
+    Audience(Runtime& runtime, Feeds& feeds, Feed& feed, FeedViewers& all)
+        : runtime_(runtime), feeds_(feeds), feed_(feed), all_(all),
+          metrics_(runtime.get<ApiMetrics>())
     {}
 
     Audience(Audience const&) = delete;
@@ -133,34 +149,43 @@ public:
         }
     }
 
-    // Handles the commands that the feed has received.
-    void handle_commands()
+    // Handles a command other than an input. Its viewer must be of this audience, or join it.
+    void handle(FeedCommand command)
     {
-        if (feed_.has_commands()) {
-            for (FeedCommand& command : feed_.take_commands()) {
-                handle(std::move(command));
+        if (auto const* const eviction = std::get_if<FeedCommand::Evict>(&command.action)) {
+            return evict(eviction->callers);
+        }
+        if (auto* const joining = std::get_if<FeedCommand::Join>(&command.action)) {
+            return join(command.viewer, std::move(*joining));
+        }
+        auto const viewer = viewers_.find(command.viewer);
+        if (auto const* const leaving = std::get_if<FeedCommand::Leave>(&command.action)) {
+            leave(viewer, leaving->may_return);
+        } else if (auto const* const refresh = std::get_if<FeedCommand::Refresh>(&command.action)) {
+            viewer->second.refresh_wanted = refresh->number;
+            request_fresh_value();
+        } else if (!runtime_.should_inject(bugs::forgets_slow_viewer)) { // the command is `Unblock`
+            viewer->second.is_blocked = false;
+            if (Deltas deltas; viewer->second.is_admitted) {
+                update(viewer->second, deltas, front_end_time());
+            } else if (!viewer->second.is_polled() && !feed_.has_tick()) {
+                request_fresh_value();
             }
         }
     }
 
-    // Records what the viewers need, and begins a round of evictions if the node needs one.
-    void enforce_budget()
-    {
-        std::int64_t const value_size = latest_ != nullptr ? latest_->memory.size : 0;
-        feed_.needed_bytes.store(viewers_.empty() ? 0 : message_memory_->size + value_size,
-                                 std::memory_order_relaxed);
-        feeds_.enforce_budget(feed_.memory_budget);
-    }
-
     bool has_viewers() const { return !viewers_.empty(); }
+    // Returns true if the last poll has authorised this viewer.
+    bool is_admitted(std::uint64_t viewer) const { return viewers_.at(viewer).is_admitted; }
     // Returns false while no viewer could take another value, so that a poll would be wasted.
     bool has_reader() const
     {
         return std::ranges::any_of(viewers_,
                                    [](auto const& one) { return !one.second.is_blocked; });
     }
-    // Returns true if a viewer waits for a value that is read after its request.
-    bool needs_fresh_value() const { return needs_fresh_value_; }
+    // Returns 0 unless a viewer waits for a value that is read after its request. The number rises
+    // with each reply that has left the audience out.
+    std::int64_t urgency() const { return urgency_; }
 
     // Forgets the values of viewers that have not returned in time. Returns the time until the
     // next one expires, or nothing if none is left.
@@ -176,41 +201,63 @@ public:
         return departed_.empty() ? none : Option<Duration>(departed_.front().expires_at - now);
     }
 
-    // Returns the callers for a poll that begins now.
-    List<Caller> const& begin_poll()
+    // Adds its callers to a poll that begins now. A blocked viewer is left out where it would cost
+    // a read, or would count as present in a room.
+    void begin_poll(List<Caller>& callers)
     {
-        if (std::exchange(needs_fresh_value_, false)) {
-            for (auto& [number, viewer] : viewers_) {
-                if (viewer.refresh_wanted) {
-                    viewer.refresh_polled = std::exchange(viewer.refresh_wanted, none);
-                }
+        bool const is_own = feed_.target.has_caller;
+        position_ = -1;
+        for (auto& [number, viewer] : viewers_) {
+            all_.unsubscribed.erase(viewer.link->caller.id);
+            if (viewer.is_blocked && (is_own || feed_.target.type->room != nullptr)) {
+                viewer.caller_index = -1;
+                viewer.is_admitted = false;
+                continue;
             }
-        }
-        if (std::exchange(have_callers_changed_, false)) {
-            callers_ = {};
-            for (auto& [number, viewer] : viewers_) {
-                if (callers_.is_empty() || !feed_.target.has_caller) {
-                    callers_.push(viewer.link->caller);
-                }
-                viewer.caller_index = callers_.len() - 1;
+            if (viewer.refresh_wanted) {
+                viewer.refresh_polled = std::exchange(viewer.refresh_wanted, none);
             }
+            if (position_ < 0 || !is_own) {
+                position_ = callers.len();
+                callers.push(viewer.link->caller);
+            }
+            viewer.caller_index = position_;
+            viewer.was_polled = true;
         }
-        return callers_;
+        polled_urgency_ = std::exchange(urgency_, 0);
     }
 
     // Handles the reply to that poll. Returns the reason if the poll must be repeated.
-    Option<ApiFailure> end_poll(PollReply const& reply)
+    Option<ApiFailure> end_poll(PollReply const& reply, bool has_changed)
     {
-        if (!reply.denied.is_empty()) {
-            fail_viewers(ApiFailure::forbidden(), [&](Viewer const& viewer) {
-                return viewer.is_polled() &&
-                       std::binary_search(reply.denied.begin(), reply.denied.end(),
-                                          viewer.caller_index);
+        auto const end_views = [&](List<std::int64_t> const& positions, ApiFailure const& failure) {
+            fail_viewers(failure, [&](Viewer const& viewer) {
+                return std::ranges::binary_search(positions, viewer.caller_index);
             });
+        };
+        if (!reply.denied.is_empty()) {
+            end_views(reply.failed, ApiFailure::internal(/*maybe_executed=*/false));
+            end_views(reply.denied, ApiFailure::forbidden());
         }
-        if (viewers_.empty() || reply.result.outcome == ApiOutcome::denied) {
+        if (viewers_.empty() || position_ < 0 || reply.result.outcome == ApiOutcome::denied) {
             return none;
         }
+        if (reply.own_values.is_empty()) {
+            return show(reply.result);
+        }
+        if (position_ >= reply.own_values.len()) {
+            if (has_changed || polled_urgency_ > 0) {
+                request_fresh_value(polled_urgency_ + 1);
+            }
+        } else if (Option<ApiFailure> const failure = show(reply.own_values[position_])) {
+            fail_viewers(*failure, std::mem_fn(&Viewer::is_polled)); // the others must not wait
+        }
+        return none;
+    }
+
+    // Sends the viewers a value. Returns the failure instead if that is transient.
+    Option<ApiFailure> show(ApiReply const& reply)
+    {
         bool const is_first_value = latest_ == nullptr;
         Deltas deltas;
         try {
@@ -221,12 +268,13 @@ public:
             }
             fail_viewers(failure, std::mem_fn(&Viewer::is_polled));
             latest_ = nullptr;
+            note_needed_bytes();
             return none;
         }
+        note_needed_bytes();
         // A new view that is about to be evicted is not sent first.
         if (is_first_value) {
-            enforce_budget();
-            handle_commands();
+            all_.enforce_budget();
         }
         Duration const now = front_end_time();
         for (auto& [number, viewer] : viewers_) {
@@ -267,7 +315,8 @@ private:
         std::int64_t id;
         Base base = nullptr;            // the client's value, or null if it is unknown
         ViewPosition position = {};     // of `base`
-        std::int64_t caller_index = -1; // in the poll, or -1 if the viewer has joined since
+        std::int64_t caller_index = -1; // in the poll, or -1 if it is not in there
+        bool was_polled = false;        // the grain may have heard of it
         bool is_admitted = false;       // the hook has allowed it to see `latest_`
         bool is_live = false;           // it has had a frame since it joined or became stale
         bool is_blocked = false;        // its window was full, and no `Unblock` has come since
@@ -289,29 +338,17 @@ private:
     using DeltaKey = std::pair<Base, bool>; // the base, and whether number steps are allowed
     using Deltas = std::vector<std::pair<DeltaKey, ViewDelta>>; // from each base to `latest_`
 
-    void handle(FeedCommand command)
+    void request_fresh_value(std::int64_t urgency = 1)
     {
-        if (auto const* const eviction = std::get_if<FeedCommand::Evict>(&command.action)) {
-            return evict(eviction->callers);
-        }
-        if (auto* const joining = std::get_if<FeedCommand::Join>(&command.action)) {
-            return join(command.viewer, std::move(*joining));
-        }
-        auto const viewer = viewers_.find(command.viewer);
-        if (viewer == viewers_.end()) {
-            return;
-        }
-        if (auto const* const leaving = std::get_if<FeedCommand::Leave>(&command.action)) {
-            leave(viewer, leaving->may_return);
-        } else if (auto const* const refresh = std::get_if<FeedCommand::Refresh>(&command.action)) {
-            viewer->second.refresh_wanted = refresh->number;
-            needs_fresh_value_ = true;
-        } else if (!runtime_.should_inject(bugs::forgets_slow_viewer)) { // the command is `Unblock`
-            viewer->second.is_blocked = false;
-            if (Deltas deltas; viewer->second.is_admitted) {
-                update(viewer->second, deltas, front_end_time());
-            }
-        }
+        urgency_ = std::max(urgency_, urgency);
+        all_.is_poll_outdated = true;
+    }
+
+    void note_needed_bytes()
+    {
+        std::int64_t const value_size = latest_ != nullptr ? latest_->memory.size : 0;
+        needed_bytes_.store(viewers_.empty() ? 0 : message_memory_->size + value_size,
+                            std::memory_order_relaxed);
     }
 
     // A new viewer never gets `latest_`, which it may not be allowed to see, and which may be older
@@ -333,10 +370,12 @@ private:
                                         2 * feed_.target.message.bytes.view().size() +
                                         feed_.target.arguments.view().size());
         }
-        feed_.count_for_caller(viewer.link->caller.id, 1);
+        feed_.count_for_caller(needed_bytes_, viewer.link->caller.id, 1);
         viewers_.emplace(number, std::move(viewer));
         metrics_.viewers.add(1);
-        have_callers_changed_ = needs_fresh_value_ = true;
+        all_.audience_of.emplace(number, this);
+        note_needed_bytes();
+        request_fresh_value();
     }
 
     // Returns the value that a returning viewer already has, or null, and removes it from
@@ -362,17 +401,24 @@ private:
         return nullptr;
     }
 
-    void leave(Viewers::iterator viewer, bool may_return)
+    // The grain itself knows of a viewer that it has denied.
+    void leave(Viewers::iterator viewer, bool may_return, bool is_denied = false)
     {
         Viewer const& leaving = viewer->second;
+        if (feed_.target.type->room != nullptr && !is_denied) {
+            all_.is_poll_outdated = true;
+            if (!may_return && leaving.was_polled) {
+                all_.unsubscribed.insert(leaving.link->caller.id);
+            }
+        }
         if (may_return && leaving.position.frames != 0) {
             departed_.push_back({leaving.link->caller.id, leaving.position, leaving.base,
                                  front_end_time() + max_absence});
         }
-        feed_.count_for_caller(leaving.link->caller.id, -1);
+        feed_.count_for_caller(needed_bytes_, leaving.link->caller.id, -1);
+        all_.audience_of.erase(viewer->first);
         viewers_.erase(viewer);
         metrics_.viewers.add(-1);
-        have_callers_changed_ = true;
         release_if_unused();
     }
 
@@ -384,9 +430,9 @@ private:
 
     void release_if_unused()
     {
+        all_.needs_sweep = true;
         if (viewers_.empty()) {
             latest_ = nullptr;
-            callers_ = {};
             if (departed_.empty()) {
                 message_memory_.reset();
             }
@@ -417,7 +463,7 @@ private:
             auto const entry = next++;
             if (Viewer const& viewer = entry->second; is_affected(viewer)) {
                 viewer.link->fail(viewer.id, entry->first, failure);
-                leave(entry, /*may_return=*/false);
+                leave(entry, /*may_return=*/false, /*is_denied=*/failure.status == 403);
             }
         }
     }
@@ -503,15 +549,101 @@ private:
     Runtime& runtime_;
     Feeds& feeds_;
     Feed& feed_;
+    FeedViewers& all_;
     ApiMetrics& metrics_;
     std::optional<RetainedBytes> message_memory_; // while the feed has any caller
     Viewers viewers_;
     std::deque<Departed> departed_; // the oldest is first
     Base latest_;
     std::size_t max_json_bytes_ = 0; // the JSON of `latest_` is no longer than this
-    List<Caller> callers_;
-    bool have_callers_changed_ = false;
-    bool needs_fresh_value_ = false;
+    std::atomic<std::int64_t> needed_bytes_{0};
+    std::int64_t position_ = -1; // of its last caller in the poll, or -1 if it has none
+    std::int64_t urgency_ = 0;
+    std::int64_t polled_urgency_ = 0;
+};
+
+// -- the inputs of a feed
+
+// A viewer's older inputs are dropped beyond these numbers, because its later ones supersede them.
+constexpr std::size_t max_waiting_inputs = 32;
+constexpr std::size_t max_inputs_under_overload = 2;
+// A grain is overloaded if it has needed this long for a batch.
+constexpr Duration overload_time = milliseconds(250);
+
+// Passes the inputs of a feed's viewers to the grain, one batch at a time. That keeps their order
+// even through a migration, and keeps them out of the mailbox of a grain that has no time for them.
+class InputQueue {
+public:
+    explicit InputQueue(ApiMetrics& metrics) : metrics_(metrics) {}
+
+    void add(std::uint64_t viewer, ApiInput input)
+    {
+        std::vector<ApiInput>& inputs = waiting_[viewer];
+        inputs.push_back(std::move(input));
+        keep_latest(inputs, max_waiting_inputs);
+    }
+
+    bool has_reply() const { return batch_ && batch_->asking.await_ready(); }
+
+    // The inputs of a viewer wait until a poll has admitted that viewer, so they follow `on_join`.
+    void send(Address grain, FeedViewers const& viewers)
+    {
+        std::size_t limit = max_waiting_inputs;
+        if (batch_) {
+            Duration const age = waiting_.empty() ? Duration() : front_end_time() - batch_->sent_at;
+            if (!has_reply() && age < default_ask_timeout) {
+                return;
+            }
+            if (!has_reply() || batch_->asking.await_resume().is_error()) {
+                metrics_.dropped_inputs.add(static_cast<double>(batch_->count));
+            }
+            batch_.reset();
+            limit = age < overload_time ? limit : max_inputs_under_overload;
+        }
+        List<ApiInput> inputs;
+        std::size_t bytes = 0;
+        for (auto next = waiting_.begin(); next != waiting_.end() && bytes < max_api_bytes;) {
+            auto const audience = viewers.audience_of.find(next->first);
+            bool const is_present = audience != viewers.audience_of.end();
+            if (is_present && !audience->second->is_admitted(next->first)) {
+                ++next;
+                continue;
+            }
+            keep_latest(next->second, is_present ? limit : 0);
+            for (ApiInput& input : next->second) {
+                bytes += input.frame.view().size();
+                inputs.push(std::move(input));
+            }
+            next = waiting_.erase(next);
+        }
+        if (!inputs.is_empty()) {
+            batch_.emplace(grain, std::move(inputs));
+        }
+    }
+
+private:
+    struct Batch {
+        Batch(Address grain, List<ApiInput> inputs)
+            : count(inputs.len()),
+              asking(ActorRef<ApiInputs>(grain).ask(ApiInputs{std::move(inputs)}))
+        {}
+
+        std::int64_t const count;
+        Duration const sent_at = front_end_time();
+        Asking<Unit> asking;
+    };
+
+    void keep_latest(std::vector<ApiInput>& inputs, std::size_t count)
+    {
+        if (inputs.size() > count) {
+            metrics_.dropped_inputs.add(static_cast<double>(inputs.size() - count));
+            inputs.erase(inputs.begin(), inputs.end() - static_cast<std::ptrdiff_t>(count));
+        }
+    }
+
+    ApiMetrics& metrics_;
+    std::map<std::uint64_t, std::vector<ApiInput>> waiting_; // by viewer
+    std::optional<Batch> batch_;
 };
 
 // -- the actor of a feed
@@ -523,12 +655,18 @@ constexpr Duration max_poll_backoff = milliseconds(500);
 // A migration is over long before the viewers are told.
 constexpr Duration time_until_stale = seconds(1);
 
-// Keeps one poll in flight while the feed has viewers.
+// Keeps one poll in flight while the feed has viewers. They form one audience, or one for each
+// caller if the message has a `Caller`.
 class FeedActor {
 public:
     FeedActor(std::shared_ptr<Feeds> feeds, std::shared_ptr<Feed> feed)
-        : feeds_(std::move(feeds)), feed_(std::move(feed)), audience_(runtime_, *feeds_, *feed_)
-    {}
+        : feeds_(std::move(feeds)), feed_(std::move(feed))
+    {
+        viewers_.enforce_budget = [this] {
+            feeds_->enforce_budget(feed_->memory_budget);
+            handle_commands();
+        };
+    }
     FeedActor(FeedActor const&) = delete;
     FeedActor& operator=(FeedActor const&) = delete;
 
@@ -550,17 +688,14 @@ public:
         feed_->attach(cell);
         grain_ = address_of_target(feed_->target);
         for (;;) {
-            audience_.handle_commands();
+            handle_commands();
             continue_polling(cell);
-            audience_.enforce_budget();
-            Option<Duration> const absence = audience_.expire_departed();
-            if (!absence || has_ended(absence_)) {
-                absence_.reset();
+            inputs_.send(grain_, viewers_);
+            feeds_->enforce_budget(feed_->memory_budget);
+            if (viewers_.needs_sweep || has_ended(absence_)) {
+                sweep(cell);
             }
-            if (absence && !absence_) {
-                absence_.emplace(cell, *absence);
-            }
-            if (!audience_.has_viewers() && !absence &&
+            if (audiences_.empty() && !has_unsubscribed() &&
                 !runtime_.should_inject(bugs::keeps_unused_feed) &&
                 feeds_->try_close(*feed_, /*is_forced=*/false)) {
                 co_return;
@@ -575,12 +710,15 @@ private:
     // An `Asking` cannot be moved.
     struct Poll {
         Poll(Address grain, ApiPoll request)
-            : may_be_kept(request.version.activation != 0),
+            : may_be_kept(request.version.activation != 0 && request.fresh_callers == 0 &&
+                          !request.callers.is_empty()),
+              callers(request.callers.len()),
               asking(ActorRef<ApiPoll>(grain).ask(std::move(request), timeout))
         {}
 
         static constexpr Duration timeout = ApiPoll::max_wait + default_ask_timeout;
         bool const may_be_kept;
+        std::int64_t const callers;
         Asking<PollReply> asking;
     };
 
@@ -593,10 +731,57 @@ private:
     {
         return feed_->has_commands() || (poll_ && poll_->asking.await_ready()) ||
                has_ended(pause_) || has_ended(watchdog_) || has_ended(stale_) ||
-               has_ended(absence_);
+               has_ended(absence_) || inputs_.has_reply();
     }
 
-    // A poll without a version is never abandoned, so a stream of new viewers cannot starve the
+    bool has_unsubscribed() const { return !viewers_.unsubscribed.empty(); }
+
+    void handle_commands()
+    {
+        if (!feed_->has_commands()) {
+            return;
+        }
+        for (FeedCommand& command : feed_->take_commands()) {
+            if (auto* const input = std::get_if<ApiInput>(&command.action)) {
+                inputs_.add(command.viewer, std::move(*input));
+            } else if (auto const* const joining =
+                           std::get_if<FeedCommand::Join>(&command.action)) {
+                audience_for(joining->link->caller).handle(std::move(command));
+            } else if (std::holds_alternative<FeedCommand::Evict>(command.action)) {
+                for (auto& [name, audience] : audiences_) {
+                    audience.handle(command);
+                }
+            } else if (auto const found = viewers_.audience_of.find(command.viewer);
+                       found != viewers_.audience_of.end()) {
+                found->second->handle(std::move(command));
+            }
+        }
+    }
+
+    Audience& audience_for(Caller const& caller)
+    {
+        String const name =
+            feed_->target.has_caller ? json_stringify(caller.roles) + caller.id : "";
+        return audiences_.try_emplace(name, runtime_, *feeds_, *feed_, viewers_).first->second;
+    }
+
+    // Removes the audiences whose viewers have all left and will not return.
+    void sweep(Cell& cell)
+    {
+        Option<Duration> first;
+        for (auto next = audiences_.begin(); next != audiences_.end();) {
+            Option<Duration> const absence = next->second.expire_departed();
+            first = absence ? std::min(*absence, first.unwrap_or(*absence)) : first;
+            next = absence || next->second.has_viewers() ? std::next(next) : audiences_.erase(next);
+        }
+        viewers_.needs_sweep = false;
+        absence_.reset();
+        if (first) {
+            absence_.emplace(cell, *first);
+        }
+    }
+
+    // A poll for a fresh value is never abandoned, so a stream of new viewers cannot starve the
     // others.
     void continue_polling(Cell& cell)
     {
@@ -612,25 +797,27 @@ private:
             Option<ApiFailure> const outage = !last_failure_ || last_failure_->is_transient()
                                                   ? ApiFailure::of_store_outage()
                                                   : none;
-            audience_.mark_stale(outage ? outage : last_failure_);
+            for (auto& [name, audience] : audiences_) {
+                audience.mark_stale(outage ? outage : last_failure_);
+            }
+            viewers_.unsubscribed.clear(); // their leases expire anyway
         }
         for (std::optional<Countdown>* const timer : {&pause_, &watchdog_}) {
             if (has_ended(*timer)) {
                 timer->reset();
             }
         }
-        if (!audience_.has_viewers()) {
+        if (viewers_.audience_of.empty() && !has_unsubscribed()) {
             poll_.reset();
             stale_.reset();
             return;
         }
-        if (audience_.needs_fresh_value()) {
-            version_ = {};
-            if (poll_ && poll_->may_be_kept) {
-                poll_.reset();
-            }
+        if (viewers_.is_poll_outdated && poll_ && poll_->may_be_kept) {
+            poll_.reset();
         }
-        if (!poll_ && !pause_ && audience_.has_reader()) {
+        auto const has_reader = [](auto const& one) { return one.second.has_reader(); };
+        if (!poll_ && !pause_ &&
+            (has_unsubscribed() || std::ranges::any_of(audiences_, has_reader))) {
             begin_poll(cell);
         }
         if (poll_ && !watchdog_) {
@@ -642,29 +829,81 @@ private:
     void begin_poll(Cell& cell)
     {
         Duration const now = front_end_time();
-        if (now < next_poll_at_) {
+        if (!feed_->target.has_caller && !audiences_.empty() &&
+            audiences_.begin()->second.urgency() > 0) {
+            version_ = {};
+        }
+        // A tick sets the pace by itself, and may be shorter than the interval.
+        if (now < next_poll_at_ && (version_.activation == 0 || !feed_->has_tick())) {
             pause_.emplace(cell, next_poll_at_ - now);
             return;
         }
         polled_at_ = now;
         next_poll_at_ = now + min_poll_interval;
-        if (version_.activation == 0 && !stale_) {
+        poll_.emplace(grain_, make_poll());
+        if (!poll_->may_be_kept && !stale_) {
             stale_.emplace(cell, time_until_stale);
         }
-        poll_.emplace(grain_, ApiPoll{.callers = audience_.begin_poll(),
-                                      .message = feed_->target.message,
-                                      .version = version_,
-                                      .is_subscription = true,
-                                      .is_local = true,
-                                      .arguments = feed_->target.arguments});
+    }
+
+    // The callers that need a fresh value come first, and among them those that have waited
+    // longest.
+    ApiPoll make_poll()
+    {
+        std::vector<Audience*> ordered;
+        ordered.reserve(audiences_.size());
+        for (auto& [name, audience] : audiences_) {
+            ordered.push_back(&audience);
+        }
+        if (std::exchange(viewers_.is_poll_outdated, false)) {
+            std::ranges::stable_sort(ordered, std::greater(), &Audience::urgency);
+        }
+        ApiPoll poll{.callers = {},
+                     .message = feed_->target.message,
+                     .version = version_,
+                     .is_subscription = true,
+                     .is_local = true,
+                     .arguments = feed_->target.arguments,
+                     .feed = id_};
+        poll.callers.reserve(std::ssize(viewers_.audience_of));
+        for (Audience* const audience : ordered) {
+            bool const is_urgent = audience->urgency() > 0;
+            audience->begin_poll(poll.callers);
+            poll.fresh_callers = is_urgent ? poll.callers.len() : poll.fresh_callers;
+        }
+        for (String const& caller : viewers_.unsubscribed) {
+            poll.unsubscribed.push(caller);
+        }
+        unsubscribed_in_poll_ = poll.unsubscribed;
+        return poll;
+    }
+
+    // Returns the reason if the poll must be repeated.
+    Option<ApiFailure> deliver(PollReply const& reply, std::int64_t callers)
+    {
+        // An older version of Janus reads the view only for the last caller.
+        if (feed_->target.has_caller && callers > 1 && reply.own_values.is_empty() &&
+            reply.result.outcome == ApiOutcome::replied) {
+            return ApiFailure{503, "Unavailable", "the grain's node runs an older version"};
+        }
+        for (String const& caller : std::exchange(unsubscribed_in_poll_, {})) {
+            viewers_.unsubscribed.erase(caller);
+        }
+        for (auto& [name, audience] : audiences_) {
+            if (auto failure = audience.end_poll(reply, reply.version != version_)) {
+                return failure;
+            }
+        }
+        return none;
     }
 
     void end_poll()
     {
         Result<PollReply> const reply = poll_->asking.await_resume();
+        std::int64_t const callers = poll_->callers;
         poll_.reset();
         last_failure_ =
-            reply.is_ok() ? audience_.end_poll(*reply) : ApiFailure::of_ask(reply.error());
+            reply.is_ok() ? deliver(*reply, callers) : ApiFailure::of_ask(reply.error());
         if (!last_failure_) {
             version_ = reply->version;
             backoff_.reset();
@@ -680,7 +919,11 @@ private:
     Runtime& runtime_ = current_runtime();
     std::shared_ptr<Feeds> const feeds_;
     std::shared_ptr<Feed> const feed_;
-    Audience audience_;
+    std::uint64_t const id_ = runtime_.random().next() | 1;
+    FeedViewers viewers_;
+    std::map<String, Audience> audiences_;
+    InputQueue inputs_{runtime_.get<ApiMetrics>()};
+    List<String> unsubscribed_in_poll_;
     Address grain_;
     ViewVersion version_;
     std::optional<Poll> poll_;
@@ -690,7 +933,7 @@ private:
     RetryBackoff backoff_{min_poll_interval, max_poll_backoff};
     std::optional<Countdown> pause_;    // until `next_poll_at_`
     std::optional<Countdown> watchdog_; // until the timeout of this poll, or of an earlier one
-    std::optional<Countdown> stale_;    // runs while a poll without a version has no reply
+    std::optional<Countdown> stale_;    // runs while a poll that is due at once has no reply
     std::optional<Countdown> absence_;  // until the first departed viewer expires
 };
 
@@ -709,7 +952,6 @@ namespace janus::detail {
 
 namespace {
 
-// The callers of a feed have equal shares in its memory.
 struct CallerUsage {
     struct Share {
         std::int64_t bytes;
@@ -730,16 +972,15 @@ std::map<std::size_t, Set<String>> choose_evictions(std::vector<Feed*> const& fe
     std::map<String, CallerUsage> usages;
     std::priority_queue<CallerUsage::Share> earlier_values;
     for (std::size_t position = 0; position < feeds.size(); ++position) {
-        std::vector<String> const callers = feeds[position]->callers();
-        std::int64_t const size = feeds[position]->needed_bytes.load(std::memory_order_relaxed);
-        std::int64_t const all = feeds[position]->retained_bytes.load(std::memory_order_relaxed);
-        if (all > size) {
-            earlier_values.push({all - size, position});
-        }
-        for (String const& caller : callers) {
+        std::int64_t rest = feeds[position]->retained_bytes.load(std::memory_order_relaxed);
+        for (auto const& [caller, size] : feeds[position]->shares()) {
             CallerUsage& usage = usages[caller];
-            usage.bytes += size / std::ssize(callers);
-            usage.shares.push({size / std::ssize(callers), position});
+            usage.bytes += size;
+            usage.shares.push({size, position});
+            rest -= size;
+        }
+        if (rest > 0) {
+            earlier_values.push({rest, position});
         }
     }
     std::priority_queue<std::pair<std::int64_t, String>> largest_first;
@@ -772,10 +1013,7 @@ std::map<std::size_t, Set<String>> choose_evictions(std::vector<Feed*> const& fe
 void Feeds::join(ApiTarget target, FeedCommand::Join viewer, CallerLimits::Permit permit,
                  std::int64_t memory_budget)
 {
-    Feed::Name name{target.api_case, target.key, target.message.bytes.view(), target.arguments,
-                    target.has_caller ? json_stringify(viewer.link->caller.roles).to_std() +
-                                            viewer.link->caller.id.to_std()
-                                      : std::string()};
+    Feed::Name name{target.api_case, target.key, target.message.bytes.view(), target.arguments};
     std::shared_ptr<Feed> made;
     {
         LockGuard const guard(lock_);

@@ -37,7 +37,7 @@ struct FeedCommand {
     };
 
     std::uint64_t viewer; ///< It is 0 for `Evict`.
-    std::variant<Join, Leave, Refresh, Unblock, Evict> action;
+    std::variant<Join, Leave, Refresh, Unblock, Evict, ApiInput> action;
 };
 
 /// The state that a feed's actor shares with other threads: its commands and its use of memory.
@@ -45,7 +45,7 @@ class Feed {
 public:
     /// Viewers with the same name share a feed. It has the arguments beside the message, because
     /// the grain's node may refuse one viewer's arguments and accept those of another.
-    using Name = std::tuple<ApiCase const*, std::string, std::string, String, std::string>;
+    using Name = std::tuple<ApiCase const*, std::string, std::string, String>;
 
     Feed(Name feed_name, ApiTarget feed_target, std::int64_t budget)
         : name(std::move(feed_name)), target(std::move(feed_target)), memory_budget(budget)
@@ -54,6 +54,8 @@ public:
     /// Queues a command and wakes the actor. Returns false if the feed has ended.
     bool post(FeedCommand command);
 
+    bool has_tick() const { return target.type->room && target.type->room->tick > Duration(); }
+
     // -- For the feed's actor
     /// Sets the cell that `post` wakes.
     void attach(Cell& cell);
@@ -61,16 +63,17 @@ public:
     std::vector<FeedCommand> take_commands();
     /// Ends the feed, unless a command has arrived and `is_forced` is false.
     bool try_close(bool is_forced);
-    /// Adds to the number of viewers of a caller.
-    void count_for_caller(String const& caller, std::int64_t change);
+    /// Adds to the number of a caller's viewers that share a value. `needed_bytes` is the size of
+    /// what these viewers need, and must live for as long as any of them is counted.
+    void count_for_caller(std::atomic<std::int64_t> const& needed_bytes, String const& caller,
+                          std::int64_t change);
 
-    /// Returns the callers of the viewers.
-    std::vector<String> callers();
+    /// Returns the bytes that each caller needs. The callers of one value have equal shares in it.
+    /// The rest of `retained_bytes` are earlier values, which only save bytes.
+    std::map<String, std::int64_t> shares();
 
     /// The estimated size of the values and the message that the feed keeps.
     std::atomic<std::int64_t> retained_bytes{0};
-    /// The part of it that the viewers need. The rest are earlier values, which only save bytes.
-    std::atomic<std::int64_t> needed_bytes{0};
     Name const name;
     ApiTarget const target;
     std::int64_t const memory_budget; ///< For the whole node.
@@ -78,7 +81,7 @@ public:
 private:
     Lock lock_;
     std::vector<FeedCommand> commands_;
-    std::map<String, std::int64_t> counts_by_caller_;
+    std::map<std::atomic<std::int64_t> const*, std::map<String, std::int64_t>> counts_by_caller_;
     std::atomic<bool> has_commands_{false};
     Cell* cell_ = nullptr;
     bool is_closed_ = false;

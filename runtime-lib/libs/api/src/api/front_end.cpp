@@ -13,6 +13,7 @@
 #include "api/feeds.hpp"
 #include "api/instrumentation.hpp"
 #include "api/part/exposed_calls.hpp"
+#include "api/part/room_part.hpp"
 #include "http/handlers.hpp"
 #include "http/header_values.hpp"
 #include "message/runtime.hpp"
@@ -58,6 +59,7 @@ JANUS_COMPONENT(api)
 {
     add_part_kind(calls_kind());
     add_part_kind(views_kind());
+    add_part_kind(room_kind());
     add_component({.name = "api", .level = 3, .make_module = &construct_module<ApiModule>});
 }
 
@@ -270,7 +272,7 @@ Task<std::string> call_or_read(ApiTarget const& target, ApiCall call)
         reply.result = co_await calling;
     }
     try {
-        co_return json_of(value_in(reply, *target.api_case), *target.api_case);
+        co_return json_of(value_in(reply.result, *target.api_case), *target.api_case);
     } catch (ApiFailure& failure) {
         failure.maybe_executed |= maybe_executed && !target.is_view();
         throw;

@@ -21,13 +21,21 @@ struct ApiMetrics {
                    "have failed.",
                    {MetricLabel{"error",
                                 {"BadRequest", "Forbidden", "Internal", "TooManyRequests",
-                                 "Unauthenticated", "Unavailable"}}})
+                                 "Unauthenticated", "Unavailable"}}}),
+          room_viewers(registry, "janus_api_viewers", "Viewers of the rooms that run here."),
+          late_ticks(registry, "janus_api_late_ticks_total",
+                     "Ticks that were skipped, or began more than half a period late."),
+          dropped_inputs(registry, "janus_api_dropped_inputs_total",
+                         "Inputs of clients that were refused, or dropped under overload.")
     {}
 
     CounterMetric<1> failed_calls; ///< by cause
     GaugeMetric<0> viewers;
     GaugeMetric<0> view_bytes;
     CounterMetric<1> refusals; ///< by error
+    GaugeMetric<0> room_viewers;
+    CounterMetric<0> late_ticks;
+    CounterMetric<0> dropped_inputs;
 };
 
 /// Each threshold has its real and its lowest value.

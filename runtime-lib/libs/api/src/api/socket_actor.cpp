@@ -1,5 +1,6 @@
-// The WebSocket of `http_api`, which carries a client's subscriptions and its calls without keys.
-// One actor serves each socket, and identifies the caller again as its credentials age or expire.
+// The WebSocket of `http_api`, which carries a client's subscriptions, its inputs and its calls
+// without keys. One actor serves each socket, and identifies the caller again as its credentials
+// age or expire.
 
 #include <algorithm>
 #include <list>
@@ -16,6 +17,8 @@
 #include "api/conversion/api_json.hpp"
 #include "api/feeds.hpp"
 #include "api/front_end.hpp"
+#include "api/instrumentation.hpp"
+#include "api/part/exposed_calls.hpp"
 #include "message/runtime.hpp"
 #include "message/timer.hpp"
 
@@ -193,6 +196,11 @@ private:
         } else if (auto* const request = std::get_if<frames::Request>(&frame)) {
             auto beginning = begin_request(std::move(*request), text.view().size(), batch);
             co_await beginning;
+        } else if (std::holds_alternative<frames::Input>(frame)) {
+            auto passing = try_pass_input(frame, batch);
+            if (bool const is_passed = co_await passing; !is_passed) {
+                current_runtime().get<ApiMetrics>().dropped_inputs.increment();
+            }
         } else if (auto const* const wanted = std::get_if<frames::Refresh>(&frame)) {
             auto refreshing = refresh(*wanted);
             co_await refreshing;
@@ -345,6 +353,33 @@ private:
             }
         } catch (ApiFailure const& failure) {
             refuse(request, failure);
+        }
+    }
+
+    // As for a data frame, a recent result of `identify` suffices. The client learns of no refusal.
+    Task<bool> try_pass_input(ClientFrame const& frame, Batch& batch)
+    {
+        auto const& input = std::get<frames::Input>(frame);
+        auto const found = link_->find(input.subscription);
+        Duration const time = front_end_time();
+        if (!found ||
+            !own_front_end().limits->try_admit_input(link_->caller.id, settings_.options, time)) {
+            co_return false;
+        }
+        if ((time >= identified_at_ + confirmation_interval && !batch.outage) ||
+            time >= identity_expires_at_) {
+            auto identifying = identify_again();
+            batch.outage = co_await identifying;
+        }
+        try {
+            auto message = std::make_shared<ExposedMessage>(
+                ExposedMessage::of_input(*found->feed->target.type, frame));
+            co_return !batch.outage &&
+                found->feed->post(
+                    {found->viewer, ApiInput{link_->caller, input.text, std::move(message)}});
+        } catch (ApiFailure const& failure) {
+            refusal_log_.report(failure, request_.client);
+            co_return false;
         }
     }
 

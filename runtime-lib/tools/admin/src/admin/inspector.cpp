@@ -128,7 +128,8 @@ try {
     schema::Schema known{schema_in_program(type).facts, lookup_in_program(host)};
     remove_conflicting_fields(known, layout);
     json::value state = schema::json_of_record(known.state(), bytes, known.lookup);
-    for (char const* const hidden : {"@posts", "@replies", "@reminders", "@schedules", "@delays"}) {
+    for (char const* const hidden :
+         {"@posts", "@replies", "@reminders", "@schedules", "@delays", "@viewers"}) {
         state.as_object().erase(fmt::format("#{}", field_tag(hidden)));
     }
     described["workflow"] = extract_workflow_json(bytes, known.state(), state.as_object());

@@ -11,6 +11,7 @@
 #include "activation/incarnation.hpp"
 #include "api/decoding.hpp"
 #include "api/instrumentation.hpp"
+#include "api/part/room_part.hpp"
 #include "delivery/stored_message.hpp"
 #include "message/effect_buffer.hpp"
 #include "message/mailbox/inbox_level.hpp"
@@ -86,11 +87,17 @@ std::optional<ExposedMessage> ExposedMessage::load(Runtime& runtime, GrainType c
     std::string_view const name = envelope->operations->case_name(envelope->payload());
     for (ApiCase const& known : type->cases) {
         if (known.protocol == envelope->operations && known.name == name &&
-            (known.read != nullptr) == is_view) {
+            (known.read != nullptr) == is_view && !known.is_input) {
             return ExposedMessage(*type, known, std::move(envelope));
         }
     }
     return std::nullopt;
+}
+
+ExposedMessage ExposedMessage::of_input(ApiType const& type, ClientFrame const& frame)
+{
+    auto [api_case, envelope] = decode_input(type, std::get<frames::Input>(frame));
+    return {type, *api_case, std::move(envelope)};
 }
 
 // Only the JSON tells a field that the client has sent from a default of the front end's version.
@@ -121,6 +128,7 @@ try {
 
 bool ExposedMessage::authorize_initial(std::string const& key, Caller const& caller)
 try {
+    WithoutViewers const outside_grain;
     set_caller(*envelope_, caller);
     return case_->authorize(type_->make_initial(key).get(), caller, envelope_->payload());
 } catch (...) {
@@ -173,14 +181,25 @@ template <class Request> Request* payload_if(Envelope& message)
 }
 
 // A poll that several viewers share belongs to none of them, because one viewer who has reached the
-// limit could otherwise hold up the others. Each feed has only one poll in flight.
+// limit could otherwise hold up the others. Each feed has only one poll in flight, and one
+// batch of inputs.
 std::optional<String> caller_of_request(Envelope& request)
 {
     if (ApiCall const* const call = payload_if<ApiCall>(request)) {
         return call->caller.id;
     }
-    List<Caller> const& callers = payload_if<ApiPoll>(request)->callers;
-    return callers.len() == 1 ? std::optional(callers[0].id) : std::nullopt;
+    ApiPoll const* const poll = payload_if<ApiPoll>(request);
+    return poll != nullptr && poll->callers.len() == 1 ? std::optional(poll->callers[0].id)
+                                                       : std::nullopt;
+}
+
+WaitingMark& mark_of_request(Envelope& request)
+{
+    if (ApiCall* const call = payload_if<ApiCall>(request)) {
+        return call->waiting;
+    }
+    ApiPoll* const poll = payload_if<ApiPoll>(request);
+    return poll != nullptr ? poll->waiting : payload_if<ApiInputs>(request)->waiting;
 }
 
 // All callers together get about the default limits of a mailbox, in equal shares.
@@ -197,7 +216,8 @@ MailboxLimits share_of_callers(std::size_t callers)
 bool WaitingRequests::includes(Envelope const& message) const noexcept
 {
     return message.operations == &payload_operations<ApiCall> ||
-           message.operations == &payload_operations<ApiPoll>;
+           message.operations == &payload_operations<ApiPoll> ||
+           message.operations == &payload_operations<ApiInputs>;
 }
 
 // No limit refuses the only request of a caller.
@@ -218,9 +238,7 @@ bool WaitingRequests::try_count(Address grain, Envelope& request)
         own += level;
         levels.total += level;
     }
-    ApiCall* const call = payload_if<ApiCall>(request);
-    WaitingMark& mark = call != nullptr ? call->waiting : payload_if<ApiPoll>(request)->waiting;
-    mark.count = std::shared_ptr<void const>(
+    mark_of_request(request).count = std::shared_ptr<void const>(
         this, [self = shared_from_this(), generation = grain.generation, caller = std::move(caller),
                level](void const*) { self->uncount(generation, caller, level); });
     return true;

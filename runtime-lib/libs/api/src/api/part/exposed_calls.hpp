@@ -10,7 +10,7 @@
 
 #include <janus/string.hpp>
 
-#include "api/part/requests.hpp"
+#include "api/decoding.hpp"
 #include "message/dead_letter.hpp"
 #include "message/mailbox/admission.hpp"
 #include "seams/lock.hpp"
@@ -27,6 +27,8 @@ public:
     /// Returns nothing unless this program can read the message, and exposes it in that role.
     static std::optional<ExposedMessage> load(Runtime& runtime, GrainType const& grain,
                                               StoredMessage const& message, bool is_view);
+    /// Decodes a frame that holds an input of `type`. Throws ApiFailure.
+    static ExposedMessage of_input(ApiType const& type, ClientFrame const& frame);
 
     /// Returns a refusal if this version reads `sent` differently than its front end, and would not
     /// have accepted the client's `arguments`. Call it before the caller is filled in.
@@ -36,6 +38,8 @@ public:
     bool authorize(GrainActivation& grain, Caller const& caller);
     /// Does the same with a new object in its initial state. The type must have `make_initial`.
     bool authorize_initial(std::string const& key, Caller const& caller);
+    /// Fills in the caller, and returns whether the message has a field for it.
+    bool fill_in(Caller const& caller) { return set_caller(*envelope_, caller); }
     /// Runs the arm of a view for the last caller.
     Result<ApiValue> read(GrainActivation& grain);
     /// Logs a panic of the hook or the view. `subject` precedes the name of the case.
@@ -69,8 +73,8 @@ void send_denial(GrainActivation& grain, std::function<void()> const& send);
 PartKind const& calls_kind();
 PartKind const& views_kind();
 
-/// WaitingRequests counts the calls and polls of each caller in the mailboxes of one node's grains.
-/// Any thread may use it.
+/// WaitingRequests counts the calls, polls and inputs in the mailboxes of one node's grains, by
+/// caller. Any thread may use it.
 class WaitingRequests final : public ExposedRequests,
                               public std::enable_shared_from_this<WaitingRequests> {
 public:
@@ -80,7 +84,7 @@ public:
     std::uint32_t count_beyond_share(std::uint32_t generation, Envelope& ask) noexcept override;
 
 private:
-    // The id of a request's caller. It is empty for a poll of several callers.
+    // The id of a request's caller. It is empty for inputs, and for a poll of several callers.
     using CallerId = std::optional<String>;
 
     struct GrainLevels {

@@ -9,6 +9,8 @@
 
 namespace janus::detail {
 
+class ExposedMessage;
+
 /// Says how the grain has dealt with a call or a poll. The values travel between nodes.
 enum class ApiOutcome : std::uint8_t {
     replied, ///< The arm has replied with a value or an error, now or in an earlier attempt.
@@ -30,6 +32,7 @@ struct ApiReply {
     ApiOutcome outcome = ApiOutcome::replied;
     TurnOutcome reply = {};
     String problem = {}; ///< Explains `bad_arguments` to the client.
+    ApiValue value = {}; ///< Replaces `reply` for a poll that `is_local`.
 
     template <class Archive> void serialize(Archive& archive, unsigned)
     {
@@ -95,13 +98,18 @@ struct PollReply {
     ApiReply result = {}; ///< Its outcome is `denied` only if all callers are denied.
     ViewVersion version = {};
     List<std::int64_t> denied = {}; ///< Positions in `ApiPoll::callers`, in ascending order.
-    ApiValue value = {};            ///< Replaces the encoded value for a poll that `is_local`.
+    List<std::int64_t> failed = {}; ///< Those of `denied` whose `on_join` has panicked.
+    /// Replaces the value in `result` if a feed polls for a message with a `Caller`. It has an
+    /// element for each of the first callers, and leaves out the others to limit its size.
+    List<ApiReply> own_values = {};
 
     template <class Archive> void serialize(Archive& archive, unsigned)
     {
         archive& stored_field("result", result, "#1");
         archive& stored_field("version", version, "#2");
         archive& stored_field("denied", denied, "#3");
+        archive& stored_field("failed", failed, "#4");
+        archive& stored_field("own_values", own_values, "#5");
     }
 };
 
@@ -117,7 +125,11 @@ struct ApiPoll {
     Reply<PollReply> reply = {};
     bool is_local = false; ///< It is not encoded, so it is true only on the node of the sender.
     WaitingMark waiting = {};
-    String arguments = {}; ///< As in `ApiCall`.
+    String arguments = {};  ///< As in `ApiCall`.
+    std::uint64_t feed = 0; ///< A random number that identifies the feed, or 0 for a single read.
+    /// The first callers need a value now. If `version` is current, the others get none.
+    std::int64_t fresh_callers = 0;
+    List<String> unsubscribed = {}; ///< The ids of the callers that have left the feed for good.
 
     template <class Archive> void serialize(Archive& archive, unsigned)
     {
@@ -127,6 +139,47 @@ struct ApiPoll {
         archive& stored_field("is_subscription", is_subscription, "#4");
         archive& stored_field("reply", reply, "#5");
         archive& stored_field("arguments", arguments, "#6");
+        archive& stored_field("feed", feed, "#7");
+        archive& stored_field("fresh_callers", fresh_callers, "#8");
+        archive& stored_field("unsubscribed", unsubscribed, "#9");
+    }
+};
+
+/// An input of a viewer. Only a grain on another node than the front end decodes `frame` again.
+struct ApiInput {
+    Caller caller;
+    String frame;
+    std::shared_ptr<ExposedMessage> message = {};
+
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& stored_field("caller", caller, "#1");
+        archive& stored_field("frame", frame, "#2");
+    }
+};
+
+/// The inputs that a feed has collected. The reply says only that the grain has taken them all.
+struct ApiInputs {
+    List<ApiInput> inputs;
+    Reply<Unit> reply = {};
+    WaitingMark waiting = {};
+
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& stored_field("inputs", inputs, "#1");
+        archive& stored_field("reply", reply, "#2");
+    }
+};
+
+/// The hidden field of a room.
+struct StoredViewers {
+    static constexpr std::uint32_t tag = field_tag("@viewers");
+
+    HashMap<String, Caller> callers; ///< By id.
+
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& stored_field("callers", callers, "#1");
     }
 };
 
@@ -138,7 +191,15 @@ template <> struct janus::reply_field<janus::detail::ApiCall> {
 template <> struct janus::reply_field<janus::detail::ApiPoll> {
     static constexpr auto pointer = &janus::detail::ApiPoll::reply;
 };
+template <> struct janus::reply_field<janus::detail::ApiInputs> {
+    static constexpr auto pointer = &janus::detail::ApiInputs::reply;
+};
 
+template <> struct janus::type_info<janus::detail::ApiInputs> {
+    static constexpr std::string_view name = "@ClientInputs";
+    static constexpr bool is_for_runtime = true;
+    static WireMessage const wire;
+};
 template <> struct janus::type_info<janus::detail::ApiCall> {
     static constexpr std::string_view name = "@ClientCall";
     static constexpr bool is_for_runtime = true;

@@ -10,6 +10,7 @@
 #include "actor/cold_state.hpp"
 #include "api/instrumentation.hpp"
 #include "api/part/exposed_calls.hpp"
+#include "api/part/room_part.hpp"
 #include "delivery/stored_message.hpp"
 #include "message/timer.hpp"
 #include "store/hashes.hpp"
@@ -26,38 +27,59 @@ constexpr Duration task_check_interval = milliseconds(100);
 constexpr Duration max_view_time = milliseconds(5);
 // Feeds and clients have subscribed again within this time after the loss of a process.
 constexpr Duration resubscription_time = seconds(30);
+// A reply to another node must fit into a frame, so it takes no further value beyond this size.
+constexpr std::size_t max_own_values_bytes = 4 * 1024 * 1024;
 
 struct AcceptedPoll : ApiPoll {
+    std::uint64_t arrival = 0;         // rises with each poll
+    std::int64_t examined_callers = 0; // those that have had their chance to join the room
     Duration kept_until = {};
     Attempt attempt = {};
 
     bool is_abandoned() const { return reply.reply_slot()->is_abandoned(); }
 };
 
+// Returns the message of a poll, or else the reply that refuses the poll.
+std::pair<std::optional<ExposedMessage>, ApiReply> load_view(GrainActivation& grain,
+                                                             ApiPoll const& poll)
+{
+    auto message =
+        ExposedMessage::load(grain.runtime(), grain.type(), poll.message, /*is_view=*/true);
+    if (auto refusal =
+            message ? message->find_refusal(grain, poll.message, poll.arguments) : none) {
+        return {std::nullopt, *std::move(refusal)};
+    }
+    return {std::move(message), ApiReply{ApiOutcome::unknown_case}};
+}
+
 // Runs the hook for each caller, and notes in `reply` who is denied. If it returns no message, it
-// has sent that reply, because no caller may see the view.
+// has sent that reply, because no caller may see the view. With a room, only its viewers are
+// allowed, and their leases are renewed.
 std::optional<ExposedMessage> authorize_poll(GrainActivation& grain, ApiPoll& poll,
-                                             PollReply& reply)
+                                             PollReply& reply, RoomPart* room = nullptr)
 {
     Runtime& runtime = grain.runtime();
-    auto message = ExposedMessage::load(runtime, grain.type(), poll.message, /*is_view=*/true);
-    Option<ApiReply> const refusal =
-        message ? message->find_refusal(grain, poll.message, poll.arguments) : none;
-    if (refusal) {
-        message.reset();
-    }
+    auto [message, refusal] = load_view(grain, poll);
     bool const skips_hook =
         poll.version.activation != 0 && runtime.should_inject(bugs::authorizes_view_once);
     for (std::int64_t i = 0; message && i < poll.callers.len(); ++i) {
-        if (!message->authorize(grain, std::as_const(poll.callers)[i]) && !skips_hook) {
+        Caller const& caller = std::as_const(poll.callers)[i];
+        bool const has_failed = room != nullptr && room->has_failed_to_join(caller.id);
+        if (has_failed) {
+            reply.failed.push(i);
+        }
+        if (has_failed || (!message->authorize(grain, caller) && !skips_hook) ||
+            (room != nullptr && !room->try_renew(caller, poll.feed))) {
             reply.denied.push(i);
+            if (room != nullptr) {
+                room->release(caller.id, poll.feed);
+            }
         }
     }
     if (message && reply.denied.len() < poll.callers.len()) {
-        return message;
+        return std::move(message);
     }
-    reply.result =
-        refusal.unwrap_or(ApiReply{message ? ApiOutcome::denied : ApiOutcome::unknown_case});
+    reply.result = message ? ApiReply{ApiOutcome::denied} : refusal;
     send_denial(grain, [&] { poll.reply.send(std::move(reply)); });
     return std::nullopt;
 }
@@ -68,11 +90,15 @@ class ViewsPart final : public GrainPart {
 public:
     static constexpr int rank = part_rank::live_views;
 
-    explicit ViewsPart(GrainActivation& grain) : grain_(grain) {}
+    explicit ViewsPart(GrainActivation& grain) : grain_(grain), room_(grain.parts.find<RoomPart>())
+    {}
 
     bool accept(Envelope& request, bool) override
     {
-        AcceptedPoll poll{std::move(*static_cast<ApiPoll*>(request.payload()))};
+        if (request.operations != &payload_operations<ApiPoll>) {
+            return true; // these are inputs, but the grain is not a room in this version
+        }
+        AcceptedPoll poll{std::move(*static_cast<ApiPoll*>(request.payload())), ++arrivals_};
         if (poll.reply) {
             due_.push_back(std::move(poll));
         }
@@ -91,18 +117,20 @@ public:
         while (changes_.version.activation == 0) {
             changes_.version.activation = grain_.runtime().random().next();
         }
-        if (take_possible_change()) {
+        if (has_tick() ? std::exchange(changes_.ticks_seen, room_->ticks()) != room_->ticks()
+                       : take_possible_change()) {
             ++changes_.version.changes;
             changes_.is_counted = true;
             due_.splice(due_.end(), kept_);
         }
-        if (has_running_tasks() && !task_check_) {
+        if (!has_tick() && has_running_tasks() && !task_check_) {
             if (needs(PartNeed::cell)) {
                 task_check_.emplace(grain_.cell(), task_check_interval);
             } else {
                 changes_.is_expected = true; // a grain without polls needs no timer
             }
         }
+        release_unsubscribed();
         keep_current_polls();
         reply_to_due_polls();
     }
@@ -110,7 +138,7 @@ public:
     // A part can change the state without a turn, as when a workflow gets stuck.
     void add_to_commit(Commit& commit) override
     {
-        if (!std::exchange(changes_.is_counted, false) && commit.row) {
+        if (!std::exchange(changes_.is_counted, false) && commit.row && !has_tick()) {
             changes_.is_expected = true;
             if (!kept_.empty()) {
                 wake(grain_.cell());
@@ -121,7 +149,7 @@ public:
     std::optional<Duration> on_end(IncarnationEnd const&) override
     {
         due_.splice(due_.end(), kept_);
-        due_.splice(due_.end(), awaiting_attempt_);
+        due_.splice(due_.end(), waiting_);
         for (AcceptedPoll& poll : std::exchange(due_, {})) {
             poll.reply.fail(AskError{AskError::Restarting{}});
         }
@@ -138,10 +166,10 @@ public:
         case PartNeed::to_reply:
             return !due_.empty() && !cooldown_;
         case PartNeed::to_stay_active:
-            return !awaiting_attempt_.empty() || (cooldown_ && !due_.empty()) ||
+            return !waiting_.empty() || (cooldown_ && !due_.empty()) ||
                    !std::ranges::all_of(kept_, &AcceptedPoll::is_abandoned);
         case PartNeed::cell:
-            return !due_.empty() || !kept_.empty() || !awaiting_attempt_.empty();
+            return !due_.empty() || !kept_.empty() || !waiting_.empty();
         default:
             return false;
         }
@@ -152,9 +180,12 @@ private:
     struct Changes {
         ViewVersion version;
         std::uint32_t turns_seen = 0;
+        std::uint64_t ticks_seen = 0;
         bool is_expected = false; // code has run, or is about to run, outside any turn
         bool is_counted = false;  // the version covers the changes in the next commit
     };
+
+    bool has_tick() const { return room_ != nullptr && room_->settings().tick > Duration(); }
 
     // A task in the grain's strand may change transient fields. Between handlers, no nursery is
     // open.
@@ -186,6 +217,25 @@ private:
         return (has_had_turn && !is_untouched) || was_expected || has_checked_tasks;
     }
 
+    // An earlier poll of the same feed could make those callers join again, because this node may
+    // not yet know that the feed has abandoned it.
+    void release_unsubscribed()
+    {
+        for (auto poll = due_.begin(); room_ != nullptr && poll != due_.end(); ++poll) {
+            if (poll->unsubscribed.is_empty()) {
+                continue;
+            }
+            for (String const& caller : std::exchange(poll->unsubscribed, {})) {
+                room_->release(caller, poll->feed);
+            }
+            for (auto* const polls : {&due_, &kept_, &waiting_}) {
+                polls->remove_if([&](AcceptedPoll const& other) {
+                    return other.feed == poll->feed && other.arrival < poll->arrival;
+                });
+            }
+        }
+    }
+
     // Leaves in `due_` the polls that need a reply now.
     void keep_current_polls()
     {
@@ -193,10 +243,11 @@ private:
         for (auto next = due_.begin(); next != due_.end();) {
             auto const poll = next++;
             bool const is_missed = poll->version.activation == changes_.version.activation &&
-                                   poll->kept_until == Duration() &&
                                    grain_.runtime().should_inject(bugs::misses_view_change);
-            if (poll->version == changes_.version || is_missed) {
-                poll->kept_until = now + ApiPoll::max_wait;
+            bool const may_wait = poll->kept_until == Duration() && poll->fresh_callers == 0 &&
+                                  !poll->callers.is_empty();
+            if (may_wait && (poll->version == changes_.version || is_missed)) {
+                poll->kept_until = now + (room_ ? room_->max_poll_wait() : ApiPoll::max_wait);
                 kept_.splice(kept_.end(), due_, poll);
             }
         }
@@ -224,14 +275,14 @@ private:
             return;
         }
         cooldown_.reset();
-        due_.splice(due_.end(), awaiting_attempt_);
+        due_.splice(due_.end(), waiting_);
         auto const now = [this] { return nanoseconds(grain_.runtime().elapsed_nanoseconds()); };
         for (Duration const start = due_.empty() ? Duration() : now();
              !due_.empty() && !cooldown_;) {
             if (try_reply(due_.front())) {
                 due_.pop_front();
             } else {
-                awaiting_attempt_.splice(awaiting_attempt_.end(), due_, due_.begin());
+                waiting_.splice(waiting_.end(), due_, due_.begin());
             }
             if (Duration const taken = now() - start; taken > max_view_time) {
                 cooldown_.emplace(grain_.cell(), taken);
@@ -239,15 +290,19 @@ private:
         }
     }
 
-    // Returns false if the poll must wait for its Attempt.
+    // Returns false if the poll must wait for its Attempt, or for `on_join`.
     bool try_reply(AcceptedPoll& poll)
     {
         Runtime& runtime = grain_.runtime();
         if (poll.attempt.is_waiting() || poll.is_abandoned()) {
             return poll.is_abandoned();
         }
+        RoomPart* const room = poll.feed != 0 ? room_ : nullptr;
+        if ((room_ != nullptr && room_->is_joining()) || (room != nullptr && try_join(poll))) {
+            return false;
+        }
         PollReply reply{.version = changes_.version};
-        std::optional<ExposedMessage> message = authorize_poll(grain_, poll, reply);
+        std::optional<ExposedMessage> message = authorize_poll(grain_, poll, reply, room);
         if (!message) {
             return true;
         }
@@ -256,20 +311,35 @@ private:
         } else if (verdict != AttemptVerdict::run) {
             reply.result.outcome = ApiOutcome::panicked;
         } else {
-            auto const record = [&](TurnResult result) {
-                if (result.panic) {
-                    message->report_panic("the live view", result.panic);
-                    reply.result.outcome = ApiOutcome::panicked;
-                }
-            };
-            run_read_only_turn(grain_, {TurnCause::view, read_into(reply, *message, poll.is_local),
-                                        record, &poll.attempt});
+            run_read_only_turn(grain_, {TurnCause::view, read_into(reply, *message, poll),
+                                        [](TurnResult) {}, &poll.attempt});
         }
         EffectBuffer* const effects = current().effects;
         current().effects = runtime.should_inject(bugs::shows_uncommitted_view) ? nullptr : effects;
         poll.reply.send(std::move(reply));
         current().effects = effects;
         return true;
+    }
+
+    // Returns true if a caller begins to join. Callers join one at a time, so that `on_authorize`
+    // sees the earlier ones among the viewers.
+    bool try_join(AcceptedPoll& poll)
+    {
+        std::optional<ExposedMessage> message;
+        while (poll.examined_callers < poll.callers.len()) {
+            Caller const& caller = std::as_const(poll.callers)[poll.examined_callers++];
+            if (room_->is_viewer(caller.id) || room_->has_failed_to_join(caller.id)) {
+                continue;
+            }
+            if (!message) {
+                message = load_view(grain_, poll).first;
+            }
+            if (message && message->authorize(grain_, caller)) {
+                room_->join(caller, poll.feed);
+                return true;
+            }
+        }
+        return false;
     }
 
     // A feed repeats its poll on one node after another, so a view that ends them must be stopped.
@@ -289,27 +359,54 @@ private:
         });
     }
 
-    Task<> read_into(PollReply& reply, ExposedMessage& message, bool is_local)
+    // A message with a `Caller` is read for each caller of a feed, and any other message once.
+    Task<> read_into(PollReply& reply, ExposedMessage& message, ApiPoll const& poll)
     {
+        if (poll.feed == 0 || !message.fill_in({})) {
+            message.fill_in(poll.callers[0]);
+            reply.result = read(message, poll.is_local);
+            co_return;
+        }
+        bool const is_partial = poll.version == changes_.version && poll.fresh_callers > 0;
+        std::int64_t const count =
+            std::min(is_partial ? poll.fresh_callers : INT64_MAX, poll.callers.len());
+        reply.own_values.reserve(count);
+        for (std::size_t bytes = 0;
+             reply.own_values.len() < count && bytes < max_own_values_bytes;) {
+            std::int64_t const position = reply.own_values.len();
+            message.fill_in(poll.callers[position]);
+            ApiReply value = std::ranges::binary_search(std::as_const(reply.denied), position)
+                                 ? ApiReply{ApiOutcome::denied}
+                                 : read(message, poll.is_local);
+            bytes += value.reply.reply() != nullptr ? value.reply.reply()->view().size() : 0;
+            reply.own_values.push(std::move(value));
+        }
+    }
+
+    ApiReply read(ExposedMessage& message, bool is_local)
+    try {
         Result<ApiValue> value = message.read(grain_);
         if (value.is_error()) {
-            reply.result.reply = TurnOutcome::refused(value.error());
-        } else if (is_local) {
-            reply.value = *std::move(value);
-        } else if (Option<Bytes> bytes =
-                       try_store_reply(value->get(), message.api_case().reply->wire)) {
-            reply.result.reply = TurnOutcome::replied(*std::move(bytes));
-        } else {
-            reply.result.outcome = ApiOutcome::too_large;
+            return {.reply = TurnOutcome::refused(value.error())};
         }
-        co_return;
+        if (is_local) {
+            return {.value = *std::move(value)};
+        }
+        Option<Bytes> bytes = try_store_reply(value->get(), message.api_case().reply->wire);
+        return bytes ? ApiReply{.reply = TurnOutcome::replied(*std::move(bytes))}
+                     : ApiReply{ApiOutcome::too_large};
+    } catch (...) {
+        message.report_panic("the live view", std::current_exception());
+        return {ApiOutcome::panicked};
     }
 
     GrainActivation& grain_;
+    RoomPart* const room_; // null unless the grain is a room
+    std::uint64_t arrivals_ = 0;
     std::list<AcceptedPoll> due_;
-    std::list<AcceptedPoll> kept_; // their version is current; the oldest is first
-    std::list<AcceptedPoll> awaiting_attempt_;
-    std::size_t next_sweep_ = 0; // the length of `kept_` at which abandoned polls are dropped
+    std::list<AcceptedPoll> kept_;    // their version is current; the oldest is first
+    std::list<AcceptedPoll> waiting_; // for an Attempt, or for `on_join`
+    std::size_t next_sweep_ = 0;      // the length of `kept_` at which abandoned polls are dropped
     Changes changes_;
     std::optional<Countdown> expiry_; // of the first kept poll, or of an earlier one
     std::optional<Countdown> task_check_;

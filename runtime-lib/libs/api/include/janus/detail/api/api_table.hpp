@@ -32,9 +32,20 @@ struct ApiCase {
     std::size_t index = 0; ///< The position of the case in its protocol.
     ApiValueType const* reply = nullptr;
     bool (*authorize)(void* object, Caller const& caller, void const* message) = nullptr;
-    /// Runs the arm of a view. It is null for a call.
+    /// Runs the arm of a view. It is null for a call and for an input.
     Result<ApiValue> (*read)(void* object, void const* message) = nullptr;
     std::span<ErrorFieldWriter const> error_fields = {};
+    bool is_input = false;
+};
+
+enum class RoomHook : std::uint8_t { join, leave, tick };
+
+/// Describes a grain class that knows its viewers.
+struct ApiRoom {
+    Duration tick; ///< Zero if the class has no tick.
+    Duration grace;
+    /// Runs the hook if the class has it. A tick ignores `caller`.
+    Task<> (*run_hook)(void* object, RoomHook hook, Caller caller);
 };
 
 /// Describes a grain class that has exposed cases.
@@ -48,6 +59,7 @@ struct ApiType {
     void* (*object_of)(Grain& body);
     /// Constructs an object in its initial state. It is null if the hook needs the activation.
     std::shared_ptr<void> (*make_initial)(std::string const& key);
+    ApiRoom const* room = nullptr; ///< Null unless the class is a room.
 };
 
 /// Registers a type before `main` runs, so that its grains accept calls from other nodes too.
@@ -146,6 +158,76 @@ constexpr bool is_case_listed(std::span<std::string_view const> listed, std::str
     return false;
 }
 
+// Like HookProbe, this also finds a private hook, whose call then does not compile.
+struct RoomHookNames {
+    int on_join, on_leave, on_tick;
+};
+template <class T> struct RoomHookProbe : T, RoomHookNames {};
+
+// Implements the ApiRoom of the grain class `T`.
+template <class T> struct ApiRoomOf {
+    using Traits = actor_traits<T>;
+
+    static constexpr bool has_join = !requires { &RoomHookProbe<T>::on_join; };
+    static constexpr bool has_leave = !requires { &RoomHookProbe<T>::on_leave; };
+    static constexpr bool has_tick = requires { Traits::tick_ms; };
+    static constexpr bool has_grace = requires { Traits::grace_ms; };
+    static constexpr bool is_room = has_join || has_leave || has_tick || has_grace || requires
+    {
+        Traits::exposed_inputs;
+    }
+    || requires { requires Traits::reads_viewers; };
+    static_assert(
+        has_tick || requires { &RoomHookProbe<T>::on_tick; },
+        "`on_tick` needs the trait `tick_ms`");
+
+    static constexpr ApiRoom make()
+    {
+        ApiRoom room{{}, seconds(10), &run_hook};
+        if constexpr (has_tick) {
+            static_assert(Traits::tick_ms >= 5, "`tick_ms` must be at least 5");
+            room.tick = bounded_time(Traits::tick_ms);
+        }
+        if constexpr (has_grace) {
+            static_assert(Traits::grace_ms >= 1'000, "`grace_ms` must be at least 1000");
+            room.grace = bounded_time(Traits::grace_ms);
+        }
+        return room;
+    }
+
+    // A hook may leave out its parameter, and may be a coroutine.
+    static Task<> run_hook([[maybe_unused]] void* object, [[maybe_unused]] RoomHook hook,
+                           [[maybe_unused]] Caller caller)
+    {
+#define JANUS_ROOM_HOOK(name)                                                       \
+    if constexpr (!requires { &RoomHookProbe<T>::on_##name; }) {                    \
+        if (T& room = *static_cast<T*>(object); hook == RoomHook::name) {           \
+            if constexpr (requires { room.on_##name(); }) {                         \
+                return as_hook([&room] { return room.on_##name(); });               \
+            } else {                                                                \
+                return as_hook([&room, caller] { return room.on_##name(caller); }); \
+            }                                                                       \
+        }                                                                           \
+    }
+        JANUS_ROOM_HOOK(join)
+        JANUS_ROOM_HOOK(leave)
+        JANUS_ROOM_HOOK(tick)
+#undef JANUS_ROOM_HOOK
+        return {};
+    }
+    template <class Hook> static Task<> as_hook(Hook hook)
+    {
+        if constexpr (std::is_void_v<decltype(hook())>) {
+            hook();
+        } else {
+            Task<> waiting = hook();
+            co_await waiting;
+        }
+        co_return;
+    }
+};
+template <class T> inline constexpr ApiRoom api_room_of = ApiRoomOf<T>::make();
+
 // Implements the ApiType of the grain class `T`.
 template <class T> struct ApiTypeOf {
     using Traits = actor_traits<T>;
@@ -168,12 +250,36 @@ template <class T> struct ApiTypeOf {
         }
     }
 
+    static constexpr std::span<std::string_view const> inputs()
+    {
+        if constexpr (requires { Traits::exposed_inputs; }) {
+            return detail::span_of(Traits::exposed_inputs);
+        } else {
+            return {};
+        }
+    }
+    static constexpr ApiRoom const* room()
+    {
+        if constexpr (ApiRoomOf<T>::is_room) {
+            static_assert(!views().empty(), "a room needs `exposed_views`");
+            return &api_room_of<T>;
+        } else {
+            return nullptr;
+        }
+    }
+
     template <class Protocol, std::size_t index> static constexpr void add_case(ApiCase*& next)
     {
         constexpr std::string_view name = type_info<Protocol>::cases[index];
         constexpr bool is_view = is_case_listed(views(), name_of_type<Protocol>(), name);
-        if constexpr (is_view || is_case_listed(calls(), name_of_type<Protocol>(), name)) {
+        constexpr bool is_input = is_case_listed(inputs(), name_of_type<Protocol>(), name);
+        if constexpr (is_view || is_input ||
+                      is_case_listed(calls(), name_of_type<Protocol>(), name)) {
             using Of = ApiCaseOf<T, Protocol, index>;
+            static_assert(!is_input || !(HasReplyField<typename Of::Case> ||
+                                         is_case_listed(atomic_messages_of<T>(),
+                                                        name_of_type<Protocol>(), name)),
+                          "an input cannot have a `Reply`, or be `atomic`");
             (void)&check_api_case<typename Of::Case, typename Of::Value>;
             *next = {name, &payload_operations<Protocol>, index,
                      &api_value_type<typename Of::Value>, &authorize_message<T, Protocol>};
@@ -181,15 +287,18 @@ template <class T> struct ApiTypeOf {
                 next->read = &Of::read;
             }
             next->error_fields = error_fields_in<Traits>();
+            next->is_input = is_input;
             ++next;
         }
     }
     template <class Protocol>
     static constexpr void add_cases(ApiCase*& next, std::type_identity<Protocol>)
     {
-        [&]<std::size_t... index>(std::index_sequence<index...>) {
+        [&]<std::size_t... index>(std::index_sequence<index...>)
+        {
             (add_case<Protocol, index>(next), ...);
-        }(std::make_index_sequence<std::size(type_info<Protocol>::cases)>());
+        }
+        (std::make_index_sequence<std::size(type_info<Protocol>::cases)>());
     }
     template <class... Protocols>
     static constexpr void add_cases(ApiCase*& next, std::type_identity<OneOf<Protocols...>>)
@@ -199,11 +308,11 @@ template <class T> struct ApiTypeOf {
     // This does not compile if a listed name matches no case, or cases of two protocols.
     static constexpr auto make_cases()
     {
-        std::array<ApiCase, calls().size() + views().size()> made{};
+        std::array<ApiCase, calls().size() + views().size() + inputs().size()> made{};
         ApiCase* next = made.data();
         add_cases(next, std::type_identity<typename Traits::message>());
         if (next != made.data() + made.size()) {
-            panic("P004", "a name in `exposed_calls` or `exposed_views` matches no case");
+            panic("P004", "an exposed name matches no case, or is listed twice");
         }
         return made;
     }
@@ -233,7 +342,8 @@ inline constexpr ApiType api_type_of{
     std::tuple_size_v<typename actor_traits<T>::key>,
     &encode_api_key<typename actor_traits<T>::key, HasSecretKey<T>>,
     &ApiTypeOf<T>::object_of,
-    AuthorizesAfterActivation<T> ? nullptr : &ApiTypeOf<T>::make_initial};
+    AuthorizesAfterActivation<T> ? nullptr : &ApiTypeOf<T>::make_initial,
+    ApiTypeOf<T>::room()};
 template <class T> inline ApiTypeRegistration const api_type_registration{api_type_of<T>};
 
 } // namespace janus::detail
