@@ -421,7 +421,8 @@ constexpr Explanation explanations[] = {
     {Code::S8001,
      "`@expose(calls: […], views: […])` names the cases of a grain that clients can reach through\n"
      "`http.api`. Each case is named once, and a live view has a `Reply`. The grain needs the\n"
-     "hook `on_authorize`, which decides who may send them.",
+     "hook `on_authorize`, which decides who may send them. `inputs`, `tick`, `grace`, `on_join`,\n"
+     "`on_leave`, `on_tick` and `self.viewers()` need a live view, and an input has no `Reply`.",
      "message CounterMsg { Add }\n"
      "@expose(calls: [.Add])\n"
      "grain Counter(name: String) implements CounterMsg do\n"

@@ -245,6 +245,10 @@ std::string api_traits(cpp::Actor const& actor)
     cpp::Api const& api = *actor.api;
     return fmt::format("static constexpr std::string_view api_name = \"{}\";\n", api.name) +
            names_text("exposed_calls", api.calls) + names_text("exposed_views", api.views) +
+           names_text("exposed_inputs", api.inputs) +
+           constant_text("std::int64_t", "tick_ms", api.tick_ms) +
+           constant_text("std::int64_t", "grace_ms", api.grace_ms) +
+           flag_text("reads_viewers", api.reads_viewers) +
            (api.error_fields.empty()
                 ? ""
                 : list_text("using error_fields = std::tuple<", api.error_fields, ">;", 4)) +

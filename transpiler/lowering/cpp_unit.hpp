@@ -142,6 +142,10 @@ struct Api {
     std::string name; // of the grain, as clients write it
     std::vector<std::string> calls;
     std::vector<std::string> views;
+    std::vector<std::string> inputs;
+    std::string tick_ms;  // empty if it is not set
+    std::string grace_ms; // empty if it is not set
+    bool reads_viewers = false;
     std::vector<std::string> error_fields; // each is a `janus::ErrorField`
     bool authorizes_after_activation = false;
 };

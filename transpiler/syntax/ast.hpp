@@ -825,6 +825,9 @@ enum class HookKind : std::uint8_t {
     on_reminder,
     on_returned,
     on_authorize,
+    on_join,
+    on_leave,
+    on_tick,
     on_run,
 };
 /// Returns the keyword of a hook.
@@ -853,6 +856,12 @@ inline std::string_view to_string(HookKind kind)
         return "on_returned";
     case HookKind::on_authorize:
         return "on_authorize";
+    case HookKind::on_join:
+        return "on_join";
+    case HookKind::on_leave:
+        return "on_leave";
+    case HookKind::on_tick:
+        return "on_tick";
     case HookKind::on_run:
         return "on_run";
     }

@@ -599,9 +599,11 @@ bool starts_statement(T kind)
 std::string_view member_like(std::string_view written)
 {
     return diagnostics::nearest_name(
-        written, {"func", "async", "let", "var", "receive", "init", "migrate", "on_start",
-                  "on_stop", "on_crash", "on_down", "on_activate", "on_deactivate", "on_migrate",
-                  "on_reminder", "on_returned", "on_authorize", "on_run"});
+        written,
+        {"func",          "async",      "let",         "var",         "receive",      "init",
+         "migrate",       "on_start",   "on_stop",     "on_crash",    "on_down",      "on_activate",
+         "on_deactivate", "on_migrate", "on_reminder", "on_returned", "on_authorize", "on_join",
+         "on_leave",      "on_tick",    "on_run"});
 }
 
 /// Adds a hint if a `{` was parsed as the start of a block but was meant as a literal.

@@ -27,6 +27,12 @@ namespace janus::lowering {
 
 using namespace semantics;
 
+/// Returns the digits of an option, or an empty string if the option is not set.
+template <class Number> static std::string optional_number(std::optional<Number> const& option)
+{
+    return option ? std::to_string(*option) : "";
+}
+
 // -- What a grain declares for its clients
 
 /// Returns the instances of generic types that the grain's arms mention.
@@ -58,9 +64,14 @@ static std::optional<cpp::Api> lower_api(ModuleContext const& module, Actor cons
     cpp::Api made;
     made.name = grain.name;
     for (ExposedCase const& one : grain.exposed) {
-        (one.is_view ? made.views : made.calls)
+        (one.is_view    ? made.views
+         : one.is_input ? made.inputs
+                        : made.calls)
             .push_back(fmt::format("{}.{}", one.protocol->variants->name, one.message->name));
     }
+    made.tick_ms = optional_number(grain.options.tick_ms);
+    made.grace_ms = optional_number(grain.options.grace_ms);
+    made.reads_viewers = grain.reads_viewers;
     std::vector<TypeRef> const generic_types = generic_types_in_arms(module.program, grain);
     for (ShownErrorField const& one :
          error_fields_for_clients(module.program, grain, generic_types)) {
@@ -137,12 +148,6 @@ static void lower_parameters(ModuleContext const& module, std::vector<Local*> co
 }
 
 namespace {
-
-/// Returns the digits of an option, or an empty string if the option is not set.
-template <class Number> std::string optional_number(std::optional<Number> const& option)
-{
-    return option ? std::to_string(*option) : "";
-}
 
 /// Builds the class and the traits of one actor or grain.
 class ActorLowering {

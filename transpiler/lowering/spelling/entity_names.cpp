@@ -292,7 +292,8 @@ void EntityNames::add_actor(Actor const& actor)
     NameSet& taken = members_[&actor];
     taken = {"run",         "handle",      "serialize",    "on_start",      "on_stop",
              "on_crash",    "on_down",     "on_activate",  "on_deactivate", "on_migrate",
-             "on_reminder", "on_returned", "on_authorize", "migrate"};
+             "on_reminder", "on_returned", "on_authorize", "on_join",       "on_leave",
+             "on_tick",     "migrate"};
     taken.insert(simple(&actor));
     avoided_ = {"archive", "Archive"}; // the parameters of `serialize`
     for (TypeRef const protocol : actor.protocols) {

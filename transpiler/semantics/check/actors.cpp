@@ -245,7 +245,8 @@ public:
             syntax.kind == ast::HookKind::on_activate ||
             syntax.kind == ast::HookKind::on_deactivate ||
             syntax.kind == ast::HookKind::on_migrate || syntax.kind == ast::HookKind::on_reminder ||
-            syntax.kind == ast::HookKind::on_returned || syntax.kind == ast::HookKind::on_authorize;
+            syntax.kind == ast::HookKind::on_returned ||
+            syntax.kind == ast::HookKind::on_authorize || is_room_hook(syntax.kind);
         if (grain_only && !actor_.grain) {
             environment_.report(diagnostic(Code::P0010, syntax.name.span,
                                            "only a grain can have an `{}` hook", syntax.name.text));
@@ -364,6 +365,9 @@ public:
         case ast::HookKind::on_run:
             return {actor_.workflow ? actor_.workflow->protocol->arguments[0]
                                     : environment_.error_type()};
+        case ast::HookKind::on_join:
+        case ast::HookKind::on_leave:
+            return {types.structure(environment_.prelude.find_own("Caller").structure)};
         case ast::HookKind::on_authorize:
             return {types.structure(environment_.prelude.find_own("Caller").structure),
                     actor_.message ? actor_.message : environment_.error_type()};

@@ -243,6 +243,11 @@ constexpr char const* expose_form = "write `@expose(calls: [.Add, .Remove], view
 // The generated client repeats a call for at most this long.
 constexpr std::int64_t max_client_retry_ms = 10 * 60 * 1000;
 
+// Timers count whole milliseconds.
+constexpr std::int64_t min_tick_ms = 5;
+// A feed may pause for half a second after a failure.
+constexpr std::int64_t min_grace_ms = 1000;
+
 /// Reads the arguments of `@expose` on one grain, and reports the cases that cannot be exposed.
 class ExposeReader {
 public:
@@ -251,18 +256,26 @@ public:
 
     void read(ast::Annotation const& annotation)
     {
-        bool has_case = false;
+        bool is_empty = true;
         for (ast::Argument const& argument : annotation.arguments) {
-            if ((argument.name.text != "calls" && argument.name.text != "views") ||
-                !argument.value || argument.value->kind != ast::ExprKind::array) {
-                return refuse(annotation.span, "invalid arguments for `@expose`", expose_form);
+            std::string_view const list = argument.name.text;
+            if (argument.value && (list == "tick" || list == "grace")) {
+                is_empty = false;
+                read_time(argument);
+                continue;
+            }
+            if ((list != "calls" && list != "views" && list != "inputs") || !argument.value ||
+                argument.value->kind != ast::ExprKind::array) {
+                return refuse(
+                    annotation.span, "invalid arguments for `@expose`",
+                    fmt::format("{}; a room also has `inputs`, `tick` and `grace`", expose_form));
             }
             for (ast::Expr const* name : static_cast<ast::Many const*>(argument.value)->elements) {
-                has_case = true;
-                add(*name, argument.name.text == "views");
+                is_empty = false;
+                add(*name, list);
             }
         }
-        if (!has_case) {
+        if (is_empty) {
             refuse(annotation.span, "`@expose` names no case", expose_form);
         }
     }
@@ -274,7 +287,21 @@ private:
             Diagnostic{Code::S8001, span, std::move(problem)}.suggest(std::move(help)));
     }
 
-    void add(ast::Expr const& written, bool is_view)
+    void read_time(ast::Argument const& argument)
+    {
+        bool const is_tick = argument.name.text == "tick";
+        std::int64_t const min_ms = is_tick ? min_tick_ms : min_grace_ms;
+        std::int64_t const time_ms = literal_milliseconds(argument.value).value_or(0);
+        (is_tick ? grain_.options.tick_ms : grain_.options.grace_ms) = time_ms;
+        if (time_ms < min_ms) {
+            refuse(argument.value->span,
+                   fmt::format("`{}` must be a literal duration of at least {} ms",
+                               argument.name.text, min_ms),
+                   is_tick ? "write `tick: 100.millis`" : "write `grace: 10.seconds`");
+        }
+    }
+
+    void add(ast::Expr const& written, std::string_view list)
     {
         std::string_view const name = option_word(&written);
         if (name.empty()) {
@@ -286,7 +313,8 @@ private:
             for (Case const& one : protocol->variants->cases) {
                 known.push_back(one.name);
                 if (one.name == name) {
-                    found.push_back({&one, protocol, written.span, is_view});
+                    found.push_back(
+                        {&one, protocol, written.span, list == "views", list == "inputs"});
                 }
             }
         }
@@ -338,6 +366,9 @@ private:
             refuse(one.span, fmt::format("the live view `{}` has no `Reply`", message.name),
                    fmt::format("declare it as `{}(Reply[T])`, or list it under `calls`",
                                message.name));
+        } else if (one.is_input && message.reply_field >= 0) {
+            refuse(one.span, fmt::format("the input `{}` has a `Reply`", message.name),
+                   "remove the `Reply`, because an input gets none, or list it under `calls`");
         } else {
             return true;
         }
@@ -373,6 +404,38 @@ std::optional<Diagnostic> find_unfit_exposure(Actor const& grain, ast::Actor con
     return std::nullopt;
 }
 
+/// Reports the parts of a room that would never run.
+void check_room(Environment& environment, Actor const& grain, ast::Actor const& syntax)
+{
+    bool const has_views = std::ranges::any_of(grain.exposed, &ExposedCase::is_view);
+    auto const report_no_viewers = [&](Span span, std::string_view part) {
+        environment.report(
+            diagnostic(Code::S8001, span, "`{}` needs viewers, but `{}` exposes no live view", part,
+                       grain.name)
+                .note("a viewer is a client that subscribes to a live view of the grain")
+                .suggest("write `@expose(views: [.Items])` before the grain"));
+    };
+    for (ast::HookKind const kind :
+         {ast::HookKind::on_join, ast::HookKind::on_leave, ast::HookKind::on_tick}) {
+        ast::Hook const* const hook = find_hook(syntax, kind);
+        if (hook && !has_views) {
+            report_no_viewers(hook->name.span, hook->name.text);
+        } else if (hook && kind == ast::HookKind::on_tick && !grain.options.tick_ms) {
+            environment.report(diagnostic(Code::S8001, hook->name.span,
+                                          "`on_tick` never runs, because `{}` has no `tick`",
+                                          grain.name)
+                                   .suggest("add `tick: 100.millis` to `@expose`"));
+        }
+    }
+    bool const has_inputs = std::ranges::any_of(grain.exposed, &ExposedCase::is_input);
+    if (!has_views && (has_inputs || grain.options.tick_ms || grain.options.grace_ms)) {
+        report_no_viewers(find_annotation(syntax.annotations, "expose")->span,
+                          has_inputs              ? "inputs"
+                          : grain.options.tick_ms ? "tick"
+                                                  : "grace");
+    }
+}
+
 } // namespace
 
 void read_exposed_cases(Environment& environment, Actor& actor, ast::Actor const& syntax)
@@ -389,7 +452,7 @@ void read_exposed_cases(Environment& environment, Actor& actor, ast::Actor const
                                    .note("the hook guards only what arrives through `http.api`")
                                    .suggest(fmt::format("{} before the grain", expose_form)));
         }
-        return;
+        return check_room(environment, actor, syntax);
     }
     if (auto problem = find_unfit_exposure(actor, syntax, first->span)) {
         environment.report(*std::move(problem));
@@ -400,6 +463,7 @@ void read_exposed_cases(Environment& environment, Actor& actor, ast::Actor const
             ExposeReader{environment, actor}.read(annotation);
         }
     }
+    check_room(environment, actor, syntax);
 }
 
 } // namespace janus::semantics

@@ -23,4 +23,11 @@ std::vector<ShownErrorField> error_fields_for_clients(Program const& program, Ac
 /// cannot be exposed. The signatures of all types must have been resolved.
 void read_exposed_cases(Environment& environment, Actor& actor, ast::Actor const& syntax);
 
+/// Returns true for the hooks that the viewers of a grain cause.
+inline bool is_room_hook(ast::HookKind kind)
+{
+    using enum ast::HookKind;
+    return kind == on_join || kind == on_leave || kind == on_tick;
+}
+
 } // namespace janus::semantics

@@ -371,6 +371,8 @@ struct ActorOptions {
     bool is_movable = false;                       // @placement(.movable)
     bool is_pinned = false;                        // @placement(.pinned)
     bool is_exposed = false;                       // @expose
+    std::optional<std::int64_t> tick_ms;           // @expose(tick: …)
+    std::optional<std::int64_t> grace_ms;          // @expose(grace: …)
     MemoryTag memory = MemoryTag::none; // from `@memory`; the default for fields without a tag
     MailboxOptions mailbox;
     std::optional<std::int64_t> reductions; // from `@reductions`; loop iterations per turn
@@ -402,7 +404,8 @@ struct ExposedCase {
     Case const* message = nullptr;
     TypeRef protocol = nullptr; ///< The type that declares the case, with its type arguments.
     source::Span span;          ///< The name in the annotation.
-    bool is_view = false;       ///< Listed under `views`, and not under `calls`.
+    bool is_view = false;       ///< Listed under `views`.
+    bool is_input = false;      ///< Listed under `inputs`.
 };
 
 struct WorkflowSteps;
@@ -440,6 +443,7 @@ struct Actor : Entity {
     TypeRef cache_value = nullptr;
     bool posts = false;         // calls `post`, or has the hook `on_returned`
     TypeRef returned = nullptr; // the type of the message in `on_returned`; null without that hook
+    bool reads_viewers = false; // calls `self.viewers()`
     std::optional<Workflow> workflow;
     std::vector<ExposedField> columns;
     std::vector<GrainIndex> indexes;

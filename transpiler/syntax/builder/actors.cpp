@@ -36,6 +36,12 @@ ast::HookKind hook_kind(TokenKind kind)
         return ast::HookKind::on_returned;
     case T::word_on_authorize:
         return ast::HookKind::on_authorize;
+    case T::word_on_join:
+        return ast::HookKind::on_join;
+    case T::word_on_leave:
+        return ast::HookKind::on_leave;
+    case T::word_on_tick:
+        return ast::HookKind::on_tick;
     case T::word_on_run:
         return ast::HookKind::on_run;
     default:

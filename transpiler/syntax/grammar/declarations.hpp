@@ -383,7 +383,7 @@ struct expect_member : expected<Code::P0010, "a field, a hook, a function or `re
 
 inline bool hook_kind(TokenKind kind)
 {
-    return kind == T::word_init || (T::word_on_activate <= kind && kind <= T::word_on_stop);
+    return kind == T::word_init || (T::word_on_activate <= kind && kind <= T::word_on_tick);
 }
 inline bool hook_ahead(TokenInput const& in)
 {

@@ -58,7 +58,7 @@ bool line_begins_block(T kind)
     case T::word_migrate:
         return true;
     default:
-        return in_range(kind, T::word_on_activate, T::word_on_stop);
+        return in_range(kind, T::word_on_activate, T::word_on_tick);
     }
 }
 

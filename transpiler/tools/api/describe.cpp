@@ -129,6 +129,7 @@ private:
                        exposed.is_view,
                        message.tuple,
                        {Kind::object}};
+        made.is_input = exposed.is_input;
         Substitution const arguments = arguments_of_instance(exposed.protocol);
         for (Field const& field : message.fields) {
             TypeRef const type = substitute(types_, field.type, arguments);

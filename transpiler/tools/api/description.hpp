@@ -66,6 +66,7 @@ struct Operation {
     bool is_positional = false; ///< The arguments are named by their positions.
     Shape arguments = {};       ///< An object.
     Shape reply = {};
+    bool is_input = false;
 };
 
 struct Grain {

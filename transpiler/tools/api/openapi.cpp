@@ -233,7 +233,9 @@ public:
             add_description(tag, grain.comment.empty() ? fallback : grain.comment);
             document_["tags"].as_array().push_back(std::move(tag));
             for (Operation const& operation : grain.operations) {
-                add_path(grain, operation);
+                if (!operation.is_input) { // an input needs the WebSocket
+                    add_path(grain, operation);
+                }
             }
         }
         json::object& components = document_["components"].as_object();
@@ -382,6 +384,9 @@ std::string exposure_text(Description const& description, Grain const& grain)
         cases[operation.name] = json::object{{"view", operation.is_view},
                                              {"arguments", schemas.of(operation.arguments)},
                                              {"reply", schemas.of(operation.reply)}};
+        if (operation.is_input) {
+            cases[operation.name].as_object()["input"] = true;
+        }
     }
     std::string text;
     write_indented(text,

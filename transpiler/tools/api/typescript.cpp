@@ -249,10 +249,13 @@ private:
                            fmt::format("export interface {}Grain {{\n", grain.name);
         for (Operation const& operation : grain.operations) {
             bool const is_void = !operation.is_view && operation.reply.kind == Shape::Kind::null;
+            std::string const result =
+                operation.is_input ? "boolean"
+                                   : fmt::format("{}<{}>", operation.is_view ? "View" : "Promise",
+                                                 is_void ? "void" : type(operation.reply));
             text += doc_comment(operation.comment, "  ");
-            text += fmt::format("  {}({}): {}<{}>;\n", property_name(method_name(grain, operation)),
-                                parameters_text(operation), operation.is_view ? "View" : "Promise",
-                                is_void ? "void" : type(operation.reply));
+            text += fmt::format("  {}({}): {};\n", property_name(method_name(grain, operation)),
+                                parameters_text(operation), result);
         }
         return text + "}\n";
     }
@@ -290,6 +293,7 @@ private:
             "      {}: ({}) => client.{}([{}, [{}], {}, {}]{}),\n",
             property_name(method_name(grain, operation)), fmt::join(parameters, ", "),
             operation.is_view       ? "view"
+            : operation.is_input    ? "link.input"
             : grain.accepts_retries ? "call"
                                     : "link.call",
             literal(grain.name), fmt::join(key, ", "), literal(operation.name),

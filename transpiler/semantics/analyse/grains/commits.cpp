@@ -444,7 +444,7 @@ bool handles(Actor const& grain, Case const* message)
 ExposedCase const* find_exposed_call(Actor const& grain, Arm const& arm)
 {
     auto const found = std::ranges::find_if(grain.exposed, [&](ExposedCase const& one) {
-        return !one.is_view && arm.body &&
+        return !one.is_view && !one.is_input && arm.body &&
                std::ranges::count(arms_reached_by(grain, *one.message), &arm) != 0;
     });
     return found == grain.exposed.end() ? nullptr : &*found;

@@ -72,6 +72,12 @@ bool reads_settings(Expr const& node)
            callee->owner->structure->current == callee;
 }
 
+bool reads_viewers(Expr const& node)
+{
+    Function const* const callee = node.kind == ExprKind::call ? as<Call>(node).function : nullptr;
+    return callee && callee->kind == FunctionKind::builtin && callee->name == "exposed.viewers";
+}
+
 std::optional<Violation> find_effect(ReachedNode reached)
 {
     using enum EffectKind;
@@ -90,7 +96,8 @@ std::optional<Violation> find_effect(ReachedNode reached)
         {{unknown}, "calls code that the compiler cannot see"},
     };
     for (auto const& [effects, action] : actions) {
-        if (reached.effects.has(effects) && !reads_settings(*reached.node)) {
+        if (reached.effects.has(effects) && !reads_settings(*reached.node) &&
+            !reads_viewers(*reached.node)) {
             return Violation{reached.node->span, action,
                              "do that in a call, and keep its result in a field"};
         }
@@ -461,6 +468,8 @@ public:
         for (ExposedCase const& one : grain_.exposed) {
             if (one.is_view) {
                 check_view(one);
+            } else if (one.is_input) {
+                check_input(one);
             }
         }
     }
@@ -532,13 +541,24 @@ private:
         }
         diagnostics_.add(
             diagnostic(Code::W0091, call->span,
-                       "a panic in the call `{}` would discard what other callers have changed",
-                       call->message->name)
+                       "a panic in the {} `{}` would discard what other callers have changed",
+                       call->is_input ? "input" : "call", call->message->name)
                 .at(field->span, fmt::format("`{}` is not stored after every turn", field->name))
                 .note("a caller who finds arguments that cause a panic, such as an overflow, can "
                       "crash the grain at will")
                 .suggest("remove `@persist`, make the field `Session.Replicated`, or mark it "
                          "`@transient` if it may be lost"));
+    }
+
+    void check_input(ExposedCase const& input)
+    {
+        if (Arm const* const atomic = atomic_arm_of(grain_, *input.message)) {
+            diagnostics_.add(diagnostic(Code::S8001, input.span,
+                                        "the input `{}` cannot begin a transaction",
+                                        input.message->name)
+                                 .at(*atomic->atomic, "its arm is `@atomic`")
+                                 .suggest("list it under `calls`, because inputs may be dropped"));
+        }
     }
 
     void check_view(ExposedCase const& view)

@@ -147,8 +147,9 @@ public:
     /// Checks a call of a function of the enclosing actor or supervisor. Returns null if there is
     /// no such function.
     Expr* own_function(ast::Name name, CallArguments const& arguments, TypeRef expected);
-    /// Checks `self.f(…)` if `f` is a function of the actor, `stop`, `remind` or `forget`. Returns
-    /// null otherwise, and the caller then treats `f` as a method of the actor reference.
+    /// Checks `self.f(…)` if `f` is a function of the actor, `stop`, `viewers`, `remind` or
+    /// `forget`. Returns null otherwise, and the caller then treats `f` as a method of the actor
+    /// reference.
     Expr* self_method(ast::Name name, CallArguments const& arguments, TypeRef expected);
     /// Checks `stop()` or `self.stop()`, with an optional exit reason.
     Expr* stop_self(CallArguments const& arguments);
@@ -164,6 +165,7 @@ private:
     Expr* reminder_time(ast::Argument const& argument);
     Expr* cron_expression(ast::Argument const& argument);
     Expr* time_zone(ast::Argument const& argument);
+    Expr* viewers(CallArguments const& arguments);
     Expr* reminder(ast::Name name, CallArguments const& arguments);
 };
 

@@ -1,4 +1,5 @@
-// Checks what an actor does with itself: its own functions, `stop()`, reminders and `old`.
+// Checks what an actor does with itself: its own functions, `stop()`, viewers, reminders and
+// `old`.
 
 #include "semantics/check/messages/messages.hpp"
 
@@ -59,7 +60,21 @@ Expr* OwnActor::self_method(ast::Name name, CallArguments const& arguments, Type
     if (name.text == "remind" || name.text == "forget") {
         return reminder(name, arguments);
     }
-    return nullptr;
+    return name.text == "viewers" ? viewers(arguments) : nullptr;
+}
+
+Expr* OwnActor::viewers(CallArguments const& arguments)
+{
+    Actor& actor = *body_.actor;
+    if (std::ranges::none_of(actor.exposed, &ExposedCase::is_view)) {
+        return fail(diagnostic(Code::S8001, arguments.span,
+                               "`{}` has no viewers, because it exposes no live view", actor.name)
+                        .suggest("write `@expose(views: [.Items])` before a grain"));
+    }
+    actor.reads_viewers = true;
+    return parts_.function_calls.call_function(
+        *environment_.prelude.functions.find("exposed.viewers")->second.front(),
+        {nullptr, arguments.written, arguments.span}, nullptr, {});
 }
 
 Expr* OwnActor::stop_self(CallArguments const& arguments)

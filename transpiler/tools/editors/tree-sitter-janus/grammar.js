@@ -36,7 +36,8 @@ const contextualWords = [
 ];
 const hooks = [
   'init', 'on_start', 'on_stop', 'on_crash', 'on_activate', 'on_deactivate', 'on_migrate',
-  'on_down', 'on_reminder', 'on_returned', 'on_authorize', 'on_run',
+  'on_down', 'on_reminder', 'on_returned', 'on_authorize', 'on_join', 'on_leave', 'on_tick',
+  'on_run',
 ];
 
 const word = ($, ...texts) => choice(...texts.map(text => alias($[`_word_${text}`], text)));

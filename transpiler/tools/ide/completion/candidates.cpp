@@ -108,6 +108,8 @@ constexpr Builtin all_builtins[] = {
      "(name: String, after: Duration, at: Timestamp, every: Duration, cron: String, zone: String)",
      "Sets a durable reminder for `on_reminder`. Name one of `after`, `at` and `cron`."},
     {After::self_of_grain, "forget", "(name: String)", "Cancels a reminder."},
+    {After::self_of_grain, "viewers", "() -> HashMap[String, Caller]",
+     "Returns the callers that follow a live view of this grain, by id."},
     {After::actor_name, "spawn", "(arguments…) -> ActorRef[M]", "Starts the actor."},
     {After::grain_name, "get", "(key…) -> GrainRef[M]",
      "Returns a reference without activating the grain."},
@@ -296,7 +298,7 @@ constexpr std::string_view keywords =
     "test trait true type unless use using var when where while with";
 constexpr std::string_view keywords_in_actors =
     "self on_start on_stop on_crash on_down on_activate on_deactivate on_reminder on_returned "
-    "on_authorize on_run migrate";
+    "on_authorize on_join on_leave on_tick on_run migrate";
 constexpr std::string_view scalar_types =
     "bool char f32 f64 i8 i16 i32 i64 i128 u8 u16 u32 u64 u128 void never Error";
 

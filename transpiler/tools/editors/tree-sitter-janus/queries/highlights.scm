@@ -65,7 +65,7 @@
 ] @keyword
 [
   "init" "on_activate" "on_crash" "on_deactivate" "on_down" "on_migrate" "on_reminder"
-  "on_authorize" "on_returned" "on_run" "on_start" "on_stop"
+  "on_authorize" "on_join" "on_leave" "on_returned" "on_run" "on_start" "on_stop" "on_tick"
 ] @keyword
 [
   "actor" "enum" "error" "flags" "grain" "impl" "message" "namespace" "struct" "supervisor" "trait"
