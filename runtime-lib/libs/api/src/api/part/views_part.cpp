@@ -322,9 +322,11 @@ private:
     }
 
     // Returns true if a caller begins to join. Callers join one at a time, so that `on_authorize`
-    // sees the earlier ones among the viewers.
+    // sees the earlier ones among the viewers. The last pass covers all callers at once, because
+    // a viewer may have left while the poll was waiting.
     bool try_join(AcceptedPoll& poll)
     {
+        bool const has_waited = poll.examined_callers > 0;
         std::optional<ExposedMessage> message;
         while (poll.examined_callers < poll.callers.len()) {
             Caller const& caller = std::as_const(poll.callers)[poll.examined_callers++];
@@ -339,7 +341,8 @@ private:
                 return true;
             }
         }
-        return false;
+        poll.examined_callers = 0;
+        return has_waited && try_join(poll);
     }
 
     // A feed repeats its poll on one node after another, so a view that ends them must be stopped.
