@@ -74,8 +74,8 @@ bool reads_settings(Expr const& node)
 
 bool reads_viewers(Expr const& node)
 {
-    Function const* const callee = node.kind == ExprKind::call ? as<Call>(node).function : nullptr;
-    return callee && callee->kind == FunctionKind::builtin && callee->name == "exposed.viewers";
+    return node.kind == ExprKind::call &&
+           as<Call>(node).function->cpp_name == "janus::grain_viewers";
 }
 
 std::optional<Violation> find_effect(ReachedNode reached)
