@@ -74,9 +74,11 @@ template <class T> std::string name_of_type()
 template <class E> std::map<int, std::string> enumerators()
 {
     std::map<int, std::string> names;
-    [&]<int... numbers>(std::integer_sequence<int, numbers...>) {
+    [&]<int... numbers>(std::integer_sequence<int, numbers...>)
+    {
         ((names[numbers] = text_after(signature_with_value<static_cast<E>(numbers)>(), "::")), ...);
-    }(std::make_integer_sequence<int, 64>());
+    }
+    (std::make_integer_sequence<int, 64>());
     // A value without a name is written as a cast.
     std::erase_if(names,
                   [](auto const& entry) { return entry.second.find(')') != std::string::npos; });
@@ -316,10 +318,10 @@ Samples all_samples()
         ReleaseCachedFrame, FindFrame, FoundFrame, WithdrawalFrame, CallCheckFrame, ArrivalFrame>();
     samples.add_records<MessageHead, NodeReport, StoredPosts, StoredReplies, StoredWorkflow,
                         PastStep, JoinNotice, Reminder, CopyLocation, PreparedSession, LedgerEntry,
-                        Member, ClusterSettings>();
+                        Member, ClusterSettings, ApiInput, StoredViewers>();
     samples.add_requests<PostDelivery, PostReceipt, OutboxQuery, OutboxReport, DeadLetterCommand,
                          WorkflowCommand, KeyedCall, ApiCall, ApiReply, ApiPoll, PollReply,
-                         TransactionRequest, HandedWrites, TransactionVerdict>();
+                         ApiInputs, TransactionRequest, HandedWrites, TransactionVerdict>();
     samples.add_sums<TurnOutcome, janus::ExitReason, janus::AskError>();
     samples.add_enums<FrameKind, SignalFrame::What, MailboxFrame::State, GrainControl::Kind,
                       ExchangeFrame::Step, SessionFrame::Operation, ChildCommandFrame::What,

@@ -13,6 +13,7 @@
 #include "api/front_end.hpp"
 #include "browser.hpp"
 #include "sample_room.hpp"
+#include "sample_zone.hpp"
 
 namespace api_test {
 
@@ -158,7 +159,8 @@ private:
                                 : identify(std::move(request));
         };
         janus::HttpHandler const handler = [this, identifier](janus::HttpRequest request) {
-            return janus::http_api<Room, Game, Club>(std::move(request), identifier, options_);
+            return janus::http_api<Room, Game, Club, Zone, Arena, Lounge>(std::move(request),
+                                                                          identifier, options_);
         };
         auto serving = janus::http_serve(port, handler);
         (void)co_await serving;

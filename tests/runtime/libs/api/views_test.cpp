@@ -27,7 +27,7 @@ TEST_CASE("viewers share a view, or each has its own, and get only changes", "[a
     View const& anns = ann.subscribe(own_note);
     View const& bobs = bob.subscribe(own_note);
     site.settle();
-    CHECK(site.front_end().feeds->count() == 3);
+    CHECK(site.front_end().feeds->count() == 2);
     site.act("bob", "note private");
     site.settle();
     CHECK(shared.last_delta == R"({"notes":{"bob":"private"}})");

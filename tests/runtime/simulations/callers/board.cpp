@@ -5,6 +5,8 @@
 #include <janus/core.hpp>
 #include <janus/detail/wire/wire_message.hpp>
 
+#include "room.hpp"
+
 namespace caller_workload {
 
 using janus::Option;
@@ -189,6 +191,7 @@ struct Program {
     janus::detail::GrainType registry{}; // receives the announcements of the boards
     janus::detail::ApiType board_api{};
     janus::detail::ApiType draft_api{};
+    janus::detail::ApiType const* room_api = nullptr;
     janus::detail::ProgramTypes types;
 } program;
 
@@ -313,17 +316,21 @@ janus::detail::ProgramTypes const& make_types(Plan const& plan, ProgramObserver 
     static janus::detail::ApiTypeRegistration const registration(program.board_api);
     program.draft_api = program.board_api;
     program.draft_api.name = "Draft";
-    program.draft_api.grain = []() -> auto const& { return program.draft; };
+    program.draft_api.grain = []() -> auto const&
+    {
+        return program.draft;
+    };
 
     program.types = {{&program.board, &program.draft, &program.registry},
                      {&janus::type_info<BoardMsg>::wire}};
+    program.room_api = &add_room_type(program.types, plan, program.observer);
     return program.types;
 }
 
 std::span<janus::detail::ApiType const* const> exposed_types()
 {
-    static std::array<janus::detail::ApiType const*, 2> const types{&program.board_api,
-                                                                    &program.draft_api};
+    static std::array<janus::detail::ApiType const*, 3> const types{
+        &program.board_api, &program.draft_api, program.room_api};
     return types;
 }
 

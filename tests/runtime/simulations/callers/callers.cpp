@@ -104,6 +104,9 @@ private:
     {
         stage_ = misbehaviour.name;
         run_.site.trace(fmt::format("-- {}", stage_));
+        if (misbehaviour.name.starts_with("room_")) {
+            ann_->enter_room();
+        }
         requests_ = 0;
         misbehaviour.act(*bob_);
         requests_.reset();
@@ -247,6 +250,38 @@ void HonestCaller::check()
     api_test::View& added = client_.subscribe(page_, text_view(run_.ledger.entries()[0], ""));
     expect_success(client_.follow(page_, added), "Ann's new view");
     client_.unsubscribe(page_, added);
+    check_room();
+}
+
+void HonestCaller::enter_room()
+{
+    room_ = &client_.subscribe(page_, room_view("Own"));
+    expect_success(client_.follow(page_, *room_), "Ann's view of the room");
+}
+
+// She sends her state again until she sees it, because an input may be dropped.
+void HonestCaller::check_room()
+{
+    Site& site = run_.site;
+    if (room_ == nullptr) {
+        enter_room();
+    }
+    std::int64_t const position = 1'000 + room_visits_;
+    expect_success(client_.with_retries([&] {
+        page_.browser.send(move_frame(room_->id, position));
+        auto const has_moved = [&] { return room_->text() == fmt::format("\"{}\"", position); };
+        return site.wait_until(has_moved, janus::seconds(3)) ? Response{200}
+                                                             : Response{0, room_->status};
+    }),
+                   "Ann's input");
+    expect(site.count("leave ann") == room_visits_, Property::keeps_working,
+           "Ann has left the room against her will");
+    client_.unsubscribe(page_, *std::exchange(room_, nullptr));
+    expect(site.wait_until([&] { return site.count("leave ann") > room_visits_; }),
+           Property::keeps_working, "Ann cannot leave the room");
+    ++room_visits_;
+    expect(site.count("join stranger") + site.count("move bob -2") == 0, Property::no_effect,
+           "the room has run what it denies");
 }
 
 Offender::Offender(Run& offender_run, std::size_t node)

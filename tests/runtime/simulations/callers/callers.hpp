@@ -2,6 +2,7 @@
 // The two callers of the workload. Ann is honest, and Bob is inconsiderate.
 
 #include "client.hpp"
+#include "room.hpp"
 #include "sim/seeded_random.hpp"
 
 namespace caller_workload {
@@ -32,7 +33,9 @@ public:
 
     /// Makes a call without waiting for it, unless an earlier one is in flight.
     void begin_call();
-    /// Checks that her calls, her views and a new view work.
+    /// Makes her a viewer of the room until the end of the next check.
+    void enter_room();
+    /// Checks that her calls, her views, a new view and her inputs work.
     void check();
     void leave() { client_.close(page_); }
 
@@ -46,12 +49,15 @@ private:
     Call make_call(BoardName const& board);
     void complete(Call& call);
     void check_view(BoardName const& board, api_test::View& view);
+    void check_room();
 
     Run& run_;
     Client client_;
     Page& page_;
     std::array<BoardName, 2> const boards_{BoardName{"ann"}, shared_board};
     std::array<api_test::View*, 2> views_{};
+    api_test::View* room_ = nullptr;
+    int room_visits_ = 0;
     std::optional<Call> in_flight_;
     std::optional<Call> last_keyed_;
 };

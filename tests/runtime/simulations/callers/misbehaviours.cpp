@@ -390,13 +390,15 @@ void large_replies(Offender& bob)
 // These replies exceed what a grain keeps for one caller.
 void many_keys(Offender& bob)
 {
-    store_replies(bob, 200, [] { return 12'000; }, false);
+    store_replies(
+        bob, 200, [] { return 12'000; }, false);
 }
 
 // These replies exceed what a grain keeps for all callers.
 void many_identities(Offender& bob)
 {
-    store_replies(bob, 270, [] { return 16'000; }, true);
+    store_replies(
+        bob, 270, [] { return 16'000; }, true);
 }
 
 // -- The limits of a request
@@ -575,6 +577,64 @@ void panics(Offender& bob)
     }
 }
 
+// -- Viewers of the room, whose feed they share with Ann
+
+api_test::View& enter_room(Offender& bob, char const* view = "Own")
+{
+    api_test::View& made = bob.client.subscribe(bob.page(), room_view(view));
+    expect_status(bob.client.follow(bob.page(), made), 200, "a view of the room");
+    return made;
+}
+
+// His inputs need far more time than the room has.
+void room_input_flood(Offender& bob)
+{
+    api_test::View const& view = enter_room(bob);
+    std::int64_t const work_ms = bob.run.plan.is_simulated() ? bob.run.between(1, 30) : 1;
+    for (int i = 0; i < 300; ++i) {
+        bob.page().browser.send(move_frame(view.id, 1, work_ms));
+    }
+    bob.run.site.wait_until([&] { return bob.run.site.count("move bob 1") > 0; });
+}
+
+// These are denied, make his view or the handler panic, or are malformed.
+void room_bad_inputs(Offender& bob)
+{
+    api_test::View const& view = enter_room(bob);
+    for (std::int64_t left = bob.run.between(2, 6); left > 0; --left) {
+        bob.page().browser.send(move_frame(view.id, bob.run.between(-3, -1)));
+        bob.page().browser.send(fmt::format(
+            R"(["input",{},{}])", view.id + bob.run.between(0, 1),
+            pick(bob, std::array{R"("Ban",{"id":"ann"})", R"("Move",{"to":"x"})", R"("Own",{})",
+                                 R"("Move",{"to":1,"by":{"id":"ann"}})", "1,2"})));
+        bob.run.site.pass(milliseconds(bob.run.between(0, 150)));
+    }
+}
+
+// He comes and goes, also as a caller that is denied and as one whose `on_join` panics.
+void room_restless(Offender& bob)
+{
+    Client& alias = bob.pose_as(bob.run.one_in(2) ? "stranger" : "cursed");
+    Page& other = alias.open_with_retries();
+    for (std::int64_t left = bob.run.between(2, 5); left > 0; --left) {
+        alias.subscribe(other, room_view("Own"));
+        api_test::View& view = bob.client.subscribe(bob.page(), room_view("Own"));
+        bob.page().browser.send(fmt::format(R"(["refresh",{},1])", view.id));
+        bob.run.site.pass(milliseconds(bob.run.between(0, 120)));
+        bob.client.unsubscribe(bob.page(), view);
+    }
+}
+
+void room_silent(Offender& bob)
+{
+    Site& site = bob.run.site;
+    bob.page().browser.acknowledges = false;
+    enter_room(bob, "Ticks");
+    int const before = site.count("leave bob");
+    expect(site.wait_until([&] { return site.count("leave bob") > before; }), Property::limit,
+           "a viewer that takes no update stays in the room");
+}
+
 constexpr auto costly = Misbehaviour::costly;
 constexpr auto only_virtual = Misbehaviour::Time::only_virtual;
 
@@ -609,6 +669,10 @@ constexpr std::array misbehaviour_table{
     Misbehaviour{"never_reads", never_reads, costly},
     Misbehaviour{"panics", panics},
     Misbehaviour{"endless_panics", endless_panics},
+    Misbehaviour{"room_input_flood", room_input_flood},
+    Misbehaviour{"room_bad_inputs", room_bad_inputs},
+    Misbehaviour{"room_restless", room_restless},
+    Misbehaviour{"room_silent", room_silent, costly, only_virtual},
 };
 
 } // namespace
