@@ -16,14 +16,16 @@ function program(declarations, types) {
   const each = (line) => types.map(({ spelling }, at) => line(at, spelling)).join("\n");
   return `${declarations.join("\n")}
 message BoxMsg {
-${each((at, type) => `    Set${at} { value: ${type} }, Get${at}(Reply[${type}]),`)}
+${each((at, type) => `    Set${at} { value: ${type} }, Get${at}(Reply[${type}]), Counted${at}(Reply[(${type}, i64)]),`)}
 }
-@expose(calls: [${types.map((_, at) => `.Set${at}`)}], views: [${types.map((_, at) => `.Get${at}`)}])
+@expose(calls: [${types.map((_, at) => `.Set${at}`)}], views: [${types.map((_, at) => `.Get${at}, .Counted${at}`)}])
 grain Holder implements BoxMsg do
-${each((at, type) => `    var held${at}: [${type}]`)}
+${each((at, type) => `    var held${at}: [${type}]\n    var changes${at}: i64`)}
     on_authorize do true end
     receive do
-${each((at) => `        | Set${at} { value } => held${at} = [value]\n        | Get${at}(reply) => reply.send(held${at}[0])`)}
+${each((at) => `        | Set${at} { value } => (held${at}, changes${at}) = ([value], changes${at} + 1)
+        | Get${at}(reply) => reply.send(held${at}[0])
+        | Counted${at}(reply) => reply.send((held${at}[0], changes${at}))`)}
     end
 end
 func main() -> !void do
@@ -56,7 +58,13 @@ async function check(seed) {
   const sockets = [];
   let deltas = 0, steps = 0;
   const api = connect(url, { WebSocket: class extends WebSocket {
-    constructor(address) { sockets.push(super(address).on("message", (data, isBinary) => { deltas += isBinary || /^\[\d/.test(data); steps += isBinary; })); }
+    constructor(address) {
+      sockets.push(super(address));
+      this.on("message", (data, isBinary = typeof data !== "string") => { // as ws 7 or 8 calls it
+        steps += isBinary;
+        deltas += isBinary || /^\[\d/.test(data);
+      });
+    }
   } });
   const holder = api.Holder(), samples = [];
 
@@ -66,12 +74,16 @@ async function check(seed) {
     let value = make(), shown = [];
     await holder[`set${at}`]({ value });
     view.subscribe((state) => state.status === "live" && shown.push([state.value, literal(state.value)]));
+    // The number step of its counter is right only if both sides count the value's numbers alike.
+    const counted = holder[`counted${at}`]();
+    counted.subscribe(() => {});
     for (let step = 0; step < CHANGES; ++step) {
       const before = value, place = `seed ${seed}, ${spelling}, from ${literal(before)}`;
       value = change(value);
       await holder[`set${at}`]({ value });
       if (below(100) === 0) sockets.at(-1).terminate();
-      const followed = await view.refresh();
+      const [followed, withCounter] = await Promise.all([view.refresh(), counted.refresh()]);
+      assert.deepEqual(withCounter, [followed, step + 2], place);
       assert.deepEqual(followed, await view.get(), place);
       assert.deepEqual(normal(plain(followed)), normal(value), place);
       for (const [earlier, text] of shown.splice(0)) {
@@ -90,7 +102,7 @@ async function check(seed) {
   await compile("--noEmit samples.mts");
   api.close();
   await server.end();
-  assert(deltas > TYPES * CHANGES / 4 && steps > 0);
+  assert(deltas > TYPES * CHANGES / 4 && steps > TYPES * CHANGES / 2, `${deltas} deltas, ${steps} with number steps`);
   console.log(`seed ${seed}: ${declarations.length} declarations, ${TYPES * CHANGES} changes, ${deltas} deltas, ${steps} with number steps`);
 }
 

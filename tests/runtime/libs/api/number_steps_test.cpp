@@ -40,6 +40,20 @@ std::vector<int> bytes_of(ViewDelta const& delta)
     return {delta.steps.begin(), delta.steps.end()};
 }
 
+// All values of this type have the same numbers, so a delta counts them only once.
+struct Point {
+    int coordinate_y = 0;
+    String name = {};
+    int coordinate_x = 0;
+
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        using boost::serialization::make_nvp;
+        archive& make_nvp("coordinate_y", coordinate_y) & make_nvp("name", name);
+        archive& make_nvp("coordinate_x", coordinate_x);
+    }
+};
+
 // Its fields are not in the order of their names, and have every kind of number and look-alike.
 struct Mixed {
     std::int64_t z = 0;
@@ -49,17 +63,31 @@ struct Mixed {
     HashMap<std::int64_t, List<int>> by_number = {};
     HashMap<std::tuple<String>, janus::NetFraming> by_text = {};
     std::int16_t a = 0;
+    List<Point> points = {};
 
     template <class Archive> void serialize(Archive& archive, unsigned)
     {
         using boost::serialization::make_nvp;
         archive& make_nvp("z", z) & make_nvp("option", option) & make_nvp("tuple", tuple);
         archive& make_nvp("json", json) & make_nvp("by_number", by_number);
-        archive& make_nvp("by_text", by_text) & make_nvp("a", a);
+        archive& make_nvp("by_text", by_text) & make_nvp("a", a) & make_nvp("points", points);
     }
 };
 
 } // namespace
+
+} // namespace api_test
+
+template <> struct janus::type_info<api_test::Point> {
+    static constexpr std::string_view name = "api_test.Point";
+    static constexpr bool is_plain = true;
+};
+template <> struct janus::type_info<api_test::Mixed> {
+    static constexpr std::string_view name = "api_test.Mixed";
+    static constexpr bool is_plain = true;
+};
+
+namespace api_test {
 
 TEST_CASE("a changed integer costs two bytes", "[api]")
 {
@@ -132,6 +160,7 @@ TEST_CASE("a client reaches the new value after random number steps", "[api]")
             break;
         default:
             value.a = static_cast<std::int16_t>(-small());
+            value.points = List<Point>::filled({small() % 2, "7", small() % 2}, small() % 4);
         }
     };
     List<Mixed> values = List<Mixed>::filled({}, 2);

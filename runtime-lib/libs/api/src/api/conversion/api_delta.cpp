@@ -39,6 +39,29 @@ bool share_elements(void const* a, void const* b, WireType const& type)
     return count != 0 && count == type.count(b) && first_part(a, type) == first_part(b, type);
 }
 
+// Finds the key and the value in the entries of a map, which all have them at the same offsets.
+class MapEntries {
+public:
+    MapEntries(void const* sample, WireType const& type)
+        : sample_(sample), parts_(parts_of_entry(sample, type))
+    {}
+
+    void const* key(void const* entry) const { return in(entry, parts_.key); }
+    void const* value(void const* entry) const { return in(entry, parts_.value); }
+    WireType const& key_type() const { return *parts_.key_type; }
+    WireType const& value_type() const { return *parts_.value_type; }
+
+private:
+    void const* in(void const* entry, void const* part) const
+    {
+        return static_cast<char const*>(entry) +
+               (static_cast<char const*>(part) - static_cast<char const*>(sample_));
+    }
+
+    void const* sample_;
+    EntryParts parts_;
+};
+
 template <class T> bool are_equal(void const* a, void const* b)
 {
     return *static_cast<T const*>(a) == *static_cast<T const*>(b);
@@ -432,15 +455,38 @@ std::vector<CommonRun> find_common_runs(std::span<std::uint64_t const> before,
 
 // -- number steps
 
-// Orders UTF-8 by its UTF-16 code units, as JavaScript and RFC 8785 do. That differs from the order
-// of the bytes only in that U+E000 to U+FFFF, which begin with 0xEE or 0xEF, come last.
-bool name_precedes(std::string_view a, std::string_view b)
-{
-    auto const rank = [](unsigned char byte) { return (byte | 1) == 0xEF ? byte + 0x10 : byte; };
-    auto const [left, right] = std::ranges::mismatch(a, b);
-    return right != b.end() && (left == a.end() || rank(static_cast<unsigned char>(*left)) <
-                                                       rank(static_cast<unsigned char>(*right)));
-}
+// The name of a member. Names are ordered by their UTF-16 code units, as in JavaScript and RFC
+// 8785.
+class MemberName {
+public:
+    explicit MemberName(std::string_view text) : text_(text)
+    {
+        for (std::size_t at = 0; at < std::min(text.size(), sizeof prefix_); ++at) {
+            prefix_ |= rank(text[at]) << (56 - 8 * at);
+        }
+    }
+
+    bool is_empty() const { return text_.empty(); }
+    friend bool operator==(MemberName const&, MemberName const&) = default;
+    friend bool operator<(MemberName const& a, MemberName const& b)
+    {
+        return a.prefix_ != b.prefix_
+                   ? a.prefix_ < b.prefix_
+                   : std::ranges::lexicographical_compare(a.text_, b.text_, {}, rank, rank);
+    }
+
+private:
+    // UTF-8 has the same order, except that U+E000 to U+FFFF, which begin with 0xEE or 0xEF, must
+    // come last.
+    static std::uint64_t rank(char letter)
+    {
+        std::uint64_t const byte = static_cast<unsigned char>(letter);
+        return (byte | 1) == 0xEF ? byte + 0x10 : byte;
+    }
+
+    std::uint64_t prefix_ = 0; // the ranks of the first bytes, which decide most comparisons
+    std::string_view text_;
+};
 
 // Collects the integers that have changed, and finds their positions among the numbers in the JSON
 // of the old value. A position is at first relative to the integer itself, and each enclosing value
@@ -510,9 +556,14 @@ private:
         std::size_t part = 0;
     };
     struct Part {
-        std::string_view name; // empty in an array
+        MemberName name; // empty in an array
         std::size_t index;
         std::size_t numbers;
+    };
+    struct Offsets {
+        WireType const* type = nullptr;
+        std::vector<std::size_t> numbers_before = {}; // by the index of a part
+        std::size_t total = 0;
     };
 
     static constexpr std::size_t usual_count = 32;
@@ -530,6 +581,10 @@ private:
     // Returns how many numbers `write_api` writes for a value.
     std::size_t count(void const* value, WireType const& type)
     {
+        varying_values_ += type.form != WireForm::integer && type.form != WireForm::string &&
+                           type.form != WireForm::boolean && type.form != WireForm::enumeration &&
+                           (type.form != WireForm::record || !type.has_fixed_fields ||
+                            type.variety == WireVariety::json_value);
         switch (type.form) {
         case WireForm::integer:
             return is_number_in_json(type);
@@ -570,38 +625,52 @@ private:
     // Works like `count`, and adds to each of `steps` the numbers that come before its part.
     std::size_t count_in_parts(void const* value, WireType const& type, std::span<Step> steps)
     {
+        auto const known = std::ranges::find(fixed_, &type, &Offsets::type);
+        Offsets const& offsets =
+            known != fixed_.end() ? *known : find_offsets(value, type, !steps.empty());
+        for (Step& step : steps) {
+            step.position += offsets.numbers_before[step.part];
+        }
+        return offsets.total;
+    }
+
+    // The result is valid until the next call. It may have only the total unless it `needs_order`.
+    Offsets const& find_offsets(void const* value, WireType const& type, bool needs_order)
+    {
+        check_nesting();
         std::size_t const first = parts_.size();
+        std::size_t const varying = varying_values_;
         push_parts(value, type);
+        bool const is_fixed =
+            type.form == WireForm::record && type.has_fixed_fields && varying == varying_values_;
         std::span<Part> const parts = std::span(parts_).subspan(first);
-        auto const has_name = [](Part const& part) { return !part.name.empty(); };
-        if (type.is_map || (!steps.empty() && std::ranges::any_of(parts, has_name))) {
-            std::ranges::sort(parts, name_precedes, &Part::name);
+        auto const has_name = [](Part const& part) { return !part.name.is_empty(); };
+        if (type.is_map || ((needs_order || is_fixed) && std::ranges::any_of(parts, has_name))) {
+            std::ranges::sort(parts, std::less(), &Part::name);
             // Different keys can have the same JSON, and a client keeps only one of them.
             if (std::ranges::adjacent_find(parts, {}, &Part::name) != parts.end()) {
                 throw Unsuitable{};
             }
         }
-        numbers_before_.resize(std::max({numbers_before_.size(), parts.size(), usual_count}));
-        std::size_t total = 0;
+        Offsets& offsets = is_fixed ? fixed_.emplace_front(Offsets{&type}) : latest_;
+        offsets.numbers_before.resize(parts.size());
+        offsets.total = 0;
         for (Part const& part : parts) {
-            numbers_before_[part.index] = std::exchange(total, total + part.numbers);
+            offsets.numbers_before[part.index] = offsets.total;
+            offsets.total += part.numbers;
         }
-        for (Step& step : steps) {
-            step.position += numbers_before_[step.part];
-        }
-        parts_.resize(first);
-        return total;
+        parts_.erase(parts_.end() - std::ssize(parts), parts_.end());
+        return offsets;
     }
 
     void push_parts(void const* value, WireType const& type)
     {
-        check_nesting();
         std::size_t index = 0;
         auto const push = [&](std::string_view name, void const* part, WireType const& its_type) {
             if (++counted_parts_ > free_parts + parts_per_step * steps_.size()) {
                 throw Unsuitable{};
             }
-            parts_.push_back({name, index++, count(part, its_type)});
+            parts_.push_back({MemberName(name), index++, count(part, its_type)});
         };
         if (type.form == WireForm::record || type.form == WireForm::sum) {
             std::string_view const case_name =
@@ -613,13 +682,16 @@ private:
                      field.type);
             });
         }
+        std::optional<MapEntries> entries;
         visit_elements(value, type, [&](void const* element) {
-            if (type.is_map) {
-                EntryParts const entry = parts_of_entry(element, *type.element);
-                push(name_of_key(entry.key, *entry.key_type), entry.value, *entry.value_type);
-            } else {
-                push("", element, *type.element);
+            if (!type.is_map) {
+                return push("", element, *type.element);
             }
+            if (!entries) {
+                entries.emplace(element, *type.element);
+            }
+            push(name_of_key(entries->key(element), entries->key_type()), entries->value(element),
+                 entries->value_type());
         });
     }
 
@@ -638,9 +710,11 @@ private:
     }
 
     std::vector<Step> steps_;
-    std::vector<Part> parts_;                 // of all values that are being counted, as a stack
-    std::vector<std::size_t> numbers_before_; // by the index of a part
-    std::forward_list<String> names_;         // of the keys that are not strings
+    std::vector<Part> parts_;          // of all values that are being counted, as a stack
+    std::forward_list<Offsets> fixed_; // of the structs whose values all have the same numbers
+    Offsets latest_;                   // of any other value
+    std::size_t varying_values_ = 0;   // counted so far, and of a type whose count may vary
+    std::forward_list<String> names_;  // of the keys that are not strings
     std::size_t counted_parts_ = 0;
 };
 
@@ -817,29 +891,23 @@ private:
         if (former.empty() && latter.empty()) {
             return false;
         }
-        // The parts of all entries have the same offsets.
-        void const* const sample = former.empty() ? latter.front() : former.front();
-        EntryParts const parts = parts_of_entry(sample, *type.element);
-        auto const in = [sample](void const* entry, void const* part) -> void const* {
-            return static_cast<char const*>(entry) +
-                   (static_cast<char const*>(part) - static_cast<char const*>(sample));
-        };
+        MapEntries const entries(former.empty() ? latter.front() : former.front(), *type.element);
         auto const key_of = [&](void const* entry) {
-            return api_key(in(entry, parts.key), *parts.key_type);
+            return api_key(entries.key(entry), entries.key_type());
         };
         MemberDeltas members(out_);
         // Comparing is faster than `write`, and has the same limit as for lists.
         bool const may_compare = compared_maps_++ < max_compared_levels;
         std::size_t at = 0;
         for (; at < former.size() && at < latter.size(); ++at) {
-            if (!pairs_.are_identical(in(former[at], parts.key), in(latter[at], parts.key),
-                                      *parts.key_type)) {
+            if (!pairs_.are_identical(entries.key(former[at]), entries.key(latter[at]),
+                                      entries.key_type())) {
                 break;
             }
-            void const* const old = in(former[at], parts.value);
-            void const* const value = in(latter[at], parts.value);
-            if (!(may_compare && pairs_.are_identical(old, value, *parts.value_type)) &&
-                write_part(at, old, value, *parts.value_type)) {
+            void const* const old = entries.value(former[at]);
+            void const* const value = entries.value(latter[at]);
+            if (!(may_compare && pairs_.are_identical(old, value, entries.value_type())) &&
+                write_part(at, old, value, entries.value_type())) {
                 members.add(key_of(latter[at]));
             }
         }
@@ -849,10 +917,10 @@ private:
         }
         for (void const* const entry : ElementSpan(latter).subspan(at)) {
             String const key = key_of(entry);
-            void const* const value = in(entry, parts.value);
+            void const* const value = entries.value(entry);
             Option<std::size_t> const old = unmatched.remove(key);
-            if (old ? write_part(*old, in(former[*old], parts.value), value, *parts.value_type)
-                    : replace(value, *parts.value_type)) {
+            if (old ? write_part(*old, entries.value(former[*old]), value, entries.value_type())
+                    : replace(value, entries.value_type())) {
                 members.add(key.view());
             }
         }
