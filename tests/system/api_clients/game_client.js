@@ -55,6 +55,19 @@ tests({
     await ann.disconnect();
     assert.deepEqual(await lost, ["Unavailable", 0, true]);
   },
+  async "it sends inputs to a room, and drops them while it has no connection"() {
+    const [ann, bob] = ["ann", "bob"].map((name) => new CppPlayer().connect(port, name));
+    for (const player of [ann, bob]) player.tell("subscribe", "slider", "Slider", [], "Position", {});
+    await ann.until(({ slider }) => slider.value === 0);
+    ann.tell("input", "slider", "Slide", { to: 5 });
+    await bob.until(({ slider }) => slider.value === 5);
+    await ann.disconnect();
+    ann.tell("input", "slider", "Slide", { to: 100 });
+    await ann.connect(port, "ann").until(({ slider }) => slider.status === "live");
+    ann.tell("input", "slider", "Slide", { to: 2 });
+    await bob.until(({ slider }) => slider.value === 2);
+    assert.deepEqual(ann.sent.filter(([kind]) => kind === "input").map((frame) => frame[3].to), [5, 2]);
+  },
   async "it subscribes again to a view that was refused for the time being"() {
     const api = as("many"), views = Array.from({ length: 256 }, (_, at) => follow(api.Counter("many", at).total()));
     for (const view of views) await view.until(({ status }) => status === "live");

@@ -32,6 +32,7 @@ export async function play(baseUrl: string, observer: Middleware): Promise<void>
   assert.equal((await api.GET("/Counter/{group}/{number}/Total", { params: counter })).data, 2);
   await api.POST("/Cursor/Add", { body: { 0: 3 } });
   assert.equal((await api.GET("/Cursor/Total")).data, 3);
+  assert.equal((await api.GET("/Slider/Position")).data, 0);
 
   const order = { path: { owner: "ann", number: 1 } };
   await api.POST("/Order/{owner}/{number}/Start", { params: order, body: { input: "tea" } });
