@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Compares live views (views) and a world with inputs (world) with Colyseus, and generated calls with
-# a hand-written route (calls). It finds how many players one core holds, also in an older build
-# (players), and sends one grain a million calls (million). A stored grain commits to SQLite.
+# Compares live views (views) and a world with inputs (world) with Colyseus, and generated calls
+# with a hand-written route (calls). It finds how many players one core holds, also in an older
+# build (players), and sends one grain a million calls (million). Stored grains use SQLite.
 #   views.sh BUILD [--against OLDER] [--rounds N] [PART...]
 set -euo pipefail
 
@@ -90,7 +90,8 @@ measure_world() {
     for side in "${sides[@]}"; do
         printf "$format" "$side" "$(figure "$side" 1 1)" "$(figure "$side" 2 1)" \
             "$(figure "$side" 3)" "$(figure "$side" 4)" "$(figure "$side" 5 1)" \
-            "$(ratio "$side" colyseus 1)" "$(ratio "$side" colyseus 2)" "$(ratio "$side" colyseus 5)"
+            "$(ratio "$side" colyseus 1)" "$(ratio "$side" colyseus 2)" \
+            "$(ratio "$side" colyseus 5)"
     done
 }
 
