@@ -1,7 +1,7 @@
 // Plays in the room of docs/guides/rooms.md with the generated client.
 const fs = require("node:fs");
 const WebSocket = require("ws");
-const { assert, follow, generate, plain, start, tests } = require("./harness");
+const { assert, follow, generate, plain, run, start, tests } = require("./harness");
 const { freePort } = require("./guide");
 
 tests({
@@ -12,6 +12,8 @@ tests({
     const { connect } = await import(generate("javascript", "field.jan", "api.mjs"));
     assert.match(fs.readFileSync(generate("typescript", "field.jan", "api.ts"), "utf8"), /steer\(args: \{[^}]*\}\): boolean;/);
     assert.doesNotMatch(fs.readFileSync(generate("openapi", "field.jan", "api.json"), "utf8"), /Steer/);
+    // An input that changes only transient fields must not make the runtime encode the state.
+    assert.match(await run("janusc emit field.jan"), /state_unchanged\(\);\s*return on_Steer/);
     await start(`echo 0; exec janusc run --store memory field.jan -- ${port}`);
     while (!await fetch(`http://127.0.0.1:${port}`).catch(() => false));
 

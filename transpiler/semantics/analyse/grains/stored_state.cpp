@@ -217,11 +217,17 @@ bool writes_field(Accesses const& code, Local const* field)
     });
 }
 
+// Inputs are frequent and usually change only transient fields, which must not cost an encoding.
 bool writes_state(Accesses const& code, Actor const& grain, Sessions sessions)
 {
+    bool const has_inputs = std::ranges::any_of(grain.exposed, &ExposedCase::is_input);
     for (std::size_t at = 0; at < grain.state_locals.size(); ++at) {
+        Field const& field = grain.state[at];
+        if (has_inputs && field.mutable_ && field.transient && !is_session_field(field)) {
+            continue;
+        }
         if (writes_field(code, grain.state_locals[at]) &&
-            (sessions == Sessions::counted || !is_session_field(grain.state[at]))) {
+            (sessions == Sessions::counted || !is_session_field(field))) {
             return true;
         }
     }
