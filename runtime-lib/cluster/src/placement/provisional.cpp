@@ -11,6 +11,7 @@
 #include "activation/part_kind.hpp"
 #include "actor/cold_state.hpp"
 #include "codec/change_log.hpp"
+#include "commit/grain_bugs.hpp"
 #include "message/observation/request_trace.hpp"
 #include "peer/cluster_bugs.hpp"
 #include "store/store_engine.hpp"
@@ -107,9 +108,9 @@ bool Provisional::try_begin(LoadResult& found, FormerOwners const& former)
     if (found.status != StoreStatus::done || !is_vacant(row, former)) {
         return false;
     }
-    // A late insert could succeed after the grain has settled and been purged. The type's next
-    // transactions will probably create grains too, so they do not read first.
-    if (row.owner == 0 && needs_row_) {
+    // Without a `write_id`, a late write could succeed after the grain has settled and been purged.
+    // The type's next transactions will probably create grains too, so they do not read first.
+    if (row.etag == 0 && needs_row_) {
         recent.add(hash_of_name(type, {}), context_.now());
         return false;
     }
@@ -127,6 +128,10 @@ bool Provisional::try_begin(LoadResult& found, FormerOwners const& former)
          !StateVersion{row.revision, layout_in_trailer(row.bytes)}.has_fields_unknown_to(
              StateVersion::of(type)));
     Envelope const* const message = only_message(context_);
+    if (message != nullptr && context_.runtime().should_inject(bugs::reads_for_later_message)) {
+        claim.message = message;
+        claim.slot = message->slot;
+    }
     if (!is_own_version || row.next_reminder.is_set() || message == nullptr ||
         !claim.is_for(*message) || context_.now() > claim.deadline || !is_node_at_ease(context_)) {
         return false;

@@ -272,8 +272,9 @@ try {
     if (grain_.host().outage().has_retries()) [[unlikely]] {
         admit_messages();
     }
-    if (grain_.deferred_claim != nullptr) [[unlikely]] {
-        committer_.collect(); // so that the route learns of a stored claim
+    // The route must learn of a stored claim. Only the lease proves that a claim was not stored.
+    if (grain_.deferred_claim != nullptr && check_lease()) [[unlikely]] {
+        committer_.collect();
     }
     bool const has_lease = check_lease();
     poll_store();

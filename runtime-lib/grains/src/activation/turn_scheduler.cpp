@@ -65,9 +65,7 @@ bool TurnScheduler::needs_hooks() const
 bool TurnScheduler::may_take(Envelope const& message) const
 {
     DeferredClaim const* const claim = grain_.deferred_claim;
-    return claim == nullptr || (taken_messages_ == 0 && claim->is_for(message)) ||
-           (grain_.is_provisional() &&
-            grain_.runtime().should_inject(bugs::reads_for_later_message));
+    return claim == nullptr || (taken_messages_ == 0 && claim->is_for(message));
 }
 
 // -- The steps that have an effect of their own
@@ -245,9 +243,7 @@ TurnScheduler::Step TurnScheduler::step_while_provisional()
     if (!grain_.is_provisional()) {
         return grain_.owns_row() ? Step::yield : Step::wait;
     }
-    bool const is_over =
-        state_.turns_begun != 0 && !grain_.runtime().should_inject(bugs::reads_for_later_message);
-    if (is_over || grain_.phase() != Phase::running || !grain_.is_in_use()) {
+    if (state_.turns_begun != 0 || grain_.phase() != Phase::running || !grain_.is_in_use()) {
         return Step::discard;
     }
     if (GrainPart* const offering = grain_.parts.first_with(PartNeed::turn)) {

@@ -12,6 +12,7 @@
 #include <iterator>
 
 #include "actor/signals.hpp"
+#include "commit/deferred_claim.hpp"
 #include "commit/grain_bugs.hpp"
 #include "commit/grain_metrics.hpp"
 #include "commit/grain_state.hpp"
@@ -102,11 +103,6 @@ PolledTask<CommitResult> retry_write(GrainContext const& grain, Store& store,
         bool is_permanent =
             !is_transient(result) || grain.runtime().should_inject(bugs::drops_failed_write);
         may_be_stored = may_be_stored || result.status == StoreStatus::unknown;
-        if (write.claim &&
-            (!may_be_stored || grain.runtime().should_inject(bugs::repeats_unknown_claim))) {
-            result.status = StoreStatus::unavailable; // a lookup will wait for the store instead
-            co_return result;
-        }
         // A conflict may be a conflict with an earlier copy of this very write.
         if (result.status == StoreStatus::unknown || (may_be_stored && is_permanent)) {
             Completion<LoadResult> reading(grain.cell());
@@ -142,6 +138,26 @@ PolledTask<CommitResult> retry_write(GrainContext const& grain, Store& store,
     grain.note_store_success(StoreAccess::write);
     result.status = StoreStatus::done;
     co_return result;
+}
+
+// Takes the place of `retry_write` for a write that claims its row. A second copy of an insert
+// could succeed too, once the row has been taken over and purged, so the message is repeated
+// instead.
+PolledTask<CommitResult> settle_write(GrainContext const& grain, StoreWrite const& write,
+                                      CommitResult result)
+{
+    if (result.status != StoreStatus::unknown ||
+        grain.runtime().should_inject(bugs::repeats_unknown_claim)) {
+        co_return CommitResult{StoreStatus::unavailable};
+    }
+    grain.runtime().get<GrainMetrics>().store_errors.increment("commit");
+    PolledTask<LoadResult> settling = settle_claim(grain, write);
+    LoadResult found = co_await settling;
+    if (found.status != StoreStatus::done) {
+        co_return CommitResult{StoreStatus::unknown, 0, std::move(found.failure)};
+    }
+    bool const is_stored = found.row.write_id == write.write_id;
+    co_return CommitResult{is_stored ? StoreStatus::done : StoreStatus::unavailable};
 }
 
 } // namespace
@@ -307,7 +323,9 @@ void CommitQueue::on_row_failed(CommitResult result)
         result.failure.text = "a transaction was not stored, probably because one of its grains "
                               "has stopped waiting for the store or has lost its node.";
     }
-    retry_ = retry_write(grain_, *store_, *in_flight_.row, std::move(result));
+    retry_ = in_flight_.row->claim && !grain_.runtime().should_inject(bugs::retries_claiming_write)
+                 ? settle_write(grain_, *in_flight_.row, std::move(result))
+                 : retry_write(grain_, *store_, *in_flight_.row, std::move(result));
     is_retrying_.store(true, std::memory_order_release);
     wake(cell);
 }

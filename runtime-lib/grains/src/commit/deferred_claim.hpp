@@ -8,8 +8,11 @@
 #include <janus/store.hpp>
 
 #include "message/call_chain.hpp"
+#include "task/polled_task.hpp"
 
 namespace janus::detail {
+
+class GrainContext;
 
 /// What a provisional incarnation shares with its route. Only the grain's turns use it.
 struct DeferredClaim {
@@ -38,5 +41,10 @@ struct DeferredClaim {
     WriteClaim row = {};
     Stage stage = Stage::pending;
 };
+
+/// Changes the owner of the row that `write` would claim, unless that has happened, and yields the
+/// row. The write has then been stored or never can be. If the node still has its lease afterwards,
+/// no row was taken from it, so `write_id` says which. The arguments must outlive the task.
+PolledTask<LoadResult> settle_claim(GrainContext const& grain, StoreWrite const& write);
 
 } // namespace janus::detail

@@ -38,6 +38,8 @@ inline constexpr PlantedBug merge_drops_guests{"merge_drops_guests", PlantedBug:
 inline constexpr PlantedBug reads_for_later_message{"reads_for_later_message", PlantedBug::always};
 inline constexpr PlantedBug replies_before_claim{"replies_before_claim", PlantedBug::always};
 inline constexpr PlantedBug sends_without_claim{"sends_without_claim", PlantedBug::always};
+inline constexpr PlantedBug settles_without_claim{"settles_without_claim", PlantedBug::always};
+inline constexpr PlantedBug retries_claiming_write{"retries_claiming_write", PlantedBug::always};
 inline constexpr PlantedBug repeats_unknown_claim{"repeats_unknown_claim", PlantedBug::always};
 
 // -- purge

@@ -370,8 +370,7 @@ private:
             replies().evict_overflow(wall_now());
             warn_if_half_full();
         }
-        if (grain_.owns_row() || grain_.runtime().should_inject(bugs::replies_before_claim) ||
-            grain_.runtime().should_inject(bugs::reads_for_later_message)) {
+        if (grain_.owns_row() || grain_.runtime().should_inject(bugs::replies_before_claim)) {
             return reply_to_first(std::move(result.outcome));
         }
         // The reply waits here instead of among the effects, so that the message can still run

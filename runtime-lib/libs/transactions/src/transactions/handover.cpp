@@ -4,9 +4,8 @@
 
 #include <optional>
 
-#include "activation/grain_host.hpp"
-#include "activation/grain_route.hpp"
 #include "commit/commit_queue.hpp"
+#include "commit/deferred_claim.hpp"
 #include "commit/store_gate.hpp"
 #include "delivery/grain_ids.hpp"
 #include "message/runtime.hpp"
@@ -99,35 +98,6 @@ StoreWrite unchanged_write_of(GrainContext const& grain, StoreRow row, std::uint
             .checksum = row.checksum,
             .bytes = std::move(row.bytes),
             .columns = std::move(row.columns)};
-}
-
-// Changes the owner of the row that `write` would claim, unless that has happened. The write has
-// then been stored or never can be. Yields the row, which the write cannot have left without its
-// `write_id`, because no row is taken from a node that still has its lease.
-PolledTask<LoadResult> settle_claim(GrainContext const& grain, StoreWrite const& write)
-{
-    Store& store = grain.storage().store();
-    StoreRetry retry(grain, StoreAccess::write);
-    for (;;) {
-        Completion<LoadResult> reading(grain.cell());
-        store.locate(write.key, reading.callback());
-        LoadResult found = co_await reading;
-        if (found.status == StoreStatus::done && found.row.owner == write.claim->from &&
-            found.row.epoch + 1 == write.epoch &&
-            !grain.runtime().should_inject(bugs::settles_without_claim)) {
-            Completion<LoadResult> claiming(grain.cell());
-            store.claim({write.key, found.row.owner, found.row.epoch, write.claim->to, true},
-                        claiming.callback());
-            found = co_await claiming;
-        }
-        if (found.status == StoreStatus::done
-                ? grain.host().routes->holds_lease()
-                : found.status == StoreStatus::elsewhere || found.failure.is_row_specific) {
-            co_return found;
-        }
-        retry.back_off(found.failure);
-        co_await until([&] { return retry.is_due(); });
-    }
 }
 
 // Writes the row back unchanged until that succeeds. This raises the etag, so the write that was

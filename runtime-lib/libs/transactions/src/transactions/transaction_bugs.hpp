@@ -20,7 +20,6 @@ inline constexpr PlantedBug settling_always_undoes{"settling_always_undoes", Pla
 inline constexpr PlantedBug ends_while_held{"ends_while_held", PlantedBug::always};
 inline constexpr PlantedBug keeps_duplicate_turn{"keeps_duplicate_turn", PlantedBug::always};
 inline constexpr PlantedBug merges_claim{"merges_claim", PlantedBug::always};
-inline constexpr PlantedBug settles_without_claim{"settles_without_claim", PlantedBug::always};
 inline constexpr PlantedBug trusts_provisional_refusal{"trusts_provisional_refusal",
                                                        PlantedBug::always};
 } // namespace bugs

@@ -411,9 +411,11 @@ public:
             co_await until([&] { return poll_hold(running); });
             verdict_ = final_verdict(running.take(), turn);
             // The verdict may rest on a state that another node has changed since it was read.
-            if (verdict_.kind != done && !grain_.owns_row() &&
-                !grain_.runtime().should_inject(bugs::trusts_provisional_refusal)) {
-                grain_.deferred_claim->give_up();
+            if (verdict_.kind != done && !grain_.owns_row()) {
+                grain_.deferred_claim->stage = DeferredClaim::Stage::pending;
+                if (!grain_.runtime().should_inject(bugs::trusts_provisional_refusal)) {
+                    grain_.deferred_claim->give_up();
+                }
             }
             end_hold(result);
             if (verdict_.kind != done) {
