@@ -125,6 +125,27 @@ TEST_CASE("generated C++ is what was reviewed")
     }
 }
 
+TEST_CASE("a message is repeatable only if its turn and the activation can be discarded")
+{
+    driver::Options options;
+    options.load.files.push_back((folder / "traits/repeatable.jan").string());
+    auto const result = driver::compile(driver::Disk(), options);
+    REQUIRE(problems(*result) == "");
+    driver::GeneratedModule const made = emitted(*result, false);
+    auto const matches = [](std::string const& text, char const* pattern) {
+        std::regex const wanted(pattern);
+        return std::multiset<std::string>(
+            std::sregex_token_iterator(text.begin(), text.end(), wanted, 1), {});
+    };
+    std::multiset<std::string> listed;
+    for (std::string const& list :
+         matches(made.header + made.source, R"(repeatable_messages([^;]*);)")) {
+        listed.merge(matches(list, R"x(\.(\w+)")x"));
+    }
+    CHECK(listed == matches(read(options.load.files[0]), R"(\| (\w+).*// repeatable)"));
+    CHECK(listed.contains("Read"));
+}
+
 TEST_CASE("emitting twice gives the same text")
 {
     for (std::string const& name : programs()) {

@@ -308,14 +308,18 @@ bool has_repeatable_activation(Program const& program, Actor const& grain)
            !code.effects.has({EffectKind::sends}) && is_repeatable(program, std::move(code));
 }
 
-/// Returns whether the arm sends a message. Unless it writes too, it could not claim its row.
-bool sends_message(Program const& program, Actor const& grain, Arm const& arm)
+/// Returns whether the arm stops its grain, which would outlast a discarded turn, or sends a
+/// message without a write that could claim its row.
+bool needs_owner(Program const& program, Actor const& grain, Arm const& arm)
 {
-    auto const is_send = [](ReachedNode reached) {
-        return reached.node->kind == ExprKind::intrinsic &&
-               as<IntrinsicCall>(*reached.node).intrinsic == Intrinsic::send;
+    auto const is_cause = [&](ReachedNode reached) {
+        if (reached.node->kind != ExprKind::intrinsic) {
+            return false;
+        }
+        Intrinsic const which = as<IntrinsicCall>(*reached.node).intrinsic;
+        return which == Intrinsic::stop_self || (which == Intrinsic::send && !arm.may_write);
     };
-    return find_reached({program, Reach::named_calls, &grain}, {arm.body}, is_send).has_value();
+    return find_reached({program, Reach::named_calls, &grain}, {arm.body}, is_cause).has_value();
 }
 
 void find_migrated_fields(Program const& program, Actor const& grain, Migration& step)
@@ -362,8 +366,8 @@ void find_unchanged_state(Program& program)
                 arm.keeps_state = false;
                 arm.may_write = true;
             }
-            arm.is_repeatable = may_repeat && is_repeatable(program, turn) &&
-                                (arm.may_write || !sends_message(program, actor, arm));
+            arm.is_repeatable =
+                may_repeat && is_repeatable(program, turn) && !needs_owner(program, actor, arm);
         }
     }
 }
