@@ -17,6 +17,7 @@ add_simulation(sim_supervision supervision.cpp ${model_sources})
 target_include_directories(sim_supervision PRIVATE
   "${PROJECT_SOURCE_DIR}/tests/runtime/actors/supervision/model")
 add_simulation(sim_cluster cluster.cpp ../cluster/workload.cpp
+  ../cluster/cold_workload.cpp
   ../cluster/remote_workers.cpp
   ../cluster/rooms.cpp
   ../libs/groups/group_workload.cpp

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
-"""An executable model of the lookup in docs/internals/migration.md. Usage: claims_model.py [SEEDS]
+"""Executable models of the lookup in docs/internals/migration.md, and of late-claims.md there.
+Usage: claims_model.py [SEEDS]
 
 Nodes claim the row of one grain, either after reading it or blindly. A request to the store runs at
 any later time, and again later if its outcome is unknown. Meanwhile members join, lose their leases
@@ -203,10 +204,300 @@ class World:
         return served
 
 
-def first_violation(bug, seeds):
-    for seed in range(seeds):
+# -- late claims
+
+# Each variant has a seed that is known to reveal it, and the search begins there.
+BROKEN_LATE_CLAIMS = {
+    "a write ignores the owner": 12,
+    "a write ignores the epoch": 465,
+    "a write ignores the etag": 30,
+    "a write ignores the write id": 1516,
+    "a write ignores the lock of the former owner": 5,
+    "an insert overwrites": 2,
+    "a write claims for the id that the node has when the write runs": 43,
+    "a later message is answered from the read": 8,
+    "a read comes from a former primary": 271,
+    "a read does not claim the row of a dead member": 6850,
+    "a participant has no row": 146,
+    "a participant has a row that was never written": 23406,
+    "settling only reads": 8,
+    "settling needs no lease": 138,
+    "a message is repeated after an unknown outcome": 3,
+    "an insert is sent again after an unknown outcome": 700,
+}
+
+# A write appends to the bytes that it has read, which the purge can rewrite in another `layout`.
+Stored = namedtuple("Stored", "owner epoch etag write_id messages layout")
+MISSING = Stored(0, 0, 0, 0, (), 0)
+OUTSIDER = -1
+
+
+class LateClaims:
+    """Nodes handle messages for one grain, whose state lists the messages since it was erased.
+
+    A node that waits for a request may wait for any time, and a write that a participant has handed
+    over may run at any time. The model assumes that a request which its node has given up does not
+    outlive the row, because the store ends the former session when it opens a new one.
+    """
+
+    def __init__(self, seed, bug):
+        self.random, self.bug, self.ids = random.Random(seed), bug, itertools.count(2)
+        self.nodes = [next(self.ids) for _ in range(NODES - seed % 2)]
+        self.status = {OUTSIDER: "gone"} | dict.fromkeys(self.nodes, "live")
+        self.leases, self.hosts, self.handlers = set(self.nodes), {}, {}
+        self.row = self.random.choice([MISSING, Stored(OUTSIDER, 1, 0, 0, (), 0),
+                                       Stored(OUTSIDER, 1, 1, 1, (1,), 0)])
+        self.values = [self.row.messages]  # all that the grain has had
+        self.pending, self.given_up, self.former_primary = [], set(), {}
+        self.stored, self.repeated, self.fenced, self.provisional_turns = set(), set(), set(), 0
+
+    # -- the store
+
+    def give_row(self, to, epoch):
+        if self.status.get(self.row.owner) in ("live", "locked"):
+            raise Violation("the row is taken from a living owner")
+        if self.status[to] == "joining":
+            raise Violation("the row is given to an id that other nodes would take for an outsider")
+        self.row = self.row._replace(owner=to, epoch=epoch)
+
+    def store(self, base, message, erases):
+        if message in self.stored or message in self.repeated:
+            raise Violation("a message takes effect twice")
+        if (base.messages, base.layout) != (self.row.messages, self.row.layout):
+            raise Violation("a write rests on an outdated state")
+        self.stored.add(message)
+        self.row = self.row._replace(etag=self.row.etag + 1, write_id=message,
+                                     messages=() if erases else base.messages + (message,))
+        self.values.append(self.row.messages)
+
+    def is_vacant(self, row):
+        return self.status.get(row.owner, "gone") in ("gone", "left", "dead")
+
+    def claiming_write(self, me, base, message, erases):
+        place = self.nodes.index(me)
+
+        def holds(condition, name):
+            return condition or self.bug == f"a write ignores the {name}"
+
+        def write():
+            row, expected = self.row, base
+            if base == MISSING and self.bug == "an insert overwrites":
+                expected = row
+            if not ((row == MISSING) == (expected == MISSING)
+                    and holds(row.owner == expected.owner, "owner")
+                    and holds(row.epoch == expected.epoch, "epoch")
+                    and holds(row.etag == expected.etag, "etag")
+                    and holds(row.write_id == expected.write_id, "write id")
+                    and holds(self.status.get(base.owner) != "locked", "lock of the former owner")):
+                return False
+            is_renewed = self.bug and self.bug.startswith("a write claims for the id")
+            self.give_row(self.nodes[place] if is_renewed else me, base.epoch + 1)
+            self.store(base, message, erases)
+            return True
+        return write
+
+    def request(self, me, change, may_be_unknown=True):
+        """Returns the result of `change`, or None. A former primary acknowledges no change."""
+        results = []
+        if me in self.former_primary:
+            yield
+            return None
+        self.pending.append(run := lambda: results.append(change()))
+        if may_be_unknown and self.random.random() < 0.3:
+            self.given_up.add(run)
+            yield
+            return None
+        while not results:
+            yield
+        return results[0]
+
+    def read(self, me):
+        if me in self.former_primary:
+            return self.former_primary[me]
+        return (yield from self.request(me, lambda: self.row, may_be_unknown=False))
+
+    # -- the nodes
+
+    def begin_read(self):
+        return len(self.values) - 1, {one for one in self.status if self.status[one] == "dead"}
+
+    def reply(self, begun, row):
+        first_value, dead = begun
+        if row.messages not in self.values[first_value:]:
+            raise Violation("a read is stale")
+        self.fenced |= dead
+
+    def repeat(self, message):
+        """The message runs again at the row's owner, so its first write must never be stored."""
+        if message in self.stored:
+            raise Violation("a message takes effect twice")
+        self.repeated.add(message)
+
+    def handle(self, me, kind):
+        begun = self.begin_read()
+        is_confirmed = (me not in self.former_primary
+                        or self.bug == "a read comes from a former primary")
+        if me not in self.hosts and is_confirmed and self.random.random() < 0.8:
+            row = yield from self.read(me)
+            if self.may_run_provisionally(row, kind):
+                self.provisional_turns += 1
+                if kind != "read":
+                    return (yield from self.write_provisionally(me, row, kind))
+                is_later = self.bug == "a later message is answered from the read"
+                return self.reply(self.begin_read() if is_later else begun, row)
+        yield from self.handle_as_owner(me, kind, begun)
+
+    def may_run_provisionally(self, row, kind):
+        if kind == "read" and self.status.get(row.owner) == "dead":
+            return self.bug == "a read does not claim the row of a dead member"
+        if kind == "enlisted" and row.etag == 0 and self.bug != (
+                "a participant has no row" if row == MISSING else
+                "a participant has a row that was never written"):
+            return False
+        return self.is_vacant(row) or row.owner == OUTSIDER  # a read does not test the lock
+
+    def write_provisionally(self, me, base, kind):
+        message = next(self.ids)
+        write = self.claiming_write(me, base, message, kind == "erase")
+        if kind == "enlisted" and self.random.random() < 0.7:  # the verdict does not come in time
+            self.pending.append(write)
+            is_stored = yield
+        else:
+            is_stored = yield from self.request(me, write)
+        if is_stored is None and self.bug == "a message is repeated after an unknown outcome":
+            is_stored = False
+        while is_stored is None and self.bug == "an insert is sent again after an unknown outcome":
+            if (yield from self.request(me, write)):
+                return
+            if (yield from self.read(me)).write_id == message:
+                return
+        if is_stored is None:
+            row = yield from self.settle(me, base)
+            while me not in self.leases and self.bug != "settling needs no lease":
+                yield
+            is_stored = row.write_id == message
+        if is_stored:
+            self.hosts[me] = base._replace(
+                owner=me, epoch=base.epoch + 1, etag=base.etag + 1, write_id=message,
+                messages=() if kind == "erase" else base.messages + (message,))
+        else:
+            self.repeat(message)
+
+    def settle(self, me, base):
+        def claim():
+            if self.row[:2] != base[:2] or self.status.get(base.owner) == "locked":
+                return None
+            self.give_row(me, base.epoch + 1)
+            return self.row
+
+        while True:
+            row = yield from self.read(me)
+            if row[:2] != base[:2] or self.bug == "settling only reads":
+                return row
+            if row := (yield from self.request(me, claim)):
+                return row
+
+    def handle_as_owner(self, me, kind, begun):
+        def claim():
+            if self.is_vacant(self.row):
+                self.give_row(me, self.row.epoch + 1)
+            return self.row
+
+        def write():
+            if self.row[:3] != base[:3]:
+                return None
+            if me in self.fenced:
+                raise Violation("a write succeeds after a read has shown that it was lost")
+            self.store(base, next(self.ids), kind == "erase")
+            return self.row
+
+        base = self.hosts.get(me) or (yield from self.request(me, claim))
+        if base and base.owner == me and me in self.leases:
+            self.hosts[me] = base
+            if kind == "read":
+                self.reply(begun, base)
+            else:
+                self.hosts[me] = (yield from self.request(me, write, False)) or base
+
+    # -- the steps
+
+    def advance(self, me):
+        if me in self.handlers:
+            if next(self.handlers[me], "ended") == "ended":
+                del self.handlers[me]
+        elif me in self.leases:
+            kind = self.random.choices(["read", "add", "erase", "enlisted"], self.kinds)[0]
+            self.handlers[me] = self.handle(me, kind)
+            self.advance(me)
+
+    def deliver(self, _):
+        """A newer request usually overtakes the older ones, so that some are very late."""
+        if self.pending and self.random.random() < self.haste ** (len(self.pending) == 1):
+            index = -1 if self.random.random() < 0.7 else self.random.randrange(len(self.pending))
+            self.given_up.discard(run := self.pending.pop(index))
+            run()
+
+    def toggle_lease(self, me):
+        if self.status[me] in ("live", "joining"):
+            self.status[me] = "live"
+            self.leases ^= {me}
+
+    def remove(self, me):
+        """A dead member keeps running until it is renewed."""
+        if self.status[me] == "live":
+            self.leases.discard(me)
+            has_left = me not in self.handlers and self.random.random() < 0.5
+            self.status[me] = "left" if has_left else "dead"
+
+    def renew(self, me):
+        if self.status[me] in ("dead", "left"):
+            self.nodes[self.nodes.index(me)] = new = next(self.ids)
+            self.status[new] = "joining"
+            self.hosts.pop(me, None)
+
+    def run_outsider(self, _):
+        if self.row.owner != OUTSIDER and self.is_vacant(self.row):
+            self.give_row(OUTSIDER, self.row.epoch + 1)
+        if self.row.owner == OUTSIDER and self.random.random() < 0.6:
+            self.store(self.row, next(self.ids), erases=self.random.random() < 0.5)
+        self.status[OUTSIDER] = "locked" if self.random.random() < 0.2 else "gone"
+
+    def purge(self, _):
+        row = self.row
+        is_unused = self.status.get(row.owner) == "live" and row.owner not in self.handlers
+        if not row.messages and not self.given_up and (is_unused or self.is_vacant(row)):
+            self.hosts.pop(row.owner, None)
+            self.row = MISSING
+        elif row.messages and self.is_vacant(row) and self.random.random() < 0.2:
+            self.row = row._replace(etag=row.etag + 1, layout=next(self.ids))
+
+    def toggle_former_primary(self, me):
+        """The node is left with the former primary of a synchronous failover, or finds the new one.
+
+        A node that waits for the store is left alone, because its requests would fail.
+        """
+        if self.former_primary.pop(me, None) is None and me not in self.handlers:
+            self.former_primary[me] = self.row
+
+    def run(self):
+        """Returns the number of provisional turns. Each seed leaves out some kinds of steps."""
+        def some(*weights):
+            return [weight * self.random.choice([0.01, 1, 1, 3]) for weight in weights]
+
+        self.kinds, self.haste = some(1, 1, 1, 1), self.random.choice([0.1, 0.3, 1])
+        steps = [self.advance, self.deliver, self.toggle_lease, self.remove, self.renew,
+                 self.run_outsider, self.purge, self.toggle_former_primary]
+        for step in self.random.choices(steps, [12, 8] + some(1, 0.6, 1, 1, 2, 0.2), k=STEPS // 4):
+            step(self.random.choice(self.nodes))
+            if any(self.hosts[me][:2] != self.row[:2] for me in self.leases & self.hosts.keys()):
+                raise Violation("a node replies for a grain that it does not own")
+        return self.provisional_turns
+
+
+def first_violation(model, bug, seeds):
+    for seed in seeds:
         try:
-            World(seed, bug).run()
+            model(seed, bug).run()
         except Violation as violation:
             return f"seed {seed}: {violation}"
     return None
@@ -214,15 +505,20 @@ def first_violation(bug, seeds):
 
 def main():
     seeds = int(sys.argv[1]) if sys.argv[1:] else 500
-    if violation := first_violation(None, seeds):
+    if violation := (first_violation(World, None, range(seeds))
+                     or first_violation(LateClaims, None, range(6 * seeds))):
         sys.exit(violation)
     if sum(World(seed, None).run() for seed in range(50)) < 50 * STEPS / 20:
         sys.exit("the grain is seldom served")
-    for bug in BROKEN_VARIANTS:
-        violation = first_violation(bug, 5000)
-        print(f"{bug}: {violation}")
-        if not violation:
-            sys.exit("this broken variant was not caught")
+    if sum(LateClaims(seed, None).run() for seed in range(50)) < 25:
+        sys.exit("few turns are provisional")
+    for model, variants in [(World, dict.fromkeys(BROKEN_VARIANTS, 0)),
+                            (LateClaims, BROKEN_LATE_CLAIMS)]:
+        for bug, first in variants.items():
+            violation = first_violation(model, bug, range(first, first + 30_000))
+            print(f"{bug}: {violation}")
+            if not violation:
+                sys.exit("this broken variant was not caught")
 
 
 main()

@@ -4,6 +4,7 @@
 
 #include <CLI/CLI.hpp>
 
+#include "../cluster/cold_workload.hpp"
 #include "../cluster/remote_workers.hpp"
 #include "../cluster/rooms.hpp"
 #include "../cluster/session_workload.hpp"
@@ -30,10 +31,20 @@ constexpr std::uint64_t sessions_every = 4;
 constexpr std::uint64_t posts_every = 4;
 // Each of these seeds also runs queries while an index is added.
 constexpr std::uint64_t queries_every = 4;
+// Each of these seeds also runs cold grains, which claim their rows late.
+constexpr std::uint64_t cold_every = 2;
+
+bool runs_only_cold = false;
 
 std::string run_seed(std::uint64_t seed, std::optional<janus::detail::PlantedBug> planted,
                      std::vector<std::string>* log)
 {
+    if (seed % cold_every == 1 || runs_only_cold) {
+        std::string const found = cold_test::run_cold_grains(seed, planted, log);
+        if (!found.empty() || runs_only_cold) {
+            return found.empty() ? found : "with cold grains, " + found;
+        }
+    }
     if (seed % rooms_every == 0) {
         if (std::string const found = world_test::run_rooms(seed, planted, log); !found.empty()) {
             return "with rebalancing, " + found;
@@ -94,6 +105,7 @@ int main(int argc, char** argv)
     std::string bug;
     app.add_option("--plant", bug, "plant the bug with this name, such as serves_alone");
     app.add_flag("--sharded", world_test::Cluster::is_always_sharded, "give every store shards");
+    app.add_flag("--cold", runs_only_cold, "run only the workload of cold grains");
     CLI11_PARSE(app, argc, argv);
     auto const planted = bug.empty() ? std::nullopt : std::optional(janus::detail::PlantedBug{bug});
     int failed = 0;

@@ -67,6 +67,8 @@ template <> struct janus::actor_traits<world_test::Wallet> {
     using returned = std::int64_t;
     using key = std::tuple<std::int64_t>;
     static constexpr std::string_view name = "bank.Wallet";
+    static constexpr std::array<std::string_view, 1> writing_messages{"message"};
+    static constexpr std::array<std::string_view, 1> repeatable_messages{"message"};
     static constexpr bool posts = true;
     static constexpr bool hibernates = true;
     static constexpr std::uint32_t max_post_attempts = 3;

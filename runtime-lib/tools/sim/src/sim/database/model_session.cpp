@@ -143,6 +143,9 @@ void ModelQueue::execute(Request const& request)
 {
     std::unique_ptr<Store> const rows = model_.server_of(node_).rows.open(session_.owner_);
     session_.reached_.insert(part_);
+    if (session_.on_request) {
+        session_.on_request(request.key, request.is_write);
+    }
     bool const breaks = request.is_write && std::exchange(session_.breaks_, false);
     awaits_standby_ = request.is_write && model_.missing_standby_of(part_);
     if (!breaks && !awaits_standby_) {
@@ -318,7 +321,8 @@ void ModelSession::submit(Target target, std::function<void(Result)> done, Work 
         };
     }
     auto execute = [done, work = std::move(work)](Store& rows, bool reports) {
-        work(rows, reports ? done : [](Result const&) {});
+        work(
+            rows, reports ? done : [](Result const&) {});
     };
     auto fail = [done = std::move(done)](StoreStatus status) {
         Result result;
@@ -369,6 +373,18 @@ void ModelSession::load(StoreKey key, Loaded done)
 
 StoreWrite ModelSession::with_planted_bugs(StoreWrite write) const
 {
+    if (write.claim && model_.planted) {
+        StoreRow const row = present_row(write.key);
+        bool const overwrites = write.claim->from == 0 && model_.has_bug(bugs::insert_overwrites);
+        auto const drop = [&](PlantedBug bug, std::uint64_t& expected, std::uint64_t found) {
+            expected = overwrites || model_.has_bug(bug) ? found : expected;
+        };
+        drop(bugs::claim_ignores_owner, write.claim->from, row.owner);
+        drop(bugs::claim_ignores_epoch, write.epoch, row.epoch + 1);
+        drop(bugs::claim_ignores_etag, write.expect_etag, row.etag);
+        drop(bugs::claim_ignores_write_id, write.claim->write_id, row.write_id);
+        drop(bugs::claim_ignores_renewal, write.claim->to, owner_);
+    }
     if (!write.guests || !model_.planted) {
         return write;
     }

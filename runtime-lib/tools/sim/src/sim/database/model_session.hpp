@@ -9,6 +9,16 @@
 
 namespace janus::detail {
 
+// Each of these planted bugs drops one condition of a write that claims its row.
+namespace bugs {
+inline constexpr PlantedBug claim_ignores_owner{"claim_ignores_owner", PlantedBug::always};
+inline constexpr PlantedBug claim_ignores_epoch{"claim_ignores_epoch", PlantedBug::always};
+inline constexpr PlantedBug claim_ignores_etag{"claim_ignores_etag", PlantedBug::always};
+inline constexpr PlantedBug claim_ignores_write_id{"claim_ignores_write_id", PlantedBug::always};
+inline constexpr PlantedBug claim_ignores_renewal{"claim_ignores_renewal", PlantedBug::always};
+inline constexpr PlantedBug insert_overwrites{"insert_overwrites", PlantedBug::always};
+} // namespace bugs
+
 /// The reason for which every request to the ModelStore fails.
 inline constexpr char const* model_store_failure = "the simulated store does not answer.";
 
@@ -89,6 +99,9 @@ public:
     std::size_t queued() const;
     /// Returns whether a server has ever run a request of this session for the shard.
     bool has_reached(std::size_t shard) const { return reached_.contains(shard); }
+
+    /// Is called for each request that a server runs. A group has the key of its first write.
+    std::function<void(StoreKey const& key, bool is_write)> on_request;
 
     void read(StoreKey key, Loaded done) override;
     void locate(StoreKey key, Loaded done) override { read(std::move(key), std::move(done)); }
