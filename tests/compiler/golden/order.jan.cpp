@@ -372,6 +372,8 @@ template <> struct janus::actor_traits<order::Stock> : janus::actor_interface<or
     static constexpr bool hibernates = true;
     static constexpr std::array<std::string_view, 2> writing_messages{
         "StockMsg.Reserve", "StockMsg.Release"};
+    static constexpr std::array<std::string_view, 2> repeatable_messages{
+        "StockMsg.Reserve", "StockMsg.Release"};
 };
 template struct janus::grain_table<order::Stock>;
 

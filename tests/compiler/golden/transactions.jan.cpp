@@ -152,6 +152,8 @@ template <> struct janus::actor_traits<transactions::Account>
     static constexpr std::array<std::string_view, 2> atomic{"AccountMsg.Pay", "AccountMsg.Name"};
     static constexpr std::array<std::string_view, 3> writing_messages{
         "AccountMsg.Pay", "AccountMsg.Deposit", "AccountMsg.Name"};
+    static constexpr std::array<std::string_view, 3> repeatable_messages{
+        "AccountMsg.Pay", "AccountMsg.Deposit", "AccountMsg.Name"};
 };
 template struct janus::grain_table<transactions::Account>;
 

@@ -74,11 +74,9 @@ template <class T> std::string name_of_type()
 template <class E> std::map<int, std::string> enumerators()
 {
     std::map<int, std::string> names;
-    [&]<int... numbers>(std::integer_sequence<int, numbers...>)
-    {
+    [&]<int... numbers>(std::integer_sequence<int, numbers...>) {
         ((names[numbers] = text_after(signature_with_value<static_cast<E>(numbers)>(), "::")), ...);
-    }
-    (std::make_integer_sequence<int, 64>());
+    }(std::make_integer_sequence<int, 64>());
     // A value without a name is written as a cast.
     std::erase_if(names,
                   [](auto const& entry) { return entry.second.find(')') != std::string::npos; });

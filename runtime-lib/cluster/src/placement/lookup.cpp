@@ -229,7 +229,8 @@ NodeId Lookup::choose_blindly()
         return 0;
     }
     // A grain that only reads adds nothing to this node's load.
-    bool const stays = is_proposed || (provisional_ && provisional_->only_reads());
+    bool const stays =
+        is_proposed || (provisional_ && provisional_->only_reads() && placement.defers_claims);
     NodeId const chosen = placement.chooser.choose_blindly(*membership, context_.grain.type(),
                                                            context_.grain.store_shard(), stays);
     if (chosen != 0 && chosen != context_.self && std::exchange(has_proposed_host_, true)) {

@@ -151,6 +151,7 @@ public:
     HostedGrains hosted;
     /// The grains that have just run provisionally, and the types whose transactions create grains.
     RecentHashes claims_first;
+    std::atomic<bool> defers_claims{false}; ///< The store has not ignored a deferred claim.
     /// Counts the migrations of which this node is the source or the target.
     WorkCounter migrations;
     /// Counts the routes whose messages wait for a host on another node, while this node drains.

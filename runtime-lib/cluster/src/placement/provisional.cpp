@@ -108,6 +108,7 @@ bool Provisional::try_begin(LoadResult& found, FormerOwners const& former)
     if (found.status != StoreStatus::done || !is_vacant(row, former)) {
         return false;
     }
+    context_.placement.defers_claims = true;
     // Without a `write_id`, a late write could succeed after the grain has settled and been purged.
     // The type's next transactions will probably create grains too, so they do not read first.
     if (row.etag == 0 && needs_row_) {

@@ -214,6 +214,8 @@ template <> struct janus::actor_traits<products::Product>
     static constexpr std::array<std::string_view, 1> exposed_calls{"ProductMsg.Offer"};
     static constexpr std::array<std::string_view, 3> writing_messages{
         "ProductMsg.Offer", "ProductMsg.Release", "ProductMsg.Sell"};
+    static constexpr std::array<std::string_view, 4> repeatable_messages{
+        "ProductMsg.Offer", "ProductMsg.Reserve", "ProductMsg.Release", "ProductMsg.Sell"};
 };
 template struct janus::grain_table<products::Product>;
 template struct janus::api_table<products::Product>;

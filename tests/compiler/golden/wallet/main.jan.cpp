@@ -371,6 +371,8 @@ template <> struct janus::actor_traits<main_::Account> : janus::actor_interface<
         {"balance", janus::ColumnType::integer, janus::ColumnRole::field}};
     static constexpr janus::ViewIndex indexes[]{{.fields = {"city"}}};
     static constexpr janus::GrainView view{name, "accounts", revision, columns, indexes};
+    static constexpr std::array<std::string_view, 4> repeatable_messages{
+        "AccountMsg.Open", "AccountMsg.Pay", "AccountMsg.Deposit", "AccountMsg.Balance"};
 };
 template struct janus::grain_table<main_::Account>;
 

@@ -316,10 +316,7 @@ janus::detail::ProgramTypes const& make_types(Plan const& plan, ProgramObserver 
     static janus::detail::ApiTypeRegistration const registration(program.board_api);
     program.draft_api = program.board_api;
     program.draft_api.name = "Draft";
-    program.draft_api.grain = []() -> auto const&
-    {
-        return program.draft;
-    };
+    program.draft_api.grain = []() -> auto const& { return program.draft; };
 
     program.types = {{&program.board, &program.draft, &program.registry},
                      {&janus::type_info<BoardMsg>::wire}};

@@ -390,15 +390,13 @@ void large_replies(Offender& bob)
 // These replies exceed what a grain keeps for one caller.
 void many_keys(Offender& bob)
 {
-    store_replies(
-        bob, 200, [] { return 12'000; }, false);
+    store_replies(bob, 200, [] { return 12'000; }, false);
 }
 
 // These replies exceed what a grain keeps for all callers.
 void many_identities(Offender& bob)
 {
-    store_replies(
-        bob, 270, [] { return 16'000; }, true);
+    store_replies(bob, 270, [] { return 16'000; }, true);
 }
 
 // -- The limits of a request

@@ -269,8 +269,7 @@ void RefusalLog::report(ApiFailure const& failure, String const& client)
         line += fmt::format("; {}", failure.cause.view());
     }
     // A message may quote the client, which must not be able to begin a line of its own.
-    std::ranges::replace_if(
-        line, [](unsigned char letter) { return letter < ' '; }, ' ');
+    std::ranges::replace_if(line, [](unsigned char letter) { return letter < ' '; }, ' ');
     if (unreported != 0) {
         line += fmt::format(" ({} more since the last such line)", unreported);
     }

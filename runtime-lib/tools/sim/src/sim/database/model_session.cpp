@@ -321,8 +321,7 @@ void ModelSession::submit(Target target, std::function<void(Result)> done, Work 
         };
     }
     auto execute = [done, work = std::move(work)](Store& rows, bool reports) {
-        work(
-            rows, reports ? done : [](Result const&) {});
+        work(rows, reports ? done : [](Result const&) {});
     };
     auto fail = [done = std::move(done)](StoreStatus status) {
         Result result;

@@ -172,11 +172,9 @@ template <class T> struct ApiRoomOf {
     static constexpr bool has_leave = !requires { &RoomHookProbe<T>::on_leave; };
     static constexpr bool has_tick = requires { Traits::tick_ms; };
     static constexpr bool has_grace = requires { Traits::grace_ms; };
-    static constexpr bool is_room = has_join || has_leave || has_tick || has_grace || requires
-    {
+    static constexpr bool is_room = has_join || has_leave || has_tick || has_grace || requires {
         Traits::exposed_inputs;
-    }
-    || requires { requires Traits::reads_viewers; };
+    } || requires { requires Traits::reads_viewers; };
     static_assert(
         has_tick || requires { &RoomHookProbe<T>::on_tick; },
         "`on_tick` needs the trait `tick_ms`");
@@ -294,11 +292,9 @@ template <class T> struct ApiTypeOf {
     template <class Protocol>
     static constexpr void add_cases(ApiCase*& next, std::type_identity<Protocol>)
     {
-        [&]<std::size_t... index>(std::index_sequence<index...>)
-        {
+        [&]<std::size_t... index>(std::index_sequence<index...>) {
             (add_case<Protocol, index>(next), ...);
-        }
-        (std::make_index_sequence<std::size(type_info<Protocol>::cases)>());
+        }(std::make_index_sequence<std::size(type_info<Protocol>::cases)>());
     }
     template <class... Protocols>
     static constexpr void add_cases(ApiCase*& next, std::type_identity<OneOf<Protocols...>>)
