@@ -41,6 +41,8 @@ foreach(kills 2 50)
   add_test(NAME "${JANUS_TEST_PREFIX}examples/conduit ${kills} kills"
     COMMAND ${harness} "${CMAKE_CURRENT_SOURCE_DIR}/conduit_kills.py" ${kills})
 endforeach()
+add_test(NAME "${JANUS_TEST_PREFIX}examples/game_server kills"
+  COMMAND ${harness} "${CMAKE_CURRENT_SOURCE_DIR}/world_kills.py" 60 3)
 if(NOT JANUS_SANITIZE)
   add_test(NAME "${JANUS_TEST_PREFIX}examples/marketplace simulated"
     COMMAND janusc test --sim --nodes 3 --faults all,no-failover --seeds 10 --time 2h

@@ -22,7 +22,7 @@ endforeach()
 add_test(NAME "${JANUS_TEST_PREFIX}net/chat simulated" COMMAND janusc test --sim --nodes 3
   --seeds 20 --faults mild "${PROJECT_SOURCE_DIR}/examples/chat/main.jan")
 add_test(NAME "${JANUS_TEST_PREFIX}net/game simulated" COMMAND janusc test --sim --nodes 3
-  --seeds 10 --faults yield,wake "${PROJECT_SOURCE_DIR}/examples/game_server/game.jan")
+  --seeds 10 --faults mild "${PROJECT_SOURCE_DIR}/examples/game_server/main.jan")
 add_test(NAME "${JANUS_TEST_PREFIX}net/slow clients"
   COMMAND janusc test --sim --seeds 1 --faults yield,wake "${here}/slow_test.jan")
 add_test(NAME "${JANUS_TEST_PREFIX}net/hangup"

@@ -3,13 +3,13 @@ const fs = require("node:fs");
 const net = require("node:net");
 const { execSync } = require("node:child_process");
 const { assert, once, start, tests } = require("./programs");
-const { events, open, quit } = require("./chromium");
+const { open, quit } = require("./chromium");
 
 // The examples run in a copy, because the game needs its generated client.
 for (const name of ["chat", "game_server"]) fs.cpSync(`${__dirname}/../../../examples/${name}`, name, { recursive: true });
 execSync("janusc api javascript main.jan > public/api.js", { cwd: "game_server" });
 const example = (name, words, store = name) => start(`exec ${name} --store ${process.cwd()}/${store}.db ${words}`, { cwd: name });
-const isLive = "note.innerText.includes('green paddle')";
+const isLive = "connection.innerText.startsWith('Connected')";
 
 // Returns the first of several consecutive free ports. They are below the range from which the
 // kernel chooses, so other tests cannot take them in the meantime.
@@ -23,18 +23,41 @@ async function freePorts(count) {
   }
 }
 
-async function play(first, second) {
-  const left = await open(first.ports[0]);
-  await left.shows("note", "Waiting");
-  const right = await open(second.ports[0]);
-  await right.shows("note", "green paddle");
-  await right.press("ArrowUp");
-  // From two nodes either may reach the lobby first, and get the left side.
-  await left.until("document.querySelector('rect:not(.own)').style.transform === 'translateY(-8px)'");
-  await left.until("/^[1-5] : 0/.test(score.innerText)");
-  await right.close();
-  await left.shows("note", "You have won");
-  await left.close();
+const gameNode = (index, ports, store) =>
+  example("game_server", `--cluster world --node ${index} --port ${ports[index]} --ports ${ports} --side 2`, store);
+
+// Notes where the latest frame has drawn each name, in the coordinates of the world.
+const WATCH_CANVAS = `{
+  const { fillText, translate, transform } = CanvasRenderingContext2D.prototype;
+  let origin;
+  drawn = {};
+  Object.assign(CanvasRenderingContext2D.prototype, {
+    transform(...all) { drawn = {}; transform.apply(this, all); },
+    translate(x, y) { origin = { x, y }; translate.call(this, x, y); },
+    fillText(text, ...rest) { drawn[text] = origin; fillText.call(this, text, ...rest); },
+  });
+}`;
+
+async function play(port, name) {
+  const window = await open(port);
+  await window.resize(800, 500);
+  await window.value(WATCH_CANVAS);
+  await window.enter(name);
+  await window.until(`${isLive} && "${name}" in drawn`);
+  const key = (type, code) => window.call("Input.dispatchKeyEvent", { type, code });
+  return Object.assign(window, {
+    place: () => window.value(`JSON.stringify(drawn.${name})`).then(JSON.parse),
+    // Holds an arrow key until the condition is true in the window of `watcher`.
+    async walk(arrow, condition, watcher = window) {
+      await key("keyDown", `Arrow${arrow}`);
+      await watcher.until(condition);
+      await key("keyUp", `Arrow${arrow}`);
+    },
+    async walkToCorner() {
+      await this.walk("Left", `drawn.${name}?.x < 1`);
+      await this.walk("Up", `drawn.${name}?.y < 1`);
+    },
+  });
 }
 
 tests({
@@ -114,68 +137,76 @@ tests({
     await window.shows("lines", "there");
     await chat.end();
   },
-  async "a match continues when its node or a player's node is killed or drained"() {
-    // A node is named after its position. No player wins within the test's time limit.
-    const begin = (index, port) => example("game_server", `--cluster survivors --node ${index} ${port} 1000`, "survivors");
-    const nodes = await Promise.all([0, 1, 2].map((index) => begin(index, 0)));
-    const ports = nodes.map((node) => node.ports[0]);
-    const windows = [await open(ports[0], `?ports=${ports}`), await open(ports[1], `?ports=${ports}`)];
-    await windows[0].call("Network.enable");
-    // Returns the port to which the first window is connected.
-    const frontEnd = () => {
-      const url = events.findLast(({ method }) => method === "Network.webSocketCreated")?.params.url;
-      return url ? Number(new URL(url).port) : ports[0];
+  async "two players see each other move, trade and leave"() {
+    const first = await freePorts(3), ports = [first, first + 1, first + 2];
+    const nodes = await Promise.all([0, 1, 2].map((index) => gameNode(index, ports, "meeting")));
+    const [ann, bob] = [await play(ports[0], "ann"), await play(ports[1], "bob")];
+    await Promise.all([ann.walkToCorner(), bob.walkToCorner()]);
+    await ann.walk("Right", "drawn.ann?.x > 10", bob);
+    const pointer = (type, buttons) => bob.call("Input.dispatchMouseEvent", { type, x: 240, y: 450, button: "left", buttons });
+    await pointer("mousePressed", 1);
+    await ann.until("drawn.bob?.y > 10");
+    await pointer("mouseReleased", 0);
+    await Promise.all([ann.walkToCorner(), bob.walkToCorner()]);
+
+    const colour = await bob.value("bag.querySelector('.gem').title");
+    await ann.shows("nearby", "bob");
+    await ann.value(`wants.querySelector("[title=${colour}]").click(); nearby.firstChild.click()`);
+    await bob.shows("terms", "ann offers");
+    await bob.value("accept.click()");
+    await bob.shows("notice", "You have traded with ann");
+    await ann.shows("leaders", "bob");
+
+    // A second tab and a reload are the same player, and closing one of two tabs changes nothing.
+    const token = await bob.value("sessionStorage.token"), tab = await open(ports[2]);
+    await tab.value(`sessionStorage.token = "${token}"; location.reload()`);
+    await tab.shows("whereabouts", "Zone A1 · 2 players");
+    await bob.close();
+    await tab.call("Input.dispatchKeyEvent", { type: "keyDown", code: "ArrowDown" });
+    await ann.until("drawn.bob?.y > 10");
+    await tab.call("Input.dispatchKeyEvent", { type: "keyUp", code: "ArrowDown" });
+    await tab.close();
+    await ann.until("'ann' in drawn && !('bob' in drawn) && whereabouts.innerText.includes('1 player ')");
+    await ann.close();
+    for (const node of nodes) await node.end();
+    assert.doesNotMatch(nodes.map((node) => node.said).join(), /crash/);
+  },
+  async "a player continues when the node of the zone or of the page is killed or drained"() {
+    const first = await freePorts(3), ports = [first, first + 1, first + 2];
+    const nodes = await Promise.all([0, 1, 2].map((index) => gameNode(index, ports, "survivor")));
+    const ann = await play(ports[0], "ann");
+    const victims = {
+      host: "Number(whereabouts.innerText.split(' ').pop())",
+      frontEnd: `Number(connection.innerText.split(' ').pop()) - ${first}`,
     };
-    const points = "score.innerText.split(':').reduce((sum, one) => sum + Number(one), 0)";
-    for (const window of windows) {
-      await window.until(`${points} > 0`);
-      await window.value(`seen = []; new MutationObserver(() => seen.push(${points})).observe(score, { childList: true })`);
-    }
     for (const signal of ["SIGKILL", "SIGTERM"]) {
-      for (const victim of ["host", "front end"]) {
-        const index = victim === "host" ? await windows[0].value("Number(host.innerText)") : ports.indexOf(frontEnd());
-        const ended = once(nodes[index], "close");
+      for (const victim of Object.values(victims)) {
+        const index = await ann.value(victim), ended = once(nodes[index], "close");
         nodes[index].kill(signal);
         assert.deepEqual(await ended, signal === "SIGKILL" ? [null, signal] : [0, null]);
-        for (const window of windows) await window.until(`host.innerText !== '${index}' && ${isLive}`);
-        const before = await windows[0].value(points);
-        for (const window of windows) await window.until(`${points} > ${before}`);
-        for (const [at, window] of process.env.SCREENSHOTS ? windows.entries() : []) {
-          await window.screenshot(`${process.env.SCREENSHOTS}/game ${signal} ${victim} ${at}.png`);
-        }
-        nodes[index] = await begin(index, ports[index]);
+        await ann.until(`${isLive} && ${Object.values(victims).map((one) => `${one} !== ${index}`).join(" && ")}`);
+        const { x } = await ann.place();
+        await (x % 1000 < 500 ? ann.walk("Right", `drawn.ann.x > ${x + 50}`) : ann.walk("Left", `drawn.ann.x < ${x - 50}`));
+        nodes[index] = await gameNode(index, ports, "survivor");
       }
     }
-    for (const window of windows) {
-      assert(await window.value("seen[0] > 0 && seen.every((sum, i) => i === 0 || sum >= seen[i - 1])"));
-      await window.close();
-    }
+    await ann.close();
     for (const node of nodes) await node.end();
-    assert.doesNotMatch(nodes.map((node) => node.said).join(), /crash|starts from its defaults/);
+    assert.doesNotMatch(nodes.map((node) => node.said).join(), /crash/);
   },
-  async "the demo kills the node of a match, and the match continues"() {
-    const first = await freePorts(3), ports = [first, first + 1, first + 2];
-    const demo = await start(`exec bash game_server/demo.sh "$(command -v game_server)" 3 ${first}`, { detached: true });
+  async "the demo has bots, and kills the node that is chosen"() {
+    const first = await freePorts(3);
+    const demo = await start(`exec bash game_server/demo.sh "$(command -v game_server)" ${first}`, { detached: true });
     process.on("exit", () => { try { process.kill(-demo.pid, "SIGKILL"); } catch { /* All nodes have ended. */ } });
     let printed = "";
     demo.stdout.on("data", (text) => { printed += text; });
-    const windows = [await open(ports[0], `?ports=${ports}`), await open(ports[1], `?ports=${ports}`)];
-    while (!printed.includes("is back")) await once(demo.stdout, "data");
-    const [, killed] = printed.match(/runs on node (\d+)\. Killing that node/);
-    for (const window of windows) await window.until(`/^\\d+$/.test(host.innerText) && host.innerText !== '${killed}' && ${isLive}`);
-    for (const window of windows) await window.close();
+    const ann = await play(first, "ann");
+    await ann.until("leaders.children.length === 7");
+    demo.stdin.write("1");
+    await ann.until(`${isLive} && !connection.innerText.includes('${first}')`);
+    while (!printed.includes("Node 1 is back")) await once(demo.stdout, "data");
+    await ann.close();
     await demo.end();
-  },
-  async "two windows play"() {
-    const game = await example("game_server", "0");
-    await play(game, game);
-    await game.end();
-  },
-  async "and the same on three nodes"() {
-    const nodes = await Promise.all([1, 2, 3].map(() => example("game_server", "--cluster pong 0")));
-    await play(nodes[0], nodes[1]);
-    for (const node of nodes) await node.end();
-    assert.doesNotMatch(nodes.map((node) => node.said).join(), /crash/);
     await quit();
   },
 });
