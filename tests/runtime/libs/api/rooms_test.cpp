@@ -154,6 +154,23 @@ TEST_CASE("a viewer that returns within the grace period causes no hook", "[api]
     CHECK(site.count("leave ann") == 1);
 }
 
+TEST_CASE("connections that close one after another make no other viewer leave", "[api]")
+{
+    RoomSite site("Lounge");
+    site.open("ann").subscribe(site.target("Own"));
+    std::vector<Browser*> tabs;
+    for (int i = 0; i < 10; ++i) {
+        tabs.push_back(&site.open("bob"));
+        tabs.back()->subscribe(site.target("Own"));
+    }
+    site.settle();
+    for (Browser* const tab : tabs) {
+        tab->socket.abort();
+        site.pass(milliseconds(700)); // less than the time for which a poll is kept
+    }
+    CHECK(std::tuple(site.count("join ann"), site.count("leave ann")) == std::tuple(1, 0));
+}
+
 TEST_CASE("a viewer is absent while its window is full", "[api]")
 {
     RoomSite site("Zone");

@@ -847,7 +847,8 @@ private:
     }
 
     // The callers that need a fresh value come first, and among them those that have waited
-    // longest.
+    // longest. A poll that replaces an outdated one is answered at once, because only a reply
+    // renews leases, and viewers that keep leaving would otherwise prevent every reply.
     ApiPoll make_poll()
     {
         std::vector<Audience*> ordered;
@@ -855,7 +856,8 @@ private:
         for (auto& [name, audience] : audiences_) {
             ordered.push_back(&audience);
         }
-        if (std::exchange(viewers_.is_poll_outdated, false)) {
+        bool const was_outdated = std::exchange(viewers_.is_poll_outdated, false);
+        if (was_outdated) {
             std::ranges::stable_sort(ordered, std::greater(), &Audience::urgency);
         }
         ApiPoll poll{.callers = {},
@@ -870,6 +872,9 @@ private:
             bool const is_urgent = audience->urgency() > 0;
             audience->begin_poll(poll.callers);
             poll.fresh_callers = is_urgent ? poll.callers.len() : poll.fresh_callers;
+        }
+        if (was_outdated && poll.fresh_callers == 0) {
+            poll.fresh_callers = 1;
         }
         for (String const& caller : viewers_.unsubscribed) {
             poll.unsubscribed.push(caller);
