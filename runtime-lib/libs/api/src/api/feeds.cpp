@@ -886,10 +886,11 @@ private:
     // Returns the reason if the poll must be repeated.
     Option<ApiFailure> deliver(PollReply const& reply, std::int64_t callers)
     {
-        // An older version of Janus reads the view only for the last caller.
-        if (feed_->target.has_caller && callers > 1 && reply.own_values.is_empty() &&
+        // If the message has a `Caller` in only one of the two versions, or the grain's node reads
+        // it only once, all callers would see the value of one.
+        if (feed_->target.has_caller == reply.own_values.is_empty() && callers > 1 &&
             reply.result.outcome == ApiOutcome::replied) {
-            return ApiFailure{503, "Unavailable", "the grain's node runs an older version"};
+            return ApiFailure{503, "Unavailable", "the grain's node runs another version"};
         }
         for (String const& caller : std::exchange(unsubscribed_in_poll_, {})) {
             viewers_.unsubscribed.erase(caller);
