@@ -801,6 +801,7 @@ private:
                 audience.mark_stale(outage ? outage : last_failure_);
             }
             viewers_.unsubscribed.clear(); // their leases expire anyway
+            version_ = {}; // so that the callers which a late reply leaves out are read again
         }
         for (std::optional<Countdown>* const timer : {&pause_, &watchdog_}) {
             if (has_ended(*timer)) {
