@@ -273,13 +273,14 @@ void RoomPart::count_viewers(std::size_t count)
 // -- The hooks
 
 // Hooks overtake the mailbox, but wait for commits as a `send` does. The next tick is chosen only
-// when the last one is committed, so that slow ticks leave time for messages.
+// when the last one is committed, so that slow ticks leave time for messages. Only the first tick
+// waits for `on_join`, which must have run for the viewers of an earlier activation.
 GrainPart::Step RoomPart::next_step(bool is_committing)
 {
     if (leases_.empty() || !can_run_turn()) {
         return Step::proceed;
     }
-    if (settings().tick > Duration() && !next_tick_ && !is_joining()) {
+    if (settings().tick > Duration() && !next_tick_ && (tick_at_ || !is_joining())) {
         if (is_committing) {
             return Step::wait;
         }
