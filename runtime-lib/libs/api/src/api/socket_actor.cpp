@@ -366,7 +366,8 @@ private:
             !own_front_end().limits->try_admit_input(link_->caller.id, settings_.options, time)) {
             co_return false;
         }
-        if ((time >= identified_at_ + confirmation_interval && !batch.outage) ||
+        if ((time >= identified_at_ + confirmation_interval &&
+             !std::exchange(batch.is_identified, true)) ||
             time >= identity_expires_at_) {
             auto identifying = identify_again();
             batch.outage = co_await identifying;
