@@ -286,14 +286,23 @@ GrainPart::Step RoomPart::next_step(bool is_committing)
         }
         schedule_tick();
     }
-    if (!due_hook()) {
+    std::optional<RoomHook> const hook = due_hook();
+    if (!hook) {
         return Step::proceed;
     }
-    if (is_committing) {
+    if (!may_begin(*hook)) {
         return Step::wait;
     }
     grain_.cell().messages_left.store(1, std::memory_order_relaxed); // it may have hibernated
     return Step::begin_turn;
+}
+
+// A wave of joins shares its commits, because views wait for it. A feed repeats a join that is
+// lost.
+bool RoomPart::may_begin(RoomHook hook) const
+{
+    CommitQueue* const commits = grain_.commits();
+    return commits == nullptr || (hook == RoomHook::join && !commits->is_full());
 }
 
 // Each time is derived from the last one and not from the clock, so that delays do not add up.
@@ -330,8 +339,7 @@ std::optional<RoomHook> RoomPart::due_hook()
 Behaviour RoomPart::begin_turn()
 {
     std::optional<RoomHook> const hook = due_hook();
-    return hook && !grain_.incarnation().committer().is_committing() ? begin_hook(*hook)
-                                                                     : begin_input();
+    return hook && may_begin(*hook) ? begin_hook(*hook) : begin_input();
 }
 
 Behaviour RoomPart::begin_hook(RoomHook hook)

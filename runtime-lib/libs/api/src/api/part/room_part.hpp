@@ -64,6 +64,7 @@ private:
     void count_viewers(std::size_t count);
     void schedule_tick();
     std::optional<RoomHook> due_hook();
+    bool may_begin(RoomHook hook) const;
     Behaviour begin_hook(RoomHook hook);
     Task<> run_hook(RoomHook hook, Caller caller);
     Behaviour begin_input();
