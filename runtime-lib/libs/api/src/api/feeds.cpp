@@ -31,8 +31,9 @@ bool Feed::post(FeedCommand command)
     if (is_closed_) {
         return false;
     }
+    bool const is_held = holds_inputs_ && std::holds_alternative<ApiInput>(command.action);
     commands_.push_back(std::move(command));
-    if (!has_commands_.exchange(true, std::memory_order_acq_rel) && cell_ != nullptr) {
+    if (!is_held && !has_commands_.exchange(true, std::memory_order_acq_rel) && cell_ != nullptr) {
         wake(*cell_);
     }
     return true;
@@ -49,6 +50,13 @@ std::vector<FeedCommand> Feed::take_commands()
     LockGuard const guard(lock_);
     has_commands_.store(false, std::memory_order_release);
     return std::exchange(commands_, {});
+}
+
+void Feed::hold_inputs(bool are_held)
+{
+    LockGuard const guard(lock_);
+    holds_inputs_ = are_held;
+    has_commands_.store(!commands_.empty(), std::memory_order_release);
 }
 
 bool Feed::try_close(bool is_forced)
@@ -586,13 +594,14 @@ public:
     bool has_reply() const { return batch_ && batch_->asking.await_ready(); }
 
     // The inputs of a viewer wait until a poll has admitted that viewer, so they follow `on_join`.
-    void send(Address grain, FeedViewers const& viewers)
+    // Returns whether a batch has left.
+    bool send(Address grain, FeedViewers const& viewers)
     {
         std::size_t limit = max_waiting_inputs;
         if (batch_) {
             Duration const age = waiting_.empty() ? Duration() : front_end_time() - batch_->sent_at;
             if (!has_reply() && age < default_ask_timeout) {
-                return;
+                return false;
             }
             if (!has_reply() || batch_->asking.await_resume().is_error()) {
                 metrics_.dropped_inputs.add(static_cast<double>(batch_->count));
@@ -619,6 +628,7 @@ public:
         if (!inputs.is_empty()) {
             batch_.emplace(grain, std::move(inputs));
         }
+        return batch_.has_value();
     }
 
 private:
@@ -650,6 +660,8 @@ private:
 
 // A display shows no more than this, and a busy grain thus merges its changes.
 constexpr Duration min_poll_interval = milliseconds(25);
+// Viewers see their inputs only at the next tick, so these can wait for others that share the trip.
+constexpr std::int64_t batches_per_tick = 8;
 // Views continue within half a second of their grain's recovery.
 constexpr Duration max_poll_backoff = milliseconds(500);
 // A migration is over long before the viewers are told.
@@ -688,9 +700,17 @@ public:
         feed_->attach(cell);
         grain_ = address_of_target(feed_->target);
         for (;;) {
+            if (has_ended(input_pause_)) {
+                input_pause_.reset();
+                feed_->hold_inputs(false);
+            }
             handle_commands();
             continue_polling(cell);
-            inputs_.send(grain_, viewers_);
+            if (!input_pause_ && inputs_.send(grain_, viewers_) && feed_->has_tick()) {
+                input_pause_.emplace(
+                    cell, milliseconds(feed_->target.type->room->tick.millis() / batches_per_tick));
+                feed_->hold_inputs(true);
+            }
             feeds_->enforce_budget(feed_->memory_budget);
             if (viewers_.needs_sweep || has_ended(absence_)) {
                 sweep(cell);
@@ -731,7 +751,8 @@ private:
     {
         return feed_->has_commands() || (poll_ && poll_->asking.await_ready()) ||
                has_ended(pause_) || has_ended(watchdog_) || has_ended(stale_) ||
-               has_ended(absence_) || inputs_.has_reply();
+               has_ended(absence_) ||
+               (input_pause_ ? has_ended(input_pause_) : inputs_.has_reply());
     }
 
     bool has_unsubscribed() const { return !viewers_.unsubscribed.empty(); }
@@ -930,6 +951,7 @@ private:
     FeedViewers viewers_;
     std::map<String, Audience> audiences_;
     InputQueue inputs_{runtime_.get<ApiMetrics>()};
+    std::optional<Countdown> input_pause_;
     List<String> unsubscribed_in_poll_;
     Address grain_;
     ViewVersion version_;

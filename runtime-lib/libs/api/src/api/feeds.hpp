@@ -61,6 +61,8 @@ public:
     void attach(Cell& cell);
     bool has_commands() const noexcept { return has_commands_.load(std::memory_order_acquire); }
     std::vector<FeedCommand> take_commands();
+    /// While inputs are held, they do not wake the actor or count for `has_commands`.
+    void hold_inputs(bool are_held);
     /// Ends the feed, unless a command has arrived and `is_forced` is false.
     bool try_close(bool is_forced);
     /// Adds to the number of a caller's viewers that share a value. `needed_bytes` is the size of
@@ -85,6 +87,7 @@ private:
     std::atomic<bool> has_commands_{false};
     Cell* cell_ = nullptr;
     bool is_closed_ = false;
+    bool holds_inputs_ = false;
 };
 
 /// The feeds of one node, by name.
