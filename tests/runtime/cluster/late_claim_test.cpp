@@ -327,6 +327,48 @@ TEST_CASE("a refusal does not count if it rests on a provisional state", "[clust
     check_scenario(scenario, "Zba", bugs::trusts_provisional_refusal, "Refused");
 }
 
+TEST_CASE("crossing transactions of provisional grains need no timer to end", "[cluster]")
+{
+    Pantry sim;
+    janus::detail::is_hold_limit_off = true;
+    sim.world.store().service_times.reply_delay = milliseconds(20);
+    auto const& there = sim.begin(Pantry::cold, {Action::transfer, 'a', Pantry::other}, 0);
+    auto const& back = sim.begin(Pantry::other, {Action::transfer, 'b', Pantry::cold}, 1);
+    sim.world.run_for(milliseconds(10));
+    // Each node now proposes the other as the host of its participant.
+    for (std::size_t const node : {0U, 1U}) {
+        for (std::size_t const busy : {node, std::size_t{2}}) {
+            sim.world.member(node).placement().chooser.note_load(sim.world.peers(busy).self(),
+                                                                 1'000 + 1'000 * busy * busy);
+        }
+    }
+    CHECK(sim.await(there).starts_with('Z'));
+    CHECK(sim.await(back).starts_with('Z'));
+    janus::detail::is_hold_limit_off = false;
+    CHECK(sim.finish() == "");
+}
+
+TEST_CASE("a grain migrates to a node on which it runs provisionally", "[cluster]")
+{
+    Pantry sim;
+    std::string const& loser = sim.begin_slowly(slow_write, Pantry::cold, add_a, 1);
+    REQUIRE(sim.ask(Pantry::cold, add_b, 2) == "Zb");
+    auto const migrate = [] {
+        return janus::cluster::migrate(janus::grain<Jar>(Pantry::cold), janus::String("node-2"));
+    };
+    CHECK(sim.world.node(2).run(migrate).is_ok());
+    CHECK(sim.await(loser) == "Zba");
+    CHECK(sim.finish() == "");
+}
+
+TEST_CASE("a grain that is only read adds nothing to its node's load", "[cluster]")
+{
+    Pantry sim;
+    std::uint32_t const before = sim.world.member(0).placement().chooser.own_load();
+    sim.ask(Pantry::cold);
+    CHECK(sim.world.member(0).placement().chooser.own_load() == before);
+}
+
 TEST_CASE("cold grains are linearisable under all faults", "[cluster]")
 {
     for (std::uint64_t seed = 1; seed <= 3; ++seed) {

@@ -138,7 +138,8 @@ bags new fill "${refused[@]}" "${allowed[@]}"
 expect_code 0
 bags old act "${refused[@]}" "${allowed[@]}"
 expect_code 0 '`items` holds a value with fields that only another version' \
-    'cannot pass that value on' 'cannot move that value out' 'cannot remove that value before'
+    'fails with UnknownField' 'cannot pass that value on' \
+    'cannot move that value out' 'cannot remove that value before'
 expect_output "$(printf '%s: refused\n' "${refused[@]}")
 $(printf '%s: \n' "${allowed[@]}")"
 bags new show "${allowed[@]}"

@@ -266,7 +266,7 @@ PolledTask<LoadResult> Lookup::read_and_place(NodeId chosen)
     bool const may_be_host =
         result.status == StoreStatus::done &&
         (owner == chosen || (has_open_request() && !placement.membership()->is_live(owner)));
-    if (chosen != 0 && !may_be_host && !(provisional_ && !provisional_->only_reads())) {
+    if (chosen != 0 && (provisional_ ? provisional_->only_reads() : !may_be_host)) {
         withdraw();
         placement.chooser.retract(chosen);
     }

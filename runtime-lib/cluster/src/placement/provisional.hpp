@@ -30,7 +30,8 @@ public:
     LoadResult take_row();
 
     DeferredClaim claim;
-    bool has_activated = false; ///< The route has allowed its one incarnation.
+    std::optional<GrainControl> offer; ///< Waits for the end of the incarnation.
+    bool has_activated = false;        ///< The route has allowed its one incarnation.
 
 private:
     RouteContext& context_;

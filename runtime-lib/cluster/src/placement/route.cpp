@@ -245,7 +245,11 @@ std::optional<GrainRoute::Place> Route::advance(std::unique_ptr<Provisional>& pr
     if (!std::exchange(provisional->has_activated, true)) {
         return Place::here;
     }
+    std::optional<GrainControl> const offer = std::move(provisional->offer);
     state_ = Unlocated{};
+    if (offer) {
+        on_offer(*offer);
+    }
     return std::nullopt;
 }
 
@@ -323,7 +327,9 @@ GrainRoute::Permit Route::permit()
         active_hosting().continue_provisional();
         resume_watching(context_, context_.self, active_hosting().epoch(), unknown_end);
     }
-    if (!is_provisional()) {
+    if (auto* const provisional = state_as<Provisional>()) {
+        provisional->claim.is_contended = context_.has_pending_subscribers() || provisional->offer;
+    } else {
         active_hosting().note_progress();
         serve(active_hosting());
     }
@@ -582,14 +588,17 @@ void Route::on_ended(GrainControl const& control)
 
 void Route::on_offer(GrainControl const& control)
 {
+    if (auto* const provisional = state_as<Provisional>()) {
+        provisional->offer = control;
+        return;
+    }
     // The token exists before `is_draining` is read, so that a drain that starts now waits for it.
     WorkCounter::Token const in_flight(context_.placement.migrations);
     auto const* const subscription = std::get_if<Subscription>(&state_);
     auto const* const earlier = state_as<MigrationTarget>();
     bool const is_outdated = (subscription != nullptr && subscription->epoch() >= control.epoch) ||
                              (earlier != nullptr && earlier->source_epoch() > control.epoch) ||
-                             hosting() != nullptr || state_as<MigrationSource>() != nullptr ||
-                             is_provisional();
+                             hosting() != nullptr || state_as<MigrationSource>() != nullptr;
     if (is_outdated || is_lost() || context_.self == 0 || context_.placement.is_draining ||
         !context_.placement.can_activate(grain())) {
         return context_.reply(ExchangeId::of(control), 0);
@@ -606,6 +615,9 @@ void Route::on_offer(GrainControl const& control)
 
 void Route::on_migration_step(GrainControl const& control)
 {
+    if (auto* const provisional = state_as<Provisional>()) {
+        provisional->offer.reset(); // its source has aborted, because it had no reply
+    }
     auto* const target = state_as<MigrationTarget>();
     bool const is_current = target != nullptr && target->offer() == ExchangeId::of(control);
     if (control.kind == GrainControl::transferred) {

@@ -40,6 +40,9 @@ struct DeferredClaim {
     Duration deadline = {};     ///< The `GrainContext::now` by which the write must leave.
     WriteClaim row = {};
     Stage stage = Stage::pending;
+    /// Another node waits for this one to host the grain. A transaction must not go on waiting
+    /// then, because it cannot see that node's request, for which its own may be waiting.
+    bool is_contended = false;
 };
 
 /// Changes the owner of the row that `write` would claim, unless that has happened, and yields the

@@ -5,7 +5,10 @@
 #include <algorithm>
 #include <iterator>
 
+#include <fmt/format.h>
+
 #include "message/dead_letter.hpp"
+#include "message/runtime.hpp"
 #include "wire/message_codec.hpp"
 #include "wire/required_fields.hpp"
 
@@ -52,7 +55,7 @@ std::string encode_outgoing(void const* value, WireType const& type)
 
 OutgoingCheck::OutgoingCheck(GrainContext const& grain, GrainState& state, GrainSession* session,
                              EffectBuffer& effects)
-    : state_(state), session_(session), effects_(effects), values_(list_values())
+    : grain_(grain), state_(state), session_(session), effects_(effects), values_(list_values())
 {
     ReplyTypeCollector collector;
     for (PayloadOperations const* const protocol : protocols_of(*grain.type().kind)) {
@@ -100,6 +103,17 @@ std::optional<std::uint32_t> OutgoingCheck::find_variable(std::string_view encod
     return std::nullopt;
 }
 
+bool OutgoingCheck::refuses_reply(std::string_view encoded)
+{
+    bool const is_refused = find_variable(encoded).has_value();
+    if (is_refused && !std::exchange(has_logged_, true)) {
+        grain_.runtime().warn(fmt::format("a call to {} fails with UnknownField, because its reply "
+                                          "{}. Run that version again",
+                                          grain_.text(), refused_change_reason));
+    }
+    return is_refused;
+}
+
 // Returns nothing for a turn that only reads, which saves encoding the state.
 std::optional<IncompleteValues> OutgoingCheck::current_values()
 {
@@ -129,7 +143,7 @@ void OutgoingCheck::verify(std::optional<IncompleteValues> const& current, bool 
         } else if (void const* const value = type->second->inspect(*slot, error)) {
             std::string const encoded = encode_outgoing(value, *type->second->content);
             add_reply(encoded, /*is_passed_on=*/false);
-            if (is_incomplete(encoded)) {
+            if (refuses_reply(encoded)) {
                 refused.push_back(slot);
             }
         }

@@ -21,14 +21,15 @@ public:
 
     /// These two add to the next `verify` what it would not find in the effects. The receiver of a
     /// reply that is not `is_passed_on` is a browser, or gets an error if the reply
-    /// `is_incomplete`.
+    /// is refused.
     void add_message(Envelope& message);
     void add_reply(std::string_view encoded, bool is_passed_on);
     /// Forgets what was added.
     void clear() { added_ = {}; }
 
-    /// Returns whether the bytes hold a value whose unknown fields they lack.
-    bool is_incomplete(std::string_view bytes) const { return find_variable(bytes).has_value(); }
+    /// Returns true if the reply lacks the unknown fields of a value, and logs the first such
+    /// reply.
+    bool refuses_reply(std::string_view encoded);
     /// Throws `StorageFailed` if a message holds a value with unknown fields, or if a reply may
     /// hold one that the message has removed. `commits_early` refuses every removal, because the
     /// handler could still send the value after that commit. Any other held reply with such a value
@@ -48,12 +49,14 @@ private:
     std::optional<IncompleteValues> current_values();
     void verify(std::optional<IncompleteValues> const& current, bool commits_early);
 
+    GrainContext const& grain_;
     GrainState& state_;
     GrainSession* const session_;
     EffectBuffer& effects_;
     std::map<ReplyOperations const*, ReplyWireType const*> reply_types_;
     IncompleteValues values_; // as the present message has found them
     Encodings added_;
+    bool has_logged_ = false;
 };
 
 } // namespace janus::detail

@@ -219,7 +219,7 @@ void verify_outgoing(GrainActivation& grain, TurnOutcome& outcome, bool has_call
     Bytes const reply = outcome.reply() != nullptr ? *outcome.reply() : Bytes();
     check->add_reply(reply.view(), /*is_passed_on=*/!has_caller);
     check->verify();
-    if (!is_for_browser && check->is_incomplete(reply.view())) {
+    if (!is_for_browser && check->refuses_reply(reply.view())) {
         outcome = TurnOutcome::refused(unknown_field_error());
     }
 }

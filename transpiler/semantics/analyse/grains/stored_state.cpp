@@ -291,6 +291,9 @@ bool has_repeatable_activation(Program const& program, Actor const& grain)
     using enum ast::HookKind;
     Accesses code;
     for (Field const& field : grain.state) {
+        if (!is_stored(field) && find_variation(program, grain, field)) {
+            return false; // two reads in a row would show that the grain was forgotten
+        }
         for (Expr* const value : initialising_code(field.initial, field.type)) {
             code.add(accesses_of(*value));
         }

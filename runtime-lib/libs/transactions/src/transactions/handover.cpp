@@ -177,6 +177,11 @@ Duration hold_limit_of(TransactionRequest const& request)
                              : exponential_delay(seconds(1), minutes(1), request.timeouts);
 }
 
+bool is_contended(GrainContext const& grain)
+{
+    return grain.deferred_claim != nullptr && grain.deferred_claim->is_contended;
+}
+
 TransactionVerdict verdict_in(Result<TransactionVerdict> const* reply)
 {
     if (reply != nullptr && reply->is_ok()) {
@@ -194,7 +199,7 @@ PolledTask<CommitResult> await_verdict(GrainContext const& grain,
                                        AwaitedReply<TransactionVerdict> reply, Duration limit)
 {
     Countdown const deadline(grain.cell(), limit);
-    co_await until([&] { return reply.result() != nullptr; }, deadline);
+    co_await until([&] { return reply.result() != nullptr || is_contended(grain); }, deadline);
     Result<TransactionVerdict> const* const result = reply.result();
     handover->verdict = verdict_in(result);
     if (result != nullptr ? result->is_ok() || !result->error().maybe_executed()

@@ -28,6 +28,8 @@ std::shared_ptr<std::vector<GuestWrite>> to_guests(List<HandedWrite> const& writ
 
 /// Returns how long a grain waits for the verdict of this attempt.
 Duration hold_limit_of(TransactionRequest const& request);
+/// Returns whether a provisional grain must end its wait as if that limit had passed.
+bool is_contended(GrainContext const& grain);
 /// Interprets the reply to a request. `reply` is null after the hold limit.
 TransactionVerdict verdict_in(Result<TransactionVerdict> const* reply);
 

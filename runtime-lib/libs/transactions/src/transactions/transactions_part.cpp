@@ -257,7 +257,9 @@ private:
         AwaitedReply<TransactionVerdict> reply = forward();
         Countdown const limit(grain_.cell(), time_left());
         auto const has_writes = [&] { return writes.result() && writes.result()->is_ok(); };
-        co_await until([&] { return has_writes() || reply.result() != nullptr; }, limit);
+        co_await until(
+            [&] { return has_writes() || reply.result() != nullptr || is_contended(grain_); },
+            limit);
         if (!has_writes()) {
             co_return verdict_in(reply.result());
         }
