@@ -185,6 +185,7 @@ public:
     bool has_viewers() const { return !viewers_.empty(); }
     // Returns true if the last poll has authorised this viewer.
     bool is_admitted(std::uint64_t viewer) const { return viewers_.at(viewer).is_admitted; }
+    bool is_blocked(std::uint64_t viewer) const { return viewers_.at(viewer).is_blocked; }
     // Returns false while no viewer could take another value, so that a poll would be wasted.
     bool has_reader() const
     {
@@ -615,6 +616,9 @@ public:
             auto const audience = viewers.audience_of.find(next->first);
             bool const is_present = audience != viewers.audience_of.end();
             if (is_present && !audience->second->is_admitted(next->first)) {
+                if (audience->second->is_blocked(next->first)) { // which may last for any time
+                    keep_latest(next->second, max_inputs_under_overload);
+                }
                 ++next;
                 continue;
             }
