@@ -339,7 +339,7 @@ TEST_CASE("crossing transactions of provisional grains need no timer to end", "[
     for (std::size_t const node : {0U, 1U}) {
         for (std::size_t const busy : {node, std::size_t{2}}) {
             sim.world.member(node).placement().chooser.note_load(sim.world.peers(busy).self(),
-                                                                 1'000 + 1'000 * busy * busy);
+                                                                 busy == node ? 1'000 : 5'000);
         }
     }
     CHECK(sim.await(there).starts_with('Z'));
