@@ -13,6 +13,7 @@ from store_counts import CountingServer, Counts
 PROGRAM = "janusc", "run", ROOT / "tests/bench/application/transfers.jan"
 REQUESTS = 30
 WARM_UP = 6
+OTHER_GRAINS = 1500
 # The strictest bounds come last, so that work which follows a response would break them too.
 BOUNDS = {
     "transfer": Counts(commits=1.2, statements=3.5, rows=2.2, log_bytes=600),
@@ -43,6 +44,9 @@ configure(cluster="bank", listen=ANY_PORT)
 nodes = [join(name, *PROGRAM) for name in "abc"]
 run("janusc", "cluster", "pause-rebalancing")  # a migration would count as the work of a request
 cold, urls = iter(numbers), itertools.cycle(map(url_of, nodes))
+# A node keeps a new grain while it has at most a tenth more than the others, so each needs many.
+for first in range(0, OTHER_GRAINS, 10):
+    fetch(next(urls) + "/fill", " ".join(f"other{first + offset}" for offset in range(10)))
 for operation in list(BOUNDS) * WARM_UP:
     send(operation)
 
