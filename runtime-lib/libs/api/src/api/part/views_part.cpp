@@ -35,6 +35,7 @@ struct AcceptedPoll : ApiPoll {
     std::int64_t examined_callers = 0; // those that have had their chance to join the room
     Duration kept_until = {};
     Attempt attempt = {};
+    bool may_replace_another = feed != 0 && (fresh_callers > 0 || !unsubscribed.is_empty());
 
     bool is_abandoned() const { return reply.reply_slot()->is_abandoned(); }
 };
@@ -130,7 +131,7 @@ public:
                 changes_.is_expected = true; // a grain without polls needs no timer
             }
         }
-        release_unsubscribed();
+        drop_replaced_polls();
         keep_current_polls();
         reply_to_due_polls();
     }
@@ -217,16 +218,18 @@ private:
         return (has_had_turn && !is_untouched) || was_expected || has_checked_tasks;
     }
 
-    // An earlier poll of the same feed could make those callers join again, because this node may
-    // not yet know that the feed has abandoned it.
-    void release_unsubscribed()
+    // This node may not yet know that a feed has abandoned its earlier poll. That poll would read
+    // all views once more, and could make the callers that have left join again.
+    void drop_replaced_polls()
     {
-        for (auto poll = due_.begin(); room_ != nullptr && poll != due_.end(); ++poll) {
-            if (poll->unsubscribed.is_empty()) {
+        for (auto poll = due_.begin(); poll != due_.end(); ++poll) {
+            if (!std::exchange(poll->may_replace_another, false)) {
                 continue;
             }
             for (String const& caller : std::exchange(poll->unsubscribed, {})) {
-                room_->release(caller, poll->feed);
+                if (room_ != nullptr) {
+                    room_->release(caller, poll->feed);
+                }
             }
             for (auto* const polls : {&due_, &kept_, &waiting_}) {
                 polls->remove_if([&](AcceptedPoll const& other) {
