@@ -29,7 +29,10 @@ janus::detail::ProgramTypes second_version;
 
 template <> janus::detail::GrainType const& janus::grain_table<grain_workload::Subject>::type()
 {
-    return grain_workload::type_of(0);
+    // The API looks at every exposed type, also during the workload of transactions.
+    return grain_workload::subject_types.empty()
+               ? janus::detail::grain_type_of<grain_workload::Subject>
+               : grain_workload::type_of(0);
 }
 
 namespace grain_workload {
