@@ -1,5 +1,6 @@
 """On three nodes, a cold read takes one round trip to PostgreSQL, and a cold write takes two.
 
+This grain claims its row first. request_counts.py covers a grain that claims it late.
 Each node reaches the server through a proxy, which finds the requests that name a grain. A request
 counts as one trip more than the last of them that has been answered.
 """
