@@ -39,10 +39,10 @@ old.await_log("is stuck at the step 'read': the result of that step has a field"
 expect("not_capable" in fetch(f"{old.url}/pull/cat"), "a new state has migrated to an old node")
 expect("sword" not in fetch(f"{new.url}/items/bob"), "the post has not waited")
 
-# After a rollback, the old version keeps the level in the state, but cannot put it into a post.
+# After a rollback, the old version keeps the level in the state, but cannot pass it on.
 new.drain()
-expect_equal(fetch(f"{old.url}/items/cat").count("sword"), 2)
-expect_equal(fetch(f"{old.url}/cart/ann").count("sword"), 1)
+for path in "items/cat", "cart/ann":
+    expect_equal(fetch(f"{old.url}/{path}"), "Err(UnknownField)")
 expect(fetch(f"{old.url}/pass/dan").startswith("Err("), "the old version has posted an item")
 expect(fetch(f"{old.url}/share/dan/bob").startswith("Err("), "the old version has posted a copy")
 expect_equal(fetch(f"{old.url}/host/cat"), "old")
