@@ -20,7 +20,14 @@ add_test(NAME "${JANUS_TEST_PREFIX}docs/tutorial"
 add_test(NAME "${JANUS_TEST_PREFIX}docs/commands of tutorial"
   COMMAND ${harness} "${CMAKE_CURRENT_SOURCE_DIR}/transcript.py" ${tutorial})
 add_test(NAME "${JANUS_TEST_PREFIX}docs/length of the tutorial"
-  COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/length.sh" 12000 ${tutorial})
+  COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/length.sh" 10000 ${tutorial})
+
+file(GLOB_RECURSE manual CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/docs/*.md")
+add_test(NAME "${JANUS_TEST_PREFIX}docs/length of the manual"
+  COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/length.sh" 170000 ${manual})
+file(GLOB guides CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/docs/guides/*.md")
+add_test(NAME "${JANUS_TEST_PREFIX}docs/length of each guide"
+  COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/length.sh" --each 2500 ${guides})
 
 foreach(page guides/state.md guides/queries.md guides/operating.md guides/settings.md
     guides/runbook.md tutorial/tour/14-cluster.md)
