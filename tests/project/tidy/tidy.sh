@@ -102,8 +102,8 @@ check_names() {
         /\.(cpp|hpp)$/ && $NF ~ /[A-Z-]/ { print $0 ":1: file names are snake_case" }'
 }
 
-# Lists the folders that each folder may include besides itself, as the arrows in
-# docs/internals/architecture.md show. An entry also covers its subfolders, and the longest match
+# Lists the folders that each folder may include besides itself. Their responsibilities are in
+# docs/internals/architecture.md. An entry also covers its subfolders, and the longest match
 # wins. A single file may have its own entry, which makes it the place where one layer calls
 # another. A second line for the same folder continues the first.
 transpiler_layers='
