@@ -13,8 +13,7 @@ namespace janus::syntax {
 
 /// Compares the indentation of a file's items, in order, with their block structure. Indentation
 /// never decides how a file is parsed, but a misplaced `end` often leaves a file that still parses,
-/// and then the indentation is the only evidence of what the author meant. See decision 107. Used
-/// by one thread.
+/// and then the indentation is the only evidence of what the author meant. Used by one thread.
 class LayoutCheck {
 public:
     LayoutCheck(TokenList const& list, source::SourceFile const& file);

@@ -1,4 +1,4 @@
-// Warns about values and errors that the program computes and then ignores (decision 106).
+// Warns about values and errors that the program computes and then ignores.
 
 #include "semantics/analyse/passes.hpp"
 

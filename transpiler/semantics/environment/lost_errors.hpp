@@ -1,6 +1,5 @@
 //! Decides whether a value that the program drops may be or hold an error.
-//! Dropping a value may lose an error (decision 106). Call these functions when the types are
-//! final.
+//! Dropping a value may lose an error. Call these functions when the types are final.
 #pragma once
 
 #include "semantics/environment/environment.hpp"

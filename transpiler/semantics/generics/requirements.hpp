@@ -1,6 +1,6 @@
 //! Requirements: what a piece of code needs of the types that it uses. Plain and generic code have
 //! the same ones. Those of generic code mention its type parameters, so they are checked again for
-//! each instance (docs/decisions/0104-requirements-are-checked-for-each-instance.md).
+//! each instance.
 #pragma once
 
 #include "semantics/environment/environment.hpp"

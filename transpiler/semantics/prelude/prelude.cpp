@@ -157,7 +157,7 @@ void read_library_facts(Environment& environment)
 
 // -- shared methods
 // The methods that several collections have in common are declared once in shared_methods.jan, and
-// are given here to each collection with its own types (decision 108).
+// are given here to each collection with its own types.
 
 ast::Struct const& struct_at(ast::Module const& shared, std::size_t at)
 {

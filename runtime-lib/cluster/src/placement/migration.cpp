@@ -66,9 +66,9 @@ constexpr Duration barrier_timeout = milliseconds(RecentReceivers::max_transit_m
 // -- the order of messages
 
 // Barrier keeps the messages that a grain sends from its next host from overtaking those that it
-// has sent from this node (decision 89). The target does not activate the grain before `proceed`,
-// which the barrier sends when its last token is released. The migration holds one token, and
-// another follows the grain's last messages to each receiver. Any thread may release a token.
+// has sent from this node. The target does not activate the grain before `proceed`, which the
+// barrier sends when its last token is released. The migration holds one token, and another follows
+// the grain's last messages to each receiver. Any thread may release a token.
 class Barrier {
 public:
     // `target` is the grain's address on the target node, and `offer` numbers the migration.

@@ -51,7 +51,7 @@ struct SessionFrame {
 SessionKey session_key_of(GrainContext const& grain);
 
 /// The row in the store that says where the copies of one session are. It never holds the session's
-/// bytes. Its owner is the session's primary, and its epoch fences former primaries (decision 146).
+/// bytes. Its owner is the session's primary, and its epoch fences former primaries.
 struct SessionRow {
     static StoreKey store_key(SessionKey key)
     {

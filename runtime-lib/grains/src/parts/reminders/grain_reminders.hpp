@@ -1,6 +1,6 @@
 #pragma once
 // The part that sets a grain's reminders, and fires them between messages. A reminder stays in the
-// state until its hook has completed (decision 100).
+// state until its hook has completed.
 
 #include "activation/part_kind.hpp"
 

@@ -1,7 +1,7 @@
 #pragma once
 // How the library calls a function of the program, which may or may not wait. A method that is
 // written with these helpers returns its result directly for a plain function, and a Task of that
-// result for a function that returns a Task (decision 108). Such a task belongs to one actor.
+// result for a function that returns a Task. Such a task belongs to one actor.
 
 #include <coroutine>
 #include <tuple>

@@ -1,5 +1,5 @@
 #pragma once
-// The methods that all collections and iterators share (decision 108).
+// The methods that all collections and iterators share.
 
 #include <cstdint>
 #include <source_location>
