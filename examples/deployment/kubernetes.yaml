@@ -1,4 +1,4 @@
-# Three nodes of the shop; see docs/guides/operating.md. They find each other through the store, so
+# Three nodes of the shop; see docs/guides/deployment.md. They find each other through the store, so
 # they need no access to the Kubernetes API. The Service is only for their HTTP clients.
 apiVersion: apps/v1
 kind: Deployment

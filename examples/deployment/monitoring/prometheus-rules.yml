@@ -1,7 +1,7 @@
 # Alerts for the nodes of a Janus service. List this file under `rule_files` in prometheus.yml. The
 # rules work with any job name, and assume a scrape interval of at most 30 s. "critical" means that
 # callers are affected or data is lost, and "warning" that this may follow. The manual explains each
-# metric in guides/observing.md and guides/operating.md.
+# metric in reference/operations.md.
 groups:
   - name: janus-nodes
     rules:

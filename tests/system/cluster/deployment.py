@@ -1,6 +1,6 @@
 """Checks that a node behaves as the example's systemd unit and Kubernetes manifest expect.
 
-The node must also export the metrics that docs/guides/operating.md lists.
+The node must also export the metrics that docs/reference/operations.md lists.
 """
 
 import re
@@ -99,7 +99,7 @@ run("shop", "--tls", "tls", input="move ann b\nadd ann apples\nmove ann a\n")
 join("c", "shop", "--tls", "tls", "--serve").crash()
 wait_until(lambda: find_metrics(b, "janus_evictions_total.* 1$"), "node c is evicted")
 expect_same(find_metrics(b, series), series_at_start, "a series did not exist from the start")
-manual = (ROOT / "docs/guides/operating.md").read_text()
+manual = (ROOT / "docs/reference/operations.md").read_text()
 # The shop exposes no grain, so it lacks the metrics of the API.
 documented = re.findall(r"(?m)^\| `((?:janus|process)_(?!api_)[a-z_]*)[`{]", manual)
 exported = find_metrics(b, r"# HELP (?!shop_)(\S+)")

@@ -1,6 +1,6 @@
 #pragma once
 // The metrics of a node: those of the runtime and those that the program has declared, and their
-// text formats for Prometheus. docs/guides/operating.md explains each metric to operators.
+// text formats for Prometheus. docs/reference/operations.md explains each metric.
 
 #include <array>
 #include <atomic>

@@ -38,8 +38,7 @@ struct ObservedNode {
 class ActorSurvey;
 
 // NodeReporter describes one node for the dashboard. The size and the cost of a report do not
-// depend on the number of actors, and it needs no turn on the node. docs/guides/dashboard.md lists
-// the fields. Any thread may use it.
+// depend on the number of actors, and it needs no turn on the node. Any thread may use it.
 class NodeReporter {
 public:
     NodeReporter(ObservedNode node, RecentEvents& events);
