@@ -12,9 +12,14 @@ import os
 import re
 import subprocess
 import sys
+import time
 from collections import Counter, defaultdict
 from pathlib import Path
 from xml.etree import ElementTree
+
+STARTED_TEST = re.compile(r" +Start +\d+: ")
+FINISHED_TEST = re.compile(r" *(\d+)/(\d+) Test +#\d+: .*( Passed|\*Skipped) +[\d.]+ sec$")
+PROGRESS_INTERVAL = 30  # seconds between two lines of progress, unless the output is a terminal
 
 
 class NameList:
@@ -114,20 +119,41 @@ def report_skips(results, allowed_list):
     return not unexpected
 
 
+def run_with_progress(command, log_file):
+    """Runs CTest, and replaces its two lines for each test that has not failed by a count."""
+    start = last_report = time.monotonic()
+    is_terminal = sys.stdout.isatty()
+    erase = "\r\033[K" if is_terminal else ""
+    ctest = subprocess.Popen(command, stdout=subprocess.PIPE, text=True, errors="replace")
+    with open(log_file, "w") as log:
+        for line in ctest.stdout:
+            log.write(line)
+            if finished := FINISHED_TEST.match(line):
+                now = time.monotonic()
+                if is_terminal or now >= last_report + PROGRESS_INTERVAL:
+                    last_report = now
+                    print(f"{erase}dev: {finished[1]} of {finished[2]} tests, {now - start:.0f} s",
+                          end="" if is_terminal else "\n", flush=True)
+            elif not STARTED_TEST.match(line):
+                print(erase + line, end="", flush=True)
+    return ctest.wait()
+
+
 def run_tests(options):
     report = options.folder.resolve() / "report.xml"
     report.unlink(missing_ok=True)
     command = ["ctest", "--test-dir", options.folder, "--output-on-failure", "--no-tests=error",
-               "--output-junit", report, "--test-output-size-passed", "65536", *options.ctest]
+               "--no-label-summary", "--output-junit", report,
+               "--test-output-size-passed", "65536", *options.ctest]
     left_out = []
     if options.without:
         # CTest's own regular expressions are too limited for the lists, so tests go by number.
         numbers, left_out = choose_tests(options)
         command += ["--tests-information", ",".join(["0,0,1", *numbers])]
-    status = subprocess.run(command).returncode
+    status = run_with_progress(command, options.folder / "ctest.log")
     results = read_report(report)
     print("\nThe slowest tests:")
-    for name, case in sorted(results, key=lambda result: -float(result[1].get("time")))[:10]:
+    for name, case in sorted(results, key=lambda result: -float(result[1].get("time")))[:5]:
         print(f"{float(case.get('time')):7.1f} s  {name}")
     print()
     if left_out:

@@ -24,12 +24,14 @@ fail() {
 }
 dev() { # CODE ARGUMENT...
     local status=0
+    rm -f build/test/*/ctest.log
     output="$(./dev "${@:2}" 2>&1 </dev/null)" || status=$?
     ((status == $1)) || fail "the exit code is $status"
 }
 prints() { [[ "$output" =~ $1 ]] || fail "expected '$1'"; }
 ran() { # COUNT NAME
-    [[ "$(grep -c ": $2 \.\.\." <<<"$output")" == "$1" ]] || fail "$2 should run $1 times"
+    [[ "$(cat build/test/*/ctest.log | grep -c ": $2 \.\.\.")" == "$1" ]] ||
+        fail "$2 should run $1 times"
 }
 built() { [[ -e "build/$1" ]] || fail "$1 was not built"; }
 not_built() { [[ ! -e "build/$1" ]] || fail "$1 was built"; }
@@ -85,7 +87,9 @@ ran 1 a/short
 not_built dev/bin/long
 not_built dev/bin/rare
 prints 'Skipped to save time: a 2.Skipped \(needs a tool\): a/needs a tool.*\./dev test --all'
+[[ "$output" != *Start* && "$output" != *Passed* ]] || fail "the tests that pass are listed"
 FAILING=short dev 1 test
+prints 'a/short \.+\*+Failed'
 
 dev 0 test --ci
 for name in a/short a/long address/a/short; do
