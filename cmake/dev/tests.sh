@@ -120,6 +120,15 @@ test_citus() { # SCENARIO...
         "$harness/run.py" "$root/build/dev/bin" "$root/tests/system/citus/scenarios.py" "$@"
 }
 
+test_release() {
+    packages+=(debootstrap)
+    command -v micromamba >/dev/null || fail "test release: actionlint needs micromamba" 2
+    command_package
+    create_environment "$root/build/actionlint" actionlint=1.7.12 &&
+        "$root/build/actionlint/bin/actionlint" "$root"/.github/workflows/*.yml &&
+        as_root bash "$root/tests/project/cmake/bare_debian.sh" "$root/build/package"
+}
+
 command_test() {
     local presets="" others="" all="" status=0 name
     packages+=(python3 git)
@@ -131,6 +140,10 @@ command_test() {
         ;;
     citus | "citus "*)
         test_citus "${@:2}" || fail "there were failures"
+        return
+        ;;
+    release)
+        test_release
         return
         ;;
     --ci)
