@@ -1,13 +1,12 @@
-// Runs the code blocks of docs/guides/browsers.md.
+// Runs the code blocks of the manual that need a browser.
 const fs = require("node:fs");
 const net = require("node:net");
 const { assert, once, start } = require("./harness");
 
-const guide = fs.readFileSync(`${__dirname}/../../../docs/guides/browsers.md`, "utf8");
-const blocks = guide.split(/^```.*\n/m).filter((_, index) => index % 2 === 1);
-
-// Returns the only code block that contains this text.
-function codeBlock(text) {
+// Returns the only code block of a page that contains this text.
+function codeBlock(text, page = "guides/browsers.md") {
+  const parts = fs.readFileSync(`${__dirname}/../../../docs/${page}`, "utf8").split(/^```.*\n/m);
+  const blocks = parts.filter((_, index) => index % 2 === 1);
   const found = blocks.filter((block) => block.includes(text));
   assert.equal(found.length, 1, text);
   return found[0];

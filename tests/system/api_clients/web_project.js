@@ -1,5 +1,6 @@
 // The project of `janusc new --web` in two windows of Chromium, while `janusc run --watch` follows
-// an edit, and the to-do list of the guide. Set SCREENSHOTS to a folder to see the page.
+// an edit. The tutorial's game and the to-do list of the guide follow. Set SCREENSHOTS to a folder
+// to see the pages.
 const fs = require("node:fs");
 const { assert, generate, run, start, tests } = require("./harness");
 const { codeBlock, freePort, startTodoList } = require("./guide");
@@ -42,6 +43,31 @@ tests({
     await watcher.end();
     await reader.shows("document.body", "may be out of date");
     await Promise.all([writer.close(), reader.close()]);
+  },
+  async "a player of the tutorial's game takes the coin, and keeps the score in a restart"() {
+    const block = (text) => codeBlock(text, "tutorial/09-game.md");
+    await run(block("janusc new"));
+    fs.writeFileSync("coins/src/main.jan", block("grain Arena").replace("8080", port));
+    // The canvas has no text, so the page also records what it draws.
+    const record = "pen.reset(); window.scene = status === 'live' ? value : null;";
+    fs.writeFileSync("coins/public/index.html", block("<canvas").replace("pen.reset();", record));
+    async function startGame() {
+      const game = await start("echo 0; cd coins && exec janusc run");
+      while (!await fetch(`http://127.0.0.1:${port}`).catch(() => false));
+      return game;
+    }
+    let game = await startGame();
+    const ann = await open(port, "#ann"), bob = await open(port, "#bob");
+    await ann.until("window.scene?.players.bob !== undefined");
+    await ann.value("for (const code of ['ArrowRight', 'ArrowDown']) onkeydown({ code, type: 'keydown' })");
+    await bob.until("window.scene?.players.ann.score > 0");
+    if (process.env.SCREENSHOTS) await bob.screenshot(`${process.env.SCREENSHOTS}/coins.png`);
+    await ann.value("for (const code of ['ArrowRight', 'ArrowDown']) onkeyup({ code, type: 'keyup' })");
+    await game.end();
+    await bob.until("window.scene === null");
+    game = await startGame();
+    await bob.until("window.scene?.players.ann?.score > 0");
+    await Promise.all([ann.close(), bob.close(), game.end()]);
   },
   async "the to-do list of the guide is short, and two users share it"() {
     const todos = await startTodoList(port);
