@@ -34,6 +34,12 @@ public:
     /// expressions and arms, and last the punctuation of names, types and defaults.
     std::optional<Diagnostic> diagnose() const
     {
+        if (auto const word = bare_dyn(); word != 0) {
+            return not_janus(word, word + 1,
+                             fmt::format("write `&dyn {0}`, or `[&dyn {0}]` for a list; it needs "
+                                         "neither `Box` nor `mut`",
+                                         text(word + 1, word + 1)));
+        }
         // `===`, `!==` and `<>`
         if (touches(at_, T::equal) && at_ > 0 && kind(at_ - 1) == T::equal_equal) {
             return not_janus(at_ - 1, at_, "write `==`", "==");
@@ -148,6 +154,20 @@ private:
         }
         bool const minus = touches(end - 1, T::minus) && touches(end - 2, T::minus);
         return minus ? end - 2 : 0;
+    }
+
+    /// Returns the `dyn` of a `dyn Trait` without `&` on the line of the error, or 0 if there is
+    /// none. The error itself is often at a bracket before that word.
+    [[nodiscard]] std::uint32_t bare_dyn() const
+    {
+        for (auto token = std::max(line(), 1U);
+             kind(token) != T::newline && kind(token) != T::end_of_file; ++token) {
+            if (kind(token) == T::word_dyn && kind(token + 1) == T::identifier &&
+                kind(token - 1) != T::ampersand) {
+                return token;
+            }
+        }
+        return 0;
     }
 
     /// Returns the `?` of `a ? b : c`, or 0 if the error is not that.
@@ -572,6 +592,11 @@ Diagnostic unclosed(SyntaxError const& error, source::SourceFile const& file, To
         result.at(place_of(error.token, file, list),
                   fmt::format("{} expected before this", closer));
     }
+    if (list.kinds[error.token] == T::word_type &&
+        file.text(span_of_token(error.token + 1, file, list)) == "Output") {
+        result.suggest("remove `type Output`; operators cannot be overloaded, so write a method "
+                       "such as `add` in `impl Type { … }`");
+    }
     return result;
 }
 
@@ -647,6 +672,10 @@ void suggest_repair(Diagnostic& result, SyntaxError const& error, std::uint32_t 
     }
     if (error.expected == std::string_view("a `receive` arm") && is_name(kind)) {
         result.suggest("several statements of an arm need `do … end`");
+    }
+    if (std::string_view(error.expected).starts_with("`case`, `timeout`")) {
+        result.suggest("an arm of `select` is `case value = channel.recv() => …`, "
+                       "`timeout(100) => …` or `default => …`");
     }
     if (error.code == Code::P0001 && kind == T::keyword_if) {
         result.suggest("a condition after a statement is written with `when`", "when");

@@ -21,6 +21,11 @@ constexpr auto callable_words = std::to_array<std::string_view>(
      "try_send", "spawn",   "return", "while",    "match",     "break",   "continue", "unless",
      "defer",    "await",   "func",   "struct",   "enum"});
 
+/// The traits with which Rust overloads operators.
+constexpr auto operator_traits =
+    std::to_array<std::string_view>({"Add", "Sub", "Mul", "Div", "Rem", "Neg", "AddAssign",
+                                     "SubAssign", "MulAssign", "DivAssign", "Index", "IndexMut"});
+
 static bool is_callable(Symbol const& symbol)
 {
     switch (symbol.kind) {
@@ -130,7 +135,10 @@ void report_no_trait(Environment& environment, ModuleScope const& scope, ast::Ty
     Diagnostic report{Code::S0003, written.span,
                       unknown ? fmt::format("undefined trait `{}`", name.text)
                               : std::string(problem)};
-    if (unknown && deserves_suggestion(environment, report)) {
+    if (unknown && std::ranges::count(operator_traits, name.text) != 0) {
+        report.suggest("operators cannot be overloaded; write a method such as `add` in "
+                       "`impl Type { … }`, or the bound `Numeric` to accept any number");
+    } else if (unknown && deserves_suggestion(environment, report)) {
         suggest_nearest(report, name.text, names_where(scope, [](Symbol const& symbol) {
                             return symbol.kind == SymbolKind::trait;
                         }));

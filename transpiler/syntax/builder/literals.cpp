@@ -203,6 +203,12 @@ ast::Expr* Builder::string(std::uint32_t token)
         break;
     case T::string_regex:
         result->form = ast::StringForm::regex;
+        if (!text(token).starts_with("re")) {
+            diagnostics_.add(
+                diagnostics::Diagnostic(Code::P0018, result->span, "`r\"…\"` is not Janus")
+                    .suggest(R"(write `"""a\d+"""`; a string in three quotes has no escapes)"));
+            break;
+        }
         diagnostics_.add(diagnostics::Diagnostic(Code::C0001, result->span,
                                                  "regular expression literals are not supported")
                              .suggest("pass the pattern as a string to `regex.compile`"));

@@ -302,9 +302,28 @@ private:
             lex_string(begin, TokenKind::string_bytes);
         } else if (peek() == '"' && word == "re") {
             lex_string(begin, TokenKind::string_regex);
-        } else {
+        } else if (word != "r" || !try_lex_raw_string(begin)) {
             append(word_kind(word), begin);
         }
+    }
+
+    /// Consumes the rest of a raw string of Rust or Python, if one follows the `r` at `begin`. It
+    /// becomes the same token as `re"…"`, which the builder reports without decoding its escapes.
+    bool try_lex_raw_string(std::uint32_t begin)
+    {
+        using Quotes = std::pair<std::string_view, std::string_view>;
+        for (auto const& [opener, closer] :
+             {Quotes{R"(""")", R"(""")"}, Quotes{"\"", "\""}, Quotes{"#\"", "\"#"}}) {
+            auto const closing = starts_with(opener) && !in_hole()
+                                     ? text_.find(closer, at_ + opener.size())
+                                     : std::string_view::npos;
+            if (closing != std::string_view::npos) {
+                at_ = static_cast<std::uint32_t>(closing + closer.size());
+                append(TokenKind::string_regex, begin);
+                return true;
+            }
+        }
+        return false;
     }
 
     void lex_number()

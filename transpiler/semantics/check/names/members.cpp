@@ -5,6 +5,7 @@
 #include "semantics/advice/fixes.hpp"
 #include "semantics/check/body/parts.hpp"
 #include "semantics/environment/library.hpp"
+#include "semantics/program/value_parts.hpp"
 
 namespace janus::semantics {
 
@@ -263,12 +264,40 @@ static void suggest_sending(Diagnostic& problem, Case const& message, ast::Name 
     }
 }
 
+/// Returns the help text for a method that strings or lists have in other languages, or an empty
+/// string.
+static std::string_view advice_for_method(TypeRef type, std::string_view name)
+{
+    if (is_library_type(type, {"List"}) && name == "collect") {
+        return "this is already a list; remove `.collect()`, or make a string with `.join(\"\")`";
+    }
+    if (!is_library_type(type, {"String"})) {
+        return {};
+    }
+    if (name == "push" || name == "push_str" || name == "push_back" || name == "append") {
+        return R"(write `text += "more"`, or `text += $"{c}"` for a character)";
+    }
+    if (name == "reversed" || name == "reverse" || name == "rev") {
+        return R"(write `text.chars().reversed().join("")`)";
+    }
+    if (name == "trim_matches" || name == "trim_start_matches" || name == "trim_end_matches") {
+        return R"(`text.strip_prefix("x") ?? text` removes one leading "x", and `strip_suffix` )"
+               "a trailing one; `trim()` removes white space";
+    }
+    return {};
+}
+
 void Members::suggest_member(Diagnostic& problem, Expr const& base, ast::Name name, bool is_method,
                              Span call)
 {
     TypeRef const type = resolve(base.type);
     bool const actor = type->structure == environment_.builtins.actor_ref;
     TypeRef const protocol = actor ? type->arguments[0] : nullptr;
+    if (std::string_view const advice = advice_for_method(type, name.text);
+        !is_method && !advice.empty()) {
+        problem.suggest(std::string(advice));
+        return;
+    }
     bool const near = !is_method && deserves_suggestion(environment_, problem) &&
                       suggest_nearest(problem, name.text, member_names(environment_, type));
     if (!near && type->kind == TypeKind::option) {
@@ -351,6 +380,10 @@ Expr* Members::index_of(Expr* base, ast::Index const& expression, TypeRef expect
     if (!found) {
         check(argument.value);
         auto problem = diagnostic(Code::S0005, expression.span, "{} cannot be indexed", show(type));
+        if (is_library_type(type, {"JsonValue"})) {
+            return fail(problem.suggest("write `.get(\"name\")` for a field, or `.at(0)` for an "
+                                        "element; both return a `?JsonValue`"));
+        }
         bool const part =
             type->kind == TypeKind::tuple && argument.value->kind == ast::ExprKind::int_literal;
         return fail(problem.suggest(part ? "write `.0` for the first element, `.1` for the second"
