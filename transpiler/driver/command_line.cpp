@@ -275,6 +275,7 @@ void add_simulation_options(CLI::App& command, CommandLine& line)
     pass_on("--faults", "KINDS",
             "Faults to inject: none (default), mild, all, or a list such as mild,crash");
     pass_on("--inject", "FAULTS", "Inject exactly these faults, as a report lists them");
+    pass_on("--events", "NAME", "List all events (all), or those of one grain or actor");
     pass_on("--time", "TIME", "The limit of virtual time for each test (default: 10m)");
 }
 

@@ -236,7 +236,8 @@ void add_rehearsal_options(CLI::App& test, CommandLine& line)
                 "--store, also on a copy of that store")
             ->group("Rehearsal")
             ->type_name("REF");
-    for (char const* const other : {"--watch", "--gdb", "--no-run", "--faults", "--inject"}) {
+    for (char const* const other :
+         {"--watch", "--gdb", "--no-run", "--faults", "--inject", "--events"}) {
         upgrade->excludes(other);
     }
     auto const accept = [&line](std::vector<std::string> const& places) {

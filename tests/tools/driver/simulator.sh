@@ -60,6 +60,31 @@ expect_report 1 'Order(1) takes the reminder "payment deadline"' \
     'Order(1) repeats its stored reply for the key "first": OrderMsg.Place' 'is down: normal' \
     'Order(1) is deactivated: expired' 'Order(1) refuses with KeyReused the key "first"'
 
+# expect_events COUNT: expects this many events of the test "long history".
+expect_events() {
+    [ "$(grep -c ' s  ' output)" = "$1" ] || fail "$called lacks $1 events: $(cat output)"
+}
+control 'long history'
+expect_report 1 'the last events:' '(15 more with `--events all`; `--events NAME` lists'
+expect_events 40
+control 'long history' --events all
+expect_report 1 'all events:' 'Depot("first") is activated' '--events all --filter'
+expect_events 55
+control 'long history' --events 'Depot("first")'
+expect_report 1 'the events of Depot("first"):' 'Depot("first") takes BoxMsg.Where'
+expect_events 2
+control 'long history' --events Clerk
+expect_events 50
+control 'long history' --events Box
+expect_report 1 'no event matches `--events Box`'
+run test --sim --seed 1 --filter 'chain of posts' --events 'Relay(0)' sim_control.jan
+expect_report 0 'PASS  ok: a test waits' 'Relay(0) takes RelayMsg.Pass as a post'
+
+control 'chain of posts' --faults mild
+expect_report 0 '3 seeds passed'
+control 'chain of posts' --nodes 3 --faults mild
+expect_report 0 '3 seeds passed'
+
 run test --sim --nodes 3 --seeds 2 wallet.jan
 expect_report 0 '2 seeds passed'
 run test --sim --nodes 3 --seeds 10 --faults all,no-failover --filter correct wallet.jan

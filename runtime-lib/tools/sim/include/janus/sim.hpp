@@ -106,4 +106,9 @@ JANUS_NEEDS_SIM Task<> sim_heal(std::source_location where = std::source_locatio
 JANUS_NEEDS_SIM Task<String> sim_add_node(
     List<String> offers = {}, std::source_location where = std::source_location::current());
 
+/// Waits until no committed post is pending, including the posts that their handlers make. A post
+/// is pending until its handler or `on_returned` has committed, or until it is a dead letter.
+JANUS_NEEDS_SIM Task<> sim_wait_for_posts(
+    std::source_location where = std::source_location::current());
+
 } // namespace janus

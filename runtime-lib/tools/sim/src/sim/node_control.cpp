@@ -7,6 +7,7 @@
 #include <janus/detail/node/run_on.hpp>
 #include <janus/spawn.hpp>
 
+#include "delivery/stored_posts.hpp"
 #include "message/runtime.hpp"
 #include "peer/peer_directory.hpp"
 #include "peer/peers.hpp"
@@ -35,6 +36,19 @@ Task<> poll_until(std::function<bool()> condition)
         auto sleeping = sleep(node_poll_interval);
         co_await sleeping;
     }
+}
+
+// A post leaves its sender's row only after the commit of its handler or of `on_returned`. That
+// commit stores the posts which the handler has made, so a chain of posts shows no gap in the rows.
+bool has_pending_posts(World& world)
+{
+    return std::ranges::any_of(world.rows(), [](auto const& entry) {
+        if (!entry.second.next_reminder.is_set()) {
+            return false; // a row with pending posts is always due for their recovery
+        }
+        StoreRow row = entry.second;
+        return !load_posts(row).unwrap_or(StoredPosts()).outbox.is_empty();
+    });
 }
 
 } // namespace
@@ -298,6 +312,13 @@ Task<String> sim_add_node(List<String> offers, std::source_location where)
         [&] { return !call.is_living(*number) || cluster::nodes().contains(name); });
     co_await joining;
     co_return name;
+}
+
+Task<> sim_wait_for_posts(std::source_location where)
+{
+    detail::SimCall const call("wait_for_posts", where);
+    Task<> waiting = detail::poll_until([&] { return !detail::has_pending_posts(call.world()); });
+    co_await waiting;
 }
 
 } // namespace janus

@@ -283,14 +283,47 @@ std::string SimHistory::line_at(Duration time, std::string_view text) const
 
 void SimHistory::add(std::string_view text)
 {
-    if (!is_recording_) {
+    text = text.substr(0, text.find('\n'));
+    if (!is_recording_ || (!selects_everything() && text.find(selection_) == text.npos)) {
         return;
     }
-    if (lines_.size() == max_history_lines) {
+    if (selection_.empty() && lines_.size() == max_history_lines) {
         lines_.pop_front();
+        ++dropped_lines_;
     }
-    lines_.push_back(
-        line_at(nanoseconds(clock_.boot_nanoseconds()), text.substr(0, text.find('\n'))));
+    lines_.push_back(line_at(nanoseconds(clock_.boot_nanoseconds()), text));
+}
+
+void SimHistory::add_event_of(Cell& actor, std::string_view event)
+{
+    std::string const title = actor_title(actor);
+    std::string const type = title.substr(0, title.find_first_of("( "));
+    if (selects_everything() || selection_ == title || selection_ == type) {
+        add(fmt::format("{}{} {}", node_prefix(actor), title, event));
+    }
+}
+
+std::string SimHistory::report() const
+{
+    if (lines_.empty()) {
+        return selection_.empty()
+                   ? ""
+                   : fmt::format("no event matches `--events {}`; name a grain or an actor as "
+                                 "`--events all` shows it\n",
+                                 selection_);
+    }
+    std::string text = selection_.empty()     ? "the last events:\n"
+                       : selects_everything() ? "all events:\n"
+                                              : fmt::format("the events of {}:\n", selection_);
+    if (dropped_lines_ != 0) {
+        text += fmt::format("    ({} more with `--events all`; `--events NAME` lists those of one "
+                            "grain or actor)\n",
+                            dropped_lines_);
+    }
+    for (std::string const& line : lines_) {
+        text += line + '\n';
+    }
+    return text;
 }
 
 void SimHistory::add_log_line(std::string_view line)
@@ -304,20 +337,19 @@ void SimHistory::add_log_line(std::string_view line)
 void SimHistory::on_message(Cell& receiver, Envelope const& envelope)
 {
     ReplySlot const* const slot = request_slot(envelope.slot);
-    add(fmt::format("{}{} takes {}{}", node_prefix(receiver), actor_title(receiver),
-                    describe_message(envelope),
-                    slot != nullptr && slot->is_post ? " as a post" : ""));
+    add_event_of(receiver, fmt::format("takes {}{}", describe_message(envelope),
+                                       slot != nullptr && slot->is_post ? " as a post" : ""));
 }
 
 void SimHistory::on_event(Cell& actor, std::string_view event, Envelope const* message)
 {
-    add(fmt::format("{}{} {}{}", node_prefix(actor), actor_title(actor), event,
-                    message != nullptr ? ": " + describe_message(*message) : ""));
+    add_event_of(actor, fmt::format("{}{}", event,
+                                    message != nullptr ? ": " + describe_message(*message) : ""));
 }
 
 void SimHistory::on_activation(GrainActivation& grain)
 {
-    add(fmt::format("{}{} is activated", node_prefix(grain.cell()), grain.text()));
+    add_event_of(grain.cell(), "is activated");
 }
 
 } // namespace janus::detail

@@ -5,6 +5,7 @@
 #include <deque>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include <janus/detail/message/envelope.hpp>
 #include <janus/values/time_values.hpp>
@@ -47,18 +48,23 @@ std::string describe_message(Envelope const& envelope);
 /// Works like `describe_message` for any value.
 std::string describe_value(void const* value, WireType const& type);
 
-/// SimHistory keeps the most recent events of a simulated program as text, for the report of a
-/// failure. It leaves out the runtime's own work, such as heartbeats and the forwarding of
-/// messages.
+/// SimHistory keeps the events of a simulated program as text, for the report of a failure. It
+/// leaves out the runtime's own work, such as heartbeats and the forwarding of messages.
 class SimHistory final : public ProgramListener {
 public:
-    explicit SimHistory(ManualClock& clock) : clock_(clock) {}
+    /// `selection` is the value of `--events`. If it is empty, only the most recent events are
+    /// kept. Otherwise it is `all`, a type such as `Order`, or one grain or actor such as
+    /// `Order(1)`.
+    SimHistory(ManualClock& clock, std::string selection)
+        : clock_(clock), selection_(std::move(selection))
+    {}
 
     /// Begins to record events. Their times count from this call.
     void start();
     /// Ignores all further events, so that the history ends with a failure.
     void stop() noexcept { is_recording_ = false; }
-    /// Records the first line of `text` as an event.
+    /// Records the first line of `text` as an event, unless a grain or actor is selected that this
+    /// line does not mention.
     void add(std::string_view text);
     /// Records a line of the log, unless it repeats news of the cluster from another node.
     void add_log_line(std::string_view line);
@@ -66,16 +72,22 @@ public:
     void on_activation(GrainActivation& grain) override;
     void on_event(Cell& actor, std::string_view event, Envelope const* message) override;
 
-    /// Returns one line for each event, oldest first.
-    std::deque<std::string> const& lines() const noexcept { return lines_; }
-    /// Returns a line like those of `lines` for an event at `time` on the world's clock.
+    /// Returns a heading and one line for each event, oldest first. The result is empty if there is
+    /// neither an event nor a selection.
+    std::string report() const;
+    /// Returns a line like those of `report` for an event at `time` on the world's clock.
     std::string line_at(Duration time, std::string_view text) const;
 
 private:
+    bool selects_everything() const { return selection_.empty() || selection_ == "all"; }
+    void add_event_of(Cell& actor, std::string_view event);
+
     ManualClock& clock_;
+    std::string const selection_;
     Duration start_;
     bool is_recording_ = false;
     std::deque<std::string> lines_;
+    std::size_t dropped_lines_ = 0;
 };
 
 } // namespace janus::detail

@@ -54,7 +54,7 @@ struct SimFailure {
     std::string text;
     std::string place;
     FaultPlan plan;      // the faults of the failed job
-    std::string details; // lines that list the faults and the last events
+    std::string details; // lines that list the faults and the events
 };
 
 struct SimOutcome {
@@ -83,8 +83,9 @@ Duration max_real_time(SimSettings const& settings)
 // Receives the log, the output and the events of all nodes.
 class SimRecorder final : public Log, public Output, public ProgramListener {
 public:
-    SimRecorder(ManualClock& clock, SimRun::Detail detail)
-        : history(clock), clock_(clock), keeps_history_(detail != SimRun::Detail::none),
+    SimRecorder(ManualClock& clock, SimRun::Detail detail, std::string const& selected_events)
+        : history(clock, selected_events), clock_(clock),
+          keeps_history_(detail != SimRun::Detail::none),
           shown_(detail == SimRun::Detail::output ? &output() : nullptr)
     {}
 
@@ -177,10 +178,11 @@ private:
 };
 
 // Runs one job in a world of its own.
-class JobRun {
+class JobRun final : private Stores {
 public:
     JobRun(SimRun const& run, ProgramJob const& job, FaultPlan plan, SimRun::Detail detail)
-        : settings_(*run.settings), job_(job), plan_(std::move(plan)), recorder_(clock_, detail),
+        : settings_(*run.settings), job_(job), plan_(std::move(plan)),
+          recorder_(clock_, detail, settings_.events),
           world_(run.seed, world_settings(*run.options), recorder_, recorder_, recorder_.events,
                  clock_),
           start_(nanoseconds(clock_.boot_nanoseconds()))
@@ -239,7 +241,7 @@ public:
         return schedule;
     }
 
-    // Returns the lines of a report that list the faults and the last events.
+    // Returns the lines of a report that list the faults and the events.
     std::string details() const
     {
         std::string faults;
@@ -250,17 +252,17 @@ public:
             faults += recorder_.history.line_at(
                 fault.time, fmt::format("{}: {}\n", fault.kind->name, fault.description));
         }
-        std::string events;
-        for (std::string const& line : recorder_.history.lines()) {
-            events += line + '\n';
-        }
-        return (faults.empty() ? "" : "the faults:\n" + faults) +
-               (events.empty() ? "" : "the last events:\n" + events);
+        return (faults.empty() ? "" : "the faults:\n" + faults) + recorder_.history.report();
     }
 
     SimEvents const& events() const { return recorder_.events; }
 
 private:
+    std::unique_ptr<Store> open(std::string const&, std::string const&) override
+    {
+        return rows_.open(1);
+    }
+
     World::Settings world_settings(Options const& options)
     {
         World::Settings made;
@@ -277,6 +279,10 @@ private:
                        default_max_turns * static_cast<std::uint64_t>(limit_factor(settings_))};
         made.options = options;
         made.options.store = "memory";
+        if (settings_.nodes == 1) {
+            made.stores = this;
+            made.rows = &rows_;
+        }
         if (job_.change_settings) {
             job_.change_settings(made.options.settings);
         }
@@ -298,6 +304,7 @@ private:
     ProgramJob const& job_;
     FaultPlan const plan_;
     ManualClock clock_;
+    MemoryRows rows_; // of a single node
     SimRecorder recorder_;
     std::optional<IdleSkipper> idle_skipper_;
     World world_;
@@ -369,6 +376,9 @@ SimOutcome run_in_this_process(SimRun const& run)
                                job_run.release()->details()};
             break;
         }
+        if (run.detail == SimRun::Detail::output && !run.settings->events.empty()) {
+            print("PASS  ", job.title, "\n", job_run->details());
+        }
     }
     return outcome;
 }
@@ -425,6 +435,7 @@ std::string command_for(SimRun const& run, std::string const& filter)
     } else if (run.plan && run.plan->size() != 0) {
         line += " --inject " + run.plan->to_text();
     }
+    line += settings.events.empty() ? "" : " --events " + quoted_for_shell(settings.events);
     line += filter.empty() ? "" : " --filter " + quoted_for_shell(filter);
     line += by_janusc && !settings.repeat_as->empty() ? " " + *settings.repeat_as : "";
     bool const has_arguments = !run.options->arguments.is_empty();

@@ -26,6 +26,7 @@ struct SimSettings {
     std::size_t nodes = 1;
     std::string faults = "none";
     std::string inject; // a FaultPlan, which replaces `faults` unless it is empty
+    std::string events; // the selection of a SimHistory
     Duration time = default_sim_time;
     std::string filter; // has selected the tests, and is repeated in the command of a report
     /// The files given to janusc, for the command that reproduces a failure. The string is empty

@@ -62,7 +62,8 @@ public:
         bool drain_ends_main = false;
         // Gives the nodes of a cluster a quarantine, for a test whose handlers crash their nodes.
         bool has_quarantine = false;
-        Stores* stores = nullptr; // opens the store of a single node, unless it is null
+        Stores* stores = nullptr;   // opens the store of a single node, unless it is null
+        MemoryRows* rows = nullptr; // the rows of that store, which must outlive the world
         // Is called for each write to the ModelStore, after all rows of its group have changed.
         std::function<void(StoreWrite const&)> on_stored{};
         DrawnThresholds thresholds = DrawnThresholds::none;
@@ -133,6 +134,11 @@ public:
     SimNetwork& network() noexcept { return network_; }
     SimNetwork& sockets() noexcept { return sockets_; }
     ModelStore& store() noexcept { return store_; }
+    /// Returns `Settings::rows` if they are set, and otherwise the rows of the ModelStore.
+    std::map<StoreKey, StoreRow>& rows()
+    {
+        return settings_.rows != nullptr ? settings_.rows->all() : store_.rows();
+    }
 
     /// Returns what the scheduled faults have done so far.
     std::vector<InjectedFault> const& injected_faults() const noexcept { return injected_; }

@@ -158,6 +158,7 @@ void StepNode::start(std::uint64_t seed, Options const& options, SimLimits limit
     settings.options = options;
     settings.listener = this;
     settings.stores = this;
+    settings.rows = &rows_;
     world_.emplace(seed, std::move(settings), *this, *this, events_, clock_);
     host().state_observer = this;
 }
