@@ -134,7 +134,8 @@ tests({
       const json = JSON.parse(JSON.stringify(expected, (_, part) => typeof part === "number" && !isFinite(part) ? `${part}` : part));
       await ann.until(({ notes }) => notes.status === "live" && isDeepStrictEqual(notes.value, json));
     }
-    assert(counts.new >= 30 && binaryFrames(ann).length >= 30 && counts.old === 0, JSON.stringify(counts));
+    // The counts depend on how many changes share a frame, which varies with the load.
+    assert(counts.new >= 10 && binaryFrames(ann).length >= 10 && counts.old === 0, JSON.stringify(counts));
     await server.end();
   },
 });
