@@ -370,6 +370,12 @@ Behaviour RoomPart::begin_hook(RoomHook hook)
             tick_at_.reset();
         }
     }
+    if (hook != RoomHook::tick) { // ticks would crowd out all other events
+        add_to_history(grain_.cell(), [&] {
+            return fmt::format("runs `{}` for {}", hook == RoomHook::join ? "on_join" : "on_leave",
+                               caller.id.view());
+        });
+    }
     return start_turn(grain_, {.cause = TurnCause::message,
                                .code = run_hook(hook, std::move(caller)),
                                .record = [](TurnResult) {},
