@@ -346,6 +346,30 @@ tests({
     await pass(100_000);
     assert.equal(isClosed, true);
   },
+  async "a player gives up a silent connection 4 s after an input, and leaves with close"() {
+    const { sockets, sent, received, WebSocket } = recording();
+    const timers = new Map();
+    // In this copy of the client, the test fires the timers.
+    const source = fs.readFileSync("api.mjs", "utf8").replaceAll(/^export /gm, "");
+    const connect = new Function("setTimeout", "clearTimeout", `${source}; return connect;`)(
+      (action, delay) => (timers.set(action, delay), action), (action) => timers.delete(action));
+    const fire = (delay) => [...timers].find(([action, due]) => due === delay && timers.delete(action))[0]();
+    const api = connect(`http://127.0.0.1:${port}/api`, { token: "ann", WebSocket });
+    const view = follow(api.Slider().position());
+    await view.until(({ status }) => status === "live");
+    api.Slider().slide({ to: 0 });
+    fire(1000);
+    await once(sockets[0], "message");
+    assert.deepEqual([received.at(-1), [...timers.values()].includes(3000)], [["pong"], false]);
+    api.Slider().slide({ to: 0 });
+    fire(1000);
+    fire(3000);
+    assert.notEqual(sockets[0].readyState, WebSocket.OPEN);
+    [...timers.keys()].forEach((action) => timers.delete(action) && action());
+    await view.until(({ status }) => status === "live" && sockets.length === 2 && received.at(-1)[0] !== "pong");
+    api.close();
+    assert.equal(sent.at(-1)[0], "unsubscribe");
+  },
   async "a read may have arguments that are too long for a URL"() {
     assert.equal((await as("ann").Table("views").log({ from: "0".repeat(100_000) }).get()).total, 3);
   },

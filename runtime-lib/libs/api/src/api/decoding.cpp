@@ -506,6 +506,9 @@ ClientFrame decode_client_frame(String const& text)
     if (kind == "ack") {
         return frames::Ack{number_at(frame, 1)};
     }
+    if (kind == "ping") {
+        return frames::Ping{};
+    }
     if (kind == "input" && frame.len() >= 4) {
         return frames::Input{number_at(frame, 1), frame, text};
     }

@@ -86,11 +86,12 @@ struct Refresh {
 struct Ack {
     std::int64_t total;
 };
+struct Ping {};
 
 } // namespace frames
 
 using ClientFrame = std::variant<frames::Hello, frames::Request, frames::Unsubscribe,
-                                 frames::Refresh, frames::Ack, frames::Input>;
+                                 frames::Refresh, frames::Ack, frames::Ping, frames::Input>;
 
 /// Decodes a text frame, except for the key and the arguments of a request.
 ClientFrame decode_client_frame(String const& text);

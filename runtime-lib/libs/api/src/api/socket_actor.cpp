@@ -208,6 +208,9 @@ private:
             if (!link_->acknowledge(ack->total)) {
                 throw ApiFailure::bad_request("the acknowledgement is impossible");
             }
+        } else if (std::holds_alternative<frames::Ping>(frame)) {
+            link_->send(String(R"(["pong"])"));
+            count_refusal(); // a pong occupies memory like a refusal
         } else if (auto const removed = link_->remove(std::get<frames::Unsubscribe>(frame).id)) {
             removed->feed->post({removed->viewer, FeedCommand::Leave{/*may_return=*/false}});
         }
@@ -405,6 +408,11 @@ private:
             refusal_log_.count_failed_call(failure);
         }
         link_->send_error(request.id, failure);
+        count_refusal();
+    }
+
+    void count_refusal()
+    {
         if (++refusals_ > max_refusals_per_ping) {
             throw ApiFailure::too_many("too many requests were refused");
         }
