@@ -34,7 +34,8 @@ Cell& current_cell()
 {
     Cell* const cell = thread_current.cell;
     if (cell == nullptr) {
-        panic("", "only an actor, a task or main can do this");
+        panic("", "only an actor, a task or the `main` of a Janus program can do this; on a thread "
+                  "of your own, use `ask_blocking`, a callback or `ActorSystem::run`");
     }
     return *cell;
 }
