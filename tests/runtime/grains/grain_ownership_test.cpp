@@ -70,7 +70,6 @@ TEST_CASE("the first call of a host in C++ activates no quarantined grain", "[gr
 {
     using janus::detail::LedgerEntry;
     TemporaryFolder const folder;
-    ActorSystem system(options_with(folder.file("store.db")));
     {
         auto const store = janus::open_sqlite_store(folder.file("store.db"));
         auto const kind = janus::detail::WorkKind::activation;
@@ -88,6 +87,7 @@ TEST_CASE("the first call of a host in C++ activates no quarantined grain", "[gr
         });
         REQUIRE(status.get_future().get() == janus::StoreStatus::done);
     }
+    ActorSystem system(options_with(folder.file("store.db")));
     int const activations = sample::hooks.activated;
     CHECK(balance_of_ann(system).is_error());
     CHECK(sample::hooks.activated == activations);

@@ -179,15 +179,10 @@ TEST_CASE("two systems on one store: the second learns who holds the grain", "[g
     CHECK(balance(second, "ann").unwrap() == 3);
 }
 
-TEST_CASE("a store that cannot be used fails what needs it", "[grain]")
+TEST_CASE("a system does not start with a store that cannot be used", "[grain]")
 {
     TemporaryFolder const folder;
-    ActorSystem system(options_with(folder.file("absent/store.db")));
-    auto const failed = balance(system, "ann");
-    REQUIRE(failed.is_error());
-    CHECK(failed.error() == AskError{AskError::StorageFailed{false}});
-    auto visitor = system.grain<Visitor>(std::int64_t{7}, janus::String("x"));
-    CHECK(visitor.ask_blocking(AccountMsg::Balance{}, janus::seconds(60)).is_ok());
+    CHECK_THROWS_AS(ActorSystem(options_with(folder.file("absent/store.db"))), janus::StoreError);
 }
 
 TEST_CASE("many grains at once share the store's commits", "[grain][sqlite]")

@@ -32,7 +32,7 @@ class ActorSystem {
 public:
     /// Starts the system's threads. If `options.cluster` names a cluster, blocks until the node is
     /// a member. Throws `ClusterError` if the node cannot join or cannot listen on `options.admin`,
-    /// and `StoreError` if a member cannot open its store or two grain types have one name. With
+    /// and `StoreError` if `options.store` is unusable or two grain types have one name. With
     /// `options.cluster.connect`, the system is a client; see `Client`.
     /// Throws `ComponentError` if `options` asks for a component that is not linked.
     explicit ActorSystem(Options options = {}, Seams seams = {});
@@ -104,7 +104,8 @@ public:
     /// was unavailable. Otherwise returns 0.
     int exit_code() const;
     /// Returns whether `stop` abandoned a thread because an actor never finished its turn. Such a
-    /// thread may still access any object, so end the process without running destructors.
+    /// thread may still access any object, so end the process without running destructors. A
+    /// `@blocking` function that has outlasted `stop` does not count.
     bool has_lost_threads() const;
 
     /// Returns the options with which the system was created.

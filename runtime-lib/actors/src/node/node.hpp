@@ -56,7 +56,7 @@ enum class NodeStage : std::uint8_t {
     /// Starting this stage waits until the node can do its work. The node's own step at the stop
     /// marks the runtime as stopping.
     ready,
-    /// Only `run_program` starts this stage, just before `main`.
+    /// Opens the store. It starts just before `main`, or at once if the options name a store.
     main,
 };
 

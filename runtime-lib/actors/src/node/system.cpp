@@ -128,7 +128,9 @@ static std::unique_ptr<detail::Node> make_system_node(Options options, Seams sea
 ActorSystem::ActorSystem(Options options, Seams seams)
     : node_(make_system_node(std::move(options), seams))
 {
-    node_->start(detail::NodeStage::ready);
+    // The default store is created on first use, because a host may never call a grain.
+    bool const opens_store = !node_->is_simulated() && !node_->options().store.empty();
+    node_->start(opens_store ? detail::NodeStage::main : detail::NodeStage::ready);
 }
 
 ActorSystem::~ActorSystem()

@@ -134,9 +134,8 @@ TEST_CASE("a program with an atomic arm refuses a store on Citus", "[query]")
     trader.atomic_messages = atomic;
     janus::detail::ProgramTypes const types{{&trader}, program<1>()->messages};
     PostgresqlBuckets const citus;
-    janus::ActorSystem system(Run<1>::options_for(citus.url()), {.types = &types});
     using Catch::Matchers::ContainsSubstring;
-    CHECK_THROWS_WITH(janus::detail::host_of(system.runtime()).store(),
+    CHECK_THROWS_WITH(janus::ActorSystem(Run<1>::options_for(citus.url()), {.types = &types}),
                       ContainsSubstring("PlayerMsg.Trade") && ContainsSubstring("use `post`"));
 }
 
