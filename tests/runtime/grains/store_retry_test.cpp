@@ -207,6 +207,17 @@ TEST_CASE("a load is repeated, and an ask that already waits for it is not refus
     CHECK(bank.balance("bob") == "7");
 }
 
+TEST_CASE("a stop loses no message of a grain that waits for its load", "[grain]")
+{
+    Bank bank;
+    bank.unreadable_until = seconds(20); // longer than --shutdown
+    bank.account("ann").send(AccountMsg::Deposit{5});
+    bank.pass(seconds(1));
+    bank.account("ann").stop();
+    bank.pass(seconds(25));
+    CHECK(bank.balance("ann") == "5");
+}
+
 TEST_CASE("a permanent failure reaches the caller in the middle of a handler", "[grain]")
 {
     Bank bank;

@@ -388,8 +388,11 @@ void Incarnation::poll_store()
         commits->poll();
     }
     // The time that a grain has for stopping does not pass while it waits for the store.
-    if (is_retrying || is_waiting_for_lease_) [[unlikely]] {
-        if (grain_.phase() == Phase::draining || grain_.phase() == Phase::stopping) {
+    if (is_retrying || is_waiting_for_lease_ || grain_.is_store_away(StoreAccess::write))
+        [[unlikely]] {
+        bool const stops_after_load = !is_loaded() && grain_.cell().cold_state->stop_requested;
+        if (stops_after_load || grain_.phase() == Phase::draining ||
+            grain_.phase() == Phase::stopping) {
             Timer& limit = grain_.cell().cold_state->stop_limit;
             disarm(limit);
             arm(limit, grain_.cell(),
