@@ -13,6 +13,12 @@ namespace janus::detail {
 
 // -- Activations
 
+static bool owns_row(ModelStore& store, GrainActivation& grain)
+{
+    auto const row = store.rows().find(row_of(grain));
+    return row != store.rows().end() && row->second.owner == grain.runtime().nodes->home_of({});
+}
+
 // A node that has lost the row may still activate the grain, but it then supersedes no other node.
 void ActivationCheck::wakes(GrainActivation& grain)
 {
@@ -22,20 +28,30 @@ void ActivationCheck::wakes(GrainActivation& grain)
     }
     StoreKey const key = row_of(grain);
     auto& nodes = is_superseded_[key];
-    if (auto const row = store->rows().find(key);
-        row != store->rows().end() && row->second.owner == node->nodes->home_of({})) {
+    if (owns_row(*store, grain)) {
         for (auto& [other, is_superseded] : nodes) {
             is_superseded = true;
         }
     }
     nodes[node] = false;
+    if (grain.is_provisional()) {
+        unclaimed_.emplace(key, node);
+    } else {
+        unclaimed_.erase({key, node});
+    }
 }
 
 void ActivationCheck::takes(GrainActivation& grain)
 {
     Runtime const* const node = grain.cell().runtime;
+    // A provisional activation begins with its claim, and another may have come and gone before.
+    if (!grain.is_provisional() && unclaimed_.contains({row_of(grain), node}) &&
+        owns_row(*store, grain)) {
+        wakes(grain);
+    }
     auto const known = is_superseded_.find(row_of(grain));
-    if (known == is_superseded_.end() || !known->second[node] ||
+    // A provisional turn is ordered at its read of the row, which precedes the later activation.
+    if (known == is_superseded_.end() || !known->second[node] || grain.is_provisional() ||
         store->is_split_off(node->nodes->home_of({}))) {
         return;
     }

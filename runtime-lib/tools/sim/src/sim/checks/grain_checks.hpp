@@ -39,6 +39,7 @@ private:
     Verdict& verdict_;
     // Records for each grain and each node that has activated it whether a later activation exists.
     std::map<StoreKey, std::map<Runtime const*, bool>> is_superseded_;
+    std::set<std::pair<StoreKey, Runtime const*>> unclaimed_; // the provisional activations
 };
 
 /// CommitCheck verifies that a grain's held effects are not released before the store has
