@@ -40,6 +40,9 @@ class Bot {
     this.isObserver = number >= count - OBSERVERS;
     const urls = ports.map((_, index) => urlOf(ports[(number + index) % ports.length]));
     class Socket extends WebSocket {
+      // A bot that turns back at a border uses its former subscription again.
+      zonesById = new Map();
+
       constructor(url) {
         if (bot.hasVanished) throw new Error("this bot has vanished");
         super(url, { perMessageDeflate: false, generateMask() {} });
@@ -47,16 +50,17 @@ class Bot {
       }
 
       send(frame) {
-        if (frame.startsWith('["subscribe"') && frame.includes('"Look"')) this.zoneView = JSON.parse(frame)[1];
+        const [, id, type, key] = frame.startsWith('["subscribe"') ? JSON.parse(frame) : [];
+        if (type === "Zone") this.zonesById.set(id, key[0]);
         super.send(frame);
       }
 
       // The other bots replace each update of their zone with one that changes nothing.
       emit(event, data, isBinary) {
-        const isSkipped = event === "message" && isBinary && !bot.isObserver && viewOf(data) === this.zoneView;
-        if (!isSkipped) return super.emit(...arguments);
-        bot.skippedAt = performance.now();
-        return super.emit(event, `[${this.zoneView},{}]`, false);
+        const id = event === "message" && isBinary && !bot.isObserver && viewOf(data);
+        if (!this.zonesById.has(id)) return super.emit(...arguments);
+        if (this.zonesById.get(id) === bot.me.zone) bot.skippedAt = performance.now();
+        return super.emit(event, `[${id},{}]`, false);
       }
     }
     const welcome = await fetch(`${urls[0]}/welcome`, { headers: { authorization: `Bearer ${token}` } });
@@ -150,7 +154,7 @@ async function noGhostRemains() {
   await until(async () => {
     const scenes = await Promise.all(Array.from({ length: side * side }, (_, zone) => api.Zone(zone).look().get()));
     bodies = scenes.reduce((sum, scene) => sum + scene.population, 0);
-    await pause(500); // to keep within the rate of one caller
+    await pause(side * side * 15); // to keep within the rate of one caller
     return bodies === bots.size;
   }, () => `${bots.size} bots have as many bodies, and not ${bodies}`);
 }
