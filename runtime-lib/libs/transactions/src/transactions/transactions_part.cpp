@@ -670,6 +670,7 @@ private:
                 result.ending = Ending::repeated;
                 result.repetition = std::make_unique<TurnRepetition>();
                 pause_before(*result.repetition);
+                grain_.incarnation().scheduler().has_progressed = false;
             }
             return;
         }
