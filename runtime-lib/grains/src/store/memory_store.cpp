@@ -504,6 +504,11 @@ std::map<StoreKey, StoreRow>& MemoryRows::all()
     return table_->rows;
 }
 
+void MemoryRows::copy_unique_indexes(MemoryRows const& other)
+{
+    table_->unique_indexes = other.table_->unique_indexes;
+}
+
 std::unique_ptr<Store> MemoryRows::open(std::uint64_t owner) const
 {
     return std::make_unique<View>(table_, owner);

@@ -44,6 +44,8 @@ public:
     std::unique_ptr<Store> open(std::uint64_t owner) const;
     /// Returns the rows without locking. Only a simulation, which has one thread, may call this.
     std::map<StoreKey, StoreRow>& all();
+    /// Replaces the unique indexes with those of `other`. Only a simulation may call this.
+    void copy_unique_indexes(MemoryRows const& other);
 
 private:
     class View;

@@ -225,6 +225,7 @@ std::function<void()> ModelStore::copy_to_standby(std::set<std::size_t> isolated
         isolated_.clear();
         members_of_old_primary_.all.clear();
         old_primary_.restore(primary_.snapshot());
+        old_primary_.rows.copy_unique_indexes(primary_.rows);
         old_primary_.timeline = primary_.timeline;
         for (std::size_t const node : isolated) {
             isolated_.add(node, time);
