@@ -122,8 +122,7 @@ TEST_CASE("a count takes the conditions of a query", "[query]")
 
 TEST_CASE("a program with an index refuses an engine without views", "[query]")
 {
-    Run<1> run("toy://box"); // store_engine_test.cpp registers this engine
-    CHECK_THROWS_WITH(janus::detail::host_of(run.system.runtime()).store(),
+    CHECK_THROWS_WITH(Run<1>("toy://box"), // store_engine_test.cpp registers this engine
                       Catch::Matchers::ContainsSubstring("does not support `@index`"));
 }
 
