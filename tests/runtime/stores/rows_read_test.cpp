@@ -166,6 +166,7 @@ public:
         use_rows(new_keys(indexed.type, group_size));
         use_rows(new_keys(grain_types.back(), 1, long_key_size));
         use_rows(new_keys(schema_type, 1));
+        create_with_claims();
         notice_deletion();
         wait_for_locked_row();
         list_rows();
@@ -363,6 +364,20 @@ private:
         });
         each_write("erase", [](StoreWrite& w) { w.erase = true; });
         each("remove", [&] { edit(*store_, keys, RowEdit::Kind::remove); });
+    }
+
+    void create_with_claims()
+    {
+        Keys const keys = new_keys(grain_types.back(), group_size);
+        step("create rows with their first writes", group_size, [&] {
+            // A store without late claims refuses these writes.
+            for (auto& result : start_writes(keys, [&](StoreWrite& w) {
+                     w.epoch = 1;
+                     w.claim = {0, 0, store_->owner()};
+                 })) {
+                wait_for(std::move(result));
+            }
+        });
     }
 
     // The store's guard misses the row of its last write, and so the store checks all known writes.
