@@ -63,7 +63,7 @@ tests({
   },
   async "refusals, timeouts and crashes are errors"() {
     await expectTree(await site.traced("/refuse"), withError, ["GET", "  ask ShopMsg.Refuse ! SoldOut", "    handle ShopMsg.Refuse ! SoldOut"]);
-    await expectTree(await site.traced("/timeout"), withError, ["GET ! 500", "  ask ShopMsg.Ignore ! Timeout", "    handle ShopMsg.Ignore"]);
+    await expectTree(await site.traced("/timeout"), withError, ["GET ! 503", "  ask ShopMsg.Ignore ! Timeout", "    handle ShopMsg.Ignore"]);
     const id = await site.traced("/crash");
     await expectTree(id, withError, ["GET ! 500", "  ask ShopMsg.Crash ! ActorCrashed", "    handle ShopMsg.Crash ! panic"]);
     await site.says(`handling ShopMsg.Crash trace_id=${id}`);

@@ -38,6 +38,9 @@ janus::Task<janus::Result<janus::HttpResponse, janus::Error>> tell_size(janus::H
     if (request.path == "/timeout") {
         co_return janus::Error(janus::String("Timeout"));
     }
+    if (request.path == "/outage") {
+        co_return janus::Error(janus::AskError{janus::AskError::Timeout{}});
+    }
     std::string const text = request.method.to_std() + ' ' + request.path.to_std() + ' ' +
                              std::to_string(request.body.len());
     co_return janus::http_response(200, text, "text/plain");
@@ -247,6 +250,12 @@ TEST_CASE("pipelined requests get their responses in order", "[http]")
     CHECK(answers.find("\r\n\r\nPOST /a 2HTTP/1.1 200 OK\r\n") != std::string::npos);
     CHECK(answers.find("Content-Length: 9\r\n\r\nHTTP/1.0 200 OK\r\n") != std::string::npos);
     CHECK(answers.ends_with("\r\n\r\nGET /c 0"));
+}
+
+TEST_CASE("an ask that times out makes the service unavailable", "[http]")
+{
+    Server const server;
+    CHECK(RawClient(server).reaction("GET /outage HTTP/1.0\r\n\r\n") == "HTTP/1.0 503");
 }
 
 TEST_CASE("requests that keep failing do not flood the log", "[http]")

@@ -28,7 +28,8 @@ std::string_view name_in_library(Error const& error)
     return is_of_library ? error.name().view() : std::string_view();
 }
 
-// Returns whether the error means that a part of the service is away for the moment.
+// Returns whether the error means that a part of the service is away for the moment. An ask that
+// is the first to meet an outage waits for its end, and so it fails with `Timeout`.
 bool is_outage(Error const& error)
 {
     auto const* const ask_error = error.as<AskError>();
@@ -38,7 +39,7 @@ bool is_outage(Error const& error)
     }
     std::string_view const name = name_in_library(error);
     return name == "NodeLost" || name == "Restarting" || name == "Unavailable" ||
-           name == "NotReady";
+           name == "NotReady" || (ask_error != nullptr && name == "Timeout");
 }
 
 // The error describes only the handler's last call, and nothing records what it has done before.
