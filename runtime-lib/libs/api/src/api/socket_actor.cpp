@@ -83,8 +83,8 @@ constexpr Duration confirmation_interval = seconds(1);
 // These two bound the memory that one socket can hold.
 constexpr std::size_t max_calls_in_flight = 256;
 constexpr std::size_t max_batch_frames = 256;
-// Each refusal costs a frame, which a client that does not read would make the server keep.
-constexpr int max_refusals_per_ping = 2'000;
+// Each refusal or pong costs a frame, which a client that does not read would make the server keep.
+constexpr int max_immediate_replies_per_ping = 2'000;
 
 // The frames that had arrived at one moment. One run of `identify` is valid for all of them.
 struct Batch {
@@ -210,7 +210,7 @@ private:
             }
         } else if (std::holds_alternative<frames::Ping>(frame)) {
             link_->send(String(R"(["pong"])"));
-            count_refusal(); // a pong occupies memory like a refusal
+            count_immediate_reply();
         } else if (auto const removed = link_->remove(std::get<frames::Unsubscribe>(frame).id)) {
             removed->feed->post({removed->viewer, FeedCommand::Leave{/*may_return=*/false}});
         }
@@ -291,7 +291,7 @@ private:
         Duration const time = front_end_time();
         if (time >= next_ping_at_) {
             next_ping_at_ = time + ping_interval;
-            refusals_ = 0;
+            immediate_replies_ = 0;
             link_->send(String(R"(["ping"])"));
         }
         link_->needs_confirmation = false;
@@ -408,12 +408,12 @@ private:
             refusal_log_.count_failed_call(failure);
         }
         link_->send_error(request.id, failure);
-        count_refusal();
+        count_immediate_reply();
     }
 
-    void count_refusal()
+    void count_immediate_reply()
     {
-        if (++refusals_ > max_refusals_per_ping) {
+        if (++immediate_replies_ > max_immediate_replies_per_ping) {
             throw ApiFailure::too_many("too many requests were refused");
         }
     }
@@ -494,7 +494,7 @@ private:
     Duration identified_at_;
     Duration identity_expires_at_;
     Duration next_ping_at_;
-    int refusals_ = 0; // since the last ping
+    int immediate_replies_ = 0; // since the last ping
 };
 
 } // namespace
