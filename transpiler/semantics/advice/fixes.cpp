@@ -4,6 +4,7 @@
 
 #include "semantics/environment/traits.hpp"
 #include "semantics/program/report.hpp"
+#include "semantics/program/value_parts.hpp"
 
 namespace janus::semantics {
 
@@ -178,6 +179,28 @@ std::string operand_help(Environment const& environment, BinaryOp op, TypeRef le
     }
     bool const ordered = op <= BinaryOp::greater_equal && left == right;
     return ordered ? missing_impl(environment, left, environment.builtins.ord) : std::string{};
+}
+
+// -- collections
+
+std::string collection_help(TypeRef type, std::string_view name, bool is_empty)
+{
+    if (is_library_type(type, {"Set", "Deque", "SortedMap", "PriorityQueue"})) {
+        return is_empty ? fmt::format("create an empty one with `{}.new()`", name)
+                        : fmt::format("create one from a list with `{}.from(…)`", name);
+    }
+    if (is_library_type(type, {"List"})) {
+        return is_empty ? fmt::format("create an empty list with `[]` or `{}.new()`", name)
+                        : "write a list as `[a, b]`, or as `[value; count]`";
+    }
+    if (is_library_type(type, {"HashMap"})) {
+        return is_empty ? fmt::format("create an empty map with `{{}}` or `{}.new()`", name)
+                        : "write a map as `{\"key\": value}`";
+    }
+    if (is_library_type(type, {"Channel"})) {
+        return fmt::format("create a channel with `{}.new(capacity)`", name);
+    }
+    return {};
 }
 
 // -- untyped parameters

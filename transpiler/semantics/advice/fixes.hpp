@@ -46,6 +46,12 @@ std::string unwrap_help(TypeRef type);
 /// Returns advice on how to make the operator accept the two types, or an empty string.
 std::string operand_help(Environment const& environment, BinaryOp op, TypeRef left, TypeRef right);
 
+// -- collections
+
+/// Returns advice on how to create a collection or a channel of `type`, which the source calls
+/// `name`. Returns an empty string for other types.
+std::string collection_help(TypeRef type, std::string_view name, bool is_empty);
+
 // -- untyped parameters
 
 /// Returns the error "`a` and `b` have no type" if any type in `used` is that of an untyped

@@ -2,7 +2,10 @@
 
 #include "semantics/check/calls/calls.hpp"
 
+#include "semantics/advice/fixes.hpp"
 #include "semantics/check/body/parts.hpp"
+
+#include <utility>
 
 namespace janus::semantics {
 
@@ -92,6 +95,9 @@ Expr* Calls::call_by_kind(ast::Call const& expression, TypeRef expected)
         if (Expr* made = parts_.methods.call_with_type_arguments(expression, *index, expected)) {
             return made;
         }
+        if (Expr* made = name ? call_collection(expression, name->name) : nullptr) {
+            return made;
+        }
     }
     return call_value(check(callee), {nullptr, expression.arguments, expression.span});
 }
@@ -151,6 +157,10 @@ Expr* Calls::call_name(ast::Call const& expression, ast::Name name, TypeRef expe
                 .fix({insert_before(name.span, "spawn ")}));
     }
     if (symbol.is_type()) {
+        bool const is_struct = symbol.kind == SymbolKind::structure;
+        if (Expr* made = is_struct ? call_collection(expression, name) : nullptr) {
+            return made;
+        }
         return call_type(expression, name,
                          parts_.lookup.with_open_arguments(symbol, expression.span), expected);
     }
@@ -170,7 +180,31 @@ Expr* Calls::call_name(ast::Call const& expression, ast::Name name, TypeRef expe
                                                     /*reply_is_optional=*/false);
         }
     }
-    return method_as_function(expression, name, expected);
+    Expr* const made = call_collection(expression, name);
+    return made ? made : method_as_function(expression, name, expected);
+}
+
+Expr* Calls::call_collection(ast::Call const& expression, ast::Name name)
+{
+    ast::Expr const* const callee = ast::without_parentheses(expression.callee);
+    auto const* const index = ast::get_if<ast::Index>(callee);
+    TypeRef const type = parts_.lookup.path_type(index ? index->base : callee);
+    bool const is_empty = expression.arguments.empty();
+    if (!type || collection_help(type, name.text, is_empty).empty()) {
+        return nullptr;
+    }
+    std::string written{name.text};
+    TypeRef const applied = index ? parts_.lookup.path_type(index) : nullptr;
+    if (applied && !applied->arguments.empty()) {
+        std::string_view separator = "[";
+        for (TypeRef const argument : applied->arguments) {
+            written += fmt::format("{}{}", std::exchange(separator, ", "), to_string(argument));
+        }
+        written += "]";
+    }
+    check_each(expression.arguments);
+    return fail(diagnostic(Code::S0002, name.span, "`{}` is a type, not a function", name.text)
+                    .suggest(collection_help(type, written, is_empty)));
 }
 
 /// Returns a library call that creates a value of this type, such as `HashMap.new()` or

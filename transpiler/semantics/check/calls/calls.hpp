@@ -30,6 +30,8 @@ public:
 private:
     Expr* call_by_kind(ast::Call const& expression, TypeRef expected);
     Expr* call_name(ast::Call const& expression, ast::Name name, TypeRef expected);
+    /// Reports a call such as `Set[String]()`. Returns null if `name` is not a collection's type.
+    Expr* call_collection(ast::Call const& expression, ast::Name name);
     Expr* method_as_function(ast::Call const& expression, ast::Name name, TypeRef expected);
 };
 

@@ -347,6 +347,26 @@ TypeRef Coercions::common_type(std::vector<Expr*> const& branches)
     return common;
 }
 
+/// Adds advice if a list or an empty map appears where another collection is expected.
+void Coercions::explain_collection(Diagnostic& problem, TypeRef from, TypeRef to)
+{
+    if (to->kind == TypeKind::option || to->kind == TypeKind::result) {
+        to = resolve(to->arguments[0]);
+    }
+    if (!is_library_type(from, {"List", "HashMap"}) || !to->structure ||
+        to->structure == from->structure) {
+        return;
+    }
+    bool const is_empty = inference_.is_variable(resolve(from->arguments[0]), VariableKind::any);
+    bool const has_same_elements = from->arguments.size() == 1 && to->arguments.size() == 1 &&
+                                   is_coercible(from->arguments[0], to->arguments[0]);
+    std::string help = collection_help(to, to->structure->name, is_empty);
+    if (!help.empty() && (is_empty || has_same_elements)) {
+        problem.suggest(std::move(help));
+        inference_.poison(from, environment_.error_type());
+    }
+}
+
 Expr* Coercions::mismatch(Expr* expression, TypeRef expected)
 {
     while (is_let_else(expression)) { // The value is at the end of the block.
@@ -400,6 +420,7 @@ Expr* Coercions::mismatch(Expr* expression, TypeRef expected)
     if (to->kind == TypeKind::option && is_open_closure_result(to)) {
         inference_.poison(to, environment_.error_type());
     }
+    explain_collection(problem, from, to);
     parts_.narrowing.explain_null(problem, expression);
     return fail(std::move(problem));
 }

@@ -160,6 +160,7 @@ public:
     Expr* dynamic_reference(ast::Unary const& expression, TypeRef type);
 
 private:
+    void explain_collection(Diagnostic& problem, TypeRef from, TypeRef to);
     Expr* coerce_to_sql(Expr* expression, TypeRef to);
     bool is_open_closure_result(TypeRef option);
     Expr* coerce_handle(Expr* expression, TypeRef from, TypeRef to);

@@ -90,6 +90,10 @@ Expr* Lookup::symbol_value(Symbol const& symbol, ast::Name name, TypeRef expecte
                         .suggest(fmt::format("start one with `spawn {}`", name.text)));
     case SymbolKind::module:
         return fail(Code::S2001, name.span, "`{}` is a module, not a value", name.text);
+    case SymbolKind::structure:
+        return fail(diagnostic(Code::S2001, name.span, "`{}` is a type, not a value", name.text)
+                        .suggest(collection_help(environment_.types.structure(symbol.structure),
+                                                 name.text, /*is_empty=*/true)));
     default:
         return fail(Code::S2001, name.span, "`{}` is a type, not a value", name.text);
     }
