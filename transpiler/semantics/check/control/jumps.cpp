@@ -250,6 +250,22 @@ static Diagnostic cannot_leave_closure(Span span, bool is_option)
                  "write a `for` loop");
 }
 
+/// Adds advice if the operand of `?` or `catch` is a call of `enlist`, which returns nothing.
+static void explain_enlist(Diagnostic& problem, Expr const& operand, std::string_view keyword)
+{
+    if (operand.kind != ExprKind::intrinsic ||
+        as<IntrinsicCall>(operand).intrinsic != Intrinsic::enlist) {
+        return;
+    }
+    problem
+        .note("`enlist` returns nothing, because the other grain handles the message later; if "
+              "that grain replies with an error, the transaction is undone and its caller gets "
+              "the error")
+        .suggest(fmt::format("write `grain.enlist(message)` without `{}`; to check a value, put it "
+                             "into the message and let the other grain refuse",
+                             keyword));
+}
+
 Expr* Errors::propagate(ast::Wrapped const& expression)
 {
     return propagated(parts_.channels.check_fallible(expression.operand), expression.span);
@@ -262,8 +278,10 @@ Expr* Errors::propagated(Expr* operand, Span span)
         return operand;
     }
     if (type->kind != TypeKind::result && type->kind != TypeKind::option) {
-        return fail(Code::S0005, span, "`?` needs an error union or an option, found {}",
-                    show(type));
+        auto problem = diagnostic(Code::S0005, span,
+                                  "`?` needs an error union or an option, found {}", show(type));
+        explain_enlist(problem, *operand, "?");
+        return fail(std::move(problem));
     }
     auto* made = node<Propagate>(ExprKind::propagate, span, type->arguments[0]);
     made->operand = operand;
@@ -343,6 +361,7 @@ Expr* Errors::catch_(ast::Catch const& expression, Want want, TypeRef expected)
             problem.suggest("remove `try`, which propagates the error before `catch` sees it")
                 .fix({{{span.file, span.begin, tried.begin}, ""}}, "remove `try`");
         }
+        explain_enlist(problem, *operand, "catch");
         report(std::move(problem));
     }
     auto* made = node<Catch>(ExprKind::catch_, expression.span, value);
