@@ -60,6 +60,8 @@ template <class T, class... Parts>
 ActorRef<MessageOf<T>> grain_in(Runtime& runtime, Parts&&... parts)
 {
     using Key = typename InterfaceOf<T>::key;
+    static_assert(std::is_constructible_v<Key, Parts...>,
+                  "the key must match the parameters of the grain in number and type");
     Key const key(std::forward<Parts>(parts)...);
     return ActorRef<MessageOf<T>>(
         find_grain(runtime, grain_type<T>(), encoded_key(encode_key(key))));

@@ -16,6 +16,15 @@ namespace janus {
 class Duration {
 public:
     constexpr Duration() = default;
+    /// Converts a `std::chrono::duration` that has an integer count and a unit of whole
+    /// nanoseconds. Panics with P002 if it does not fit. The type is matched by its shape, because
+    /// including `<chrono>` would slow down every build.
+    template <template <class, class> class Chrono, std::integral Count, class Period>
+        requires(1'000'000'000 % Period::den == 0)
+    constexpr Duration(Chrono<Count, Period> time, detail::Place where = detail::Place::current())
+        : nanoseconds_(multiply(convert<std::int64_t>(time.count(), where),
+                                1'000'000'000 / Period::den * Period::num, where))
+    {}
     /// Returns a duration of `count` nanoseconds.
     static constexpr Duration from_nanoseconds(std::int64_t count)
     {
