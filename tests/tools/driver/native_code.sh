@@ -16,6 +16,11 @@ expect_code 1 'main.jan:2:13' 'the symbol `from_archive`' 'extern func PQlibVers
 ! grep 'bug in janusc' error || fail "a missing library is blamed on janusc"
 run run --diagnostics json
 expect_code 1 '"C0003"'
+write hosted.jan 'extern func fee() -> i32' 'test "free" do' 'stand_in(fee, || 0)' \
+    'assert(fee() == 0)' end
+run test hosted.jan
+expect_code 1 'a function with a stand-in needs a definition too' '`sources`'
+rm hosted.jan
 
 write c/source.c '#include <base.h>' '#include <limits.h>' \
     'int from_source(void) { int new = BASE; return new + EXTRA + PC_EXTRA; }'

@@ -410,6 +410,10 @@ diagnostics::Diagnostic undefined_extern(semantics::Function const& function,
     if (symbol.find('(') < symbol.find("::")) {
         problem.note("its header declares a C++ function; a C function needs `extern \"C\"` there");
     }
+    if (function.foreign && function.foreign->has_stand_in) {
+        problem.note("a function with a stand-in needs a definition too; if your own C++ program "
+                     "defines it, move that definition to a file without `main`");
+    }
     return std::move(problem).suggest("in janus.toml, add its library to `link` or `pkg_config`, "
                                       "or its C or C++ file to `sources`");
 }
