@@ -154,6 +154,42 @@ sed 's/^grain Bag/@revision(2) &/
 levelled --accept no-rollback
 expect_code 0
 
+# A new field of a stored type that a reply contains is safe only until the new version sets it.
+mkdir sold declared filled
+cat >sold/seats.jan <<'TEXT'
+struct Ticket { seat: i64 }
+enum Payment { Card { last: i64 }, Cash }
+struct Visit { day: i64 }
+message UserMsg { Buy, Get(Reply[([Ticket], [Payment])]) }
+
+grain User implements UserMsg do
+    var tickets: [Ticket]
+    var payments: [Payment]
+    var visits: [Visit]
+    receive do
+        | Buy => do
+            tickets.push(Ticket { seat: 1 })
+            payments.push(.Card { last: 2 })
+            visits.push(Visit { day: 3 })
+        end
+        | Get(reply) => reply.send((tickets, payments))
+    end
+end
+
+test "buying" do User().ask(.Buy)? end
+TEXT
+sed -E 's/(seat|last|day): i64/&, shop: i64 = 5/; s/day: 3/&, shop: 0/' sold/seats.jan \
+    >declared/seats.jan
+sed -E 's/seat: 1|last: 2/&, shop: 0/' declared/seats.jan >filled/seats.jan
+run test --upgrade-from sold --seeds 2 filled/seats.jan
+expect_code 1
+expect_report '^FAIL  no rollback: the new version sets `seats.'{Ticket,Payment}'.shop`' \
+    'help: release the field with a constant default first'
+run test --upgrade-from sold --seeds 2 declared/seats.jan
+expect_code 0
+run test --upgrade-from declared --seeds 2 filled/seats.jan
+expect_code 0
+
 [ "$(checksums)" = "$before" ] || fail "a store or the repository was changed"
 [ -z "$(ls -A temporary)" ] || fail "temporary files are left"
 

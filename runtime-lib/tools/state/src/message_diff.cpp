@@ -221,6 +221,7 @@ std::optional<Difference> describe_required(LayoutDifference const& change, Type
         is_new && varies ? ", with a constant default" : "");
     Difference difference = note(change.place, text);
     difference.refusal = Difference::Refusal::possible;
+    difference.required_field = is_new ? change.owner + '.' + change.member.name : "";
     return difference;
 }
 

@@ -25,6 +25,8 @@ struct Difference {
     enum class Refusal { none, possible, expected } refusal = Refusal::none;
     bool needs_review = false;           // nothing is known to be wrong, but there is no proof
     std::vector<std::string> steps = {}; // the old steps of a workflow that are affected
+    /// A new field, as `TYPE.FIELD`, that makes old nodes refuse a message or a reply if it is set.
+    std::string required_field = {};
 };
 
 class StoreCensus;

@@ -13,6 +13,7 @@
 #include "rehearsal.hpp"
 #include "schema/schema.hpp"
 #include "schema/state_json.hpp"
+#include "store/hashes.hpp"
 #include "wire/required_fields.hpp"
 
 namespace janus::tool {
@@ -57,7 +58,8 @@ struct ValuePlace {
 
     std::string path;
     bool is_secret = false;
-    std::uint32_t tag = 0; // of the innermost field, which is not a case
+    std::uint32_t tag = 0;     // of the innermost field, which is not a case
+    std::string_view sum = {}; // the name of the type, if the value is one of its cases
 };
 
 // Returns the elements of a sequence. Those of a set or a map are sorted, because a sorted
@@ -106,6 +108,7 @@ public:
     }
 
     std::vector<ValueChange> changes;
+    std::set<std::string> changed_fields; // as `TYPE.FIELD`, at any depth
 
 private:
     void add(ValueChange change)
@@ -170,7 +173,13 @@ private:
             }
             ValuePlace place = outer / member;
             place.tag = type.has_cases() ? outer.tag : place.tag;
-            if (json::value const* const other = after.if_contains(member.name)) {
+            place.sum = type.has_cases() ? type.name() : std::string_view();
+            json::value const* const other = after.if_contains(member.name);
+            if (other == nullptr || *other != *value) {
+                changed_fields.insert(
+                    fmt::format("{}.{}", outer.sum.empty() ? type.name() : outer.sum, member.name));
+            }
+            if (other != nullptr) {
                 compare(place, type.type_of(member), *value, *other);
             } else {
                 add({place.path, place.show(*value), "", /*is_integer=*/false, outer.tag,
@@ -180,19 +189,21 @@ private:
     }
 };
 
-// Compares two encoded records by the type of the first, and returns the first change at each path.
+// Compares two encoded records by the type of the first, and finds the first change at each path.
 // Fields are matched by their tags, so a renamed, widened or added field is not a change.
-std::vector<ValueChange> value_changes(Type type, SchemaLookup const& lookup,
-                                       std::string_view before, std::string_view after)
-try {
+ValueComparison compare_records(Type type, SchemaLookup const& lookup, std::string_view before,
+                                std::string_view after)
+{
     ValueComparison comparison;
-    if (before != after) {
-        comparison.compare({}, type, json_of_record(type, before, lookup, Secrets::revealed),
-                           json_of_record(type, after, lookup, Secrets::revealed));
+    try {
+        if (before != after) {
+            comparison.compare({}, type, json_of_record(type, before, lookup, Secrets::revealed),
+                               json_of_record(type, after, lookup, Secrets::revealed));
+        }
+    } catch (std::exception const&) {
+        comparison.changes = {{"", "one type", "another"}};
     }
-    return comparison.changes;
-} catch (std::exception const&) {
-    return {{"", "one type", "another"}};
+    return comparison;
 }
 
 // -- the check
@@ -310,11 +321,11 @@ private:
         LoadedGrain const& grain;
         LoadedGrain const* other; // null if the other version has not found the grain
 
-        std::vector<ValueChange> changes() const
+        ValueComparison compare() const
         {
             return other != nullptr && other->has_fields
-                       ? value_changes(schema.state(), schema.lookup, grain.fields, other->fields)
-                       : std::vector<ValueChange>();
+                       ? compare_records(schema.state(), schema.lookup, grain.fields, other->fields)
+                       : ValueComparison();
         }
     };
 
@@ -353,7 +364,7 @@ private:
             if (pair.other == nullptr || is_migrated_between(pair.schema, *pair.other_schema)) {
                 continue;
             }
-            for (ValueChange const& change : pair.changes()) {
+            for (ValueChange const& change : pair.compare().changes) {
                 // `schema diff` judges variables, because only it knows which ones have values.
                 bool const is_variable =
                     pair.schema.is_workflow() && change.path.starts_with(".frame.");
@@ -391,6 +402,32 @@ private:
         return result;
     }
 
+    // Finds the new fields that are set. Only the new version knows their defaults, so it loads the
+    // grains again from just those fields that the old version has read.
+    void find_set_fields(LoadedGrains const& read_by_old)
+    {
+        Snapshot stripped{{}, snapshot.time_ms, {}, {}, snapshot.test};
+        for (GrainPair const& pair : pair_up(before_, to, read_by_old)) {
+            if (pair.other != nullptr && pair.other->has_fields &&
+                pair.other->fields != pair.grain.fields && snapshot.rows.contains(pair.name)) {
+                StoreRow& row = stripped.rows[pair.name] = snapshot.rows.at(pair.name);
+                row.bytes = pair.other->fields;
+                row.checksum = detail::checksum_of(row.bytes);
+                row.revision = static_cast<std::uint32_t>(pair.schema.revision());
+            }
+        }
+        if (stripped.rows.empty()) {
+            return;
+        }
+        // Another seed has another time, so that a default such as `now()` counts as set.
+        LoadedGrains const with_defaults = from.run({Step::load, seed + 1}, stripped).grains;
+        for (GrainPair const& pair : pair_up(before_, from, with_defaults)) {
+            for (std::string const& field : pair.compare().changed_fields) {
+                report_.set_fields.try_emplace(field, origin);
+            }
+        }
+    }
+
     // Both versions load the snapshot, and `from` then loads what `to` has written. A difference in
     // the first comparison is a defect of this handover, and one in the second a defect of the way
     // back.
@@ -402,6 +439,9 @@ private:
         StepResult loaded = to.run({Step::load, seed}, snapshot);
         StepResult returned = load_again(std::move(loaded.snapshot));
         report_.totals.grains += loaded.grains.size();
+        if (from.is_new) {
+            find_set_fields(loaded.grains);
+        }
         Defects changed = compare_with(to, loaded.grains);
         Defects round_trip = compare_with(from, returned.grains);
         if (!changed.empty() || !round_trip.empty()) { // A default may come from the clock.
@@ -450,8 +490,9 @@ private:
                     std::ranges::count(protocol.wire_names, post.protocol) == 0) {
                     continue;
                 }
-                for (auto const& change : value_changes({messages, held->type}, schema.lookup,
-                                                        stored.rest(), reread.rest())) {
+                for (auto const& change : compare_records({messages, held->type}, schema.lookup,
+                                                          stored.rest(), reread.rest())
+                                              .changes) {
                     if (to.is_new || required.contains(change.holder, change.tag)) {
                         add({defect_of(change, post.protocol + '.' + held->name, post.title)});
                     }
@@ -517,7 +558,7 @@ private:
                 is_migrated_between(pair.schema, *pair.other_schema)) {
                 continue;
             }
-            for (ValueChange const& change : pair.changes()) {
+            for (ValueChange const& change : pair.compare().changes) {
                 if (change.is_integer) {
                     std::string const text = fmt::format(
                         "after the pending posts, `{}` of {} is {}, whereas {} arrives at {}",

@@ -68,6 +68,10 @@ public:
         std::size_t outcomes = 0; ///< Of workflows that were handed over at a step.
     } totals;
 
+    /// The fields, as `TYPE.FIELD`, whose stored values the old version cannot reproduce. Each maps
+    /// to the origin of the first store that has such a value.
+    std::map<std::string, std::string> set_fields;
+
 private:
     struct Finding {
         Direction direction;

@@ -209,6 +209,8 @@ std::string_view advice_for_upgrade(DefectKind kind)
         return "keep handling the reminder in `on_reminder`, under the name that is stored";
     case DefectKind::refused_change:
         return "keep the field, or raise @revision and drop it in a `migrate`";
+    case DefectKind::refused_call:
+        return "release the field with a constant default first, and set it in the next release";
     case DefectKind::stranded_workflow:
         return "`janusc schema diff` says how to keep the step or the variable";
     case DefectKind::stuck_workflow:
@@ -235,6 +237,7 @@ std::string_view advice_for_rollback(DefectKind kind)
     case DefectKind::ended_process:
     case DefectKind::changed_outcome:
     case DefectKind::duplicate_value:
+    case DefectKind::refused_call:
         return advice_for_upgrade(kind);
     case DefectKind::refused_change:
         return "keep the new data in a new variable, or roll back to a version that declares it";
@@ -252,7 +255,7 @@ bool Report::Finding::is_refusal() const
            (first.kind == unreadable_grain || first.kind == unreadable_post ||
             first.kind == stranded_post || first.kind == stuck_reminder ||
             first.kind == forgotten_key || first.kind == stuck_workflow ||
-            first.kind == refused_change);
+            first.kind == refused_change || first.kind == refused_call);
 }
 
 bool Report::add(Direction direction, Defect const& defect, std::string const& origin)
@@ -531,6 +534,13 @@ private:
             } else if (one.refusal == Difference::Refusal::expected) {
                 report_.add(Direction::rollback, {DefectKind::refused_change, one.place, text},
                             origin);
+            } else if (report_.set_fields.contains(one.required_field)) {
+                report_.add(Direction::rollback,
+                            {DefectKind::refused_call, one.place,
+                             fmt::format("the new version sets `{}`, so calls can fail during a "
+                                         "rolling upgrade and after a rollback. {}",
+                                         one.required_field, text)},
+                            report_.set_fields.at(one.required_field));
             } else if (one.refusal == Difference::Refusal::possible) {
                 report_.note(one.place, text);
             }

@@ -157,6 +157,7 @@ enum class DefectKind : std::uint8_t {
     stuck_reminder,
     idle_reminder,
     refused_change, ///< A value has fields that only the other version knows.
+    refused_call,   ///< The new version sets such a field in a type that calls or replies contain.
     forgotten_key,
     stranded_workflow, ///< The version lacks its step or deferred block, or needs a new variable.
     stuck_workflow,    ///< It is stuck for any other reason, such as a panic.
