@@ -190,6 +190,27 @@ expect_code 0
 run test --upgrade-from declared --seeds 2 filled/seats.jan
 expect_code 0
 
+# The report does not ask for a stand-in that the test already has.
+mkdir hosted
+cat >hosted/holds.jan <<'TEXT'
+extern func getpid() -> i32
+message HoldMsg { Hold }
+
+grain Seat implements HoldMsg do
+    var process: i32
+    on_reminder do process = getpid() end
+    receive do | Hold => self.remind("hold", after: 1.hours) end
+end
+
+test "holding" do
+    stand_in(getpid, || 1)
+    Seat().ask(.Hold)?
+end
+TEXT
+run test --upgrade-from hosted --seeds 1 hosted/holds.jan
+expect_code 0
+expect_report '^note  in both versions, Seat.* without the stand-ins of tests'
+
 [ "$(checksums)" = "$before" ] || fail "a store or the repository was changed"
 [ -z "$(ls -A temporary)" ] || fail "temporary files are left"
 

@@ -312,9 +312,11 @@ private:
     {
         if (line.starts_with("crash: ")) {
             bool const is_refusal = line.find(refused_change_reason) != std::string_view::npos;
-            report(
-                grain.defect(is_refusal ? DefectKind::refused_change : DefectKind::crash,
-                             fmt::format("{} crashes: {}", grain.title(), cause_in(line, grain))));
+            std::string text = fmt::format("{} crashes: {}", grain.title(), cause_in(line, grain));
+            if (line.find("a stand-in with") != std::string_view::npos) {
+                text += " (but a rehearsal finishes pending work without the stand-ins of tests)";
+            }
+            report(grain.defect(is_refusal ? DefectKind::refused_change : DefectKind::crash, text));
         }
     }
 
