@@ -1,5 +1,6 @@
 // Tests a store that has several connections: to one server, or to the workers of a fixed map.
 
+#include "../views/sample_view.hpp"
 #include "postgresql_buckets.hpp"
 #include "store/hashes.hpp"
 
@@ -112,6 +113,68 @@ TEST_CASE("extra connections to PostgreSQL leave half of a limit free", "[store]
     s.admin.sql("DELETE FROM busy");
     CHECK(wait_for(std::move(waiting)).status == StoreStatus::done);
     CHECK(s.admin.sql(std::string("SELECT ") + sessions_of_store) == 1);
+}
+
+// Two members, each of which has a session for rows and a session for heartbeats.
+struct TwoMembers {
+    PostgresqlServer const server;
+    std::string const url = url_of_plain_role(server);
+    Person admin{server.url()};
+    std::unique_ptr<Store> const other_store = janus::open_store(url, "test");
+    std::unique_ptr<Store> const store = janus::open_store(url, "test");
+    std::unique_ptr<janus::detail::MemberTable> const other_table = other_store->open_members();
+    std::unique_ptr<janus::detail::MemberTable> const table = store->open_members();
+    std::uint64_t const heartbeat_backend =
+        admin.sql("SELECT pid::bigint FROM pg_stat_activity WHERE usename = 'app' ORDER BY "
+                  "backend_start DESC");
+
+    TwoMembers()
+    {
+        REQUIRE(heartbeat_failure() == "");
+        REQUIRE(exchange_with(*other_table, {.heartbeat_node = 2}).heartbeats.size() == 2);
+    }
+    std::string heartbeat_failure() { return exchange_with(*table, {.heartbeat_node = 1}).failure; }
+    void end_heartbeat_session(int connection_limit)
+    {
+        admin.sql("ALTER ROLE app CONNECTION LIMIT " + std::to_string(connection_limit));
+        admin.sql("SELECT pg_terminate_backend(" + std::to_string(heartbeat_backend) + ", 60000)");
+        REQUIRE(heartbeat_failure() != "");
+    }
+    static std::string view_failure(Store& store)
+    {
+        return sample_view::try_request(store,
+                                        {sample_view::accounts, janus::detail::UpdateSchema{}})
+            .failure.text;
+    }
+};
+
+TEST_CASE("queries leave a connection to PostgreSQL for another member's heartbeat", "[store]")
+{
+    TwoMembers s;
+    SECTION("the last connection is kept free")
+    {
+        s.end_heartbeat_session(4);
+        REQUIRE_THAT(s.view_failure(*s.other_store), ContainsSubstring("Raise max_connections"));
+        s.admin.await(sessions_of_store + std::string(" = 3"));
+    }
+    SECTION("a spare connection is used")
+    {
+        s.end_heartbeat_session(5);
+        CHECK(s.view_failure(*s.other_store) == "");
+    }
+    CHECK(s.heartbeat_failure() == "");
+}
+
+TEST_CASE("a member gives up its connection to PostgreSQL for queries to send a heartbeat",
+          "[store]")
+{
+    TwoMembers s;
+    REQUIRE(s.view_failure(*s.store) == "");
+    s.end_heartbeat_session(3);
+    CHECK_THAT(s.heartbeat_failure(), ContainsSubstring("Raise max_connections"));
+    s.admin.sql("ALTER ROLE app CONNECTION LIMIT 4");
+    s.admin.await(sessions_of_store + std::string(" = 3"));
+    CHECK(s.heartbeat_failure() == "");
 }
 
 TEMPLATE_TEST_CASE("writes to one row keep their order in a flood, and all are reported", "[store]",

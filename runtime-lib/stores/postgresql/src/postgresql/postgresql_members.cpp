@@ -162,8 +162,9 @@ private:
 // creates the tables if they are missing, and throws StoreError.
 class PostgresqlMembers {
 public:
-    explicit PostgresqlMembers(std::shared_ptr<SessionGroup> const& group)
-        : group_(group), session_(group, heartbeat_timeout)
+    PostgresqlMembers(std::shared_ptr<SessionGroup> const& group,
+                      std::shared_ptr<SharedSession> const& views)
+        : group_(group), views_(views), session_(group, heartbeat_timeout)
     {
         try {
             session_.open();
@@ -176,6 +177,18 @@ public:
     }
 
     TableResult run(TableRequest const& request)
+    {
+        TableResult result = open_and_exchange(request);
+        if (result.failure.empty()) {
+            views_->set_member_count(result.heartbeats.size());
+        } else { // the session for heartbeats or for rows may lack a connection
+            views_->release_connection();
+        }
+        return result;
+    }
+
+private:
+    TableResult open_and_exchange(TableRequest const& request)
     try {
         if (!has_tables_) {
             return {};
@@ -201,7 +214,6 @@ public:
         return {close_session(error)};
     }
 
-private:
     bool may_change_schema() const { return group_->schema_changes == SchemaChanges::allowed; }
 
     // The tables hold nothing that the nodes cannot write again, so they may have been dropped.
@@ -323,6 +335,7 @@ private:
     }
 
     std::shared_ptr<SessionGroup> const group_;
+    std::shared_ptr<SharedSession> const views_;
     Session session_;
     MemberTableCache cache_;
     std::uint64_t number_ = 0; // the advisory lock that identifies this table's sessions
@@ -334,9 +347,10 @@ private:
 
 } // namespace
 
-std::unique_ptr<MemberTable> open_postgresql_members(std::shared_ptr<SessionGroup> const& group)
+std::unique_ptr<MemberTable> open_postgresql_members(std::shared_ptr<SessionGroup> const& group,
+                                                     std::shared_ptr<SharedSession> const& views)
 {
-    return std::make_unique<ThreadedMemberTable<PostgresqlMembers>>(group);
+    return std::make_unique<ThreadedMemberTable<PostgresqlMembers>>(group, views);
 }
 
 } // namespace janus::detail

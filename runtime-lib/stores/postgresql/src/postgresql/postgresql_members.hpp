@@ -8,7 +8,9 @@
 
 namespace janus::detail {
 
-/// Implements `Store::open_members`, with a session of its own. Throws StoreError.
-std::unique_ptr<MemberTable> open_postgresql_members(std::shared_ptr<SessionGroup> const& group);
+/// Implements `Store::open_members`, with a session of its own, which takes precedence over the
+/// sessions of `views`. Throws StoreError.
+std::unique_ptr<MemberTable> open_postgresql_members(std::shared_ptr<SessionGroup> const& group,
+                                                     std::shared_ptr<SharedSession> const& views);
 
 } // namespace janus::detail

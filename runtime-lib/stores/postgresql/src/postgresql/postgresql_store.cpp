@@ -237,7 +237,10 @@ public:
     }
     void exit_when_replaced(Log& log) override { context_.watch_log = &log; }
     void watch_clock(NodeClock& clock) override { main_->watch_clock(clock); }
-    std::unique_ptr<MemberTable> open_members() override { return open_postgresql_members(group_); }
+    std::unique_ptr<MemberTable> open_members() override
+    {
+        return open_postgresql_members(group_, view_session_);
+    }
 
 private:
     void enqueue(Request&& request) override { router_->submit(std::move(request)); }
@@ -281,9 +284,9 @@ private:
     ShardRouter* shards_ = nullptr; // points to router_, if the store is on Citus
     PostgresqlMarking marking_{group_};
     RequestLimit proofs_; // the listings that precede queries
-    SharedSession view_session_{group_};
+    std::shared_ptr<SharedSession> const view_session_ = std::make_shared<SharedSession>(group_);
     ViewThreads views_{
-        [this] { return make_postgresql_views(group_, view_session_, context_.wanted_timeline); }};
+        [this] { return make_postgresql_views(group_, *view_session_, context_.wanted_timeline); }};
 };
 
 } // namespace

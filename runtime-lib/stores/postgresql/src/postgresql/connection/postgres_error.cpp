@@ -2,6 +2,7 @@
 #include "postgresql/connection/postgres_error.hpp"
 
 #include <algorithm>
+#include <array>
 #include <initializer_list>
 #include <string_view>
 
@@ -52,6 +53,15 @@ PostgresError PostgresError::as(Kind kind, std::string const& prefix) const
     return {prefix + what(), kind, hint()};
 }
 
+// libpq reports no code for a failed login, so this recognises only the server's English messages.
+bool PostgresError::is_connection_limit() const
+{
+    std::string_view const text = what();
+    return std::ranges::any_of(
+        std::array{"too many connections", "too many clients", "remaining connection slots"},
+        [text](char const* phrase) { return text.find(phrase) != std::string_view::npos; });
+}
+
 std::string PostgresError::cause() const
 {
     constexpr std::size_t max_length = 1'000; // enough for the errors of several hosts
@@ -64,6 +74,9 @@ std::string PostgresError::hint() const
 {
     if (!hint_.empty()) {
         return hint_;
+    }
+    if (is_connection_limit()) {
+        return "Raise max_connections or the CONNECTION LIMIT, so that each node can have three.";
     }
     if (kind_ == Kind::disconnected || kind_ == Kind::timed_out) {
         return "Check that the server runs, and the host, user, password and database of --store.";

@@ -40,6 +40,8 @@ public:
     std::string const& constraint() const { return constraint_; }
     /// Returns whether the code is of the class XX, with which the server reports corrupt data.
     bool is_damaged_page() const { return sqlstate_.starts_with("XX"); }
+    /// Returns whether a connection was refused because too many are open.
+    bool is_connection_limit() const;
     /// These two select the groups of `Kind`.
     bool ends_session() const { return kind_ >= Kind::read_only; }
     bool may_have_committed() const { return kind_ >= Kind::disconnected; }

@@ -396,9 +396,38 @@ constexpr Duration max_wait_for_shared_session = milliseconds(250);
 // A further session stays open for this long, so that each slow query need not open one.
 constexpr Duration extra_session_timeout = seconds(5);
 
-void open_for_views(Session& session, bool has_buckets)
+// An attempt to connect occupies a connection even if it fails, so constant attempts would keep a
+// heartbeat from connecting. A member sends about one heartbeat in this time.
+constexpr Duration pause_at_connection_limit = seconds(1);
+
+// Returns a row if the free connections do not suffice for the sessions that $1 members still lack.
+// Each member needs two sessions, and each of the two holds an exclusive advisory lock.
+constexpr char const* connection_shortage_query = R"(
+    SELECT FROM pg_roles r, pg_database d, LATERAL (
+        SELECT count(*) AS of_server, count(*) FILTER (WHERE usesysid = r.oid) AS of_role,
+            count(*) FILTER (WHERE datid = d.oid) AS of_database
+        FROM pg_stat_activity WHERE datid IS NOT NULL) used, LATERAL (
+        SELECT 2 * $1::bigint - count(DISTINCT pid) AS missing FROM pg_locks
+        WHERE locktype = 'advisory' AND mode = 'ExclusiveLock' AND database = d.oid) members
+    WHERE rolname = session_user AND datname = current_database() AND missing > 0
+        AND missing > least(
+            current_setting('max_connections')::int - of_server
+                - current_setting('superuser_reserved_connections')::int,
+            nullif(rolconnlimit, -1) - of_role, nullif(datconnlimit, -1) - of_database))";
+
+PostgresError no_connection_for_views()
+{
+    return {"too many connections are in use to open one for queries",
+            PostgresError::Kind::exhausted};
+}
+
+void open_for_views(Session& session, bool has_buckets, std::uint64_t member_count)
 {
     session.open();
+    if (member_count != 0 && session.access().sees_locks &&
+        session.server().query(connection_shortage_query, {member_count}).count() != 0) {
+        throw no_connection_for_views();
+    }
     // The backfill repeats whatever a crash has undone, so it does not keep rows locked until a
     // standby has responded. Building an index waits for all older transactions. A generic plan
     // does not know how small a page is, and might start parallel workers for it.
@@ -421,7 +450,7 @@ void SharedSession::Return::operator()(Session* session) const
     std::unique_ptr<Session> returned(session);
     LockGuard const guard(lender->lock_);
     --lender->loan_count_;
-    if (returned->is_usable()) {
+    if (!std::exchange(lender->closes_next_returned_, false) && returned->is_usable()) {
         lender->idle_.push_back({std::move(returned), time_since_boot()});
     }
     lender->schedule_closing();
@@ -459,7 +488,7 @@ SharedSession::Loan SharedSession::borrow(ViewEngine::TimeLeft const& time_left)
         Loan session = wait_for_session(time_left, is_first_attempt);
         try {
             if (!session->is_usable()) {
-                open_for_views(*session, group_->has_buckets);
+                open(*session);
             }
             return session;
         } catch (PostgresError const& error) {
@@ -469,6 +498,29 @@ SharedSession::Loan SharedSession::borrow(ViewEngine::TimeLeft const& time_left)
             }
         }
     }
+}
+
+void SharedSession::open(Session& session)
+{
+    if (time_since_boot() < next_attempt_.load()) {
+        throw no_connection_for_views();
+    }
+    try {
+        open_for_views(session, group_->has_buckets, member_count_);
+    } catch (PostgresError const& error) {
+        if (error.is_connection_limit()) {
+            next_attempt_ = time_since_boot() + pause_at_connection_limit;
+        }
+        throw;
+    }
+}
+
+void SharedSession::release_connection()
+{
+    std::vector<Idle> closed;
+    LockGuard const guard(lock_);
+    closes_next_returned_ = idle_.empty() && loan_count_ != 0;
+    closed.swap(idle_);
 }
 
 // The session that this returns may be closed.

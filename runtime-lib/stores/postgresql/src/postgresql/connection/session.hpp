@@ -203,7 +203,8 @@ void queue_minimal_lock_timeout(Pipeline& server);
 
 /// SharedSession lets queries and the backfill use one connection, because a rented server allows
 /// few. A further connection exists only while slow requests, such as the build of an index, would
-/// delay the others, and only if the server allows it. Any thread may use it.
+/// delay the others, and only if the server allows it. The sessions for rows and heartbeats of all
+/// members take precedence, because a member is evicted without them. Any thread may use it.
 class SharedSession {
 public:
     struct Return {
@@ -218,6 +219,10 @@ public:
     /// Blocks until it can lend an open session. Callers are served in order. Throws PostgresError
     /// if no session can be opened, or if no time is left.
     Loan borrow(ViewEngine::TimeLeft const& time_left);
+    /// Sets the number of members for which a new session must leave enough connections.
+    void set_member_count(std::size_t count) { member_count_ = count; }
+    /// Closes the idle sessions, or else the next session that is returned.
+    void release_connection();
 
 private:
     struct Idle {
@@ -225,16 +230,20 @@ private:
         Duration since;
     };
 
+    void open(Session& session);
     Loan wait_for_session(ViewEngine::TimeLeft const& time_left, bool may_add_session);
     bool has_other_session();
     void schedule_closing();
     void close_extra_session();
 
     std::shared_ptr<SessionGroup> const group_;
+    std::atomic<std::size_t> member_count_{0};
+    std::atomic<Duration> next_attempt_{Duration()}; // to open a session
     EventCount changes_;
     Lock lock_;
     std::vector<Idle> idle_; // the last one was returned last, and is lent first
     std::size_t loan_count_ = 0;
+    bool closes_next_returned_ = false;
     std::list<Duration> waiting_since_; // one entry for each caller that waits, the oldest first
     std::optional<AlarmThread> closing_alarm_; // is created with the first extra session
 };
