@@ -151,7 +151,7 @@ scheduler: values platform seams memory
 message: values platform seams observe spans memory scheduler
 actor: values seams observe memory scheduler message
 task: values seams memory scheduler message actor
-foreign: values platform seams message task
+foreign: values platform seams scheduler message task
 encoding: values scheduler message
 json: values encoding wire
 calendar: values

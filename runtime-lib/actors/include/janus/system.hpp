@@ -103,9 +103,8 @@ public:
     /// Returns 1 if one of its supervisors gave up, or if `stop` has lost work because the store
     /// was unavailable. Otherwise returns 0.
     int exit_code() const;
-    /// Returns whether `stop` abandoned a thread because an actor never finished its turn. Such a
-    /// thread may still access any object, so end the process without running destructors. A
-    /// `@blocking` function that has outlasted `stop` does not count.
+    /// Returns whether a turn or a `@blocking` function has outlasted `stop`. Its thread may still
+    /// access any object, so end the process without running destructors.
     bool has_lost_threads() const;
 
     /// Returns the options with which the system was created.

@@ -32,6 +32,7 @@
 #include "observe/output.hpp"
 #include "platform/platform.hpp"
 #include "scheduler/stack_guard.hpp"
+#include "seams/blocking_pool.hpp"
 #include "seams/interrupts.hpp"
 #include "supervision/supervision_tree.hpp"
 #include "task/tasks.hpp"
@@ -184,6 +185,7 @@ Node::Node(Options options, Seams seams, Environment environment,
     runtime_->is_starting = options_.readiness != Readiness::at_start;
     runtime_->slots.set(this);
     runtime_->slots.emplace<TaskFailures>(*runtime_);
+    runtime_->slots.emplace<BlockingCalls>();
     runtime_->slots.set(names_.get());
     runtime_->slots.set(roots_.get());
     try {

@@ -14,6 +14,7 @@
 #include "message/runtime.hpp"
 #include "node/node.hpp"
 #include "platform/platform.hpp"
+#include "seams/blocking_pool.hpp"
 #include "supervision/supervision_tree.hpp"
 
 namespace janus {
@@ -155,7 +156,8 @@ void ActorSystem::stop()
 
 bool ActorSystem::has_lost_threads() const
 {
-    return node_->runtime().has_lost_threads();
+    detail::Runtime const& runtime = node_->runtime();
+    return runtime.has_lost_threads() || *runtime.get<detail::BlockingCalls>().count != 0;
 }
 
 void ActorSystem::end_on_signals()

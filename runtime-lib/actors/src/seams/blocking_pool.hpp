@@ -3,7 +3,9 @@
 // has to wait. Its threads start on demand, are never joined, and end with the process. Any thread
 // may submit work.
 
+#include <atomic>
 #include <functional>
+#include <memory>
 
 namespace janus::detail {
 
@@ -13,5 +15,10 @@ namespace janus::detail {
 void run_on_blocking_pool(std::function<void()> work);
 
 inline constexpr int max_blocking_threads = 32;
+
+// Counts a node's `@blocking` calls that have not returned. They may outlive the node.
+struct BlockingCalls {
+    std::shared_ptr<std::atomic<int>> const count = std::make_shared<std::atomic<int>>(0);
+};
 
 } // namespace janus::detail

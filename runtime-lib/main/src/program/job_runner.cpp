@@ -196,10 +196,10 @@ int run_main(int argc, char const* const* argv, std::string_view name,
         code = code == 0 ? system.exit_code() : code;
         // An abandoned thread may be blocked in a `print`, and a signal must end the program in any
         // case.
-        if (system.has_lost_threads() || system.runtime().is_ending()) {
+        if (system.runtime().has_lost_threads() || system.runtime().is_ending()) {
             treat_standard_output_as_log();
         }
-        if (system.has_lost_threads()) {
+        if (system.runtime().has_lost_threads()) {
             output().flush();
             std::_Exit(exit_status(code));
         }

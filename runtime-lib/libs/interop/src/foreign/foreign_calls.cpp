@@ -1,4 +1,5 @@
-// What calls of C and C++ need at run time: the checks of C symbols, and the locks of objects.
+// What calls of C and C++ need at run time: the checks of C symbols, the locks of objects, and the
+// count of `@blocking` calls.
 
 #include <array>
 #include <atomic>
@@ -6,11 +7,15 @@
 
 #include <fmt/format.h>
 
+#include <janus/detail/foreign/blocking_call.hpp>
 #include <janus/detail/foreign/c_function.hpp>
 #include <janus/detail/foreign/crossing_values.hpp>
+#include <janus/detail/scheduler/current.hpp>
 #include <janus/values/panic.hpp>
 
+#include "message/runtime.hpp"
 #include "platform/platform.hpp"
+#include "seams/blocking_pool.hpp"
 
 namespace janus::detail {
 
@@ -64,6 +69,13 @@ std::shared_ptr<ObjectLock> make_object_lock()
         has_object_locks.store(true, std::memory_order_relaxed);
     }
     return std::make_shared<ObjectLock>();
+}
+
+std::shared_ptr<void> count_blocking_call()
+{
+    auto const count = current_cell().runtime->get<BlockingCalls>().count;
+    ++*count;
+    return {nullptr, [count](void*) { --*count; }};
 }
 
 } // namespace janus::detail

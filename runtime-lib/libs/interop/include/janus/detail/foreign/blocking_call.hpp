@@ -16,6 +16,9 @@ namespace detail {
 
 template <class T> using CopyOf = std::remove_reference_t<std::unwrap_reference_t<T>>;
 
+// Counts a call for `ActorSystem::has_lost_threads`, until the result is destroyed.
+std::shared_ptr<void> count_blocking_call();
+
 // Moves the copy of each `std::ref` argument back to the variable that it refers to.
 template <class Copies, class... Arguments> void copy_back(Copies& copies, Arguments&... arguments)
 {
@@ -53,9 +56,13 @@ template <class F, class... Arguments> auto call_blocking(F function, Arguments.
 {
     auto const copies =
         std::make_shared<std::tuple<detail::CopyOf<Arguments>...>>(std::move(arguments)...);
-    auto const work = [function, copies] { return std::apply(function, *copies); };
+    auto work = [function, copies, counted = detail::count_blocking_call()]() mutable {
+        auto const until_return = std::move(counted); // the pool keeps `work` for longer
+        return std::apply(function, *copies);
+    };
     // Only the references among the arguments are used again, and moving does not change them.
-    return detail::run_and_copy_back<decltype(work())>(work, copies, std::move(arguments)...);
+    return detail::run_and_copy_back<decltype(work())>(std::move(work), copies,
+                                                       std::move(arguments)...);
 }
 
 } // namespace janus
