@@ -119,6 +119,9 @@ Names member_names(Environment& environment, TypeRef type)
             names.push_back(method->name);
         }
     }
+    if (is_integer(type)) {
+        names.insert(names.end(), time_units.begin(), time_units.end());
+    }
     names.push_back("to_string");
     return names;
 }

@@ -4,6 +4,7 @@
 
 #include "semantics/environment/environment.hpp"
 
+#include <array>
 #include <functional>
 #include <string_view>
 #include <vector>
@@ -11,6 +12,10 @@
 namespace janus::semantics {
 
 using Names = std::vector<std::string_view>;
+
+/// The units that can follow a number, as in `2.seconds`.
+inline constexpr std::array<std::string_view, 6> time_units{"micros",  "millis", "seconds",
+                                                            "minutes", "hours",  "days"};
 
 /// Returns the names of fields, cases, parameters or functions, which may be held by pointer.
 template <class Items> Names item_names(Items const& items)

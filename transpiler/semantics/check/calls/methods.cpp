@@ -524,6 +524,8 @@ Expr* Methods::no_function_of_type(TypeRef type, ast::Name name)
         for (Case const& case_ : type->variants->cases) {
             names.push_back(case_.name);
         }
+    } else if (type->structure == environment_.builtins.duration) {
+        names.assign(time_units.begin(), time_units.end());
     }
     auto problem =
         diagnostic(Code::S0002, name.span, "{} has no function `{}`", show(type), name.text);

@@ -259,6 +259,14 @@ Function* Overloads::choose(std::vector<Function*> const& overloads, CallArgumen
     if (winners.size() == 1) {
         return chosen = winners.front();
     }
+    // An argument with an error fits every overload, and that error is the one to fix.
+    auto const has_error = [this](ast::Argument const& argument) {
+        return argument.value && !needs_expected_type(argument.value) &&
+               resolve(check(argument.value)->type)->kind == TypeKind::error;
+    };
+    if (!winners.empty() && std::ranges::any_of(arguments.written, has_error)) {
+        return nullptr;
+    }
     Diagnostic problem{
         winners.empty() ? Code::S1102 : Code::S1101, arguments.span,
         winners.empty()

@@ -290,7 +290,7 @@ static std::string_view advice_for_method(TypeRef type, std::string_view name)
 void Members::suggest_member(Diagnostic& problem, Expr const& base, ast::Name name, bool is_method,
                              Span call)
 {
-    TypeRef const type = resolve(base.type);
+    TypeRef const type = inference_.shown(resolve(base.type));
     bool const actor = type->structure == environment_.builtins.actor_ref;
     TypeRef const protocol = actor ? type->arguments[0] : nullptr;
     if (std::string_view const advice = advice_for_method(type, name.text);
