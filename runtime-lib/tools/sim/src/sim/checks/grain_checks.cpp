@@ -50,8 +50,7 @@ void ActivationCheck::takes(GrainActivation& grain)
         wakes(grain);
     }
     auto const known = is_superseded_.find(row_of(grain));
-    // A provisional turn is ordered at its read of the row, which precedes the later activation.
-    if (known == is_superseded_.end() || !known->second[node] || grain.is_provisional() ||
+    if (known == is_superseded_.end() || !known->second[node] ||
         store->is_split_off(node->nodes->home_of({}))) {
         return;
     }
