@@ -14,7 +14,7 @@ namespace janus::semantics {
 // tests/tools/driver/settings.sh compares this list with the output of `--help`.
 constexpr std::string_view reserved_settings =
     " admin admin_token advertise cache_dir cache_mb cluster config connect cxx cxxflags "
-    "default_store drain drain_delay faults filter help inject insecure listen log_format "
+    "default_store drain drain_delay events faults filter help inject insecure listen log_format "
     "log_level memory_limit_mb node nodes observe offers print_config project proxy_headers "
     "purge_after rehearsal_step repeat_as seed seeds serve shutdown sim store store_grace_period "
     "stuck_after time tls toolchain trusted_proxies version workers zone ";
