@@ -17,6 +17,8 @@ from store_counts import CountingServer, Counts
 
 MAX_ORDERS = 20
 BOUNDS = Counts(commits=10, statements=14, rows=14, log_bytes=10_900)
+if "cluster" in sys.argv:  # The two products share a commit only if they are on the same node.
+    BOUNDS = BOUNDS._replace(commits=11, statements=15)
 
 
 class Provider(http.server.BaseHTTPRequestHandler):
