@@ -195,7 +195,7 @@ ApiValue value_in(ApiReply const& reply, ApiCase const& api_case)
             "this grain is not stored after every turn, so call it without a key");
     case ApiOutcome::bad_arguments:
         throw ApiFailure::bad_request(reply.problem);
-    case ApiOutcome::too_large:
+    case ApiOutcome::view_too_large:
         throw ApiFailure::view_too_large();
     case ApiOutcome::unknown_case:
         throw ApiFailure{503, "Unavailable", "the grain's node runs a version without this case"};

@@ -20,7 +20,7 @@ enum class ApiOutcome : std::uint8_t {
     over_quota,
     key_not_supported,
     panicked,
-    too_large,
+    view_too_large,
     unknown_case, ///< The host runs a version that cannot read the message or does not expose it.
     reply_not_stored,
     forgotten,     ///< The grain can no longer tell whether an earlier attempt has run.

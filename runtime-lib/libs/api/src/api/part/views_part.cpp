@@ -400,7 +400,7 @@ private:
         }
         Option<Bytes> bytes = try_store_reply(value->get(), message.api_case().reply->wire);
         return bytes ? ApiReply{.reply = TurnOutcome::replied(*std::move(bytes))}
-                     : ApiReply{ApiOutcome::too_large};
+                     : ApiReply{ApiOutcome::view_too_large};
     } catch (...) {
         message.report_panic("the live view", std::current_exception());
         return {ApiOutcome::panicked};
