@@ -58,7 +58,7 @@ step_kill() {
 
 step_plug-ins() {
     # glibc has about 1,700 bytes for all plug-ins, and the manual promises that three fit.
-    local max_bytes=544 bytes
+    local max_bytes=512 bytes
     bytes=$(($(readelf -lW "$built/libplugin.so" | awk '$1 == "TLS" { print $6 }')))
     expect "$bytes thread-local bytes fit" 1 $((bytes > 0 && bytes <= max_bytes))
     expect "thread-local variables for each type" "" \

@@ -6,6 +6,7 @@
 #include <bit>
 #include <cstdlib>
 #include <map>
+#include <memory>
 #include <unordered_map>
 #include <vector>
 
@@ -124,9 +125,10 @@ std::string const* RequiredFields::begin_value(void const* value, WireType const
         std::span<std::uint64_t const> grains;
         std::map<std::size_t, std::string> defaults; // by case
     };
-    thread_local std::unordered_map<WireType const*, Cached> cache;
+    // The map is on the heap, because all plug-ins of a process share little thread-local space.
+    thread_local auto const cache = std::make_unique<std::unordered_map<WireType const*, Cached>>();
 
-    auto const [entry, is_new] = cache.try_emplace(&type);
+    auto const [entry, is_new] = cache->try_emplace(&type);
     Cached& cached = entry->second;
     if (is_new && stored_type_table().grains.contains(type.name)) {
         cached.grains = stored_type_table().grains.at(type.name);
