@@ -3,8 +3,8 @@
 #include <language.jan.hpp>
 #include <janus/detail/wire/error_codec.hpp>
 #include <janus/detail/wire/wire_message.hpp>
-#include <janus/values/hoisted.hpp>
-#include <janus/values/indexed.hpp>
+#include <janus/values/optimisations/hoisted.hpp>
+#include <janus/values/optimisations/indexed.hpp>
 
 namespace language {
 

@@ -4,8 +4,8 @@
 #include <janus/detail/message/run_strip.hpp>
 #include <janus/detail/message/strips.hpp>
 #include <janus/detail/wire/wire_message.hpp>
-#include <janus/values/fused.hpp>
-#include <janus/values/indexed.hpp>
+#include <janus/values/optimisations/fused.hpp>
+#include <janus/values/optimisations/indexed.hpp>
 
 // Shows strip-mined loops, hoisted lists, loops over views, and fused pipelines.
 

@@ -2,7 +2,7 @@
 
 #include <exception>
 
-#include <janus/values/ask_error.hpp>
+#include <janus/values/errors/ask_error.hpp>
 
 #include "actor/failure.hpp"
 

@@ -7,7 +7,7 @@
 #include <janus/detail/codec/stored_field.hpp>
 #include <janus/settings.hpp>
 #include <janus/system.hpp>
-#include <janus/values/print.hpp>
+#include <janus/values/text/print.hpp>
 
 #include "../values/wire/two_nodes.hpp"
 #include "forked_program.hpp"

@@ -306,7 +306,7 @@ cpp::DataType lower_trait(ModuleContext& module, Trait const& trait)
 // Each default is a member initialiser, so that `T{}` is right everywhere: in variables, arrays,
 // state, and rows that were stored without the field. A default that names something declared after
 // the types is computed by a static member function, which does not run for a placeholder; see
-// janus/values/placeholder.hpp.
+// janus/values/language/placeholder.hpp.
 
 /// Returns the C++ type of a field. A recursive field is held in a `janus::Box`.
 std::string field_type(ModuleContext const& module, Field const& field)

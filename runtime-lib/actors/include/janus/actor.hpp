@@ -35,10 +35,10 @@
 #include <janus/sorted_map.hpp>
 #include <janus/supervisor.hpp>
 #include <janus/system.hpp>
-#include <janus/values/characters.hpp>
-#include <janus/values/numeric.hpp>
-#include <janus/values/streams.hpp>
-#include <janus/values/type_spelling.hpp>
+#include <janus/values/arithmetic/numeric.hpp>
+#include <janus/values/reflection/type_spelling.hpp>
+#include <janus/values/text/characters.hpp>
+#include <janus/values/text/streams.hpp>
 
 // The runtime can be built without the libraries and the simulator.
 #if __has_include(<janus/client.hpp>)

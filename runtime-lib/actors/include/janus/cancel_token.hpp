@@ -9,9 +9,9 @@
 #include <janus/option.hpp>
 #include <janus/result.hpp>
 #include <janus/string.hpp>
-#include <janus/values/function.hpp>
+#include <janus/values/language/function.hpp>
+#include <janus/values/reflection/type_info.hpp>
 #include <janus/values/time_values.hpp>
-#include <janus/values/type_info.hpp>
 #include <janus/values/variant.hpp>
 
 namespace janus {

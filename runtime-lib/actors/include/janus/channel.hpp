@@ -15,7 +15,7 @@
 #include <janus/option.hpp>
 #include <janus/result.hpp>
 #include <janus/string.hpp>
-#include <janus/values/channel_error.hpp>
+#include <janus/values/errors/channel_error.hpp>
 #include <janus/values/unit.hpp>
 
 namespace janus {

@@ -10,8 +10,8 @@
 #include <janus/list.hpp>
 #include <janus/option.hpp>
 #include <janus/string.hpp>
+#include <janus/values/reflection/type_info.hpp>
 #include <janus/values/time_values.hpp>
-#include <janus/values/type_info.hpp>
 #include <janus/values/variant.hpp>
 
 namespace janus {

@@ -29,13 +29,13 @@
 #include <janus/spawn.hpp>
 #include <janus/task.hpp>
 #include <janus/values.hpp>
-#include <janus/values/deferred.hpp>
-#include <janus/values/foreign.hpp>
-#include <janus/values/lazy.hpp>
-#include <janus/values/mathematics.hpp>
+#include <janus/values/arithmetic/mathematics.hpp>
+#include <janus/values/language/deferred.hpp>
+#include <janus/values/language/foreign.hpp>
+#include <janus/values/language/lazy.hpp>
+#include <janus/values/language/scope_exit.hpp>
 #include <janus/values/pid.hpp>
 #include <janus/values/prelude.hpp>
-#include <janus/values/scope_exit.hpp>
 
 #ifndef JANUS_GENERATED
 #include <janus/actor.hpp>

@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include <janus/seams.hpp>
-#include <janus/values/text.hpp>
+#include <janus/values/text/text.hpp>
 
 /// Writes structured log lines to standard error.
 namespace janus::log {

@@ -13,7 +13,7 @@
 #include <janus/detail/task/spawned_task.hpp>
 #include <janus/detail/task/task_record.hpp>
 #include <janus/string.hpp>
-#include <janus/values/scope_exit.hpp>
+#include <janus/values/language/scope_exit.hpp>
 
 namespace janus {
 

@@ -12,7 +12,7 @@
 #include <janus/detail/supervision/child_spec.hpp>
 #include <janus/list.hpp>
 #include <janus/string.hpp>
-#include <janus/values/type_info.hpp>
+#include <janus/values/reflection/type_info.hpp>
 #include <janus/values/variant.hpp>
 
 namespace janus {

@@ -7,7 +7,7 @@
 
 #include <janus/detail/message/reply_slot.hpp>
 #include <janus/error.hpp>
-#include <janus/values/ask_error.hpp>
+#include <janus/values/errors/ask_error.hpp>
 #include <janus/values/light_utilities.hpp>
 #include <janus/values/time_values.hpp>
 #include <janus/values/unit.hpp>

@@ -10,7 +10,7 @@
 #include <janus/detail/message/own_awaiter.hpp>
 #include <janus/detail/scheduler/current.hpp>
 #include <janus/option.hpp>
-#include <janus/values/callbacks.hpp>
+#include <janus/values/language/callbacks.hpp>
 #include <janus/values/light_utilities.hpp>
 #include <janus/values/unit.hpp>
 

@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include <janus/values/exit_reason.hpp>
+#include <janus/values/errors/exit_reason.hpp>
 #include <janus/values/pid.hpp>
 #include <janus/values/time_values.hpp>
 

@@ -9,8 +9,8 @@
 
 #include <janus/detail/message/behaviour.hpp>
 #include <janus/detail/message/cell.hpp>
-#include <janus/values/ask_error.hpp>
-#include <janus/values/exit_reason.hpp>
+#include <janus/values/errors/ask_error.hpp>
+#include <janus/values/errors/exit_reason.hpp>
 
 namespace janus::detail {
 

@@ -10,7 +10,7 @@
 #include <janus/detail/actor/cancellation.hpp>
 #include <janus/detail/scheduler/current.hpp>
 #include <janus/error.hpp>
-#include <janus/values/ask_error.hpp>
+#include <janus/values/errors/ask_error.hpp>
 
 #include "actor/cold_state.hpp"
 #include "message/runtime.hpp"

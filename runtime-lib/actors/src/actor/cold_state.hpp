@@ -21,7 +21,7 @@
 #include <janus/detail/message/behaviour.hpp>
 #include <janus/detail/message/timer.hpp>
 #include <janus/option.hpp>
-#include <janus/values/exit_reason.hpp>
+#include <janus/values/errors/exit_reason.hpp>
 #include <janus/values/pid.hpp>
 #include <janus/values/time_values.hpp>
 

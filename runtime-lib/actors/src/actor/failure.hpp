@@ -12,7 +12,7 @@
 #include <janus/detail/message/cell.hpp>
 #include <janus/error.hpp>
 #include <janus/seams.hpp>
-#include <janus/values/exit_reason.hpp>
+#include <janus/values/errors/exit_reason.hpp>
 
 namespace janus::detail {
 

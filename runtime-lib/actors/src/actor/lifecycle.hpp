@@ -7,7 +7,7 @@
 #include <janus/detail/message/address.hpp>
 #include <janus/detail/message/behaviour.hpp>
 #include <janus/detail/message/cell.hpp>
-#include <janus/values/exit_reason.hpp>
+#include <janus/values/errors/exit_reason.hpp>
 
 #include "message/runtime.hpp"
 

@@ -1,7 +1,7 @@
 // Limits the depth of a recursion among coroutines, whose frames are on the heap.
 #include <janus/detail/actor/recursive_call.hpp>
 
-#include <janus/values/stack.hpp>
+#include <janus/values/memory/stack.hpp>
 
 #include "actor/cold_state.hpp"
 

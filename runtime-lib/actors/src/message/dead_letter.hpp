@@ -8,7 +8,7 @@
 
 #include <janus/detail/message/address.hpp>
 #include <janus/detail/message/timer.hpp>
-#include <janus/values/ask_error.hpp>
+#include <janus/values/errors/ask_error.hpp>
 
 #include "seams/lock.hpp"
 

@@ -21,7 +21,7 @@
 #include <janus/seams.hpp>
 #include <janus/setting_values.hpp>
 #include <janus/string.hpp>
-#include <janus/values/exit_reason.hpp>
+#include <janus/values/errors/exit_reason.hpp>
 
 #include "message/call_chain.hpp"
 #include "message/dead_letter.hpp"

@@ -7,7 +7,7 @@
 
 #include <janus/detail/memory/memory_pool.hpp>
 #include <janus/detail/message/address.hpp>
-#include <janus/values/exit_reason.hpp>
+#include <janus/values/errors/exit_reason.hpp>
 #include <janus/values/pid.hpp>
 
 namespace janus::detail {

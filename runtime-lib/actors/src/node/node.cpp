@@ -13,7 +13,7 @@
 #include <janus/registry.hpp>
 #include <janus/spawn.hpp>
 #include <janus/system.hpp>
-#include <janus/values/value_memory.hpp>
+#include <janus/values/memory/value_memory.hpp>
 
 #include "actor/backtrace.hpp"
 #include "actor/cold_state.hpp"

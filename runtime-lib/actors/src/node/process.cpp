@@ -6,9 +6,9 @@
 
 #include <janus/detail/scheduler/current.hpp>
 #include <janus/process.hpp>
-#include <janus/values/checked.hpp>
-#include <janus/values/mathematics.hpp>
-#include <janus/values/print.hpp>
+#include <janus/values/arithmetic/checked.hpp>
+#include <janus/values/arithmetic/mathematics.hpp>
+#include <janus/values/text/print.hpp>
 
 #include "actor/backtrace.hpp"
 #include "actor/pledge.hpp"

@@ -5,7 +5,7 @@
 
 #include <fmt/format.h>
 
-#include <janus/values/hashers.hpp>
+#include <janus/values/comparison/hashers.hpp>
 
 #include "values/utf8.hpp"
 

@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include <janus/seams.hpp>
-#include <janus/values/print.hpp>
+#include <janus/values/text/print.hpp>
 
 #include "values/utf8.hpp"
 

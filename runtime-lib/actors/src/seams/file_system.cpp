@@ -17,7 +17,7 @@
 #include <fmt/format.h>
 
 #include <janus/detail/seams/file_system.hpp>
-#include <janus/values/value_memory.hpp>
+#include <janus/values/memory/value_memory.hpp>
 
 #include "platform/platform.hpp"
 #include "seams/lock.hpp"

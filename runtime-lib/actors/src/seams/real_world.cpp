@@ -9,7 +9,7 @@
 #include <sys/random.h>
 #include <unistd.h>
 
-#include <janus/values/hashers.hpp>
+#include <janus/values/comparison/hashers.hpp>
 
 #include "platform/platform.hpp"
 

@@ -14,8 +14,8 @@
 #include <execinfo.h>
 #include <sys/resource.h>
 
+#include <janus/values/memory/stack.hpp>
 #include <janus/values/panic.hpp>
-#include <janus/values/stack.hpp>
 
 #include "platform/thread_sanitizer.hpp"
 #include "seams/interrupts.hpp"

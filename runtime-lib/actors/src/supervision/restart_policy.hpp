@@ -8,7 +8,7 @@
 #include <janus/detail/supervision/child_spec.hpp>
 #include <janus/detail/supervision/supervision_types.hpp>
 #include <janus/seams.hpp>
-#include <janus/values/exit_reason.hpp>
+#include <janus/values/errors/exit_reason.hpp>
 #include <janus/values/time_values.hpp>
 
 #include "message/node_directory.hpp"

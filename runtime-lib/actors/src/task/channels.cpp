@@ -9,7 +9,7 @@
 #include <janus/detail/task/channel_queue.hpp>
 #include <janus/mailbox.hpp>
 #include <janus/select.hpp>
-#include <janus/values/channel_error.hpp>
+#include <janus/values/errors/channel_error.hpp>
 #include <janus/values/panic.hpp>
 
 #include "message/runtime.hpp"

@@ -14,7 +14,7 @@
 #include <janus/detail/scheduler/current.hpp>
 #include <janus/nursery.hpp>
 #include <janus/spawn.hpp>
-#include <janus/values/deferred.hpp>
+#include <janus/values/language/deferred.hpp>
 #include <janus/values/panic.hpp>
 
 #include "actor/activation.hpp"

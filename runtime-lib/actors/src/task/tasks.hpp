@@ -15,7 +15,7 @@
 #include <janus/detail/seams/lock.hpp>
 #include <janus/detail/task/nursery_result.hpp>
 #include <janus/detail/task/task_record.hpp>
-#include <janus/values/scope_exit.hpp>
+#include <janus/values/language/scope_exit.hpp>
 
 #include "actor/cancellation.hpp"
 #include "actor/failure.hpp"

@@ -18,7 +18,7 @@
 #include <janus/codec.hpp>
 #include <janus/list.hpp>
 #include <janus/string.hpp>
-#include <janus/values/exit_reason.hpp>
+#include <janus/values/errors/exit_reason.hpp>
 
 #include "codec/encoded_fields.hpp"
 #include "message/grain_directory.hpp"

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include <janus/detail/message/address.hpp>
-#include <janus/values/exit_reason.hpp>
+#include <janus/values/errors/exit_reason.hpp>
 
 #include "activation/memory_guard.hpp"
 #include "actor/activation.hpp"

@@ -18,7 +18,7 @@
 #include <janus/detail/message/address.hpp>
 #include <janus/seams.hpp>
 #include <janus/store.hpp>
-#include <janus/values/hash.hpp>
+#include <janus/values/comparison/hash.hpp>
 
 #include "activation/grain_activation.hpp"
 #include "activation/grain_route.hpp"

@@ -10,7 +10,7 @@
 
 #include <janus/codec.hpp>
 #include <janus/detail/grain/grain_body.hpp>
-#include <janus/values/text.hpp>
+#include <janus/values/text/text.hpp>
 
 #include "activation/grain_host.hpp"
 #include "activation/grain_types.hpp"

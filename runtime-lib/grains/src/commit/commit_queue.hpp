@@ -12,7 +12,7 @@
 
 #include <janus/detail/message/cell.hpp>
 #include <janus/store.hpp>
-#include <janus/values/ask_error.hpp>
+#include <janus/values/errors/ask_error.hpp>
 
 #include "commit/grain_context.hpp"
 #include "message/effect_buffer.hpp"

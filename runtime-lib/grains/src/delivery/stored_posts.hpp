@@ -19,7 +19,7 @@
 #include <janus/sorted_map.hpp>
 #include <janus/store.hpp>
 #include <janus/values.hpp>
-#include <janus/values/ask_error.hpp>
+#include <janus/values/errors/ask_error.hpp>
 #include <janus/values/time_values.hpp>
 
 #include "commit/grain_state.hpp"

@@ -14,9 +14,9 @@
 
 #include <janus/detail/codec/enum_names.hpp>
 #include <janus/json.hpp>
-#include <janus/values/checked.hpp>
-#include <janus/values/error_value.hpp>
-#include <janus/values/text.hpp>
+#include <janus/values/arithmetic/checked.hpp>
+#include <janus/values/errors/error_value.hpp>
+#include <janus/values/text/text.hpp>
 
 #include "codec/encoded_fields.hpp"
 

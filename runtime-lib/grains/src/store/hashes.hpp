@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include <janus/store.hpp>
-#include <janus/values/hash.hpp>
+#include <janus/values/comparison/hash.hpp>
 
 #include "store/grain_thresholds.hpp"
 #include "store/runtime_rows.hpp"

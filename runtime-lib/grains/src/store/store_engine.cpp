@@ -15,7 +15,7 @@
 #include <fmt/ranges.h>
 
 #include <janus/string.hpp>
-#include <janus/values/print.hpp>
+#include <janus/values/text/print.hpp>
 
 #include "platform/platform.hpp"
 #include "store/hashes.hpp"

@@ -13,7 +13,7 @@
 #include <janus/program.hpp>
 #include <janus/system.hpp>
 #include <janus/values/panic.hpp>
-#include <janus/values/text.hpp>
+#include <janus/values/text/text.hpp>
 
 namespace janus {
 

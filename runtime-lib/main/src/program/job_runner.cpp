@@ -18,7 +18,7 @@
 #include <janus/process.hpp>
 #include <janus/program.hpp>
 #include <janus/values/panic.hpp>
-#include <janus/values/print.hpp>
+#include <janus/values/text/print.hpp>
 
 #include "actor/backtrace.hpp"
 #include "message/runtime.hpp"

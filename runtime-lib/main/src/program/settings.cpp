@@ -15,7 +15,7 @@
 #include <janus/program.hpp>
 #include <janus/settings.hpp>
 #include <janus/values/panic.hpp>
-#include <janus/values/text.hpp>
+#include <janus/values/text/text.hpp>
 
 #include "message/runtime.hpp"
 #include "program/declared_options.hpp"

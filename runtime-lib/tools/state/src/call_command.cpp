@@ -19,8 +19,8 @@
 
 #include <janus/list.hpp>
 #include <janus/options.hpp>
-#include <janus/values/ask_error.hpp>
-#include <janus/values/text.hpp>
+#include <janus/values/errors/ask_error.hpp>
+#include <janus/values/text/text.hpp>
 #include <janus/values/time_values.hpp>
 
 #include "client/client_frames.hpp"

@@ -11,7 +11,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include <janus/values/text.hpp>
+#include <janus/values/text/text.hpp>
 
 #include "activation/grain_types.hpp"
 #include "codec/change_log.hpp"

@@ -5,8 +5,8 @@
 #include <utility>
 
 #include <janus/values/forward.hpp>
-#include <janus/values/shared.hpp>
-#include <janus/values/stack.hpp>
+#include <janus/values/memory/shared.hpp>
+#include <janus/values/memory/stack.hpp>
 
 namespace janus {
 

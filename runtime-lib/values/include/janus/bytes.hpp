@@ -9,9 +9,9 @@
 
 #include <janus/list.hpp>
 #include <janus/string.hpp>
-#include <janus/values/hash.hpp>
-#include <janus/values/index.hpp>
-#include <janus/values/reuse.hpp>
+#include <janus/values/collections/index.hpp>
+#include <janus/values/comparison/hash.hpp>
+#include <janus/values/optimisations/reuse.hpp>
 
 namespace janus {
 

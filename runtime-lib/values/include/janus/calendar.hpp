@@ -4,7 +4,7 @@
 #include <janus/detail/values/components.hpp>
 #include <janus/result.hpp>
 #include <janus/string.hpp>
-#include <janus/values/decode_error.hpp>
+#include <janus/values/errors/decode_error.hpp>
 #include <janus/values/time_values.hpp>
 
 namespace janus {

@@ -9,10 +9,10 @@
 
 #include <janus/list.hpp>
 #include <janus/option.hpp>
+#include <janus/values/collections/index.hpp>
 #include <janus/values/forward.hpp>
-#include <janus/values/index.hpp>
-#include <janus/values/shared.hpp>
-#include <janus/values/stack.hpp>
+#include <janus/values/memory/shared.hpp>
+#include <janus/values/memory/stack.hpp>
 
 namespace janus {
 

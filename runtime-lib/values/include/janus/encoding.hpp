@@ -6,7 +6,7 @@
 #include <janus/detail/values/components.hpp>
 #include <janus/hash_map.hpp>
 #include <janus/result.hpp>
-#include <janus/values/decode_error.hpp>
+#include <janus/values/errors/decode_error.hpp>
 #include <janus/values/time_values.hpp>
 
 namespace janus {

@@ -10,10 +10,10 @@
 #include <boost/core/nvp.hpp>
 
 #include <janus/string.hpp>
-#include <janus/values/ask_error.hpp>
-#include <janus/values/error_value.hpp>
-#include <janus/values/text.hpp>
-#include <janus/values/type_info.hpp>
+#include <janus/values/errors/ask_error.hpp>
+#include <janus/values/errors/error_value.hpp>
+#include <janus/values/reflection/type_info.hpp>
+#include <janus/values/text/text.hpp>
 
 namespace janus {
 

@@ -5,8 +5,8 @@
 #include <tuple>
 
 #include <janus/list.hpp>
-#include <janus/values/basic_map.hpp>
-#include <janus/values/hash_table.hpp>
+#include <janus/values/collections/basic_map.hpp>
+#include <janus/values/collections/hash_table.hpp>
 
 namespace janus {
 

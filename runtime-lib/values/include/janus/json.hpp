@@ -17,13 +17,13 @@
 #include <janus/option.hpp>
 #include <janus/result.hpp>
 #include <janus/string.hpp>
-#include <janus/values/checked.hpp>
-#include <janus/values/flags.hpp>
+#include <janus/values/arithmetic/checked.hpp>
+#include <janus/values/language/flags.hpp>
 #include <janus/values/light_utilities.hpp>
-#include <janus/values/text.hpp>
-#include <janus/values/type_info.hpp>
-#include <janus/values/value_memory.hpp>
-#include <janus/values/value_shape.hpp>
+#include <janus/values/memory/value_memory.hpp>
+#include <janus/values/reflection/type_info.hpp>
+#include <janus/values/reflection/value_shape.hpp>
+#include <janus/values/text/text.hpp>
 #include <janus/values/variant.hpp>
 
 namespace janus {

@@ -2,7 +2,7 @@
 // Decodes JSON into typed values, and checks at compile time that a type can be read from JSON.
 
 #include <janus/json.hpp>
-#include <janus/values/decode_error.hpp>
+#include <janus/values/errors/decode_error.hpp>
 
 namespace janus {
 

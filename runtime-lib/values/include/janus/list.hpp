@@ -10,13 +10,13 @@
 #include <utility>
 
 #include <janus/option.hpp>
-#include <janus/values/checked.hpp>
+#include <janus/values/arithmetic/checked.hpp>
+#include <janus/values/collections/index.hpp>
+#include <janus/values/collections/sequence.hpp>
+#include <janus/values/collections/shared_array.hpp>
+#include <janus/values/collections/stable_sort.hpp>
 #include <janus/values/forward.hpp>
-#include <janus/values/index.hpp>
-#include <janus/values/sequence.hpp>
-#include <janus/values/shared_array.hpp>
-#include <janus/values/stable_sort.hpp>
-#include <janus/values/stack.hpp>
+#include <janus/values/memory/stack.hpp>
 #include <janus/values/unit.hpp>
 
 // g++ gives a false warning for a coroutine in a header whose frame holds a lambda.

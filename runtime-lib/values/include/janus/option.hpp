@@ -8,9 +8,9 @@
 #include <type_traits>
 #include <utility>
 
-#include <janus/values/callbacks.hpp>
 #include <janus/values/copy_traits.hpp>
 #include <janus/values/forward.hpp>
+#include <janus/values/language/callbacks.hpp>
 #include <janus/values/light_utilities.hpp>
 #include <janus/values/panic.hpp>
 #include <janus/values/unit.hpp>

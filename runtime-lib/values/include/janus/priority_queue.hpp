@@ -8,8 +8,8 @@
 
 #include <janus/list.hpp>
 #include <janus/option.hpp>
-#include <janus/values/ordered_table.hpp>
-#include <janus/values/shared.hpp>
+#include <janus/values/collections/ordered_table.hpp>
+#include <janus/values/memory/shared.hpp>
 
 namespace janus {
 

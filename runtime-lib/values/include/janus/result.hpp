@@ -8,7 +8,7 @@
 
 #include <janus/error.hpp>
 #include <janus/option.hpp>
-#include <janus/values/ask_error.hpp>
+#include <janus/values/errors/ask_error.hpp>
 #include <janus/values/forward.hpp>
 #include <janus/values/light_utilities.hpp>
 #include <janus/values/panic.hpp>

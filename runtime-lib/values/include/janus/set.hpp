@@ -6,10 +6,10 @@
 #include <utility>
 
 #include <janus/list.hpp>
+#include <janus/values/collections/hash_table.hpp>
 #include <janus/values/forward.hpp>
-#include <janus/values/hash_table.hpp>
-#include <janus/values/shared.hpp>
-#include <janus/values/stack.hpp>
+#include <janus/values/memory/shared.hpp>
+#include <janus/values/memory/stack.hpp>
 
 namespace janus {
 

@@ -6,8 +6,8 @@
 
 #include <janus/list.hpp>
 #include <janus/option.hpp>
-#include <janus/values/basic_map.hpp>
-#include <janus/values/ordered_table.hpp>
+#include <janus/values/collections/basic_map.hpp>
+#include <janus/values/collections/ordered_table.hpp>
 
 namespace janus {
 

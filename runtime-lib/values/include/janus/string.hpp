@@ -12,8 +12,8 @@
 #include <string_view>
 #include <tuple>
 
+#include <janus/values/collections/index.hpp>
 #include <janus/values/forward.hpp>
-#include <janus/values/index.hpp>
 
 namespace janus {
 

@@ -17,7 +17,7 @@
 #include <absl/time/internal/cctz/include/cctz/time_zone.h>
 
 #include <janus/result.hpp>
-#include <janus/values/decode_error.hpp>
+#include <janus/values/errors/decode_error.hpp>
 #include <janus/values/time_values.hpp>
 
 namespace janus::detail {

@@ -6,7 +6,7 @@
 #include <cmath>
 #include <cstring>
 
-#include <janus/values/checked.hpp>
+#include <janus/values/arithmetic/checked.hpp>
 
 #include "wire/wire_values.hpp"
 

@@ -6,7 +6,7 @@
 #include <utility>
 
 #include <janus/detail/codec/codec_format.hpp>
-#include <janus/values/hashers.hpp>
+#include <janus/values/comparison/hashers.hpp>
 
 #include "codec/encoded_fields.hpp"
 #include "codec/unknown_field_keeper.hpp"

@@ -10,7 +10,7 @@
 #include <janus/detail/codec/state_parts.hpp>
 #include <janus/detail/codec/state_reader.hpp>
 #include <janus/detail/codec/state_writer.hpp>
-#include <janus/values/placeholder.hpp>
+#include <janus/values/language/placeholder.hpp>
 
 #include "codec/encoded_fields.hpp"
 #include "wire/wire_values.hpp"

@@ -7,7 +7,7 @@
 #include <unordered_map>
 #include <utility>
 
-#include <janus/values/hash.hpp>
+#include <janus/values/comparison/hash.hpp>
 
 #include "codec/encoded_fields.hpp"
 #include "codec/layout.hpp"

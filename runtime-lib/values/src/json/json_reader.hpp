@@ -13,7 +13,7 @@
 #include <boost/system/error_code.hpp>
 #include <boost/unordered/unordered_flat_map.hpp>
 
-#include <janus/values/hash.hpp>
+#include <janus/values/comparison/hash.hpp>
 
 namespace janus::detail {
 

@@ -16,9 +16,9 @@
 #include <janus/error.hpp>
 #include <janus/result.hpp>
 #include <janus/string.hpp>
-#include <janus/values/exit_reason.hpp>
+#include <janus/values/errors/exit_reason.hpp>
+#include <janus/values/errors/io_error.hpp>
 #include <janus/values/header_lines.hpp>
-#include <janus/values/io_error.hpp>
 
 #include "values/error_text.hpp"
 

@@ -1,6 +1,6 @@
 // The out-of-line parts of the hash functions: long strings for SeededHasher, and SipHash for
 // FixedHasher.
-#include <janus/values/hashers.hpp>
+#include <janus/values/comparison/hashers.hpp>
 
 #include <algorithm>
 #include <bit>

@@ -1,12 +1,12 @@
 // The journal in which a collection notes the elements that have changed since it was stored.
-#include <janus/values/journal.hpp>
+#include <janus/values/collections/journal.hpp>
 
 #include <algorithm>
 #include <atomic>
 #include <new>
 #include <utility>
 
-#include <janus/values/shared_array.hpp>
+#include <janus/values/collections/shared_array.hpp>
 
 namespace janus::detail {
 

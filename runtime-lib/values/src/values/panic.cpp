@@ -8,7 +8,7 @@
 
 #include <fmt/format.h>
 
-#include <janus/values/checked.hpp>
+#include <janus/values/arithmetic/checked.hpp>
 #include <janus/values/panic.hpp>
 
 namespace janus {

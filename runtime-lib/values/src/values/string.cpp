@@ -13,10 +13,10 @@
 #include <janus/option.hpp>
 #include <janus/result.hpp>
 #include <janus/string.hpp>
-#include <janus/values/characters.hpp>
-#include <janus/values/parse_error.hpp>
-#include <janus/values/text.hpp>
-#include <janus/values/value_memory.hpp>
+#include <janus/values/errors/parse_error.hpp>
+#include <janus/values/memory/value_memory.hpp>
+#include <janus/values/text/characters.hpp>
+#include <janus/values/text/text.hpp>
 
 #include "values/utf8.hpp"
 

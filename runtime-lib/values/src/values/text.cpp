@@ -1,5 +1,6 @@
 // Writes numbers, quoted strings and bytes as text, and applies the format specifiers of
-// interpolated strings. <janus/values/text.hpp> builds the text of all other values from these.
+// interpolated strings. <janus/values/text/text.hpp> builds the text of all other values from
+// these.
 
 #include <algorithm>
 #include <charconv>
@@ -8,10 +9,10 @@
 
 #include <fmt/format.h>
 
-#include <janus/values/basic_map.hpp>
-#include <janus/values/format.hpp>
+#include <janus/values/collections/basic_map.hpp>
 #include <janus/values/panic.hpp>
-#include <janus/values/text.hpp>
+#include <janus/values/text/format.hpp>
+#include <janus/values/text/text.hpp>
 
 #include "values/utf8.hpp"
 

@@ -9,9 +9,9 @@
 
 #include <fmt/format.h>
 
-#include <janus/values/characters.hpp>
-#include <janus/values/integer_types.hpp>
-#include <janus/values/text.hpp>
+#include <janus/values/arithmetic/integer_types.hpp>
+#include <janus/values/text/characters.hpp>
+#include <janus/values/text/text.hpp>
 
 #include "values/unicode_tables.hpp"
 

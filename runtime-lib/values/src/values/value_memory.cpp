@@ -7,11 +7,11 @@
 
 #include <fmt/format.h>
 
-#include <janus/values/deep_drop.hpp>
+#include <janus/values/collections/shared_array.hpp>
 #include <janus/values/light_utilities.hpp>
+#include <janus/values/memory/deep_drop.hpp>
+#include <janus/values/memory/value_memory.hpp>
 #include <janus/values/panic.hpp>
-#include <janus/values/shared_array.hpp>
-#include <janus/values/value_memory.hpp>
 
 namespace janus::detail {
 

@@ -13,13 +13,13 @@
 #include <janus/detail/codec/codec_format.hpp>
 #include <janus/detail/wire/error_codec.hpp>
 #include <janus/log.hpp>
-#include <janus/values/ask_error.hpp>
-#include <janus/values/channel_error.hpp>
-#include <janus/values/decode_error.hpp>
-#include <janus/values/error_value.hpp>
-#include <janus/values/io_error.hpp>
-#include <janus/values/mathematics.hpp>
-#include <janus/values/parse_error.hpp>
+#include <janus/values/arithmetic/mathematics.hpp>
+#include <janus/values/errors/ask_error.hpp>
+#include <janus/values/errors/channel_error.hpp>
+#include <janus/values/errors/decode_error.hpp>
+#include <janus/values/errors/error_value.hpp>
+#include <janus/values/errors/io_error.hpp>
+#include <janus/values/errors/parse_error.hpp>
 
 #include "values/assertion.hpp"
 #include "wire/references.hpp"

@@ -10,7 +10,7 @@
 
 #include <janus/detail/message/envelope.hpp>
 #include <janus/detail/wire/wire_message.hpp>
-#include <janus/values/ask_error.hpp>
+#include <janus/values/errors/ask_error.hpp>
 
 #include "wire/references.hpp"
 #include "wire/value_codec.hpp"

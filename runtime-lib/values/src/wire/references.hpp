@@ -15,7 +15,7 @@
 #include <janus/detail/message/reply_slot.hpp>
 #include <janus/detail/wire/wire_type.hpp>
 #include <janus/string.hpp>
-#include <janus/values/ask_error.hpp>
+#include <janus/values/errors/ask_error.hpp>
 
 namespace janus::detail {
 

@@ -10,7 +10,7 @@
 #include <string_view>
 
 #include <janus/detail/wire/wire_type.hpp>
-#include <janus/values/ask_error.hpp>
+#include <janus/values/errors/ask_error.hpp>
 
 namespace janus::detail {
 

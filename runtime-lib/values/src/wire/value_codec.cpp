@@ -5,7 +5,7 @@
 #include <fmt/format.h>
 
 #include <janus/detail/codec/archive_error.hpp>
-#include <janus/values/stack.hpp>
+#include <janus/values/memory/stack.hpp>
 
 #include "codec/encoded_fields.hpp"
 #include "wire/wire_values.hpp"

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include <janus/values/footprint.hpp>
+#include <janus/values/memory/footprint.hpp>
 
 namespace janus::detail {
 

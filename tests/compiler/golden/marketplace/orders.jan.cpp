@@ -8,7 +8,7 @@
 #include <janus/detail/wire/wire_message.hpp>
 #include <janus/http.hpp>
 #include <janus/net.hpp>
-#include <janus/values/fused.hpp>
+#include <janus/values/optimisations/fused.hpp>
 
 // An order continues on another node after a crash, and undoes its steps if one fails.
 

@@ -7,8 +7,8 @@
 #include <janus/log.hpp>
 #include <janus/options.hpp>
 #include <janus/process.hpp>
-#include <janus/values/numbers.hpp>
-#include <janus/values/print.hpp>
+#include <janus/values/arithmetic/numbers.hpp>
+#include <janus/values/text/print.hpp>
 
 #include "../../values/values/panic_code.hpp"
 #include "../actor/virtual_world.hpp"

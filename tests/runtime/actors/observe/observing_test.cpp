@@ -11,7 +11,7 @@
 #include <vector>
 
 #include <janus/tracing.hpp>
-#include <janus/values/print.hpp>
+#include <janus/values/text/print.hpp>
 
 #include "../actor/probe.hpp"
 #include "../actor/virtual_world.hpp"

@@ -3,8 +3,8 @@
 #include <cstdint>
 #include <limits>
 
-#include <janus/values/checked.hpp>
-#include <janus/values/wrapping.hpp>
+#include <janus/values/arithmetic/checked.hpp>
+#include <janus/values/arithmetic/wrapping.hpp>
 
 #include "panic_code.hpp"
 

@@ -10,8 +10,8 @@
 #include <janus/priority_queue.hpp>
 #include <janus/sorted_map.hpp>
 #include <janus/values.hpp>
-#include <janus/values/characters.hpp>
-#include <janus/values/numeric.hpp>
+#include <janus/values/arithmetic/numeric.hpp>
+#include <janus/values/text/characters.hpp>
 
 namespace library_panics_test {
 

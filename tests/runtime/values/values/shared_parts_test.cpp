@@ -7,7 +7,7 @@
 #include <vector>
 
 #include <janus/values.hpp>
-#include <janus/values/identical.hpp>
+#include <janus/values/comparison/identical.hpp>
 
 #include "panic_code.hpp"
 

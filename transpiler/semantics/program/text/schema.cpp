@@ -24,7 +24,7 @@ using Texts = std::vector<std::string>;
 
 // -- type arguments
 // Spells a type argument as the runtime does in the stored name of a generic grain. It must agree
-// with `janus/values/type_spelling.hpp`.
+// with `janus/values/reflection/type_spelling.hpp`.
 
 std::string dotted_type_name(Module const* owner, std::string_view declared)
 {

@@ -6,7 +6,7 @@
 #include <janus/detail/message/cell.hpp>
 #include <janus/detail/message/envelope.hpp>
 #include <janus/detail/message/reply_slot.hpp>
-#include <janus/values/exit_reason.hpp>
+#include <janus/values/errors/exit_reason.hpp>
 
 #include "message/mailbox/inbox_level.hpp"
 #include "message/observation/observer.hpp"

@@ -11,8 +11,8 @@
 #include <janus/detail/message/actor_traits.hpp>
 #include <janus/detail/scheduler/current.hpp>
 #include <janus/log.hpp>
-#include <janus/values/print.hpp>
-#include <janus/values/text.hpp>
+#include <janus/values/text/print.hpp>
+#include <janus/values/text/text.hpp>
 
 #include "message/grain_directory.hpp"
 #include "message/runtime.hpp"

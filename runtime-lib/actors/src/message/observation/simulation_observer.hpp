@@ -11,8 +11,8 @@
 
 #include <janus/detail/message/address.hpp>
 #include <janus/detail/scheduler/current.hpp>
-#include <janus/values/exit_reason.hpp>
-#include <janus/values/text.hpp>
+#include <janus/values/errors/exit_reason.hpp>
+#include <janus/values/text/text.hpp>
 #include <janus/values/time_values.hpp>
 
 #include "message/node_directory.hpp"

@@ -15,7 +15,7 @@
 #include <janus/hash_map.hpp>
 #include <janus/result.hpp>
 #include <janus/string.hpp>
-#include <janus/values/decode_error.hpp>
+#include <janus/values/errors/decode_error.hpp>
 
 namespace janus {
 class StateReader;

@@ -5,7 +5,7 @@
 
 #include <janus/list.hpp>
 #include <janus/string.hpp>
-#include <janus/values/type_info.hpp>
+#include <janus/values/reflection/type_info.hpp>
 
 namespace janus {
 

@@ -12,7 +12,7 @@
 #include <vector>
 
 #include <janus/api.hpp>
-#include <janus/values/hash.hpp>
+#include <janus/values/comparison/hash.hpp>
 
 #include "api/conversion/api_json.hpp"
 #include "api/failure.hpp"

@@ -13,7 +13,7 @@
 #include <janus/input_archive.hpp>
 #include <janus/output_archive.hpp>
 #include <janus/string.hpp>
-#include <janus/values/placeholder.hpp>
+#include <janus/values/language/placeholder.hpp>
 
 namespace janus {
 

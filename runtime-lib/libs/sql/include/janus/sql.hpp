@@ -10,7 +10,7 @@
 #include <janus/detail/values/components.hpp>
 #include <janus/result.hpp>
 #include <janus/task.hpp>
-#include <janus/values/function.hpp>
+#include <janus/values/language/function.hpp>
 
 #ifdef JANUS_HAS_SQL
 #define JANUS_NEEDS_SQL

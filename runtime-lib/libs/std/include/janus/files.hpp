@@ -12,8 +12,8 @@
 #include <janus/result.hpp>
 #include <janus/string.hpp>
 #include <janus/task.hpp>
-#include <janus/values/io_error.hpp>
-#include <janus/values/placeholder.hpp>
+#include <janus/values/errors/io_error.hpp>
+#include <janus/values/language/placeholder.hpp>
 
 namespace janus {
 

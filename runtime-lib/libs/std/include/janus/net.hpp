@@ -16,7 +16,7 @@
 #include <janus/error.hpp>
 #include <janus/result.hpp>
 #include <janus/task.hpp>
-#include <janus/values/function.hpp>
+#include <janus/values/language/function.hpp>
 #include <janus/values/time_values.hpp>
 #include <janus/values/variant.hpp>
 

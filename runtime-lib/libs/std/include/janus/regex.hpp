@@ -8,7 +8,7 @@
 #include <janus/hash_map.hpp>
 #include <janus/list.hpp>
 #include <janus/result.hpp>
-#include <janus/values/decode_error.hpp>
+#include <janus/values/errors/decode_error.hpp>
 
 #ifdef JANUS_HAS_REGEX
 #define JANUS_NEEDS_REGEX

@@ -15,7 +15,7 @@
 #include <janus/option.hpp>
 #include <janus/spawn.hpp>
 #include <janus/values/panic.hpp>
-#include <janus/values/print.hpp>
+#include <janus/values/text/print.hpp>
 
 #include "actor/pledge.hpp"
 #include "seams/lock.hpp"

@@ -9,7 +9,7 @@
 
 #include <janus/detail/task/spawn_blocking.hpp>
 #include <janus/files.hpp>
-#include <janus/values/value_memory.hpp>
+#include <janus/values/memory/value_memory.hpp>
 #include <poll.h>
 #include <sys/wait.h>
 #include <unistd.h>

@@ -7,7 +7,7 @@
 #include <re2/re2.h>
 
 #include <janus/regex.hpp>
-#include <janus/values/value_memory.hpp>
+#include <janus/values/memory/value_memory.hpp>
 
 #include "values/utf8.hpp"
 

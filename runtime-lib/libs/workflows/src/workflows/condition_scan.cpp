@@ -5,7 +5,7 @@
 #include <janus/actor_ref.hpp>
 #include <janus/detail/node/run_on.hpp>
 #include <janus/spawn.hpp>
-#include <janus/values/hash.hpp>
+#include <janus/values/comparison/hash.hpp>
 #include <janus/workflow.hpp>
 
 #include "activation/due_work.hpp"

@@ -8,7 +8,7 @@
 
 #include <fmt/format.h>
 
-#include <janus/values/print.hpp>
+#include <janus/values/text/print.hpp>
 
 namespace janus::detail {
 

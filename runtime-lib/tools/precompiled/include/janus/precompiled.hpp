@@ -17,11 +17,11 @@
 #include <janus/passwords.hpp>
 #include <janus/sql.hpp>
 #include <janus/testing.hpp>
-#include <janus/values/fused.hpp>
 #include <janus/values/header_lines.hpp>
-#include <janus/values/hoisted.hpp>
-#include <janus/values/loan.hpp>
-#include <janus/values/trait_objects.hpp>
+#include <janus/values/language/loan.hpp>
+#include <janus/values/language/trait_objects.hpp>
+#include <janus/values/optimisations/fused.hpp>
+#include <janus/values/optimisations/hoisted.hpp>
 
 // clang stores instantiated code with the precompiled header. g++ would instantiate the templates
 // again for each module, so it gains nothing from this section.

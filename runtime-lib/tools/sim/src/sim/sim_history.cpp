@@ -8,7 +8,7 @@
 #include <janus/detail/codec/archive_error.hpp>
 #include <janus/detail/message/reply_slot.hpp>
 #include <janus/detail/wire/wire_message.hpp>
-#include <janus/values/text.hpp>
+#include <janus/values/text/text.hpp>
 
 #include "activation/grain_host.hpp"
 #include "activation/grain_route.hpp"

@@ -11,7 +11,7 @@
 #include <fmt/ranges.h>
 
 #include <janus/detail/node/not_simulable.hpp>
-#include <janus/values/print.hpp>
+#include <janus/values/text/print.hpp>
 
 #include "activation/grain_types.hpp"
 #include "program/declared_options.hpp"

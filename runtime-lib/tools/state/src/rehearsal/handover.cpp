@@ -6,7 +6,7 @@
 
 #include <fmt/format.h>
 
-#include <janus/values/text.hpp>
+#include <janus/values/text/text.hpp>
 
 #include "../store_census.hpp"
 #include "codec/change_log.hpp"

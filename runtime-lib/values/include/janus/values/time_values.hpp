@@ -6,7 +6,7 @@
 #include <compare>
 #include <cstdint>
 
-#include <janus/values/checked.hpp>
+#include <janus/values/arithmetic/checked.hpp>
 #include <janus/values/forward.hpp>
 
 namespace janus {

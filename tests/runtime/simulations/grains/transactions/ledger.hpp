@@ -10,7 +10,7 @@
 #include <set>
 #include <vector>
 
-#include <janus/values/ask_error.hpp>
+#include <janus/values/errors/ask_error.hpp>
 
 #include "plan.hpp"
 

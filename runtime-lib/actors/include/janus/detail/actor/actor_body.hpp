@@ -16,7 +16,7 @@
 #include <janus/error.hpp>
 #include <janus/mailbox.hpp>
 #include <janus/task.hpp>
-#include <janus/values/exit_reason.hpp>
+#include <janus/values/errors/exit_reason.hpp>
 #include <janus/values/pid.hpp>
 
 namespace janus::detail {

@@ -16,7 +16,7 @@
 #include <janus/mailbox.hpp>
 #include <janus/reply.hpp>
 #include <janus/task.hpp>
-#include <janus/values/type_info.hpp>
+#include <janus/values/reflection/type_info.hpp>
 
 namespace janus {
 

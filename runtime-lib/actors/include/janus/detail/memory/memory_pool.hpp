@@ -7,7 +7,7 @@
 #include <cstddef>
 #include <new>
 
-#include <janus/values/integer_types.hpp>
+#include <janus/values/arithmetic/integer_types.hpp>
 
 #if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
 #define JANUS_SANITIZED 1

@@ -14,9 +14,9 @@
 
 #include <janus/detail/memory/memory_pool.hpp>
 #include <janus/detail/message/mailbox_level.hpp>
-#include <janus/values/footprint.hpp>
 #include <janus/values/light_utilities.hpp>
-#include <janus/values/type_info.hpp>
+#include <janus/values/memory/footprint.hpp>
+#include <janus/values/reflection/type_info.hpp>
 
 namespace janus {
 class WireMessage;

@@ -11,8 +11,8 @@
 #include <janus/option.hpp>
 #include <janus/reply.hpp>
 #include <janus/string.hpp>
-#include <janus/values/text.hpp>
-#include <janus/values/type_info.hpp>
+#include <janus/values/reflection/type_info.hpp>
+#include <janus/values/text/text.hpp>
 #include <janus/values/variant.hpp>
 
 namespace janus {

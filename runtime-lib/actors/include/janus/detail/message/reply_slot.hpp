@@ -14,8 +14,8 @@
 #include <janus/detail/message/cell.hpp>
 #include <janus/option.hpp>
 #include <janus/result.hpp>
-#include <janus/values/ask_error.hpp>
-#include <janus/values/deep_drop.hpp>
+#include <janus/values/errors/ask_error.hpp>
+#include <janus/values/memory/deep_drop.hpp>
 
 namespace janus::detail {
 

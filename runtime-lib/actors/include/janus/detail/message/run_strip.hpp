@@ -16,8 +16,8 @@
 #include <utility>
 
 #include <janus/detail/message/strips.hpp>
-#include <janus/values/hoisted.hpp>
-#include <janus/values/unrolled.hpp>
+#include <janus/values/optimisations/hoisted.hpp>
+#include <janus/values/optimisations/unrolled.hpp>
 
 namespace janus {
 

@@ -9,8 +9,8 @@
 //     }
 
 #include <janus/detail/message/fair_turn.hpp>
-#include <janus/values/indexed.hpp>
-#include <janus/values/unrolled.hpp>
+#include <janus/values/optimisations/indexed.hpp>
+#include <janus/values/optimisations/unrolled.hpp>
 
 namespace janus {
 

@@ -8,7 +8,7 @@
 #include <janus/list.hpp>
 #include <janus/result.hpp>
 #include <janus/string.hpp>
-#include <janus/values/io_error.hpp>
+#include <janus/values/errors/io_error.hpp>
 
 namespace janus::detail {
 

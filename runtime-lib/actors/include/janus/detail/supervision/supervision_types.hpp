@@ -8,10 +8,10 @@
 
 #include <janus/option.hpp>
 #include <janus/string.hpp>
-#include <janus/values/exit_reason.hpp>
+#include <janus/values/errors/exit_reason.hpp>
 #include <janus/values/pid.hpp>
+#include <janus/values/reflection/type_info.hpp>
 #include <janus/values/time_values.hpp>
-#include <janus/values/type_info.hpp>
 
 namespace janus {
 

@@ -10,7 +10,7 @@
 
 #include <janus/detail/message/cell.hpp>
 #include <janus/detail/seams/lock.hpp>
-#include <janus/values/intrusive_ptr.hpp>
+#include <janus/values/memory/intrusive_ptr.hpp>
 
 namespace janus::detail {
 

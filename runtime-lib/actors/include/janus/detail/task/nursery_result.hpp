@@ -13,7 +13,7 @@
 
 #include <janus/error.hpp>
 #include <janus/result.hpp>
-#include <janus/values/type_info.hpp>
+#include <janus/values/reflection/type_info.hpp>
 #include <janus/values/variant.hpp>
 
 namespace janus {

@@ -14,7 +14,7 @@
 #include <janus/detail/scheduler/current.hpp>
 #include <janus/detail/task/task_record.hpp>
 #include <janus/string.hpp>
-#include <janus/values/deep_drop.hpp>
+#include <janus/values/memory/deep_drop.hpp>
 
 namespace janus {
 

@@ -15,7 +15,7 @@
 #include <janus/grain_view.hpp>
 #include <janus/option.hpp>
 #include <janus/task.hpp>
-#include <janus/values/ask_error.hpp>
+#include <janus/values/errors/ask_error.hpp>
 #include <janus/values/time_values.hpp>
 
 namespace janus {

@@ -19,7 +19,7 @@
 #include <janus/detail/wire/wire_type.hpp>
 #include <janus/grain_ref.hpp>
 #include <janus/mailbox.hpp>
-#include <janus/values/text.hpp>
+#include <janus/values/text/text.hpp>
 
 namespace janus {
 

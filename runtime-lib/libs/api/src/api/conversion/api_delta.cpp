@@ -11,7 +11,7 @@
 #include <string_view>
 #include <vector>
 
-#include <janus/values/text.hpp>
+#include <janus/values/text/text.hpp>
 
 #include "api/conversion/api_json.hpp"
 #include "api/instrumentation.hpp"

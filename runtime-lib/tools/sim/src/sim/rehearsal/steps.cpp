@@ -9,7 +9,7 @@
 
 #include <janus/codec.hpp>
 #include <janus/detail/foreign/stand_in.hpp>
-#include <janus/values/print.hpp>
+#include <janus/values/text/print.hpp>
 
 #include "activation/grain_host.hpp"
 #include "activation/grain_types.hpp"

@@ -5,7 +5,7 @@
 #include <optional>
 
 #include <janus/detail/grain/grain_base.hpp>
-#include <janus/values/print.hpp>
+#include <janus/values/text/print.hpp>
 
 #include "commit/grain_state.hpp"
 #include "delivery/stored_message.hpp"

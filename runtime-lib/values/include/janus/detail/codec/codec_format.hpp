@@ -9,7 +9,7 @@
 #include <string>
 #include <string_view>
 
-#include <janus/values/integer_types.hpp>
+#include <janus/values/arithmetic/integer_types.hpp>
 
 namespace janus::detail {
 

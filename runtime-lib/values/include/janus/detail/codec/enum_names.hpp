@@ -15,9 +15,9 @@
 #include <type_traits>
 
 #include <janus/detail/codec/codec_format.hpp>
-#include <janus/values/flags.hpp>
+#include <janus/values/language/flags.hpp>
 #include <janus/values/light_utilities.hpp>
-#include <janus/values/type_info.hpp>
+#include <janus/values/reflection/type_info.hpp>
 
 namespace janus::detail {
 

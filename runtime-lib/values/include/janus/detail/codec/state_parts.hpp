@@ -8,7 +8,7 @@
 #include <vector>
 
 #include <janus/detail/codec/state_writer.hpp>
-#include <janus/values/journal.hpp>
+#include <janus/values/collections/journal.hpp>
 
 namespace janus::detail {
 

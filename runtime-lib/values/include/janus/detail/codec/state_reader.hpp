@@ -14,7 +14,7 @@
 #include <janus/detail/codec/state_writer.hpp>
 #include <janus/detail/codec/unknown_fields.hpp>
 #include <janus/option.hpp>
-#include <janus/values/placeholder.hpp>
+#include <janus/values/language/placeholder.hpp>
 
 namespace janus {
 

@@ -7,7 +7,7 @@
 #include <string_view>
 
 #include <janus/detail/wire/wire_type.hpp>
-#include <janus/values/error_value.hpp>
+#include <janus/values/errors/error_value.hpp>
 
 namespace janus {
 

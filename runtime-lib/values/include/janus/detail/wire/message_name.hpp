@@ -14,8 +14,8 @@
 #include <janus/reply.hpp>
 #include <janus/values.hpp>
 #include <janus/values/pid.hpp>
-#include <janus/values/type_spelling.hpp>
-#include <janus/values/value_shape.hpp>
+#include <janus/values/reflection/type_spelling.hpp>
+#include <janus/values/reflection/value_shape.hpp>
 
 namespace janus::detail {
 

@@ -12,7 +12,7 @@
 
 #include <janus/detail/message/envelope.hpp>
 #include <janus/detail/wire/wire_type.hpp>
-#include <janus/values/type_info.hpp>
+#include <janus/values/reflection/type_info.hpp>
 
 namespace janus {
 

@@ -23,7 +23,7 @@
 #include <janus/reply.hpp>
 #include <janus/values.hpp>
 #include <janus/values/pid.hpp>
-#include <janus/values/value_shape.hpp>
+#include <janus/values/reflection/value_shape.hpp>
 
 namespace janus {
 struct Caller;

@@ -6,7 +6,7 @@
 #include <span>
 
 #include <janus/detail/api/exposed_types.hpp>
-#include <janus/values/error_value.hpp>
+#include <janus/values/errors/error_value.hpp>
 
 namespace janus {
 

@@ -15,7 +15,7 @@
 #include <janus/detail/foreign/c_handle.hpp>
 #include <janus/option.hpp>
 #include <janus/values/panic.hpp>
-#include <janus/values/value_shape.hpp>
+#include <janus/values/reflection/value_shape.hpp>
 
 namespace janus {
 

@@ -13,11 +13,11 @@
 #include <janus/option.hpp>
 #include <janus/result.hpp>
 #include <janus/task.hpp>
-#include <janus/values/callbacks.hpp>
-#include <janus/values/foreign.hpp>
-#include <janus/values/function.hpp>
-#include <janus/values/integer_types.hpp>
-#include <janus/values/value_shape.hpp>
+#include <janus/values/arithmetic/integer_types.hpp>
+#include <janus/values/language/callbacks.hpp>
+#include <janus/values/language/foreign.hpp>
+#include <janus/values/language/function.hpp>
+#include <janus/values/reflection/value_shape.hpp>
 
 namespace janus {
 

@@ -13,10 +13,10 @@
 
 #include <janus/detail/foreign/cpp_result.hpp>
 #include <janus/detail/seams/lock.hpp>
-#include <janus/values/foreign.hpp>
-#include <janus/values/integer_types.hpp>
-#include <janus/values/stack.hpp>
-#include <janus/values/value_shape.hpp>
+#include <janus/values/arithmetic/integer_types.hpp>
+#include <janus/values/language/foreign.hpp>
+#include <janus/values/memory/stack.hpp>
+#include <janus/values/reflection/value_shape.hpp>
 
 namespace janus {
 

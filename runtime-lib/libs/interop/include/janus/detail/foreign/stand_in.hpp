@@ -11,10 +11,10 @@
 
 #include <janus/detail/seams/lock.hpp>
 #include <janus/task.hpp>
-#include <janus/values/foreign.hpp>
-#include <janus/values/function.hpp>
+#include <janus/values/language/foreign.hpp>
+#include <janus/values/language/function.hpp>
 #include <janus/values/panic.hpp>
-#include <janus/values/value_shape.hpp>
+#include <janus/values/reflection/value_shape.hpp>
 
 namespace janus {
 

@@ -27,7 +27,7 @@
 #include <janus/detail/seams/lock.hpp>
 #include <janus/result.hpp>
 #include <janus/values/panic.hpp>
-#include <janus/values/value_shape.hpp>
+#include <janus/values/reflection/value_shape.hpp>
 
 namespace janus {
 

@@ -9,7 +9,7 @@
 
 #include <janus/error.hpp>
 #include <janus/string.hpp>
-#include <janus/values/type_info.hpp>
+#include <janus/values/reflection/type_info.hpp>
 #include <janus/values/variant.hpp>
 
 namespace janus {

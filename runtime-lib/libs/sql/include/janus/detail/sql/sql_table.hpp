@@ -6,8 +6,8 @@
 #include <vector>
 
 #include <janus/detail/sql/sql_value.hpp>
+#include <janus/values/language/placeholder.hpp>
 #include <janus/values/light_utilities.hpp>
-#include <janus/values/placeholder.hpp>
 
 namespace janus::detail {
 

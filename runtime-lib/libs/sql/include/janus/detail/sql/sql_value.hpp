@@ -10,9 +10,9 @@
 #include <janus/bytes.hpp>
 #include <janus/detail/codec/enum_names.hpp>
 #include <janus/option.hpp>
-#include <janus/values/text.hpp>
+#include <janus/values/reflection/value_shape.hpp>
+#include <janus/values/text/text.hpp>
 #include <janus/values/time_values.hpp>
-#include <janus/values/value_shape.hpp>
 
 namespace janus {
 
