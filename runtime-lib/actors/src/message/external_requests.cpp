@@ -1,5 +1,5 @@
 // The requests of threads that run no actor: how each begins and ends, and the node's table of
-// pending requests, whose thread times them out and runs their callbacks.
+// pending requests, whose threads time them out and run their callbacks.
 
 #include "message/external_requests.hpp"
 
@@ -78,7 +78,7 @@ void ExternalRequest::check_may_block(char const* function)
     }
 }
 
-// The thread keeps its own deadline, so that a program which only blocks needs no callback thread.
+// The thread keeps its own deadline, so that a program which only blocks needs no thread for that.
 // Neither could a simulation have one.
 void ExternalRequest::wait()
 {
@@ -137,10 +137,13 @@ bool ExternalRequests::try_add(std::shared_ptr<ExternalRequest> const& request)
     if (is_closed_) {
         return false;
     }
-    if (request->kind_ != CallbackKind::unblocks && !thread_) {
-        thread_.emplace([this] { return serve(); });
+    if (request->kind_ != CallbackKind::unblocks && !timeout_thread_) {
+        timeout_thread_.emplace([this] { return serve_timeouts(); });
     }
-    if (thread_ && deadline < next_check_) {
+    if (request->kind_ == CallbackKind::deferred && !callback_thread_) {
+        callback_thread_.emplace([this] { return run_callbacks(); });
+    }
+    if (timeout_thread_ && deadline < next_check_) {
         next_check_ = deadline;
         wakes_.wake_one();
     }
@@ -161,7 +164,7 @@ void ExternalRequests::finish(ExternalRequest& request) noexcept
     if (request.kind_ == CallbackKind::deferred) {
         ended_.push_back(std::move(entry.mapped()));
         if (ended_.size() == 1) {
-            wakes_.wake_one();
+            callback_thread_->notify();
         }
     }
 }
@@ -183,7 +186,8 @@ void ExternalRequests::close()
     }
     end_until(TimerWheel::never, ExternalRequest::State::cancelled);
     wakes_.wake_all();
-    thread_.reset();
+    timeout_thread_.reset();
+    callback_thread_.reset();
 }
 
 // Returns when no request with such a deadline is left, even if another thread is finishing one.
@@ -206,30 +210,39 @@ void ExternalRequests::end_until(std::int64_t deadline, ExternalRequest::State o
     }
 }
 
-// Runs the queued callbacks, or else sleeps. Returns false once the thread may end.
-bool ExternalRequests::serve()
+// Ends the overdue requests, and sleeps until the next deadline. Returns false after `close`.
+bool ExternalRequests::serve_timeouts()
 {
-    served_by_this_thread = this;
     std::uint32_t const epoch = wakes_.epoch();
     std::int64_t const now = runtime_.elapsed_milliseconds();
     end_until(now, ExternalRequest::State::timed_out);
-    std::vector<std::shared_ptr<ExternalRequest>> ended;
     Duration time_left;
     {
         LockGuard const guard(lock_);
-        ended.swap(ended_);
+        if (is_closed_) {
+            return false;
+        }
         time_left = clamped_milliseconds(next_check_ - now);
+    }
+    if (time_left > Duration()) {
+        wakes_.sleep_for(epoch, time_left.nanoseconds() / 1'000);
+    }
+    return true;
+}
+
+// Returns false if no callback was queued.
+bool ExternalRequests::run_callbacks()
+{
+    served_by_this_thread = this;
+    std::vector<std::shared_ptr<ExternalRequest>> ended;
+    {
+        LockGuard const guard(lock_);
+        ended.swap(ended_);
     }
     for (auto const& request : ended) {
         request->run_callback();
     }
-    if (ended.empty() && is_closed_) {
-        return false;
-    }
-    if (ended.empty() && time_left > Duration()) {
-        wakes_.sleep_for(epoch, time_left.nanoseconds() / 1'000);
-    }
-    return true;
+    return !ended.empty();
 }
 
 } // namespace janus::detail

@@ -1,8 +1,8 @@
 #pragma once
-// ExternalRequests holds a node's pending ExternalRequest objects. Its thread, which starts on
-// first use, ends them at their deadlines and runs their deferred callbacks. The timer wheel cannot
-// do that, because a request may end while the wheel is locked, and could then not disarm its
-// timer.
+// ExternalRequests holds a node's pending ExternalRequest objects. One thread ends them at their
+// deadlines. The timer wheel cannot do that, because a request may end while the wheel is locked,
+// and could then not disarm its timer. Another thread runs their deferred callbacks, which may wait
+// for a request to time out. Each thread starts on first use.
 
 #include <map>
 #include <memory>
@@ -34,18 +34,20 @@ public:
 
 private:
     void end_until(std::int64_t deadline, ExternalRequest::State outcome);
-    bool serve();
+    bool serve_timeouts();
+    bool run_callbacks();
 
     Runtime& runtime_;
     Lock lock_;
     // The key begins with the deadline.
     std::map<std::pair<std::int64_t, ExternalRequest*>, std::shared_ptr<ExternalRequest>> pending_;
     std::vector<std::shared_ptr<ExternalRequest>> ended_; // their callbacks have yet to run
-    std::int64_t next_check_ = TimerWheel::never;         // when the thread looks for timeouts
+    std::int64_t next_check_ = TimerWheel::never;         // when to look for timeouts
     std::atomic<bool> is_closed_{false};
     std::atomic_flag has_late_send_;
-    EventCount wakes_;
-    std::optional<WorkThread> thread_;
+    EventCount wakes_; // for `timeout_thread_`
+    std::optional<WorkThread> callback_thread_;
+    std::optional<WorkThread> timeout_thread_;
 };
 
 } // namespace janus::detail

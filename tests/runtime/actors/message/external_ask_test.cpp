@@ -123,6 +123,18 @@ TEST_CASE_METHOD(Host, "a callback may lock, block and throw", "[external]")
     CHECK(log.has("has thrown: on purpose"));
 }
 
+TEST_CASE_METHOD(Host, "a future times out while a callback waits for it", "[external]")
+{
+    std::promise<bool> has_timed_out;
+    actor.ask(ProbeMsg::Take{}, [&](Number const&) {
+        ProbeMsg::Wait const endless{no_timeout.millis(), {}};
+        auto const result = janus::ask_future(actor, endless, janus::milliseconds(1)).get();
+        has_timed_out.set_value(result.error().name() == "Timeout");
+    });
+    CHECK(has_timed_out.get_future().get());
+    actor.kill();
+}
+
 TEST_CASE_METHOD(Host, "each ask of several threads ends once, also at its timeout", "[external]")
 {
     constexpr int threads = 3, asks = 500;
