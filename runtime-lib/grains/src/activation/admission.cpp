@@ -94,7 +94,7 @@ void wake_when_first_ask_is_abandoned(Cell& cell)
 StoreGate::Reason reason_for_permit(Cell& cell, bool is_urgent)
 {
     if (is_urgent) {
-        return StoreGate::Reason::subscription;
+        return StoreGate::Reason::urgent;
     }
     return has_message(cell) && is_ask(*cell.queue) ? StoreGate::Reason::ask
                                                     : StoreGate::Reason::send;
@@ -201,6 +201,9 @@ void refuse_late_writes(GrainContext const& grain, bool is_committing)
 
 bool pass_gate(StoreGate& gate, GrainContext const& grain, StorePermit& permit, bool is_urgent)
 {
+    // Otherwise the senders in line could fill the memory again and again before their receivers.
+    is_urgent = is_urgent || (grain.host().memory_guard.is_short() && has_message(grain.cell()) &&
+                              role_of_request(*grain.cell().queue) == RequestRole::post);
     StorePermit::State const before = permit.state;
     if (before == StorePermit::none) {
         refuse_late_activations(gate, grain, {.joins_line = !is_urgent});

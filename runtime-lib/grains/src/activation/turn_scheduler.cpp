@@ -158,7 +158,8 @@ TurnScheduler::Step TurnScheduler::step_for_maintenance(bool is_wanted)
     }
     bool const must_run_code = needs_code();
     if (!must_run_code && parts_have_work()) {
-        return Step::proceed; // the grain waits until its cell is woken again
+        // With `proceed`, the grain waits until its cell is woken again.
+        return try_begin_eviction() ? deactivate(DeactivationReason::memory) : Step::proceed;
     }
     // This incarnation ends now. If the grain's code is needed, the next one runs it.
     if (must_run_code && !grain_.host().is_stopping()) {
@@ -453,20 +454,34 @@ TurnScheduler::Step TurnScheduler::step_when_idle(bool may_hibernate)
     return step;
 }
 
-TurnScheduler::Decision TurnScheduler::decide_deactivation()
+// Answers the MemoryGuard's request, if there is one. Returns true if the grain must deactivate.
+bool TurnScheduler::try_begin_eviction()
 {
     using Eviction = IdleTracker::Eviction;
+    if (idle_.eviction != Eviction::requested) [[likely]] {
+        return false;
+    }
+    auto const must_stay = [](GrainPart const& part) {
+        return part.needs(PartNeed::to_reply) ||
+               (part.needs(PartNeed::to_stay_active) && !part.needs(PartNeed::only_to_retry));
+    };
+    bool const accepts = !idle_.is_deactivation_requested() && may_leave() &&
+                         !holds_resources(grain_) && !committer_.awaits_interval() &&
+                         grain_.parts.first(must_stay) == nullptr;
+    idle_.eviction = accepts ? Eviction::begun : Eviction::none;
+    if (accepts) {
+        grain_.host().memory_guard.count_deactivation();
+    }
+    return accepts;
+}
+
+TurnScheduler::Decision TurnScheduler::decide_deactivation()
+{
     if (grain_.parts.need(PartNeed::to_finish)) {
         return std::nullopt;
     }
-    if (idle_.eviction == Eviction::requested) [[unlikely]] {
-        idle_.eviction = Eviction::none;
-        if (!idle_.is_deactivation_requested() && may_leave() && !holds_resources(grain_) &&
-            !committer_.awaits_interval() && !grain_.parts.need(PartNeed::to_stay_active)) {
-            idle_.eviction = Eviction::begun;
-            grain_.host().memory_guard.count_deactivation();
-            return deactivate(DeactivationReason::memory);
-        }
+    if (try_begin_eviction()) {
+        return deactivate(DeactivationReason::memory);
     }
     if (idle_.is_deactivation_requested()) {
         return Step::sleep;

@@ -151,6 +151,7 @@ private:
     void note_stop();
     bool has_drained() const;
     Step step_when_idle(bool may_hibernate);
+    bool try_begin_eviction();
     Decision decide_deactivation();
     bool try_trim_state();
     bool awaits_only_messages() const;

@@ -33,6 +33,7 @@ enum class PartNeed : std::uint8_t {
     turn,           ///< The part offers a turn, which precedes the mailbox.
     to_reply,       ///< A request has been accepted, and has no reply yet.
     to_stay_active, ///< The grain does not count as idle.
+    only_to_retry,  ///< It stays active only to repeat what has failed, and may be evicted.
     to_keep_timers, ///< The part runs the grain's code on a timer, which ends with the activation.
     to_finish,      ///< A migration or a deactivation must wait. The part wakes the cell later.
     hooks,          ///< The part has work that runs the grain's code.

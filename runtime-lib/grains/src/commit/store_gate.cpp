@@ -44,7 +44,7 @@ std::size_t StoreGate::max_waiting() const noexcept
 
 bool StoreGate::try_acquire(StorePermit& permit, Cell& cell, Reason reason)
 {
-    bool const is_urgent = reason == Reason::subscription;
+    bool const is_urgent = reason == Reason::urgent;
     bool const is_for_send = reason == Reason::send;
     JANUS_ASSERT(permit.state != StorePermit::held);
     LockGuard const guard(lock_);

@@ -38,8 +38,8 @@ public:
     /// Says why a grain needs the store.
     enum class Reason : std::uint8_t {
         ask,
-        send,        ///< or a reminder, or anything else that admission control cannot refuse
-        subscription ///< another node has begun the work, so the grain passes the others in line
+        send,  ///< or a reminder, or anything else that admission control cannot refuse
+        urgent ///< another node or a sender has begun the work, so the grain passes the line
     };
 
     StoreGate(Runtime& runtime, StoreGates& gates, std::size_t shard)

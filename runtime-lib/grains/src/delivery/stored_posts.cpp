@@ -297,6 +297,12 @@ void PostState::cancel_recovery()
     is_changed_ |= std::exchange(stored_.recover_at, 0) != 0;
 }
 
+void PostState::postpone_recovery(Timestamp until)
+{
+    stored_.recover_at = until.millis();
+    is_changed_ = true;
+}
+
 bool PostState::is_full(GrainType const& type, std::int64_t factor) const
 {
     return stored_.outbox.len() >= factor * type.max_outbox_posts ||

@@ -344,6 +344,8 @@ public:
     void raise_clock(PostNumber minimum);
     /// Takes the row off the list of the reminder scan. The outbox must be empty.
     void cancel_recovery();
+    /// Keeps the scan away from the row until this time, or until the next post.
+    void postpone_recovery(Timestamp until);
     /// Returns true if the outbox is so large that the grain must not take more work. The
     /// limits are multiplied by `factor`.
     bool is_full(GrainType const& type, std::int64_t factor = 1) const;

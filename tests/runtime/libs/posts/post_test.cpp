@@ -94,6 +94,75 @@ TEST_CASE("grains that have used posts hibernate, and keep their record of them"
     CHECK(wallets.finish() == "");
 }
 
+TEST_CASE("a sender leaves a full node, and delivers its posts later", "[memory]")
+{
+    Wallets wallets(1, "none");
+    janus::detail::MemoryGuard& guard = janus::detail::host_of(wallets.runtime()).memory_guard;
+    std::int64_t const full = wallets.runtime().memory_limit_bytes;
+    wallets.pass_cleaning_tick();
+    wallets.pay(WalletMsg::credited, 1, 1); // keeps the sender in memory until the next tick
+    guard.poll(full);
+    wallets.pay(WalletMsg::credited, 1, 3);
+    for (int poll = 0; poll < 50; ++poll) {
+        guard.poll(full);
+        wallets.pass(janus::milliseconds(100));
+    }
+    guard.poll(0);
+    wallets.pass(janus::seconds(20)); // neither an alarm nor the scan brings the sender back yet
+    CHECK(!wallets.row_of(3).has_state);
+    wallets.pass(janus::seconds(10));
+    CHECK(wallets.marks_of(3) == 1);
+}
+
+TEST_CASE("a sender that was activated only to retry leaves a full node again", "[memory]")
+{
+    Wallets wallets(1, "none");
+    janus::detail::MemoryGuard& guard = janus::detail::host_of(wallets.runtime()).memory_guard;
+    auto const recovery_after_shortage = [&] {
+        for (int poll = 0; poll < 5; ++poll) {
+            wallets.pass(janus::milliseconds(5));
+            guard.poll(wallets.runtime().memory_limit_bytes);
+        }
+        guard.poll(0);
+        janus::StoreRow row = wallets.row_of(1);
+        return janus::detail::load_posts(row)->recover_at;
+    };
+    wallets.pay(WalletMsg::poisonous);
+    std::int64_t const first = recovery_after_shortage();
+    wallets.pass(janus::seconds(30));
+    CHECK(recovery_after_shortage() - first >= 30'000);
+}
+
+TEST_CASE("while memory is short, a post passes the grains that wait for the store", "[memory]")
+{
+    Wallets wallets(1, "none");
+    janus::detail::MemoryGuard& guard = janus::detail::host_of(wallets.runtime()).memory_guard;
+    wallets.pass_cleaning_tick();
+    wallets.pay(WalletMsg::credited, 1, 1); // keeps the sender in memory until the next tick
+    guard.poll(wallets.runtime().memory_limit_bytes);
+    wallets.world.node(0).run([]() -> janus::Task<> {
+        for (std::int64_t key = 100; key < 200; ++key) {
+            Wallet::at(key).send(WalletMsg{.other = 1}.packed());
+        }
+        co_return;
+    });
+    wallets.pay(WalletMsg::passed_on, 1, 13); // which passes it on to the wallet 1
+    wallets.pass(janus::milliseconds(10));
+    guard.poll(wallets.runtime().memory_limit_bytes / 100 * 75);
+    wallets.pass(janus::seconds(1));
+
+    janus::StoreRow row = wallets.row_of(1);
+    REQUIRE(janus::detail::load_posts(row).is_some()); // applies the appended changes
+    WalletState state;
+    janus::StateReader(std::string_view(row.bytes)).read_record(state);
+    std::vector<std::int64_t> payers; // in the order of their payments
+    for (auto const& [payer, serial] : state.last_serials) {
+        payers.push_back(payer);
+    }
+    REQUIRE(payers.size() == 102);
+    CHECK(std::ranges::find(payers, 13) - payers.begin() < 50);
+}
+
 TEST_CASE("a transfer between busy grains takes two writes, and leaves few marks", "[cluster]")
 {
     Wallets wallets(GENERATE(1u, 3u), "none");

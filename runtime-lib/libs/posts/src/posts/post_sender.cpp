@@ -488,6 +488,13 @@ bool PostSender::only_awaits_cleaning() const
            stored.outbox.len() == std::ssize(progress_.handled);
 }
 
+bool PostSender::only_retries() const
+{
+    return !sequences_.empty() && std::ranges::all_of(sequences_, [](auto const& one) {
+        return one.second.is_retrying();
+    });
+}
+
 // Removes the handled posts from the outbox, or sets the timer for that. A grain that seldom posts
 // waits only for the next tick, because it meanwhile stays in memory and keeps its marks in the
 // rows of its receivers. It does not wait at all on a busy node, whose writes share their

@@ -109,6 +109,8 @@ public:
     /// Continues the protocol. Returns true once all posts are acknowledged, after which the
     /// sequence must be destroyed.
     bool poll() { return task_.poll(); }
+    /// Returns true if the last delivery has failed, or has crashed its handler.
+    bool is_retrying() const { return delayed_post_.has_value(); }
 
 private:
     PolledTask<> deliver_all();
@@ -158,6 +160,8 @@ public:
     void remove_handled();
     /// Returns true if all posts are handled, no other is expected, and the row is still due.
     bool only_awaits_cleaning() const;
+    /// Returns true if posts are pending, and the last delivery to each receiver has failed.
+    bool only_retries() const;
     /// Does what `remove_handled` does, and cancels the recovery if the outbox is then empty.
     void clean_up();
     /// Removes the handled posts, and returns the reply to a query, which is valid only after the

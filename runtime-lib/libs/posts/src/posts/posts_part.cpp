@@ -228,6 +228,9 @@ private:
 
 // This keeps a grain that crashes right after its activation from using a whole core.
 constexpr Duration recovery_delay_after_crash = milliseconds(50);
+// A sender that was evicted while it retried stays out of memory for this long, so that receivers
+// that are away for hours cannot fill the node with their senders.
+constexpr Duration recovery_delay_after_eviction = seconds(30);
 // Every sender repeats a failed delivery within a minute, and so within this time.
 constexpr Duration post_isolation_time = minutes(2);
 
@@ -248,6 +251,7 @@ struct PostProtocol : Pooled {
     std::vector<DeadLetterCommand> repairs;
     MarkPruning pruning;
     StartupWait startup;
+    Duration recovery_delay; // from a deactivation to the activation that continues the posts
 };
 
 class PostsPart final : public GrainPart, public Pooled {
@@ -295,8 +299,14 @@ public:
     }
     void before_last_commit() override
     {
-        if (active_) {
-            active_->sender.clean_up();
+        if (!active_) {
+            return;
+        }
+        active_->sender.clean_up();
+        if (grain_.incarnation().idle().eviction == IdleTracker::Eviction::begun &&
+            active_->sender.only_retries()) {
+            active_->recovery_delay = recovery_delay_after_eviction;
+            active_->state.postpone_recovery(wall_time(grain_) + active_->recovery_delay);
         }
     }
 
@@ -313,11 +323,11 @@ public:
                                grain_.type().persist == Persist::turn && field != nullptr &&
                                field->stored().recover_at != 0;
         bool const is_needed_again = has_pending_posts() || stays_due;
-        active_.reset();
+        std::unique_ptr<PostProtocol> const ended = std::move(active_);
         if (!is_needed_again) {
             return std::nullopt;
         }
-        return end.reason.is_abnormal() ? recovery_delay_after_crash : Duration();
+        return end.reason.is_abnormal() ? recovery_delay_after_crash : ended->recovery_delay;
     }
 
     void before_commit() override
@@ -411,6 +421,8 @@ public:
             return !posts.queries.empty() || !posts.repairs.empty() || !posts.receiver.is_idle();
         case PartNeed::to_stay_active:
             return has_pending_posts() || posts.receiver.has_parked();
+        case PartNeed::only_to_retry:
+            return posts.sender.only_retries() && !posts.receiver.has_parked();
         case PartNeed::hooks:
             return posts.returned.needs_hook();
         case PartNeed::cell:
@@ -582,7 +594,7 @@ public:
     RequestRole role_of(Envelope const& request) const override
     {
         if (request.operations == &payload_operations<PostDelivery>) {
-            return RequestRole::delivery;
+            return RequestRole::post;
         }
         if (request.operations == &payload_operations<OutboxQuery>) {
             return RequestRole::query;
