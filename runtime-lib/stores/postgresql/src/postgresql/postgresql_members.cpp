@@ -181,7 +181,9 @@ public:
         TableResult result = open_and_exchange(request);
         if (result.failure.empty()) {
             views_->set_member_count(result.heartbeats.size());
-        } else { // the session for heartbeats or for rows may lack a connection
+        } else {
+            // The session for heartbeats or for rows may lack a connection. Every failure counts,
+            // because poolers and translated servers each have their own words for that one.
             views_->release_connection();
         }
         return result;

@@ -57,9 +57,10 @@ PostgresError PostgresError::as(Kind kind, std::string const& prefix) const
 bool PostgresError::is_connection_limit() const
 {
     std::string_view const text = what();
-    return std::ranges::any_of(
-        std::array{"too many connections", "too many clients", "remaining connection slots"},
-        [text](char const* phrase) { return text.find(phrase) != std::string_view::npos; });
+    return sqlstate_ == too_many_connections ||
+           std::ranges::any_of(
+               std::array{"too many connections", "too many clients", "remaining connection slots"},
+               [text](char const* phrase) { return text.find(phrase) != std::string_view::npos; });
 }
 
 std::string PostgresError::cause() const

@@ -8,6 +8,9 @@
 
 namespace janus::detail {
 
+/// The SQLSTATE of a connection that is refused at a limit.
+inline constexpr char const* too_many_connections = "53300";
+
 /// An error of the server or of the connection to it.
 class PostgresError : public std::runtime_error {
 public:
@@ -34,7 +37,7 @@ public:
     {}
 
     Kind kind() const { return kind_; }
-    /// Returns the server's error code, or an empty string if the client has found the error.
+    /// Returns the SQLSTATE, or an empty string if the error has none.
     std::string const& sqlstate() const { return sqlstate_; }
     /// Returns the name of the violated constraint, or an empty string.
     std::string const& constraint() const { return constraint_; }

@@ -417,8 +417,7 @@ constexpr char const* connection_shortage_query = R"(
 
 PostgresError no_connection_for_views()
 {
-    return {"too many connections are in use to open one for queries",
-            PostgresError::Kind::exhausted};
+    return {"too many connections are in use to open one for queries", too_many_connections};
 }
 
 void open_for_views(Session& session, bool has_buckets, std::uint64_t member_count)
