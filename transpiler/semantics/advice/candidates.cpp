@@ -5,6 +5,7 @@
 #include "semantics/environment/library.hpp"
 #include "semantics/program/report.hpp"
 
+#include <algorithm>
 #include <array>
 
 namespace janus::semantics {
@@ -106,6 +107,19 @@ Names value_names(ModuleScope const& scope, std::string_view wanted)
     return names;
 }
 
+Names time_units(Environment const& environment)
+{
+    constexpr std::string_view prefix = "Duration.";
+    Names units;
+    for (auto const& [name, overloads] : environment.prelude.functions) {
+        if (name.starts_with(prefix)) {
+            units.push_back(name.substr(prefix.size()));
+        }
+    }
+    std::ranges::sort(units);
+    return units;
+}
+
 Names member_names(Environment& environment, TypeRef type)
 {
     Names names = methods_without_declaration(environment, type);
@@ -120,7 +134,7 @@ Names member_names(Environment& environment, TypeRef type)
         }
     }
     if (is_integer(type)) {
-        names.insert(names.end(), time_units.begin(), time_units.end());
+        std::ranges::copy(time_units(environment), std::back_inserter(names));
     }
     names.push_back("to_string");
     return names;

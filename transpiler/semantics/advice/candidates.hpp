@@ -4,7 +4,6 @@
 
 #include "semantics/environment/environment.hpp"
 
-#include <array>
 #include <functional>
 #include <string_view>
 #include <vector>
@@ -12,10 +11,6 @@
 namespace janus::semantics {
 
 using Names = std::vector<std::string_view>;
-
-/// The units that can follow a number, as in `2.seconds`.
-inline constexpr std::array<std::string_view, 6> time_units{"micros",  "millis", "seconds",
-                                                            "minutes", "hours",  "days"};
 
 /// Returns the names of fields, cases, parameters or functions, which may be held by pointer.
 template <class Items> Names item_names(Items const& items)
@@ -55,6 +50,9 @@ bool is_callable_name(ModuleScope const& scope, std::string_view name);
 
 /// Returns the names of values. Types are included only if `wanted` begins with a capital letter.
 Names value_names(ModuleScope const& scope, std::string_view wanted);
+
+/// Returns the units that can follow a number, as in `2.seconds`.
+Names time_units(Environment const& environment);
 
 /// Returns the names of the fields and methods of a value of this type.
 Names member_names(Environment& environment, TypeRef type);

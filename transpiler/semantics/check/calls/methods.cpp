@@ -525,7 +525,7 @@ Expr* Methods::no_function_of_type(TypeRef type, ast::Name name)
             names.push_back(case_.name);
         }
     } else if (type->structure == environment_.builtins.duration) {
-        names.assign(time_units.begin(), time_units.end());
+        names = time_units(environment_);
     }
     auto problem =
         diagnostic(Code::S0002, name.span, "{} has no function `{}`", show(type), name.text);
