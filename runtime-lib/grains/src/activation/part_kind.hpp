@@ -18,7 +18,7 @@ enum class RequestRole : std::uint8_t {
     query,    ///< It fails with `ActorDead` instead of activating the grain.
     command,  ///< It needs the grain's state, but none of its code.
     delivery, ///< It carries messages, and its sender has a backpressure of its own.
-    post,     ///< Like `delivery`, and its sender stays in memory until it is handled.
+    post,     ///< Like `delivery`, but it passes the line for the store if memory is short.
     call,     ///< It carries a caller's message, and is admitted like an ask that writes.
 };
 
