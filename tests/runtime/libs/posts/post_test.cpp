@@ -67,6 +67,14 @@ struct Wallets : Cluster {
         }
         return *row;
     }
+    WalletState state_of(std::int64_t key)
+    {
+        janus::StoreRow row = row_of(key);
+        REQUIRE(janus::detail::load_posts(row).is_some()); // applies the appended changes
+        WalletState state;
+        janus::StateReader(std::string_view(row.bytes)).read_record(state);
+        return state;
+    }
     std::int64_t marks_of(std::int64_t key)
     {
         janus::StoreRow row = row_of(key);
@@ -85,9 +93,7 @@ TEST_CASE("grains that have used posts hibernate, and keep their record of them"
         CHECK(janus::detail::host_of(wallets.runtime()).hibernating().size() == 2);
     }
     for (std::int64_t const key : {1, 3}) {
-        janus::StoreRow const row = wallets.row_of(key);
-        WalletState state;
-        janus::StateReader(std::string_view(row.bytes)).read_record(state);
+        WalletState const state = wallets.state_of(key);
         CHECK(std::abs(state.balance) == 3);
         CHECK(wallets.marks_of(key) == (state.balance > 0 ? 1 : 0));
     }
@@ -151,10 +157,7 @@ TEST_CASE("while memory is short, a post passes the grains that wait for the sto
     guard.poll(wallets.runtime().memory_limit_bytes / 100 * 75);
     wallets.pass(janus::seconds(1));
 
-    janus::StoreRow row = wallets.row_of(1);
-    REQUIRE(janus::detail::load_posts(row).is_some()); // applies the appended changes
-    WalletState state;
-    janus::StateReader(std::string_view(row.bytes)).read_record(state);
+    WalletState const state = wallets.state_of(1);
     std::vector<std::int64_t> payers; // in the order of their payments
     for (auto const& [payer, serial] : state.last_serials) {
         payers.push_back(payer);
@@ -334,9 +337,7 @@ TEST_CASE("a delivery from before an asynchronous failover creates no money", "[
         });
         std::int64_t total = 0;
         for (std::int64_t const wallet : {1, 3}) {
-            WalletState state;
-            janus::StateReader(std::string_view(wallets.row_of(wallet).bytes)).read_record(state);
-            total += state.balance;
+            total += wallets.state_of(wallet).balance;
         }
         return total;
     };
