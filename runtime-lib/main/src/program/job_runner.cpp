@@ -199,8 +199,8 @@ int run_main(int argc, char const* const* argv, std::string_view name,
         if (system.runtime().has_lost_threads() || system.runtime().is_ending()) {
             treat_standard_output_as_log();
         }
-        // `system.has_lost_threads()` would count a `@blocking` call too, which is no reason to
-        // skip the program's `atexit` handlers.
+        // `system.has_lost_threads()` would count a `@blocking` call too, and such a call must not
+        // make the program skip its `atexit` handlers.
         if (system.runtime().has_lost_threads()) {
             output().flush();
             std::_Exit(exit_status(code));
