@@ -6,6 +6,7 @@
 
 #include <janus/system.hpp>
 
+#include "../actors/actor/virtual_world.hpp"
 #include "../stores/temporary_folder.hpp"
 #include "sample_grains.hpp"
 
@@ -90,6 +91,23 @@ TEST_CASE("a crash returns to the end of the last turn, or to the last save", "[
     CHECK(hooks.activated == 2);
     CHECK(ann.ask_blocking(AccountMsg::DepositAndCrash{5, true}, janus::seconds(60)).is_error());
     CHECK(balance(system, "ann").unwrap() == 105);
+}
+
+TEST_CASE("at most ten failed activations are logged in a second", "[grain]")
+{
+    virtual_world::KeptLog log;
+    auto const begun = std::chrono::steady_clock::now();
+    {
+        ActorSystem system(options_with("memory"), {.log = &log});
+        for (int i = 0; i < 200; ++i) {
+            REQUIRE(balance(system, "unable to activate").is_error());
+        }
+    }
+    auto const seconds = (std::chrono::steady_clock::now() - begun) / std::chrono::seconds(1) + 2;
+    auto const reports = std::ranges::count_if(
+        log.lines(), [](std::string const& line) { return line.starts_with("crash: "); });
+    CHECK(reports >= 10);
+    CHECK(reports <= 10 * seconds);
 }
 
 TEST_CASE("messages queued after the one that crashed a grain are handled", "[grain]")

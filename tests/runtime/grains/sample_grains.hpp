@@ -84,7 +84,13 @@ public:
             co_await handled;
         }
     }
-    void on_activate() { ++hooks.activated; }
+    void on_activate()
+    {
+        if (owner == "unable to activate") {
+            janus::panic("", "the account cannot activate");
+        }
+        ++hooks.activated;
+    }
     void on_deactivate(janus::DeactivationReason reason)
     {
         hooks.last_reason = static_cast<int>(reason);

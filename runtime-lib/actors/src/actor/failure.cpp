@@ -230,10 +230,17 @@ void report_crash(Cell& cell, FailureText const& failure)
     if (!message.empty()) {
         line += ", handling " + message;
     }
+    // An executor allows no other threads, and its simulation must see every crash.
+    bool const is_simulated = cell.runtime->executor() != nullptr;
+    // Each message to a grain that cannot activate causes another crash.
+    if (!is_simulated && cell.current_phase() == Phase::starting && address_of(cell).is_grain() &&
+        !cell.runtime->failed_activations.try_admit(cell.runtime->elapsed_milliseconds() / 1'000)) {
+        return trace_actor(cell, TraceEvent::Kind::crashed, nullptr, line);
+    }
     bool const traced = !failure.addresses.empty() && log.shows_backtrace(line);
-    bool const at_once = cell.runtime->executor() != nullptr; // an executor allows no other threads
-    log.write(failure.level, traced && at_once ? line + backtrace_text(failure.addresses) : line);
-    if (traced && !at_once) {
+    log.write(failure.level,
+              traced && is_simulated ? line + backtrace_text(failure.addresses) : line);
+    if (traced && !is_simulated) {
         write_backtrace_soon(log, "backtrace: " + name, failure.addresses);
     }
     trace_actor(cell, TraceEvent::Kind::crashed, nullptr, line);

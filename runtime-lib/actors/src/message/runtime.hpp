@@ -293,6 +293,7 @@ public:
     MailboxAdmission mailbox_admission;
     HandlerAges handler_ages;
     OverloadReport overload{*this};
+    LimitedWarnings failed_activations{log(), "failed activation"};
     LostMessages lost_messages;
     // A shard of the store that is too far behind has a cell that stands for it as a full mailbox,
     // for which the senders to inactive grains wait. This is one such cell, or null without any.
