@@ -10,6 +10,7 @@
 #include "../stores/store_calls.hpp"
 #include "../stores/temporary_folder.hpp"
 #include "heap.hpp"
+#include "store/batching_store.hpp"
 
 namespace footprint {
 
@@ -165,6 +166,35 @@ TEST_CASE("an active grain holds its state twice at most, and an idle one once",
               (shape == option ? 3.25 : 2.2));
         CHECK(copies_after(shape, add_line, "key", janus::seconds(11)) < 1.2);
     }
+}
+
+TEST_CASE("a store frees a large write before it reports the commit", "[footprint]")
+{
+    if (!is_heap_counted()) {
+        return;
+    }
+    constexpr std::int64_t size = 5'000'000;
+    TemporaryFolder const folder;
+    auto const store = janus::open_sqlite_store(folder.file("store.db"));
+    janus::StoreKey const key{"footprint.Document", "key"};
+    std::uint64_t const epoch = store_calls::load(*store, key).row.epoch;
+    std::int64_t const before = heap_bytes();
+    auto const at_report = std::make_shared<std::promise<std::int64_t>>();
+    store->commit(store_calls::write_of(key, 0, epoch, std::string(size, 'x')),
+                  [at_report](janus::CommitResult) { at_report->set_value(heap_bytes()); });
+    CHECK(ratio(store_calls::wait_for(at_report->get_future()) - before, size) < 0.5);
+}
+
+TEST_CASE("large writes are divided among batches", "[footprint]")
+{
+    std::vector<std::size_t> counts;
+    janus::detail::BatchQueue queue([&](auto batch) { counts.push_back(batch.size()); });
+    queue.stop();
+    for (std::size_t const size : {1U, 5'000'000U, 3'000'000U, 1U, 3'000'000U, 1U, 1U}) {
+        queue.add_commit(store_calls::write_of({}, 0, 0, std::string(size, 'x')), nullptr);
+    }
+    queue.run_queued();
+    CHECK(counts == std::vector<std::size_t>{2, 3, 2});
 }
 
 // SQLite makes one more copy during a write, with `malloc`.

@@ -375,6 +375,9 @@ void CommitQueue::on_row_written()
     }
     grain_.note_store_success(StoreAccess::write);
     ++etag_;
+    if (in_flight_.row->bytes.size() >= large_value) {
+        std::exchange(in_flight_.row->bytes, {}); // the store's callback may outlast the next turn
+    }
     write_replicas(0);
 }
 

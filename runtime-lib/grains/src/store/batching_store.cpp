@@ -140,6 +140,9 @@ void BatchingStore::report(Requests requests) const
         if (request.loaded) {
             request.loaded(std::move(request.load_result));
         } else if (request.committed) {
+            if (request.write.bytes.size() >= large_value) { // the next write may follow at once
+                std::exchange(request.write.bytes, {});
+            }
             request.committed(std::move(request.commit_result));
         } else if (request.listed) {
             request.listed(std::move(request.list_result));
@@ -184,6 +187,22 @@ void recycle_request(BatchingStore::Request& request)
     } else {
         std::exchange(request, empty_commit_request()); // an assignment would keep the buffers
     }
+}
+
+// libpq copies the writes of a batch into a buffer that never shrinks, and the time for sending
+// that buffer grows with the square of its size.
+BatchQueue::Requests first_batch(BatchQueue::Requests requests)
+{
+    constexpr std::size_t max_bytes = 4 << 20;
+    std::size_t const max_count = std::min(requests.size(), BatchingStore::max_batch);
+    std::size_t count = 0;
+    for (std::size_t bytes = 0; count < max_count && bytes < max_bytes; ++count) {
+        bytes += requests[count].write.bytes.size();
+        for (GuestWrite const& guest : guests_of(requests[count].write)) {
+            bytes += guest.write.bytes.size();
+        }
+    }
+    return requests.first(count);
 }
 
 } // namespace
@@ -238,7 +257,7 @@ bool BatchQueue::run_queued()
         std::ranges::stable_sort(Requests(running_).first(count), {}, &Request::route);
     }
     for (Requests left = Requests(running_).first(count); !left.empty();) {
-        Requests const batch = left.first(std::min(left.size(), BatchingStore::max_batch));
+        Requests const batch = first_batch(left);
         left = left.subspan(batch.size());
         run_(batch);
         std::ranges::for_each(batch, recycle_request);
