@@ -95,6 +95,25 @@ TEST_CASE("no node keeps anything of a grain that was deactivated for memory", "
     CHECK(sim.finish() == "");
 }
 
+TEST_CASE("a full node does not keep the rows of the grains that wait for memory", "[cluster]")
+{
+    constexpr std::int64_t keys = 200;
+    Grains sim(1, 2);
+    GrainHost& host = sim.world.member(0).placement().host;
+    host.memory_guard.poll(host.runtime().memory_limit_bytes);
+    for (std::int64_t key = 0; key < keys; ++key) {
+        sim.flood(key, 0, 1, 0);
+    }
+    sim.pass(janus::milliseconds(500));
+    // A grain without its row needs a permit, so the lookups of the others stop.
+    CHECK(host.store_gates()[0].waiting_count() > keys / 4);
+    host.memory_guard.poll(0);
+    for (std::int64_t key = 0; key < keys; ++key) {
+        CHECK(sim.ask(key, 0) == "1");
+    }
+    CHECK(sim.finish() == "");
+}
+
 TEST_CASE("a cached location expires, and its grain hibernates again", "[cluster]")
 {
     IdleGrains sim;

@@ -82,6 +82,9 @@ bool hold_back_for_memory(GrainContext const& grain)
         (route != nullptr && (!route->is_settled() || route->transferred_state()))) {
         return false;
     }
+    if (route != nullptr) {
+        route->forget_row(); // otherwise the rows of waiting grains could fill the memory for good
+    }
     if (admission == MemoryGuard::Admission::refusing) {
         refuse_asks_if(grain.cell(), AskError{AskError::Overloaded{}}, [&](Envelope& message) {
             if (is_ask(message)) {

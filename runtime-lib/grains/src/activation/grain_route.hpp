@@ -70,6 +70,8 @@ public:
     virtual bool expects_messages() const = 0;
     /// Returns whether `load` will not need the store. Call it after `locate` has returned `here`.
     virtual bool has_row() const = 0;
+    /// Frees the row that the lookup has read, if any. Call it only for a settled route.
+    virtual void forget_row() = 0;
 
     // -- While the grain is active
 
