@@ -9,6 +9,7 @@
 
 namespace memory_guard_test {
 
+using janus::detail::ModelStore;
 using sample::AccountMsg;
 
 enum class Kind : std::uint8_t { plain, with_timer, transient, in_memory, lazy, stateless, asking };
@@ -16,6 +17,7 @@ enum class Kind : std::uint8_t { plain, with_timer, transient, in_memory, lazy, 
 // The keys of the grains that have been deactivated with the reason `memory`, in order.
 inline std::vector<std::int64_t> evicted;
 inline int activations = 0;
+constexpr std::int64_t large_key = -1; // of the only grain with a large state
 
 template <Kind kind> class Cached {
 public:
@@ -29,6 +31,9 @@ public:
             if (kind == Kind::with_timer) {
                 janus::send_after(janus::minutes(10), janus::grain<Cached>(key_),
                                   AccountMsg::Deposit{1});
+            }
+            if (key_ == large_key && padding_.is_empty()) {
+                padding_ = std::string(100'000, 'x');
             }
             if (janus::which(message) == AccountMsg::Case::Balance) {
                 janus::as<AccountMsg::Balance>(message).reply.send(count_);
@@ -53,11 +58,13 @@ public:
     template <class Archive> void serialize(Archive& archive, unsigned)
     {
         archive& boost::serialization::make_nvp("count", count_);
+        archive& boost::serialization::make_nvp("padding", padding_);
     }
 
 private:
     std::int64_t const key_;
     std::int64_t count_ = 0;
+    janus::String padding_;
 };
 
 constexpr std::array<std::string_view, 7> type_names{"memory.A", "memory.B", "memory.C", "memory.D",
@@ -84,7 +91,7 @@ struct janus::actor_traits<memory_guard_test::Cached<kind>> {
 namespace memory_guard_test {
 
 struct Node : world_test::Cluster {
-    Node() : Cluster(1, 1)
+    explicit Node(world_test::World::Settings const& made = settings(1, "none")) : Cluster(1, made)
     {
         evicted.clear();
         activations = 0;
@@ -155,6 +162,61 @@ TEST_CASE("a full node spares what it would lose, and then refuses activations",
     node.poll(janus::milliseconds(10), [] { return 50; });
     CHECK(node.ask(6).unwrap() == 2); // the send has waited
     CHECK(node.ask(7).unwrap() == 1);
+}
+
+// A node with little memory, whose store can hang.
+struct SmallNode : Node {
+    SmallNode() : Node(with_little_memory()) {}
+
+    static world_test::World::Settings with_little_memory()
+    {
+        world_test::World::Settings made = settings(1, "none");
+        made.always_models_store = true;
+        made.options.memory_limit_mb = 8;
+        return made;
+    }
+    // Sends to 100 new grains while the store hangs, and returns how many have sent a request.
+    template <Kind kind = Kind::plain> std::size_t loads_in_burst()
+    {
+        world.store().cut(0, janus::milliseconds(100), ModelStore::Reach::ignored);
+        for (int i = 0; i < 100; ++i) {
+            grain<kind>(next_key++).send(AccountMsg::Deposit{1});
+        }
+        pass(janus::milliseconds(50));
+        std::size_t const waiting = host().store_gates()[0].waiting_count();
+        pass(janus::seconds(5));
+        REQUIRE(host().store_gates()[0].waiting_count() == 0);
+        return 100 - waiting;
+    }
+
+    std::int64_t next_key = 0;
+};
+
+TEST_CASE("each burst of a grain type begins with few loads", "[grain][memory]")
+{
+    SmallNode node;
+    CHECK(node.loads_in_burst() == 8);
+    CHECK(node.loads_in_burst() >= 32);
+    CHECK(node.loads_in_burst<Kind::transient>() == 8);
+    node.host().memory_guard.poll(node.host().runtime().memory_limit_bytes / 2);
+    CHECK(node.loads_in_burst() == 16);
+    CHECK(activations == 400);
+}
+
+TEST_CASE("a large row limits the loads of its type", "[grain][memory]")
+{
+    SmallNode node;
+    node.loads_in_burst();
+    REQUIRE(node.ask(large_key).is_ok());
+    SECTION("when it is written") {}
+    SECTION("when it is read")
+    {
+        janus::deactivate(node.grain(large_key));
+        node.loads_in_burst();
+        node.loads_in_burst();
+        REQUIRE(node.ask(large_key).is_ok()); // writes only the count
+    }
+    CHECK(node.loads_in_burst() == 2);
 }
 
 TEST_CASE("a deactivation that frees memory may activate another grain", "[grain][memory]")

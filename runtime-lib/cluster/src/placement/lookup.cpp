@@ -122,8 +122,8 @@ bool Lookup::try_acquire_permit()
 void Lookup::release_permits() noexcept
 {
     StoreGates& gates = context_.placement.host.store_gates();
-    gates.release(permit_);
-    gates.stalled_lookups().release(stall_permit_);
+    gates[permit_.shard].release(permit_, context_.grain.type());
+    gates.stalled_lookups().release(stall_permit_, context_.grain.type());
 }
 
 // Pending subscribers believe that the grain is here, which only the row can decide.

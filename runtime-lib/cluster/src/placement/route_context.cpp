@@ -126,6 +126,7 @@ PolledTask<LoadResult> RouteContext::read_row()
     LoadResult result = co_await reading;
     if (result.status == StoreStatus::done) {
         grain.note_store_success(StoreAccess::read);
+        grain.store_gate().note_row_size(grain.type(), result.row.bytes.size());
     }
     co_return result;
 }
@@ -145,6 +146,7 @@ PolledTask<LoadResult> RouteContext::claim_row(StoreClaim claim)
         result = co_await reading;
     } else if (result.status == StoreStatus::done) {
         grain.note_store_success(StoreAccess::read);
+        grain.store_gate().note_row_size(grain.type(), result.row.bytes.size());
     }
     co_return result;
 }

@@ -209,7 +209,7 @@ bool pass_gate(StoreGate& gate, GrainContext const& grain, StorePermit& permit, 
         refuse_late_activations(gate, grain, {.joins_line = !is_urgent});
     }
     if (before != StorePermit::held &&
-        !gate.try_acquire(permit, grain.cell(), reason_for_permit(grain.cell(), is_urgent))) {
+        !gate.try_acquire(permit, grain, reason_for_permit(grain.cell(), is_urgent))) {
         wake_when_first_ask_is_abandoned(grain.cell());
         return false;
     }

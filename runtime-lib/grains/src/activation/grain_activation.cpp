@@ -216,7 +216,12 @@ bool GrainActivation::settle_former_commits()
 
 void GrainActivation::release_store_permit() noexcept
 {
-    host().store_gates().release(store_permit_);
+    host().store_gates()[store_permit_.shard].release(store_permit_, type());
+}
+
+bool GrainActivation::try_hold_store_permit()
+{
+    return pass_store_gate(*this, store_permit_, /*is_urgent=*/true);
 }
 
 GrainActivation::Step GrainActivation::begin_incarnation()

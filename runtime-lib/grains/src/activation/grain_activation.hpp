@@ -135,6 +135,8 @@ public:
 
     /// Lets another grain use the store, because this one has loaded its row or no longer needs it.
     void release_store_permit() noexcept;
+    /// Returns whether the grain holds a permit. Otherwise it gets the next one, and is then woken.
+    bool try_hold_store_permit();
 
     bool is_active() const { return incarnation_ != nullptr; }
     /// Returns true if the grain is active for more than maintenance; see Incarnation.

@@ -60,6 +60,7 @@ PolledTask<LoadedRow> load_row(GrainContext const& grain)
         result = co_await reply;
         if (!is_transient(result)) {
             grain.note_store_success(StoreAccess::read);
+            grain.store_gate().note_row_size(grain.type(), result.row.bytes.size());
             co_return loaded;
         }
         grain.runtime().get<GrainMetrics>().store_errors.increment("load");

@@ -276,6 +276,7 @@ void CommitQueue::write_row()
     in_flight_.row->expect_etag = etag_;
     if (in_flight_.row->bytes.size() >= large_value) {
         in_flight_.row->bytes.share();
+        grain_.store_gate().note_row_size(grain_.type(), in_flight_.row->bytes.size());
     }
     if (Runtime& runtime = grain_.runtime();
         runtime.get<GrainMetrics>().commit_duration.is_enabled()) {

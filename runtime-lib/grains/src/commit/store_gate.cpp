@@ -42,26 +42,29 @@ std::size_t StoreGate::max_waiting() const noexcept
     return max_waiting_grains / (serves_all_shards ? 1 : gates_.shard_count());
 }
 
-bool StoreGate::try_acquire(StorePermit& permit, Cell& cell, Reason reason)
+bool StoreGate::try_acquire(StorePermit& permit, GrainContext const& grain, Reason reason)
 {
     bool const is_urgent = reason == Reason::urgent;
     bool const is_for_send = reason == Reason::send;
     JANUS_ASSERT(permit.state != StorePermit::held);
     LockGuard const guard(lock_);
+    Window& window = windows_[&grain.type()];
     if (permit.state == StorePermit::wanted) {
         auto const found = places_.find(&permit);
         if (found == places_.end()) {
             permit.state = StorePermit::held;
         } else if (is_urgent && !std::exchange(found->second->is_urgent, true)) {
-            urgent_line_.splice(urgent_line_.end(), line_, found->second);
+            window.urgent_line.splice(window.urgent_line.end(), window.line, found->second);
         }
-    } else if (places_.empty() && holders_ < max_holders()) {
+    } else if (holders_ < max_holders() && window.holders < window.size && !next_in_line()) {
         ++holders_;
+        ++window.holders;
         permit.state = StorePermit::held;
     } else {
-        Line& line = is_urgent ? urgent_line_ : line_;
-        places_.emplace(&permit,
-                        line.insert(line.end(), {&permit, &cell, now(), is_urgent, is_for_send}));
+        Line& line = is_urgent ? window.urgent_line : window.line;
+        line.push_back(
+            {&permit, &window, &grain.cell(), now(), ++arrivals_, is_urgent, is_for_send});
+        places_.emplace(&permit, std::prev(line.end()));
         waiting_sends_ += is_for_send ? 1 : 0;
         waiting_count_.store(places_.size(), std::memory_order_relaxed);
         permit.state = StorePermit::wanted;
@@ -70,7 +73,7 @@ bool StoreGate::try_acquire(StorePermit& permit, Cell& cell, Reason reason)
     return permit.state == StorePermit::held;
 }
 
-void StoreGate::release(StorePermit& permit) noexcept
+void StoreGate::release(StorePermit& permit, GrainType const& type) noexcept
 {
     if (std::exchange(permit.state, StorePermit::none) == StorePermit::none) {
         return;
@@ -79,36 +82,82 @@ void StoreGate::release(StorePermit& permit) noexcept
     if (auto const found = places_.find(&permit); found != places_.end()) {
         leave_line(found->second);
     } else {
-        JANUS_ASSERT(holders_ > 0);
+        Window& window = windows_.at(&type);
+        JANUS_ASSERT(holders_ > 0 && window.holders > 0);
+        // A window grows only while most of it is in use (RFC 7661).
+        window.size += window.holders * 2 > window.size ? 1 : 0;
+        --window.holders;
         --holders_;
     }
-    while (!places_.empty() && holders_ < max_holders()) {
-        Line::iterator const first = urgent_line_.empty() ? line_.begin() : urgent_line_.begin();
+    while (auto const first = holders_ < max_holders() ? next_in_line() : std::nullopt) {
         ++holders_;
-        wake(*first->cell);
-        leave_line(first);
+        ++(*first)->window->holders;
+        wake(*(*first)->cell);
+        leave_line(*first);
     }
     if (is_congested()) {
         update_congestion();
     }
 }
 
+// The loads get half of the memory that the MemoryGuard leaves for the work in progress. A load and
+// its first turn take about four times as much as the row.
+std::size_t StoreGate::affordable_rows(std::size_t bytes) const noexcept
+{
+    auto const reserve = static_cast<std::size_t>(runtime_.memory_limit_bytes) / 10;
+    return std::max<std::size_t>(reserve / gates_.shard_count() / (4 * bytes + 1), 1);
+}
+
+void StoreGate::note_row_size(GrainType const& type, std::size_t bytes)
+{
+    if (std::size_t const rows = affordable_rows(bytes);
+        rows < GrainThresholds::max_store_permits()) {
+        LockGuard const guard(lock_);
+        Window& window = windows_[&type];
+        window.size = std::min(window.size, rows);
+    }
+}
+
+void StoreGate::trim_windows(std::size_t size) noexcept
+{
+    LockGuard const guard(lock_);
+    for (auto& [type, window] : windows_) {
+        window.size = std::min(window.size, std::max({window.holders, size, min_window}));
+    }
+}
+
+// Returns the first of the grains whose window is open. The caller holds the lock.
+std::optional<StoreGate::Line::iterator> StoreGate::next_in_line() noexcept
+{
+    auto const rank = [](Line::iterator one) { return std::pair(!one->is_urgent, one->number); };
+    std::optional<Line::iterator> first;
+    for (auto& [type, window] : windows_) {
+        Line& line = window.urgent_line.empty() ? window.line : window.urgent_line;
+        if (!line.empty() && window.holders < window.size &&
+            (!first || rank(line.begin()) < rank(*first))) {
+            first = line.begin();
+        }
+    }
+    return first;
+}
+
 void StoreGate::leave_line(Line::iterator place) noexcept
 {
     places_.erase(place->permit);
     waiting_sends_ -= place->is_for_send ? 1 : 0;
-    (place->is_urgent ? urgent_line_ : line_).erase(place);
+    (place->is_urgent ? place->window->urgent_line : place->window->line).erase(place);
     waiting_count_.store(places_.size(), std::memory_order_relaxed);
 }
 
 void StoreGate::close() noexcept
 {
     LockGuard const guard(lock_);
-    holders_ += places_.size();
-    waiting_sends_ = 0;
-    places_.clear();
-    line_.clear();
-    urgent_line_.clear();
+    while (!places_.empty()) {
+        Line::iterator const place = places_.begin()->second;
+        ++holders_;
+        ++place->window->holders;
+        leave_line(place);
+    }
     congested_cell_.store(nullptr);
 }
 
@@ -152,7 +201,8 @@ bool StoreGate::admit(GrainContext const& grain, ReplySlot const& request, Need 
         LockGuard const guard(lock_);
         // Each waiting grain is assumed to need as many requests as the new one.
         whole.requests_ahead = need.requests * places_.size();
-        whole.waited = line_.empty() ? Duration() : time - line_.front().since;
+        Line const& line = windows_[&grain.type()].line;
+        whole.waited = line.empty() ? Duration() : time - line.front().since;
     }
     bool const is_full = need.joins_line && waiting_count() >= max_waiting();
     Duration const delay = load_.predict(whole, time);

@@ -23,11 +23,16 @@ class StoreGates;
 /// wait in line here, where they can still be cancelled, and where they do not delay commits. While
 /// sends have put too much work into the line, the gate also pauses the actors that send to
 /// inactive grains. Any thread may use it, but each permit belongs to the turns of one grain.
+///
+/// The size of a row is unknown until it is in memory. A window therefore limits the permits of
+/// each grain type. It opens as in TCP's slow start (RFC 5681), and a large row narrows it.
 class StoreGate {
 public:
     /// Asks are refused and senders pause while this many grains wait, which bounds their memory.
     /// Each shard has an equal part of this limit.
     static constexpr std::size_t max_waiting_grains = 50'000;
+    /// A window begins with this size, because StoreLoad cannot measure fewer requests.
+    static constexpr std::size_t min_window = 8;
 
     /// Describes what an ask needs from the store.
     struct Need {
@@ -53,11 +58,17 @@ public:
     /// Returns this gate's part of `max_waiting_grains`.
     std::size_t max_waiting() const noexcept;
 
-    /// Returns true once the permit is held. Otherwise the grain is in line, and `cell` is woken
+    /// Returns true once the permit is held. Otherwise the grain is in line, and its cell is woken
     /// when it should ask again.
-    bool try_acquire(StorePermit& permit, Cell& cell, Reason reason);
+    bool try_acquire(StorePermit& permit, GrainContext const& grain, Reason reason);
     /// Returns the permit or leaves the line. The permit may be in any state.
-    void release(StorePermit& permit) noexcept;
+    void release(StorePermit& permit, GrainType const& type) noexcept;
+    /// Returns how many rows of this size may be read at once, which is at least one.
+    std::size_t affordable_rows(std::size_t bytes) const noexcept;
+    /// Narrows the type's window to the `affordable_rows` of this size.
+    void note_row_size(GrainType const& type, std::size_t bytes);
+    /// Narrows each window to `size` or to its use, so that the next burst starts slowly too.
+    void trim_windows(std::size_t size) noexcept;
     /// Empties the line without waking a grain. Call it before the grains are destroyed.
     void close() noexcept;
 
@@ -75,17 +86,28 @@ public:
     bool admit(GrainContext const& grain, ReplySlot const& request, Need need);
 
 private:
+    struct Window;
     struct Waiting {
         StorePermit const* permit;
+        Window* window;
         Cell* cell;
         Duration since;
+        std::uint64_t number; // rises in the order of arrival
         bool is_urgent;
         bool is_for_send;
     };
     using Line = std::list<Waiting>;
+    // Each type has its own lines, so that a full window delays no other type.
+    struct Window {
+        std::size_t size = min_window;
+        std::size_t holders = 0;
+        Line line;
+        Line urgent_line;
+    };
 
     Duration now() const noexcept;
     std::size_t max_holders() const noexcept;
+    std::optional<Line::iterator> next_in_line() noexcept;
     void leave_line(Line::iterator place) noexcept;
     void update_congestion();
 
@@ -99,9 +121,9 @@ private:
 
     Lock lock_;
     std::size_t holders_ = 0;
+    std::unordered_map<GrainType const*, Window> windows_;
     std::size_t waiting_sends_ = 0; // the grains in line that have joined it for a send
-    Line line_;
-    Line urgent_line_;
+    std::uint64_t arrivals_ = 0;
     std::unordered_map<StorePermit const*, Line::iterator> places_;
     Cell* store_cell_ = nullptr; // see Runtime::congested_store; allocated on first use
 };
@@ -127,7 +149,6 @@ public:
     StoreGate& stalled_lookups() noexcept { return stalled_lookups_; }
     /// Counts the listings of `LimitedReads`, which need all shards.
     RequestLimit& listings() noexcept { return listings_; }
-    void release(StorePermit& permit) noexcept { (*this)[permit.shard].release(permit); }
     /// Limits the permits of all shards together, although each shard keeps at least one.
     void limit_permits(std::int64_t count) noexcept { max_permits_.store(count); }
     /// Calls `StoreGate::close` for each gate.

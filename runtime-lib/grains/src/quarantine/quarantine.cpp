@@ -15,6 +15,7 @@
 #include "activation/grain_host.hpp"
 #include "activation/incarnation.hpp"
 #include "actor/failure.hpp"
+#include "commit/store_gate.hpp"
 #include "message/mailbox/receiving.hpp"
 #include "message/runtime.hpp"
 #include "message/signal.hpp"
@@ -732,7 +733,7 @@ public:
         bool const is_isolated = state == LedgerEntry::isolated;
         if (is_isolated || cause_ == ActivationCause::recovered_request ||
             (cause_ == ActivationCause::runtime && (state || is_overdue))) {
-            return await_permission(is_isolated);
+            return await_permission(is_isolated, row.bytes.size());
         }
         return std::nullopt;
     }
@@ -787,9 +788,16 @@ private:
     // A caller does not wait in the queue, because it may be the suspect that holds the queue up.
     // An isolated activation never runs without a record, because callers could then end any number
     // of processes with it.
-    PolledTask<bool> await_permission(bool is_isolated)
+    PolledTask<bool> await_permission(bool is_isolated, std::size_t row_bytes)
     {
-        grain_.release_store_permit();
+        // A large row waits with a permit, because too many of them would otherwise pile up here.
+        if (grain_.store_gate().affordable_rows(row_bytes) <
+                GrainThresholds::max_recent_attempts() &&
+            !grain_.is_provisional()) {
+            co_await until([&] { return grain_.try_hold_store_permit(); });
+        } else {
+            grain_.release_store_permit();
+        }
         Attempt attempt(grain_, {WorkKind::activation, {}, "the activation or expiry of"});
         co_await until([&] { return attempt.verdict() != AttemptVerdict::recording; });
         while (attempt.is_waiting()) {
