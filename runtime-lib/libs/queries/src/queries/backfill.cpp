@@ -338,9 +338,10 @@ private:
     // at least half of the time.
     Task<bool> fill_all(Store& store, FindIncomplete& search)
     {
-        search.limit = scan_page_rows(store.shard_count());
         while (is_responsible() && host_.runtime().congested_store.load() == nullptr) {
             Duration const start = now();
+            search.limit = std::min(page_rows_, scan_page_rows(store.shard_count()));
+            page_rows_ = 2 * search.limit;
             auto searching = call_view(store, {view_, search});
             ViewResult const found = co_await searching;
             if (!search.lists_failed) {
@@ -378,6 +379,9 @@ private:
         bool has_all = true;
         for (std::size_t i = 0; i < keys.size(); ++i) {
             if (results[i].status == StoreStatus::done) {
+                std::size_t const size = results[i].row.bytes.size();
+                page_rows_ = std::min(page_rows_, store.shard_count() *
+                                                      host_.store_gates()[0].affordable_rows(size));
                 states.push_back({keys[i], std::move(results[i].row)});
             } else if (results[i].failure.is_row_specific) {
                 host_.outage().report_permanent(std::string(type_.name) + type_.key_text(keys[i]),
@@ -429,6 +433,7 @@ private:
     GrainView const& view_ = type_.exposed->view;
     SchemaCheck& schema_check_ = state_->schema_check;
     std::optional<FindIncomplete>& failed_search_ = state_->failed_search;
+    std::size_t page_rows_ = StoreGate::min_window; // doubles while the pages fit into memory
 };
 
 // Starts a pass for each grain type that needs one. A single request covers all the other types,
