@@ -63,6 +63,9 @@ endfunction()
 function(janus_set_generated_options)
   set_property(SOURCE ${ARGN} APPEND PROPERTY COMPILE_OPTIONS
     -fno-fast-math # The project's flags must not change what Janus code means.
+    # In a coroutine with a loop, the SLP vectoriser of g++ 12.2 can use a value before it is
+    # loaded. It is not known which versions are affected.
+    $<$<CXX_COMPILER_ID:GNU>:-fno-tree-slp-vectorize>
     # All functions get the size limit that g++ uses for `inline` functions. Janus has no `inline`,
     # and its runtime checks make a small function look large.
     $<$<CXX_COMPILER_ID:GNU>:--param=max-inline-insns-auto=70>)

@@ -225,6 +225,8 @@ function(janus_add_component_library name) # SOURCE...
     -ftls-model=initial-exec
     # g++ needs this option to inline calls in position-independent code.
     $<$<CXX_COMPILER_ID:GNU>:-fno-semantic-interposition>
+    # See janus_set_generated_options.
+    $<$<CXX_COMPILER_ID:GNU>:-fno-tree-slp-vectorize>
     # These options let the linker omit the parts of a unit that a program does not use.
     "$<$<NOT:$<CONFIG:Debug>>:-ffunction-sections;-fdata-sections>")
 endfunction()

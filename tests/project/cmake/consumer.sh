@@ -32,6 +32,12 @@ limit_of() { # FILE
 test -n "$(limit_of room.jan.cpp)" || expect "command" "room.jan.cpp" "missing"
 expect "limit for inlining" "$(limit_of room.jan.cpp)" "$(limit_of cmake_pch.hxx.cxx)"
 
+# The SLP vectoriser of g++ can miscompile coroutines.
+if [ "$(limit_of room.jan.cpp)" != none ]; then
+    expect "sources with the vectoriser" 0 "$(grep '"command".* -c .*\.jan\.cpp' \
+        "$build/compile_commands.json" | grep -vc -e -fno-tree-slp-vectorize)"
+fi
+
 # With RELATIVE_PATHS, the build output does not contain the source or build folder.
 expect "#line" '"app.jan"' "$(sed -n 's/^#line [0-9]* \(.*app.jan"\)$/\1/p' \
     "$build/program_janus/app.jan.cpp" | sort -u)"

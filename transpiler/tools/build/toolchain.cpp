@@ -343,8 +343,9 @@ void identify(Toolchain& toolchain, BuildCache const* cache)
         toolchain.compile_flags.emplace_back("-ffold-simple-inlines");
     }
     if (is_optimised(toolchain.mode) && !toolchain.is_clang) { // as janus_add_sources does
-        toolchain.compile_flags.insert(toolchain.compile_flags.begin(),
-                                       "--param=max-inline-insns-auto=70");
+        toolchain.compile_flags.insert(
+            toolchain.compile_flags.begin(),
+            {"-fno-tree-slp-vectorize", "--param=max-inline-insns-auto=70"});
     }
     for (std::string const& flag : toolchain.compile_flags) {
         hash.add(flag);
