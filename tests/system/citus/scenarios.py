@@ -467,6 +467,7 @@ def restore(lab):
 def paging(lab):
     """A page of a query reads only the beginning of the index in each shard."""
     with Service(lab, "counters", count=1) as service:
+        service.await_view("counters")
         service.fetch("fill?n=1&amount=1500")
         wait_until(lambda: '"number":1500' in service.call("top")[1], "the query works")
         before = rows_read(lab, service)
