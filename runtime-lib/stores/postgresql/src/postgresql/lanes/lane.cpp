@@ -625,7 +625,7 @@ void Lane::retry_waiting()
 {
     std::vector<Request> waiting = locked_.take_all();
     for (Requests left = waiting; !left.empty();) {
-        Requests const batch = left.first(std::min(left.size(), BatchingStore::max_batch));
+        Requests const batch = BatchQueue::first_batch(left);
         left = left.subspan(batch.size());
         execute(batch, Locks::expected);
         report(batch);
