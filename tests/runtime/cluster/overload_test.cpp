@@ -217,7 +217,7 @@ TEST_CASE("a limited number of grains wait for the store, whatever the timeout",
     sim.run_for(milliseconds(500));
 
     CHECK(sim.host().store_gates()[0].waiting_count() == limit);
-    CHECK(calls.count("Overloaded") == 1'000 - 8); // the others have sent their requests
+    CHECK(calls.count("Overloaded") == 1'000 - 16); // the others have sent their requests
     CHECK(sim.logged("50000 grains are waiting for the store") == 1);
     sim.run_for(seconds(5));
     CHECK(sim.host().store_gates()[0].waiting_count() == 0);

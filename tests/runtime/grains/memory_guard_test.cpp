@@ -4,39 +4,39 @@
 
 #include "../tools/sim/sample_cluster.hpp"
 #include "activation/grain_host.hpp"
+#include "commit/store_gate.hpp"
 #include "message/runtime.hpp"
-#include "sample_grains.hpp"
 
 namespace memory_guard_test {
 
 using janus::detail::ModelStore;
-using sample::AccountMsg;
+using wire_sample::PortMsg;
 
 enum class Kind : std::uint8_t { plain, with_timer, transient, in_memory, lazy, stateless, asking };
 
 // The keys of the grains that have been deactivated with the reason `memory`, in order.
 inline std::vector<std::int64_t> evicted;
 inline int activations = 0;
-constexpr std::int64_t large_key = -1; // of the only grain with a large state
+inline int turns = 0;
 
 template <Kind kind> class Cached {
 public:
     explicit Cached(std::int64_t key) : key_(key) {}
 
-    janus::Behaviour run(janus::Mailbox<AccountMsg>& inbox)
+    janus::Behaviour run(janus::Mailbox<PortMsg>& inbox)
     {
         for (;;) {
-            AccountMsg& message = co_await inbox.next();
+            PortMsg& message = co_await inbox.next();
             ++count_;
+            ++turns;
             if (kind == Kind::with_timer) {
-                janus::send_after(janus::minutes(10), janus::grain<Cached>(key_),
-                                  AccountMsg::Deposit{1});
+                janus::send_after(janus::minutes(10), janus::grain<Cached>(key_), PortMsg::Meet{});
             }
-            if (key_ == large_key && padding_.is_empty()) {
+            if (key_ < 0 && padding_.is_empty()) {
                 padding_ = std::string(100'000, 'x');
             }
-            if (janus::which(message) == AccountMsg::Case::Balance) {
-                janus::as<AccountMsg::Balance>(message).reply.send(count_);
+            if (janus::which(message) == PortMsg::Case::Count) {
+                janus::as<PortMsg::Count>(message).reply.send(count_);
             }
         }
     }
@@ -45,7 +45,7 @@ public:
     {
         if constexpr (kind == Kind::asking) {
             using Other = Cached<kind == Kind::asking ? Kind::transient : kind>;
-            auto asking = janus::grain<Other>(key_).ask(AccountMsg::Balance{});
+            auto asking = janus::grain<Other>(key_).ask(PortMsg::Count{});
             if (auto const result = co_await asking; result.is_error()) {
                 co_return;
             }
@@ -75,7 +75,7 @@ constexpr std::array<std::string_view, 7> type_names{"memory.A", "memory.B", "me
 template <memory_guard_test::Kind kind>
 struct janus::actor_traits<memory_guard_test::Cached<kind>> {
     using Kind = memory_guard_test::Kind;
-    using message = sample::AccountMsg;
+    using message = wire_sample::PortMsg;
     using key = std::tuple<std::int64_t>;
     static constexpr std::string_view name =
         memory_guard_test::type_names[static_cast<std::size_t>(kind)];
@@ -104,7 +104,7 @@ struct Node : world_test::Cluster {
     }
     template <Kind kind = Kind::plain> auto ask(std::int64_t key)
     {
-        return grain<kind>(key).ask_blocking(AccountMsg::Balance{});
+        return grain<kind>(key).ask_blocking(PortMsg::Count{});
     }
     // Polls the guard for some time. The function returns the percentage of the limit in use.
     void poll(janus::Duration time, std::function<std::int64_t()> const& percent)
@@ -151,7 +151,7 @@ TEST_CASE("a full node spares what it would lose, and then refuses activations",
     CHECK(evicted == std::vector<std::int64_t>{5});
     CHECK(!node.log.has("refuses to activate grains"));
 
-    node.grain(6).send(AccountMsg::Deposit{1});
+    node.grain(6).send(PortMsg::Meet{});
     node.poll(janus::seconds(1), [] { return 90; });
     CHECK(node.log.has("refuses to activate grains"));
     auto const refused = node.ask(7);
@@ -164,13 +164,13 @@ TEST_CASE("a full node spares what it would lose, and then refuses activations",
     CHECK(node.ask(7).unwrap() == 1);
 }
 
-// A node with little memory, whose store can hang.
+// A node that may read two large rows at once, which are those with negative keys.
 struct SmallNode : Node {
-    SmallNode() : Node(with_little_memory()) {}
+    explicit SmallNode(std::size_t nodes = 1) : Node(with_little_memory(nodes)) {}
 
-    static world_test::World::Settings with_little_memory()
+    static world_test::World::Settings with_little_memory(std::size_t nodes)
     {
-        world_test::World::Settings made = settings(1, "none");
+        world_test::World::Settings made = settings(nodes, "none");
         made.always_models_store = true;
         made.options.memory_limit_mb = 8;
         return made;
@@ -180,11 +180,11 @@ struct SmallNode : Node {
     {
         world.store().cut(0, janus::milliseconds(100), ModelStore::Reach::ignored);
         for (int i = 0; i < 100; ++i) {
-            grain<kind>(next_key++).send(AccountMsg::Deposit{1});
+            grain<kind>(next_key++).send(PortMsg::Meet{});
         }
         pass(janus::milliseconds(50));
         std::size_t const waiting = host().store_gates()[0].waiting_count();
-        pass(janus::seconds(5));
+        pass(janus::milliseconds(500));
         REQUIRE(host().store_gates()[0].waiting_count() == 0);
         return 100 - waiting;
     }
@@ -195,28 +195,159 @@ struct SmallNode : Node {
 TEST_CASE("each burst of a grain type begins with few loads", "[grain][memory]")
 {
     SmallNode node;
-    CHECK(node.loads_in_burst() == 8);
+    CHECK(node.loads_in_burst() == 16);
     CHECK(node.loads_in_burst() >= 32);
-    CHECK(node.loads_in_burst<Kind::transient>() == 8);
-    node.host().memory_guard.poll(node.host().runtime().memory_limit_bytes / 2);
+    CHECK(node.loads_in_burst<Kind::transient>() == 16);
+    node.pass(janus::seconds(2));
     CHECK(node.loads_in_burst() == 16);
     CHECK(activations == 400);
 }
 
-TEST_CASE("a large row limits the loads of its type", "[grain][memory]")
+TEST_CASE("large rows are read a few at a time, also after a flood of small ones",
+          "[grain][memory]")
+{
+    constexpr int large_grains = 300;
+    constexpr janus::Duration round_trip = janus::milliseconds(100);
+    int const nodes = GENERATE(1, 2);
+    SmallNode node(static_cast<std::size_t>(nodes));
+    REQUIRE((nodes == 1 || node.world.run_until_stable()));
+    for (std::int64_t key = -large_grains; key < 0; ++key) {
+        REQUIRE(node.ask(key).is_ok());
+        janus::deactivate(node.grain(key));
+    }
+    node.pass(janus::minutes(5)); // a member still knows where its inactive grains are
+    for (std::int64_t key = 0; key < 2'000; ++key) {
+        node.grain(key).send(PortMsg::Meet{});
+    }
+    node.pass(janus::milliseconds(500));
+    node.world.store().service_times.reply_delay = round_trip;
+    activations = 0;
+    for (std::int64_t key = -large_grains; key < 0; ++key) {
+        node.grain(key).send(PortMsg::Meet{});
+    }
+    node.pass(round_trip * 5);
+    CHECK((activations >= 4 && activations <= 12 * nodes));
+
+    REQUIRE(node.ask<Kind::transient>(0).is_ok()); // another type passes them
+    CHECK(activations < 30 * nodes);
+    if (nodes == 1) { // they also wait while the memory is full
+        node.poll(round_trip * 5, [] { return 95; });
+        int const before = activations;
+        node.poll(janus::seconds(2), [] { return 95; });
+        CHECK(activations == before + 2); // the rows that were on their way
+        node.poll(round_trip, [] { return 10; });
+    }
+    node.pass(janus::minutes(1));
+    node.world.store().service_times = {};
+    for (std::int64_t key = -large_grains; key < 0; ++key) {
+        REQUIRE(node.ask(key).unwrap() == 3);
+    }
+}
+
+TEST_CASE("a large write limits the activations of its type", "[grain][memory]")
 {
     SmallNode node;
     node.loads_in_burst();
-    REQUIRE(node.ask(large_key).is_ok());
-    SECTION("when it is written") {}
-    SECTION("when it is read")
-    {
-        janus::deactivate(node.grain(large_key));
-        node.loads_in_burst();
-        node.loads_in_burst();
-        REQUIRE(node.ask(large_key).is_ok()); // writes only the count
-    }
+    REQUIRE(node.ask(-1).is_ok());
     CHECK(node.loads_in_burst() == 2);
+}
+
+TEST_CASE("a grain whose load has begun waits for memory before its first turn", "[grain][memory]")
+{
+    SmallNode node;
+    node.world.store().service_times.reply_delay = janus::milliseconds(100);
+    node.grain(1).send(PortMsg::Meet{});
+    node.pass(janus::milliseconds(50));
+    node.poll(janus::milliseconds(500), [] { return 95; });
+    CHECK(activations == 0);
+    SECTION("until there is some")
+    {
+        node.poll(janus::milliseconds(50), [] { return 10; });
+    }
+    SECTION("unless nothing else can be freed")
+    {
+        node.poll(janus::seconds(1), [] { return 95; });
+    }
+    CHECK(activations == 1);
+}
+
+TEST_CASE("large grains leave the gate if the memory stays full", "[grain][memory]")
+{
+    SmallNode node;
+    for (std::int64_t key = -10; key < 0; ++key) {
+        REQUIRE(node.ask(key).is_ok());
+        janus::deactivate(node.grain(key));
+    }
+    node.loads_in_burst(); // opens the window again
+    node.world.store().service_times.reply_delay = janus::milliseconds(100);
+    activations = 0;
+    for (std::int64_t key = -10; key < 0; ++key) {
+        node.grain(key).send(PortMsg::Meet{});
+    }
+    node.pass(janus::milliseconds(50));
+    node.poll(janus::seconds(4), [] { return 95; });
+    node.grain(1).send(PortMsg::Meet{});
+    node.pass(janus::milliseconds(50));
+    CHECK(node.host().store_gates()[0].waiting_count() == 0);
+    CHECK(activations == 2);
+    node.poll(janus::seconds(5), [] { return 10; });
+    CHECK(activations == 11);
+}
+
+TEST_CASE("a turn that would copy a large state waits for memory", "[grain][memory]")
+{
+    SmallNode node;
+    std::int64_t const key = GENERATE(-1, 1);
+    REQUIRE(node.ask<Kind::transient>(key).is_ok());
+    auto& guard = node.host().memory_guard;
+    guard.poll(node.host().runtime().memory_limit_bytes);
+    bool is_freed = false;
+    node.world.after(janus::milliseconds(500), [&] {
+        is_freed = true;
+        guard.poll(0);
+    });
+    auto const grain = node.grain<Kind::transient>(key);
+    CHECK(janus::ask_blocking_with_key(grain, PortMsg::Count{}, "k").unwrap() == 2);
+    CHECK(is_freed == (key < 0));
+    node.pass(janus::seconds(1));
+}
+
+TEST_CASE("while the memory is full, few large grains write at once", "[grain][memory]")
+{
+    SmallNode node;
+    for (std::int64_t key = -20; key < 0; ++key) {
+        REQUIRE(node.ask<Kind::transient>(key).is_ok());
+    }
+    node.world.store().service_times.reply_delay = janus::milliseconds(300);
+    node.poll(janus::milliseconds(10), [] { return 95; });
+    turns = 0;
+    for (std::int64_t key = -20; key < 0; ++key) {
+        node.grain<Kind::transient>(key).send(PortMsg::Meet{});
+    }
+    node.poll(janus::milliseconds(100), [] { return 95; });
+    CHECK(turns == 3);
+    node.poll(janus::milliseconds(100), [] { return 10; });
+    CHECK(turns == 20);
+}
+
+TEST_CASE("the large grains of a draining node arrive a few at a time", "[grain][memory]")
+{
+    SmallNode node(2);
+    REQUIRE(node.world.run_until_stable());
+    for (std::int64_t key = -100; key < 0; ++key) {
+        REQUIRE(node.ask<Kind::transient>(key).is_ok());
+    }
+    node.world.store().service_times.reply_delay = janus::milliseconds(100);
+    activations = 0;
+    node.world.drain(1);
+    int largest_step = 0;
+    for (int step = 0; step < 100; ++step) {
+        int const before = activations;
+        node.pass(janus::milliseconds(100));
+        largest_step = std::max(largest_step, activations - before);
+    }
+    CHECK(activations >= 20);
+    CHECK(largest_step <= 4);
 }
 
 TEST_CASE("a deactivation that frees memory may activate another grain", "[grain][memory]")
@@ -233,7 +364,7 @@ TEST_CASE("an ask that outruns the deactivations waits for them", "[grain][memor
     REQUIRE(node.ask(1).is_ok());
     node.host().memory_guard.poll(node.host().runtime().memory_limit_bytes);
     auto const asking = [&]() -> janus::Task<bool> {
-        auto reply = janus::grain<Cached<Kind::plain>>(2).ask(AccountMsg::Balance{});
+        auto reply = janus::grain<Cached<Kind::plain>>(2).ask(PortMsg::Count{});
         auto sleeping = janus::sleep(janus::milliseconds(100));
         co_await sleeping;
         bool const has_waited = activations == 1;

@@ -79,12 +79,12 @@ struct Bank final : janus::Stores {
         Bank& bank;
         explicit Store(Bank& of) : ForwardingStore(janus::open_memory_store()), bank(of) {}
 
-        void load(janus::StoreKey key, Loaded done) override
+        void load(janus::StoreRead request, Loaded done) override
         {
             if (bank.now() < bank.unreadable_until) {
                 return done({.row = {}, .failure = {"it is down."}});
             }
-            store_->load(std::move(key), std::move(done));
+            store_->load(std::move(request), std::move(done));
         }
         void commit(janus::StoreWrite write, Committed done) override
         {

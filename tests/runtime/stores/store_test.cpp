@@ -51,6 +51,44 @@ TEMPLATE_TEST_CASE("a store keeps what was committed", "[store]", ALL_PROVIDERS)
     CHECK_FALSE(load(*store, {"m.Other", key.key}).row.has_state);
 }
 
+TEMPLATE_TEST_CASE("a store returns only the size of a state that exceeds the request's limit",
+                   "[store]", ALL_PROVIDERS)
+{
+    TestType provider;
+    auto const store = provider.open();
+    StoreKey const key{"t", "k"};
+    std::string state(GENERATE(10U, 2'500'000U), 's');
+    REQUIRE(commit(*store, write_of(key, 0, load(*store, key).row.epoch, state)).etag == 1);
+    if (std::size_t const added = GENERATE(0U, 5'000U); added != 0) {
+        StoreWrite change = write_of(key, 1, 1, std::string(added, 'c'));
+        change.appends = true;
+        state += change.bytes.str();
+        REQUIRE(commit(*store, change).etag == 2);
+    }
+    auto const owners = std::make_shared<janus::FormerOwners>();
+    for (std::size_t const limit : {std::size_t{0}, state.size() - 1, state.size()}) {
+        janus::StoreRow const whole = load(*store, key).row;
+        janus::StoreRead const request{key, limit};
+        auto const claim = [&](janus::StoreClaim wanted) {
+            wanted.max_bytes = limit;
+            return result_of<LoadResult>(*store, &Store::claim, wanted);
+        };
+        for (LoadResult const& found :
+             {result_of<LoadResult>(*store, &Store::read, request),
+              result_of<LoadResult>(*store, &Store::locate, request),
+              result_of<LoadResult>(*store, &Store::load, request),
+              claim({.key = key, .from_any = owners}),
+              claim({.key = key, .from_any = owners, .is_deferred = true}),
+              claim({key, whole.owner, whole.epoch})}) {
+            REQUIRE(found.status == StoreStatus::done);
+            CHECK((found.row.bytes == (limit < state.size() ? "" : state)));
+            CHECK(found.row.omitted_bytes == (limit < state.size() ? state.size() : 0));
+            CHECK((found.row.has_state && found.row.etag == whole.etag &&
+                   found.row.owner == whole.owner && found.row.checksum == whole.checksum));
+        }
+    }
+}
+
 TEMPLATE_TEST_CASE("a store refuses a write that is not based on the latest state", "[store]",
                    ALL_PROVIDERS)
 {
@@ -93,7 +131,7 @@ TEMPLATE_TEST_CASE("many writes at once all arrive", "[store]", ALL_PROVIDERS)
     auto const store = provider.open();
     std::vector<std::future<CommitResult>> results;
     for (int i = 0; i < 1000; ++i) {
-        store->load({"t", std::to_string(i)}, [](LoadResult) {});
+        store->load(StoreKey{"t", std::to_string(i)}, [](LoadResult) {});
         auto promise = std::make_shared<std::promise<CommitResult>>();
         results.push_back(promise->get_future());
         store->commit(write_of({"t", std::to_string(i)}, 0, 1, std::to_string(i)),

@@ -145,7 +145,8 @@ void creation_waits_alone(PostgresqlServer const& server, Person& admin)
     admin.begin(janus::detail::create_type_table_sql("slow"));
     write_row(*store, {"named by a caller", "beside"});
     std::promise<LoadResult> loaded;
-    store->load({"slow", "k"}, [&](LoadResult result) { loaded.set_value(std::move(result)); });
+    store->load(StoreKey{"slow", "k"},
+                [&](LoadResult result) { loaded.set_value(std::move(result)); });
     auto written = start_commit(*store, write_of({"slow", "k"}, 0, 1, "a"));
     write_row(*store, {"named by a caller", "beside"});
     CHECK(is_pending(written));

@@ -63,7 +63,7 @@ std::unique_ptr<Ownership> Hosting::hibernate()
     return std::move(ownership_);
 }
 
-void Hosting::load(StoreKey key, Store::Loaded done)
+void Hosting::load(StoreRead request, Store::Loaded done)
 {
     ownership_->revision =
         std::max(ownership_->revision, type_.revision); // any activation may write
@@ -72,13 +72,14 @@ void Hosting::load(StoreKey key, Store::Loaded done)
         return done(std::move(*std::exchange(row_, nullptr)));
     }
     done = context_.grain.store_gate().load().counted(std::move(done));
-    store.read(std::move(key), [is_lost = is_lost_, self = context_.self, done](LoadResult found) {
-        if (found.status == StoreStatus::done && found.row.owner != self) {
-            is_lost->store(true, std::memory_order_release);
-            found.status = StoreStatus::elsewhere;
-        }
-        done(std::move(found));
-    });
+    store.read(std::move(request),
+               [is_lost = is_lost_, self = context_.self, done](LoadResult found) {
+                   if (found.status == StoreStatus::done && found.row.owner != self) {
+                       is_lost->store(true, std::memory_order_release);
+                       found.status = StoreStatus::elsewhere;
+                   }
+                   done(std::move(found));
+               });
 }
 
 void Hosting::continue_provisional()

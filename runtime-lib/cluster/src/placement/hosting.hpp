@@ -99,7 +99,7 @@ public:
     /// Makes the next `load` read the row again.
     void forget_row() { row_.reset(); }
     /// See GrainRoute::load.
-    void load(StoreKey key, Store::Loaded done);
+    void load(StoreRead request, Store::Loaded done);
     /// Takes the place of `load` for an incarnation that has been provisional until now.
     void continue_provisional();
     /// Returns whether the row has turned out to belong to another node.

@@ -119,6 +119,11 @@ bool Lookup::try_acquire_permit()
     return pass_store_gate(context_.grain, permit_, context_.has_pending_subscribers());
 }
 
+std::size_t Lookup::max_row_bytes() const
+{
+    return context_.placement.host.store_gates()[permit_.shard].max_row_bytes(permit_);
+}
+
 void Lookup::release_permits() noexcept
 {
     StoreGates& gates = context_.placement.host.store_gates();
@@ -191,8 +196,8 @@ PolledTask<Lookup::Attempt> Lookup::recover(StoreRetry& retry, StoreFailure fail
 }
 
 // Yields the row once a living member owns it. The owner is 0 if no member can host the grain.
-// Yields nothing if the grain is no longer needed before a request to the store has been sent, or
-// if `request_` has proposed a host whose reply will decide, or if the grain is now provisional.
+// Yields nothing if the grain is no longer needed while it waits at the store's gate, or if
+// `request_` has proposed a host whose reply will decide, or if the grain is now provisional.
 PolledTask<std::optional<LoadResult>> Lookup::find_owner(bool expects_own_row)
 {
     co_await until([&] { return try_acquire_permit() || !context_.is_needed(); });
@@ -208,9 +213,25 @@ PolledTask<std::optional<LoadResult>> Lookup::find_owner(bool expects_own_row)
     if (has_open_request() || provisional_) {
         co_return std::nullopt;
     }
-    auto claiming = claim_unless_owned(std::move(result), std::move(former_view));
-    std::optional<LoadResult> owned = co_await claiming;
-    co_return owned;
+    for (;;) {
+        auto claiming = claim_unless_owned(std::move(result), std::exchange(former_view, nullptr));
+        std::optional<LoadResult> owned = co_await claiming;
+        if (!owned || owned->row.owner != context_.self || owned->row.omitted_bytes == 0) {
+            co_return owned;
+        }
+        // A host needs the state, whose layout may call for a newer member.
+        auto const is_reserved = [&] {
+            return try_acquire_permit() &&
+                   context_.placement.host.store_gates()[permit_.shard].try_reserve(
+                       permit_, context_.grain, owned->row.omitted_bytes);
+        };
+        co_await until([&] { return is_reserved() || !context_.is_needed(); });
+        if (!is_reserved()) {
+            co_return std::nullopt;
+        }
+        auto rereading = context_.read_row();
+        result = co_await rereading;
+    }
 }
 
 // Returns the member that is to host the grain if it has no host, or 0 if the row must be read
@@ -256,8 +277,9 @@ PolledTask<LoadResult> Lookup::read_and_place(NodeId chosen)
     auto reading = is_local ? context_.claim_row({.key = row_of(context_.grain),
                                                   .to = chosen,
                                                   .from_any = former,
-                                                  .is_deferred = provisional_ != nullptr})
-                            : context_.read_row();
+                                                  .is_deferred = provisional_ != nullptr,
+                                                  .max_bytes = max_row_bytes()})
+                            : context_.read_row(max_row_bytes());
     LoadResult result = co_await reading;
     if (provisional_ && !(is_local && provisional_->try_begin(result, *former))) {
         provisional_.reset();
@@ -324,7 +346,8 @@ PolledTask<std::optional<LoadResult>> Lookup::claim_unless_owned(LoadResult resu
                                             .from = result.row.owner,
                                             .epoch = result.row.epoch,
                                             .to = chosen,
-                                            .only_if_owner_dead = owner == nullptr});
+                                            .only_if_owner_dead = owner == nullptr,
+                                            .max_bytes = max_row_bytes()});
         result = co_await claiming;
     }
     co_return result;

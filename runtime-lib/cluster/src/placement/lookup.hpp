@@ -50,6 +50,7 @@ private:
     PolledTask<std::optional<LoadResult>> claim_unless_owned(LoadResult result, View former_view);
     PolledTask<> pause_for_host(bool lacks_lease);
     bool try_acquire_permit();
+    std::size_t max_row_bytes() const;
     void release_permits() noexcept;
     bool has_open_request() const { return request_.number != 0; }
     void subscribe(NodeId node, GrainControl request);

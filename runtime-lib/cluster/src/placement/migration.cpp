@@ -338,14 +338,20 @@ PolledTask<Location> MigrationTarget::run(bool activates, bool is_requested)
         Countdown const next_check(context_.cell(), row_check_interval);
         co_await until(context_.rechecked(needs_check), next_check);
         bool const is_last_check = has_source_finished();
-        auto reading = context_.read_row();
+        auto reading = read_row();
         LoadResult result = co_await reading;
         bool const is_read = result.status == StoreStatus::done;
         if (is_transient(result)) {
             auto waiting = context_.back_off(retry, result.failure);
             co_await waiting;
         } else if (is_read && result.row.owner == context_.self) {
+            bool const is_large = result.row.bytes.size() > gates().small_row_bytes();
             hosting_ = std::make_unique<Hosting>(context_, std::move(result), none);
+            // A transferred state must not wait at the store's gate, behind grains that lack
+            // memory.
+            if (is_large && !state_ && !(activates && may_proceed_)) {
+                hosting_->forget_row(); // no activation follows at once
+            }
         } else if (is_read && result.row.epoch == source_epoch_ && !is_last_check) {
             context_.redirect_subscribers(offer_.node);
         } else {
@@ -377,6 +383,30 @@ PolledTask<Location> MigrationTarget::run(bool activates, bool is_requested)
     co_await until(context_.rechecked([&] { return may_proceed_; }), deadline);
     context_.retain_until = context_.now() + RouteContext::retention_time;
     co_return std::move(hosting_);
+}
+
+// Hundreds of grains may arrive at once, so their large rows are read a few at a time.
+PolledTask<LoadResult> MigrationTarget::read_row()
+{
+    auto reading = context_.read_row(gates().small_row_bytes());
+    LoadResult result = co_await reading;
+    if (result.row.omitted_bytes != 0 && result.row.owner == context_.self) {
+        StoreGate& gate = gates().migrations();
+        co_await until([&] {
+            return (permit_.state == StorePermit::held ||
+                    gate.try_acquire(permit_, context_.grain, StoreGate::Reason::urgent)) &&
+                   gate.try_reserve(permit_, context_.grain, result.row.omitted_bytes);
+        });
+        auto rereading = context_.read_row();
+        result = co_await rereading;
+        release_permit();
+    }
+    co_return result;
+}
+
+void MigrationTarget::release_permit() noexcept
+{
+    gates().migrations().release(permit_, context_.grain.type());
 }
 
 void MigrationTarget::on_control(GrainControl const& control)

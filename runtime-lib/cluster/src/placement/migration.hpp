@@ -5,6 +5,7 @@
 #include <memory>
 #include <vector>
 
+#include "commit/store_gate.hpp"
 #include "peer/actors/actor_frames.hpp"
 #include "placement/lookup.hpp"
 #include "placement/placement.hpp"
@@ -65,6 +66,7 @@ public:
     /// Accepts the `offer`. `in_flight` must count in `Placement::migrations`.
     MigrationTarget(RouteContext& context, GrainControl const& offer,
                     WorkCounter::Token const& in_flight);
+    ~MigrationTarget() { release_permit(); }
     MigrationTarget(MigrationTarget const&) = delete;
     MigrationTarget& operator=(MigrationTarget const&) = delete;
 
@@ -83,6 +85,9 @@ public:
 
 private:
     PolledTask<Location> run(bool activates, bool is_requested);
+    PolledTask<LoadResult> read_row();
+    StoreGates& gates() const { return context_.placement.host.store_gates(); }
+    void release_permit() noexcept;
     void prepend_transferred_messages();
     void discard_transferred_messages();
 
@@ -94,6 +99,7 @@ private:
     std::vector<OwnedEnvelope> transferred_;
     std::unique_ptr<TransferredState> state_;
     bool may_proceed_ = false;
+    StorePermit permit_; // of `StoreGates::migrations`
     std::unique_ptr<Hosting> hosting_;
     PolledTask<Location> task_;
 };

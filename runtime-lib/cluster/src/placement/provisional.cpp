@@ -105,7 +105,7 @@ bool Provisional::try_begin(LoadResult& found, FormerOwners const& former)
     GrainType const& type = context_.grain.type();
     RecentHashes& recent = context_.placement.claims_first;
     StoreRow& row = found.row;
-    if (found.status != StoreStatus::done || !is_vacant(row, former)) {
+    if (found.status != StoreStatus::done || !is_vacant(row, former) || row.omitted_bytes != 0) {
         return false;
     }
     context_.placement.defers_claims = true;

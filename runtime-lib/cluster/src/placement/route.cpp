@@ -303,12 +303,12 @@ bool Route::expects_messages() const
 
 // -- While the grain is active
 
-void Route::load(StoreKey key, Store::Loaded done)
+void Route::load(StoreRead request, Store::Loaded done)
 {
     if (auto* const provisional = state_as<Provisional>()) {
         return done(provisional->take_row());
     }
-    active_hosting().load(std::move(key), std::move(done));
+    active_hosting().load(std::move(request), std::move(done));
 }
 
 void Route::note_session_layout(std::string_view layout)

@@ -24,7 +24,7 @@ public:
     bool expects_messages() const override;
     bool has_row() const override { return is_provisional() || active_hosting().has_row(); }
     void forget_row() override { active_hosting().forget_row(); }
-    void load(StoreKey key, Store::Loaded done) override;
+    void load(StoreRead request, Store::Loaded done) override;
     void note_session_layout(std::string_view layout) override;
     Permit permit() override;
     bool try_begin_migration() override { return active_hosting().try_begin_migration(); }

@@ -118,15 +118,14 @@ void RouteContext::wake_within(Duration time)
 
 // -- The store
 
-PolledTask<LoadResult> RouteContext::read_row()
+PolledTask<LoadResult> RouteContext::read_row(std::size_t max_bytes)
 {
     Completion<LoadResult> reading(cell());
     StoreLoad& load = grain.store_gate().load();
-    placement.host.store().locate(row_of(grain), load.counted(reading.callback()));
+    placement.host.store().locate({row_of(grain), max_bytes}, load.counted(reading.callback()));
     LoadResult result = co_await reading;
     if (result.status == StoreStatus::done) {
         grain.note_store_success(StoreAccess::read);
-        grain.store_gate().note_row_size(grain.type(), result.row.bytes.size());
     }
     co_return result;
 }
@@ -136,17 +135,17 @@ PolledTask<LoadResult> RouteContext::claim_row(StoreClaim claim)
     Completion<LoadResult> claiming(cell());
     StoreLoad& load = grain.store_gate().load();
     bool const is_unproven = claim.to == self && !placement.can_activate(grain);
+    std::size_t const max_bytes = claim.max_bytes;
     placement.host.store().claim(std::move(claim), load.counted(claiming.callback()));
     LoadResult result = co_await claiming;
     if (is_unproven && result.status != StoreStatus::unavailable) {
         placement.note_unproven_claim(grain.type().name, grain.store_shard(), self);
     }
     if (result.status == StoreStatus::conflict || result.status == StoreStatus::unknown) {
-        auto reading = read_row();
+        auto reading = read_row(max_bytes);
         result = co_await reading;
     } else if (result.status == StoreStatus::done) {
         grain.note_store_success(StoreAccess::read);
-        grain.store_gate().note_row_size(grain.type(), result.row.bytes.size());
     }
     co_return result;
 }

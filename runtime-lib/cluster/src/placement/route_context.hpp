@@ -145,8 +145,9 @@ public:
 
     // -- The store
 
-    /// Reads the grain's row. The result includes the stored state if this node is the owner.
-    PolledTask<LoadResult> read_row();
+    /// Reads the grain's row. The result includes the stored state if this node is the owner,
+    /// unless that exceeds `max_bytes`.
+    PolledTask<LoadResult> read_row(std::size_t max_bytes = StoreRead::unlimited);
     /// Tries to change the row's owner, and yields the row as it is afterwards.
     PolledTask<LoadResult> claim_row(StoreClaim claim);
     /// Waits before a failed request is repeated. New asks fail meanwhile if the store is away.

@@ -324,7 +324,7 @@ private:
     {
         GrainName name = placement_.host.name_of(grain.generation);
         Completion<LoadResult> const reading(notifier());
-        placement_.host.store().locate({std::string(name.type), std::move(name.key)},
+        placement_.host.store().locate({{std::string(name.type), std::move(name.key)}, 0},
                                        reading.callback());
         Countdown const deadline = countdown(max_store_delay);
         bool const is_read = co_await until([&] { return reading.is_done(); }, deadline);

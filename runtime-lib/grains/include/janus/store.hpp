@@ -107,6 +107,9 @@ struct StoreRow {
     /// The types of the fields. A store leaves it empty, and the runtime takes it out of `bytes`.
     std::string layout = {};
     RowTime purge_at = {}; ///< See `StoreWrite::purge_at`. A read need not return it.
+    /// The size of `bytes` if it exceeds the request's `max_bytes`, and otherwise 0. If it is not
+    /// 0, `bytes` and `columns` are empty.
+    std::size_t omitted_bytes = 0;
 
     /// Returns true if the row has state, and that state is more than a record of posts and keys.
     bool has_fields() const { return has_state && revision != no_fields_revision; }
@@ -130,6 +133,20 @@ struct StoreFailure {
     /// True if the failure is permanent, and concerns only this row. Any other failure is
     /// transient, so the request may be repeated.
     bool is_row_specific = false;
+};
+
+/// Describes a request for one row.
+struct StoreRead {
+    /// The default limit of a request, which returns a state of any size.
+    static constexpr std::size_t unlimited = SIZE_MAX;
+
+    /// Asks for the row with this key, and for its state unless that has more than `limit` bytes.
+    StoreRead(StoreKey row = {}, std::size_t limit = unlimited)
+        : key(std::move(row)), max_bytes(limit)
+    {}
+
+    StoreKey key;          ///< The row to read.
+    std::size_t max_bytes; ///< See `StoreRow::omitted_bytes`.
 };
 
 /// Holds the result of `read`, `locate`, `claim` or `load`.
@@ -241,9 +258,10 @@ struct StoreClaim {
     /// missing or has one of these owners. Otherwise it changes nothing, and waits for no lock on
     /// the row. In both cases it succeeds, with the row that `locate` would return afterwards.
     std::shared_ptr<FormerOwners const> from_any = {};
-    /// Allows a blind claim to change nothing, and to return the whole row that it would have
-    /// taken. A write can then claim that row. A store without such writes ignores this field.
+    /// Allows a blind claim to change nothing, and to return the row as if it had taken it.
+    /// A write can then claim that row. A store without such writes ignores this field.
     bool is_deferred = false;
+    std::size_t max_bytes = StoreRead::unlimited; ///< See `StoreRow::omitted_bytes`.
 };
 
 /// Holds the times of a row that a listing or a query has found; see `StoreRow`.
@@ -375,9 +393,9 @@ public:
     virtual ~Store() = default;
 
     /// Reads a row, regardless of its owner, and changes nothing.
-    virtual void read(StoreKey key, Loaded done) = 0;
+    virtual void read(StoreRead request, Loaded done) = 0;
     /// Reads a row as `read` does, but may omit the bytes if another process owns the row.
-    virtual void locate(StoreKey key, Loaded done) = 0;
+    virtual void locate(StoreRead request, Loaded done) = 0;
     /// Changes the owner of a row, even if the present owner is alive. No write of the former owner
     /// succeeds afterwards. Unless the claim is blind, it fails with `conflict` if the row has
     /// another owner or epoch than `claim`.
@@ -418,7 +436,7 @@ public:
     /// Reads a row and makes this process its owner, even if nothing is stored yet. Fails with
     /// `elsewhere` if another process owns the row and is alive. Taking a row over from a process
     /// that has ended raises its epoch.
-    virtual void load(StoreKey key, Loaded done) = 0;
+    virtual void load(StoreRead request, Loaded done) = 0;
     /// Writes a row that this process owns or claims. Requests for one key are carried out in
     /// order. While another client locks the row, they wait, and requests for other rows overtake
     /// them. A write that is repeated after it has succeeded changes nothing, and fails with

@@ -18,6 +18,7 @@
 #include "activation/grain_activation.hpp"
 #include "activation/grain_host.hpp"
 #include "activation/part_kind.hpp"
+#include "activation/row_reading.hpp"
 #include "commit/expiry.hpp"
 #include "commit/grain_bugs.hpp"
 #include "message/signal.hpp"
@@ -330,20 +331,16 @@ Task<std::vector<StoreKey>> without_dormant_rows(GrainHost& host, GrainType cons
 {
     std::vector<StoreKey> live;
     while (!rows.empty() && !host.is_stopping()) {
-        std::vector<Completion<LoadResult>> const reads(
-            std::min(rows.size(), GrainThresholds::max_dormancy_reads()));
-        for (std::size_t i = 0; i < reads.size(); ++i) {
-            host.store().read(rows[i], reads[i].callback());
-        }
-        for (std::size_t i = 0; i < reads.size(); ++i) {
-            auto waiting = reads[i].wait(no_deadline, WaitsFor::work);
-            co_await waiting;
-            LoadResult& found = reads[i].result();
+        auto const page = rows.first(std::min(rows.size(), GrainThresholds::max_dormancy_reads()));
+        PageReader reader(LimitedReads(host), {page.begin(), page.end()});
+        for (StoreKey const& key : page) {
+            auto reading = reader.next(no_deadline, WaitsFor::work);
+            LoadResult found = co_await reading;
             if (found.status != StoreStatus::done || !check_dormancy(host, type, found.row)) {
-                live.push_back(rows[i]);
+                live.push_back(key);
             }
         }
-        rows = rows.subspan(reads.size());
+        rows = rows.subspan(page.size());
     }
     co_return live;
 }
@@ -354,7 +351,7 @@ Task<std::vector<StoreKey>> rows_still_due(Store& store, std::vector<StoreKey> r
 {
     std::vector<Completion<LoadResult>> const reads(rows.size());
     for (std::size_t i = 0; i < rows.size(); ++i) {
-        store.read(rows[i], reads[i].callback());
+        store.read({rows[i], 0}, reads[i].callback());
     }
     std::vector<StoreKey> due;
     for (std::size_t i = 0; i < rows.size(); ++i) {

@@ -224,6 +224,31 @@ bool GrainActivation::try_hold_store_permit()
     return pass_store_gate(*this, store_permit_, /*is_urgent=*/true);
 }
 
+std::size_t GrainActivation::max_row_bytes() const
+{
+    return host().store_gates()[store_permit_.shard].max_row_bytes(store_permit_);
+}
+
+// When nothing else can be freed, the grain continues, because only then can its row be freed.
+bool GrainActivation::must_wait_for_memory() const
+{
+    return host().memory_guard.is_freeing_memory() && hold_back_for_memory(*this);
+}
+
+// The memory may have filled up since the incarnation began. If it may stay full, the grain leaves
+// the gate, which the lookups of grains on other nodes need too.
+bool GrainActivation::try_reserve_memory(std::size_t row_bytes)
+{
+    bool const lacks_memory = hold_back_for_memory(*this);
+    if (lacks_memory && !host().memory_guard.is_freeing_memory()) {
+        release_store_permit();
+        return false;
+    }
+    return try_hold_store_permit() &&
+           host().store_gates()[store_permit_.shard].try_reserve(store_permit_, *this, row_bytes) &&
+           !lacks_memory;
+}
+
 GrainActivation::Step GrainActivation::begin_incarnation()
 {
     if (host().refuses_activations()) {

@@ -137,6 +137,12 @@ public:
     void release_store_permit() noexcept;
     /// Returns whether the grain holds a permit. Otherwise it gets the next one, and is then woken.
     bool try_hold_store_permit();
+    /// Returns the `max_bytes` for the first request of a load.
+    std::size_t max_row_bytes() const;
+    /// Returns whether a grain that has its row must wait for memory. It is then woken later.
+    bool must_wait_for_memory() const;
+    /// Returns whether the grain may now load a row of this size. Otherwise it is woken later.
+    bool try_reserve_memory(std::size_t row_bytes);
 
     bool is_active() const { return incarnation_ != nullptr; }
     /// Returns true if the grain is active for more than maintenance; see Incarnation.

@@ -76,7 +76,7 @@ public:
     // -- While the grain is active
 
     /// Loads the grain's row.
-    virtual void load(StoreKey key, Store::Loaded done) = 0;
+    virtual void load(StoreRead request, Store::Loaded done) = 0;
     /// Reports that another version of the program has written the session, with this layout.
     virtual void note_session_layout(std::string_view) {}
     /// Returns whether this node's lease allows the grain to reply.

@@ -25,6 +25,7 @@
 #include "message/node_directory.hpp"
 #include "message/observation/request_trace.hpp"
 #include "message/runtime.hpp"
+#include "task/until.hpp"
 
 namespace janus::detail {
 
@@ -44,12 +45,13 @@ GrainParts const& with_parts_of_type(GrainActivation& grain)
     return grain.parts;
 }
 
-PolledTask<LoadedRow> load_with_parts(GrainActivation const& grain)
+// A large state comes last, so that it takes no memory while a part waits.
+PolledTask<LoadedRow> load_with_parts(GrainActivation& grain)
 {
     LoadedRow loaded;
     loaded.result.status = StoreStatus::done;
     if (grain.type().persist != Persist::never) {
-        PolledTask<LoadedRow> loading = load_row(grain);
+        PolledTask<LoadedRow> loading = load_row(grain, grain.max_row_bytes());
         loaded = co_await loading;
     }
     for (auto const& part : grain.parts) {
@@ -62,6 +64,14 @@ PolledTask<LoadedRow> load_with_parts(GrainActivation const& grain)
             loaded.result.status = is_loaded ? StoreStatus::done : StoreStatus::unavailable;
         }
     }
+    if (std::size_t const size = loaded.result.row.omitted_bytes;
+        size != 0 && loaded.result.status == StoreStatus::done) {
+        co_await until([&] { return grain.try_reserve_memory(size); });
+        PolledTask<LoadedRow> loading = load_row(grain, StoreRead::unlimited);
+        loaded = co_await loading;
+    }
+    // Hundreds of loads can end together, and each first turn may make its grain large.
+    co_await until([&] { return !grain.must_wait_for_memory(); });
     co_return loaded;
 }
 
@@ -96,8 +106,7 @@ void Incarnation::begin_load()
     if (grain_.parts.empty() && grain_.type().persist == Persist::never) {
         load_ = std::make_unique<Load>(LoadedRow{{StoreStatus::done, {}}});
     } else {
-        load_ = std::make_unique<Load>(grain_.parts.empty() ? load_row(grain_)
-                                                            : load_with_parts(grain_));
+        load_ = std::make_unique<Load>(load_with_parts(grain_));
         poll_store();
     }
 }

@@ -63,13 +63,7 @@ Duration MemoryGuard::poll(std::int64_t used_bytes)
     if (!round_ && is_near_limit && now >= next_round_at_) {
         begin_round(used_bytes, now);
     }
-    StoreGates& gates = host_.store_gates();
-    gates.limit_permits(is_short() ? affordable_loads(used_bytes) : INT64_MAX);
-    // A burst must fit into the free memory even if each load takes 3 % of the limit.
-    std::int64_t const burst = (percent_of_limit(100) - used_bytes) / percent_of_limit(3);
-    for (std::size_t shard = 0; shard < gates.shard_count(); ++shard) {
-        gates[shard].trim_windows(static_cast<std::size_t>(std::max<std::int64_t>(burst, 0)));
-    }
+    host_.store_gates().limit_permits(is_short() ? affordable_loads(used_bytes) : INT64_MAX);
     if (round_) {
         continue_round(now);
         return min_poll_interval;

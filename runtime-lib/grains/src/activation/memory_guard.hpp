@@ -20,7 +20,7 @@ inline constexpr Duration not_active = milliseconds(-1);
 
 class MemoryGuard {
 public:
-    /// Says what happens to the messages that need a new activation.
+    /// Says what happens to the messages that need more memory, such as a new activation.
     enum class Admission : std::uint8_t { open, waiting, refusing };
 
     explicit MemoryGuard(GrainHost& host) : host_(host) {}
@@ -31,6 +31,9 @@ public:
 
     /// Returns whether grains may be activated, as of the last poll.
     Admission admission() const noexcept { return admission_.load(); }
+    /// Returns whether the memory is full, and grains are being deactivated. All grains are woken
+    /// when that ends, which is at the latest a second after the last deactivation.
+    bool is_freeing_memory() const noexcept { return admission() == Admission::waiting; }
     /// Returns whether the memory has been near its limit in the last seconds.
     bool is_short() const noexcept { return is_short_.load(std::memory_order_relaxed); }
     /// Reports that a grain is deactivated at the guard's request.

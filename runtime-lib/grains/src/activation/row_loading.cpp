@@ -41,7 +41,7 @@ Store* open_or_explain(GrainHost& host, StoreFailure& failure)
 
 } // namespace
 
-PolledTask<LoadedRow> load_row(GrainContext const& grain)
+PolledTask<LoadedRow> load_row(GrainContext const& grain, std::size_t max_bytes)
 {
     LoadedRow loaded;
     LoadResult& result = loaded.result;
@@ -53,14 +53,14 @@ PolledTask<LoadedRow> load_row(GrainContext const& grain)
     for (;;) {
         Completion<LoadResult> reply(grain.cell());
         if (GrainRoute* const route = grain.route()) {
-            route->load(row_of(grain), reply.callback());
+            route->load({row_of(grain), max_bytes}, reply.callback());
         } else {
-            store->load(row_of(grain), grain.store_gate().load().counted(reply.callback()));
+            store->load({row_of(grain), max_bytes},
+                        grain.store_gate().load().counted(reply.callback()));
         }
         result = co_await reply;
         if (!is_transient(result)) {
             grain.note_store_success(StoreAccess::read);
-            grain.store_gate().note_row_size(grain.type(), result.row.bytes.size());
             co_return loaded;
         }
         grain.runtime().get<GrainMetrics>().store_errors.increment("load");

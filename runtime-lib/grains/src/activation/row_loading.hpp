@@ -21,8 +21,9 @@ struct LoadedRow {
 
 /// Loads the grain's row, and repeats each request after transient failures. Any status but `done`
 /// is therefore permanent. The grain's turns poll the task. It throws PropagatedExit if the program
-/// is ending while the store is away and no message needs the grain.
-PolledTask<LoadedRow> load_row(GrainContext const& grain);
+/// is ending while the store is away and no message needs the grain. `max_bytes` is as for a
+/// StoreRead, but a row that the route has already read is returned whole.
+PolledTask<LoadedRow> load_row(GrainContext const& grain, std::size_t max_bytes);
 
 /// RowHandover lends the row of a grain to `janusc state`, so that an operator can repair it while
 /// the program runs. That happens between two activations, and so no activation ever has a state

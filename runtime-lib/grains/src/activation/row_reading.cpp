@@ -23,7 +23,6 @@
 #include "store/hashes.hpp"
 #include "store/runtime_rows.hpp"
 #include "store/store_call.hpp"
-#include "task/until.hpp"
 
 namespace janus::detail {
 
@@ -55,17 +54,17 @@ bool admit_read(StoreGates& gates, StoreKey const& key, Store::Loaded& done)
 
 LimitedReads::LimitedReads(GrainHost& host) : gates_(host.store_gates()), store_(host.store()) {}
 
-void LimitedReads::read(StoreKey key, Store::Loaded done) const
+void LimitedReads::read(StoreRead request, Store::Loaded done) const
 {
-    if (admit_read(gates_, key, done)) {
-        store_.read(std::move(key), std::move(done));
+    if (admit_read(gates_, request.key, done)) {
+        store_.read(std::move(request), std::move(done));
     }
 }
 
-void LimitedReads::locate(StoreKey key, Store::Loaded done) const
+void LimitedReads::locate(StoreRead request, Store::Loaded done) const
 {
-    if (admit_read(gates_, key, done)) {
-        store_.locate(std::move(key), std::move(done));
+    if (admit_read(gates_, request.key, done)) {
+        store_.locate(std::move(request), std::move(done));
     }
 }
 
@@ -82,6 +81,50 @@ void LimitedReads::due(std::int64_t from, std::int64_t until, std::size_t limit,
     if (admit_request(gates_.listings(), StoreGate::max_waiting_grains, done)) {
         store_.due(from, until, limit, std::move(done));
     }
+}
+
+std::size_t LimitedReads::max_row_bytes(std::size_t rows) const
+{
+    return rows > 1 ? gates_.read_budget() / rows : StoreRead::unlimited;
+}
+
+// -- Large rows
+
+PageReader::PageReader(LimitedReads store, std::vector<StoreKey> keys)
+    : store_(store), keys_(std::move(keys)), reads_(keys_.size())
+{
+    for (std::size_t i = 0; i < keys_.size(); ++i) {
+        store_.read({keys_[i], store_.max_row_bytes(keys_.size())}, reads_[i].callback());
+    }
+}
+
+Task<LoadResult> PageReader::next(Deadline deadline, WaitsFor wait)
+{
+    std::size_t const i = position_++;
+    Completion<LoadResult>& reading = reads_.at(i);
+    auto waiting = reading.wait(deadline, wait);
+    bool is_done = co_await waiting;
+    if (is_done && reading.result().row.omitted_bytes != 0) {
+        reading = Completion<LoadResult>();
+        store_.read(keys_[i], reading.callback());
+        auto rereading = reading.wait(deadline, wait);
+        is_done = co_await rereading;
+    }
+    co_return is_done ? std::move(reading.result()) : LoadResult{};
+}
+
+PolledTask<LoadResult> reread_large_row(GrainHost& host, StoreKey key, std::size_t size,
+                                        std::function<void()> notify)
+{
+    Completion<LoadResult> reading(std::move(notify));
+    Store::Loaded done = reading.callback();
+    if (StoreGates& gates = host.store_gates();
+        !gates.large_reads().try_add(done, gates.read_budget(), size)) {
+        co_return LoadResult{};
+    }
+    host.store().read(std::move(key), std::move(done));
+    LoadResult found = co_await reading;
+    co_return found;
 }
 
 // -- Whether a grain exists
@@ -129,7 +172,7 @@ void find_presence(GrainHost& host, GrainType const& type, std::string key, Pres
     }
     StoreKey own_row{std::string(type.name), std::move(key)};
     if (!type.has_session || host.routes == nullptr) {
-        return store->locate(std::move(own_row),
+        return store->locate({std::move(own_row), 0},
                              [done](LoadResult found) { done(presence_in(found)); });
     }
     // A session has a row of its own, which outlives a grain's row that was never written.
@@ -140,7 +183,7 @@ void find_presence(GrainHost& host, GrainType const& type, std::string key, Pres
     };
     auto const search = std::make_shared<Search>();
     auto const locate = [&](StoreKey row, GrainPresence& result) {
-        store->locate(std::move(row), [search, &result, done](LoadResult found) {
+        store->locate({std::move(row), 0}, [search, &result, done](LoadResult found) {
             result = presence_in(found);
             if (--search->open_requests == 0) {
                 bool const is_decided = search->of_grain == GrainPresence::possible ||
@@ -176,28 +219,28 @@ Task<RowVisibility> check_visibility(LimitedReads store, GrainType const& type,
 {
     RowTime const now(wall_milliseconds(current_cell()));
     RowVisibility result;
-    std::vector<std::pair<std::size_t, Completion<LoadResult>>> reads;
+    std::vector<std::size_t> undecided;
+    std::vector<StoreKey> keys;
     for (std::size_t i = 0; i < rows.size(); ++i) {
         RowFate const fate = fate_of_row(type, rows[i].key.key, rows[i].times, now);
         result.is_visible.push_back(fate == RowFate::kept);
         if (fate == RowFate::erased_unless_work_is_pending) {
-            store.read(rows[i].key,
-                       reads.emplace_back(i, Completion<LoadResult>()).second.callback());
+            undecided.push_back(i);
+            keys.push_back(rows[i].key);
         }
     }
-    for (auto const& read : reads) {
-        auto waiting = read.second.wait(no_deadline, WaitsFor::io);
-        co_await waiting;
-        LoadResult found = std::move(read.second.result());
+    PageReader reader(store, std::move(keys));
+    for (std::size_t const i : undecided) {
+        auto reading = reader.next(no_deadline, WaitsFor::io);
+        LoadResult found = co_await reading;
         if (found.status != StoreStatus::done) {
             result.failure = found.failure;
         }
         // The work that kept the grain alive may have been done since, and have written the row.
         RowTimes const times{found.row.stored_at, found.row.next_reminder};
-        result.is_visible[read.first] =
-            found.row.has_fields() &&
-            (fate_of_row(type, rows[read.first].key.key, times, now) == RowFate::kept ||
-             has_work_or_damage(found.row));
+        result.is_visible[i] = found.row.has_fields() &&
+                               (fate_of_row(type, rows[i].key.key, times, now) == RowFate::kept ||
+                                has_work_or_damage(found.row));
     }
     co_return result;
 }

@@ -14,6 +14,8 @@
 #include <janus/task.hpp>
 
 #include "activation/grain_host.hpp"
+#include "task/polled_task.hpp"
+#include "task/until.hpp"
 
 namespace janus::detail {
 
@@ -25,15 +27,39 @@ public:
     /// Throws StoreError if the host's store cannot be opened.
     explicit LimitedReads(GrainHost& host);
 
-    void read(StoreKey key, Store::Loaded done) const;
-    void locate(StoreKey key, Store::Loaded done) const;
+    void read(StoreRead request, Store::Loaded done) const;
+    void locate(StoreRead request, Store::Loaded done) const;
     void list(StoreKey from, std::size_t limit, Store::Listed done) const;
     void due(std::int64_t from, std::int64_t until, std::size_t limit, Store::Listed done) const;
+    /// Returns the `max_bytes` for each of so many rows that are read together.
+    std::size_t max_row_bytes(std::size_t rows) const;
 
 private:
     StoreGates& gates_;
     Store& store_;
 };
+
+/// PageReader reads many rows together, and yields them in order. The rows that would not fit into
+/// memory together are read when their turn comes. Only the actor that has made it may use it.
+class PageReader {
+public:
+    PageReader(LimitedReads store, std::vector<StoreKey> keys);
+
+    /// Yields the next row, or a transient failure at the deadline.
+    Task<LoadResult> next(Deadline deadline, WaitsFor wait);
+
+private:
+    LimitedReads store_;
+    std::vector<StoreKey> keys_;
+    std::vector<Completion<LoadResult>> reads_;
+    std::size_t position_ = 0;
+};
+
+/// Reads a row whose `size` bytes an earlier request has omitted, for background work that can be
+/// repeated later. Yields a transient failure while too many such bytes are being read. `notify` is
+/// as for a Completion.
+PolledTask<LoadResult> reread_large_row(GrainHost& host, StoreKey key, std::size_t size,
+                                        std::function<void()> notify);
 
 // -- Whether a grain exists
 

@@ -312,6 +312,11 @@ TurnScheduler::Decision TurnScheduler::decide_for_parts(Moment moment, bool is_c
     if (is_committing && (moment != Moment::at_rest || committer_.queue()->is_full())) {
         return Step::wait;
     }
+    // The turn would copy the state.
+    if (state_.row.contents.missing_copy_bytes() >= GrainThresholds::min_trimmed_bytes() &&
+        grain_.host().memory_guard.is_freeing_memory()) {
+        return pause(Step::wait);
+    }
     if (++messages_ % turn_budget == 0) {
         return Step::yield;
     }
@@ -361,6 +366,14 @@ TurnScheduler::Step TurnScheduler::step_to_next_message(bool may_hibernate)
         note_stop();
         if (has_drained()) {
             return Step::sleep;
+        }
+    }
+    if (std::size_t const bytes = state_.row.contents.expected_bytes(); bytes != 0) [[unlikely]] {
+        // The turn may write a snapshot, and so may those whose writes the store has yet to take.
+        if (grain_.host().memory_guard.is_freeing_memory() && is_between_handlers() &&
+            bytes * grain_.store_gate().load().backlog() >
+                grain_.host().store_gates().read_budget()) {
+            return pause(Step::wait);
         }
     }
     if (is_for_part(*cell.queue)) [[unlikely]] {

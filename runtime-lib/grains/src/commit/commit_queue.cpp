@@ -106,7 +106,7 @@ PolledTask<CommitResult> retry_write(GrainContext const& grain, Store& store,
         // A conflict may be a conflict with an earlier copy of this very write.
         if (result.status == StoreStatus::unknown || (may_be_stored && is_permanent)) {
             Completion<LoadResult> reading(grain.cell());
-            store.read(write.key, reading.callback());
+            store.read({write.key, 0}, reading.callback());
             LoadResult const found = co_await reading;
             // The write that removes a change log has the id of the write before it.
             if (found.status == StoreStatus::done && found.row.write_id == write.write_id &&
@@ -276,7 +276,7 @@ void CommitQueue::write_row()
     in_flight_.row->expect_etag = etag_;
     if (in_flight_.row->bytes.size() >= large_value) {
         in_flight_.row->bytes.share();
-        grain_.store_gate().note_row_size(grain_.type(), in_flight_.row->bytes.size());
+        grain_.store_gate().note_write(grain_.type(), in_flight_.row->bytes.size());
     }
     if (Runtime& runtime = grain_.runtime();
         runtime.get<GrainMetrics>().commit_duration.is_enabled()) {

@@ -55,7 +55,8 @@ public:
     // -- The life of an incarnation
 
     /// Returns a task that loads what the part keeps outside the row, and yields whether it could.
-    virtual std::optional<PolledTask<bool>> load(StoreRow const&) { return std::nullopt; }
+    /// The row may lack its state. The part may also omit that, which is then read again.
+    virtual std::optional<PolledTask<bool>> load(StoreRow&) { return std::nullopt; }
     /// Called when the row has been decoded, before any hook runs.
     virtual void on_restore(StoreRow const&) {}
     /// Called after the hooks of a deactivation, unless that has interrupted an atomic turn.

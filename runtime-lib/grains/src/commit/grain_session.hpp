@@ -85,10 +85,7 @@ public:
 
     explicit GrainSession(GrainContext const& grain) : grain_(grain) {}
 
-    std::optional<PolledTask<bool>> load(StoreRow const& row) override
-    {
-        return open(row.write_id);
-    }
+    std::optional<PolledTask<bool>> load(StoreRow& row) override { return open(row.write_id); }
     std::optional<Duration> on_end(IncarnationEnd const&) override;
     bool needs(PartNeed what) const override;
 

@@ -195,6 +195,8 @@ public:
     /// Makes sure that a copy of the stored bytes exists. Call it before each turn that may be
     /// undone.
     void prepare_roll_back(LiveState& state);
+    /// Returns about how much memory `prepare_roll_back` would take.
+    std::size_t missing_copy_bytes() const { return copy_ == Copy::dropped ? size_ : 0; }
     /// Calls `decode`, which must replace the state, with the last stored state as one snapshot.
     /// The next write may still be a change. No references into the state may exist.
     void roll_back(LiveState& state, std::function<void(std::string_view)> const& decode);

@@ -44,11 +44,16 @@ std::size_t StoreGate::max_waiting() const noexcept
 
 bool StoreGate::try_acquire(StorePermit& permit, GrainContext const& grain, Reason reason)
 {
+    constexpr Duration min_restart_idle_time = seconds(1);
     bool const is_urgent = reason == Reason::urgent;
     bool const is_for_send = reason == Reason::send;
     JANUS_ASSERT(permit.state != StorePermit::held);
     LockGuard const guard(lock_);
     Window& window = windows_[&grain.type()];
+    if (window.holders == 0 && window.size > initial_window &&
+        now() - window.idle_since > min_restart_idle_time) {
+        window.size = initial_window;
+    }
     if (permit.state == StorePermit::wanted) {
         auto const found = places_.find(&permit);
         if (found == places_.end()) {
@@ -56,7 +61,7 @@ bool StoreGate::try_acquire(StorePermit& permit, GrainContext const& grain, Reas
         } else if (is_urgent && !std::exchange(found->second->is_urgent, true)) {
             window.urgent_line.splice(window.urgent_line.end(), window.line, found->second);
         }
-    } else if (holders_ < max_holders() && window.holders < window.size && !next_in_line()) {
+    } else if (busy_holders() < max_holders() && window.holders < window.size && !next_in_line()) {
         ++holders_;
         ++window.holders;
         permit.state = StorePermit::held;
@@ -84,12 +89,95 @@ void StoreGate::release(StorePermit& permit, GrainType const& type) noexcept
     } else {
         Window& window = windows_.at(&type);
         JANUS_ASSERT(holders_ > 0 && window.holders > 0);
-        // A window grows only while most of it is in use (RFC 7661).
-        window.size += window.holders * 2 > window.size ? 1 : 0;
-        --window.holders;
+        // A window grows only while most of it is in use (RFC 7661), and not while it is exceeded.
+        window.size += window.holders * 2 > window.size && window.holders <= window.size ? 1 : 0;
+        if (--window.holders == 0) {
+            window.idle_since = now();
+        }
         --holders_;
     }
-    while (auto const first = holders_ < max_holders() ? next_in_line() : std::nullopt) {
+    if (std::exchange(permit.has_reservation, false) && !reservations_.empty()) { // see `close`
+        std::size_t const position = position_of_reservation(permit);
+        if (position < reservations_.size() - waiting_reservations_) {
+            granted_bytes_ -= reservations_[position].bytes;
+        } else {
+            --waiting_reservations_;
+        }
+        reservations_.erase(reservations_.begin() + static_cast<std::ptrdiff_t>(position));
+    }
+    serve_waiting();
+}
+
+std::size_t StoreGate::read_budget() const noexcept
+{
+    return gates_.read_budget() / gates_.shard_count();
+}
+
+// The n-th request may return an n-th of the budget, so rows of equal size stay within it. Rows of
+// mixed sizes could reach ln(n) times as much, but only if they came in the worst order.
+std::size_t StoreGate::max_row_bytes(StorePermit const& permit) noexcept
+{
+    if (permit.has_reservation) {
+        return StoreRead::unlimited;
+    }
+    std::size_t const budget = read_budget();
+    LockGuard const guard(lock_);
+    std::size_t const unreserved = budget - std::min(granted_bytes_, budget);
+    return std::max(unreserved / std::max<std::size_t>(busy_holders(), 1),
+                    budget / GrainThresholds::max_store_permits());
+}
+
+bool StoreGate::try_reserve(StorePermit& permit, GrainContext const& grain, std::size_t bytes)
+{
+    JANUS_ASSERT(permit.state == StorePermit::held && bytes != 0);
+    LockGuard const guard(lock_);
+    if (!std::exchange(permit.has_reservation, true)) {
+        reservations_.push_back({&permit, &grain.cell(), bytes});
+        ++waiting_reservations_;
+        if (granted_bytes_ != 0 && granted_bytes_ + bytes > read_budget()) {
+            narrow_window(grain.type(), bytes);
+        }
+        serve_waiting();
+    }
+    return position_of_reservation(permit) < reservations_.size() - waiting_reservations_;
+}
+
+void StoreGate::note_write(GrainType const& type, std::size_t bytes)
+{
+    if (bytes * GrainThresholds::max_store_permits() > read_budget()) {
+        LockGuard const guard(lock_);
+        narrow_window(type, bytes);
+    }
+}
+
+// The caller holds the lock.
+void StoreGate::narrow_window(GrainType const& type, std::size_t row_bytes)
+{
+    Window& window = windows_[&type];
+    window.size = std::clamp(read_budget() / row_bytes, std::size_t{1}, window.size);
+}
+
+// The caller holds the lock.
+std::size_t StoreGate::position_of_reservation(StorePermit const& permit) const noexcept
+{
+    auto const found = std::ranges::find(reservations_, &permit, &Reservation::permit);
+    JANUS_ASSERT(found != reservations_.end());
+    return static_cast<std::size_t>(found - reservations_.begin());
+}
+
+// Grants the reservations that fit, or one of any size, and then the permits that are free. A grain
+// that waits for its reservation leaves the store to other types. The caller holds the lock.
+void StoreGate::serve_waiting() noexcept
+{
+    for (; waiting_reservations_ != 0; --waiting_reservations_) {
+        Reservation const& next = reservations_[reservations_.size() - waiting_reservations_];
+        if (granted_bytes_ != 0 && granted_bytes_ + next.bytes > read_budget()) {
+            break;
+        }
+        granted_bytes_ += next.bytes;
+        wake(*next.cell);
+    }
+    while (auto const first = busy_holders() < max_holders() ? next_in_line() : std::nullopt) {
         ++holders_;
         ++(*first)->window->holders;
         wake(*(*first)->cell);
@@ -100,35 +188,12 @@ void StoreGate::release(StorePermit& permit, GrainType const& type) noexcept
     }
 }
 
-// The loads get half of the memory that the MemoryGuard leaves for the work in progress. A load and
-// its first turn take about four times as much as the row.
-std::size_t StoreGate::affordable_rows(std::size_t bytes) const noexcept
-{
-    auto const reserve = static_cast<std::size_t>(runtime_.memory_limit_bytes) / 10;
-    return std::max<std::size_t>(reserve / gates_.shard_count() / (4 * bytes + 1), 1);
-}
-
-void StoreGate::note_row_size(GrainType const& type, std::size_t bytes)
-{
-    if (std::size_t const rows = affordable_rows(bytes);
-        rows < GrainThresholds::max_store_permits()) {
-        LockGuard const guard(lock_);
-        Window& window = windows_[&type];
-        window.size = std::min(window.size, rows);
-    }
-}
-
-void StoreGate::trim_windows(std::size_t size) noexcept
-{
-    LockGuard const guard(lock_);
-    for (auto& [type, window] : windows_) {
-        window.size = std::min(window.size, std::max({window.holders, size, min_window}));
-    }
-}
-
 // Returns the first of the grains whose window is open. The caller holds the lock.
 std::optional<StoreGate::Line::iterator> StoreGate::next_in_line() noexcept
 {
+    if (places_.empty()) {
+        return std::nullopt;
+    }
     auto const rank = [](Line::iterator one) { return std::pair(!one->is_urgent, one->number); };
     std::optional<Line::iterator> first;
     for (auto& [type, window] : windows_) {
@@ -158,6 +223,8 @@ void StoreGate::close() noexcept
         ++place->window->holders;
         leave_line(place);
     }
+    reservations_.clear();
+    waiting_reservations_ = granted_bytes_ = 0;
     congested_cell_.store(nullptr);
 }
 
@@ -236,12 +303,26 @@ void StoreGates::set_shard_count(std::size_t count)
     }
 }
 
+// An activity gets half of the memory that the MemoryGuard leaves for the work in progress. A load
+// and its first turn take about four times as much as the row.
+std::size_t StoreGates::read_budget() const noexcept
+{
+    return std::min(static_cast<std::size_t>(runtime_.memory_limit_bytes) / 10 / 4,
+                    GrainThresholds::max_read_budget());
+}
+
+std::size_t StoreGates::small_row_bytes() const noexcept
+{
+    return read_budget() / GrainThresholds::max_store_permits();
+}
+
 void StoreGates::close() noexcept
 {
     for (std::size_t shard = 0; shard < shard_count(); ++shard) {
         (*this)[shard].close();
     }
     stalled_lookups_.close();
+    migrations_.close();
     publish_congestion();
 }
 

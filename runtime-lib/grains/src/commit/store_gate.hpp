@@ -7,6 +7,7 @@
 #include <list>
 #include <optional>
 #include <unordered_map>
+#include <vector>
 
 #include <janus/store.hpp>
 
@@ -24,15 +25,17 @@ class StoreGates;
 /// sends have put too much work into the line, the gate also pauses the actors that send to
 /// inactive grains. Any thread may use it, but each permit belongs to the turns of one grain.
 ///
-/// The size of a row is unknown until it is in memory. A window therefore limits the permits of
-/// each grain type. It opens as in TCP's slow start (RFC 5681), and a large row narrows it.
+/// The gate also bounds the memory of the rows on their way. A request first returns its row only
+/// if that is small enough. For a larger one, the grain reserves memory and repeats the request.
+/// Such a wait cannot be cancelled, so a window limits the permits of each grain type. It opens as
+/// in TCP's slow start (RFC 5681), and narrows with a large write or a reservation that waits.
 class StoreGate {
 public:
     /// Asks are refused and senders pause while this many grains wait, which bounds their memory.
     /// Each shard has an equal part of this limit.
     static constexpr std::size_t max_waiting_grains = 50'000;
-    /// A window begins with this size, because StoreLoad cannot measure fewer requests.
-    static constexpr std::size_t min_window = 8;
+    /// The size of a window at first, and after an idle time.
+    static constexpr std::size_t initial_window = 16;
 
     /// Describes what an ask needs from the store.
     struct Need {
@@ -61,14 +64,16 @@ public:
     /// Returns true once the permit is held. Otherwise the grain is in line, and its cell is woken
     /// when it should ask again.
     bool try_acquire(StorePermit& permit, GrainContext const& grain, Reason reason);
-    /// Returns the permit or leaves the line. The permit may be in any state.
+    /// Returns the permit and its reservation, or leaves the line. The permit may be in any state.
     void release(StorePermit& permit, GrainType const& type) noexcept;
-    /// Returns how many rows of this size may be read at once, which is at least one.
-    std::size_t affordable_rows(std::size_t bytes) const noexcept;
-    /// Narrows the type's window to the `affordable_rows` of this size.
-    void note_row_size(GrainType const& type, std::size_t bytes);
-    /// Narrows each window to `size` or to its use, so that the next burst starts slowly too.
-    void trim_windows(std::size_t size) noexcept;
+    /// Returns the `max_bytes` for a request with this permit, whose reservation must not be
+    /// waiting.
+    std::size_t max_row_bytes(StorePermit const& permit) noexcept;
+    /// Reserves memory for a row of this size until the permit is released. Works like
+    /// `try_acquire`, and needs a permit that is held.
+    bool try_reserve(StorePermit& permit, GrainContext const& grain, std::size_t bytes);
+    /// Narrows the type's window for a write of this size, because the next grains may grow too.
+    void note_write(GrainType const& type, std::size_t bytes);
     /// Empties the line without waking a grain. Call it before the grains are destroyed.
     void close() noexcept;
 
@@ -99,14 +104,25 @@ private:
     using Line = std::list<Waiting>;
     // Each type has its own lines, so that a full window delays no other type.
     struct Window {
-        std::size_t size = min_window;
+        std::size_t size = initial_window;
         std::size_t holders = 0;
+        Duration idle_since;
         Line line;
         Line urgent_line;
+    };
+    struct Reservation {
+        StorePermit const* permit;
+        Cell* cell;
+        std::size_t bytes;
     };
 
     Duration now() const noexcept;
     std::size_t max_holders() const noexcept;
+    std::size_t read_budget() const noexcept;
+    std::size_t busy_holders() const noexcept { return holders_ - waiting_reservations_; }
+    std::size_t position_of_reservation(StorePermit const& permit) const noexcept;
+    void narrow_window(GrainType const& type, std::size_t row_bytes);
+    void serve_waiting() noexcept;
     std::optional<Line::iterator> next_in_line() noexcept;
     void leave_line(Line::iterator place) noexcept;
     void update_congestion();
@@ -125,6 +141,9 @@ private:
     std::size_t waiting_sends_ = 0; // the grains in line that have joined it for a send
     std::uint64_t arrivals_ = 0;
     std::unordered_map<StorePermit const*, Line::iterator> places_;
+    std::vector<Reservation> reservations_; // oldest first, so the granted ones lead
+    std::size_t waiting_reservations_ = 0;
+    std::size_t granted_bytes_ = 0;
     Cell* store_cell_ = nullptr; // see Runtime::congested_store; allocated on first use
 };
 
@@ -133,7 +152,8 @@ private:
 class StoreGates {
 public:
     explicit StoreGates(Runtime& runtime)
-        : runtime_(runtime), first_(runtime, *this, 0), stalled_lookups_(runtime, *this, 0)
+        : runtime_(runtime), first_(runtime, *this, 0), stalled_lookups_(runtime, *this, 0),
+          migrations_(runtime, *this, 0)
     {}
 
     /// Adds the gates of a store that has just been opened. Only the first call has an effect.
@@ -147,8 +167,17 @@ public:
     /// Returns the gate for the lookups that cannot claim a row, and so are passed on or wait for
     /// a lease. They must not wait for this node's own requests, which may hang.
     StoreGate& stalled_lookups() noexcept { return stalled_lookups_; }
+    /// Returns the gate at which the targets of migrations read large rows. Unlike activations,
+    /// they must not wait for free memory, because their sources have given the grains up.
+    StoreGate& migrations() noexcept { return migrations_; }
     /// Counts the listings of `LimitedReads`, which need all shards.
     RequestLimit& listings() noexcept { return listings_; }
+    /// Counts the bytes of `reread_large_row`.
+    RequestLimit& large_reads() noexcept { return large_reads_; }
+    /// Returns how many bytes of rows one activity, such as the loads of grains, may read at once.
+    std::size_t read_budget() const noexcept;
+    /// Returns the size up to which hundreds of rows may be in memory at once.
+    std::size_t small_row_bytes() const noexcept;
     /// Limits the permits of all shards together, although each shard keeps at least one.
     void limit_permits(std::int64_t count) noexcept { max_permits_.store(count); }
     /// Calls `StoreGate::close` for each gate.
@@ -165,8 +194,10 @@ private:
     Runtime& runtime_;
     StoreGate first_;
     StoreGate stalled_lookups_;
+    StoreGate migrations_;
     std::deque<StoreGate> others_;
     RequestLimit listings_;
+    RequestLimit large_reads_;
     std::atomic<std::size_t> count_{1};
     std::atomic<std::int64_t> max_permits_{INT64_MAX};
     Lock lock_;

@@ -12,6 +12,7 @@
 #include "activation/grain_host.hpp"
 #include "activation/row_reading.hpp"
 #include "codec/change_log.hpp"
+#include "commit/store_gate.hpp"
 #include "store/hashes.hpp"
 #include "task/until.hpp"
 #include "values/assertion.hpp"
@@ -401,10 +402,14 @@ PostNumber floor_after_report(PurgePeriod const& period, PostNumber clock)
 PolledTask<Option<StoredPosts>> read_posts_of(GrainHost& host, GrainId grain,
                                               std::function<void()> notify)
 {
-    Completion<LoadResult> reading(std::move(notify));
-    LimitedReads(host).read({grain.type.to_std(), std::string(grain.key.view())},
-                            reading.callback());
+    StoreKey const key{grain.type.to_std(), std::string(grain.key.view())};
+    Completion<LoadResult> reading(notify);
+    LimitedReads(host).read({key, host.store_gates().small_row_bytes()}, reading.callback());
     LoadResult found = co_await reading;
+    if (found.row.omitted_bytes != 0) {
+        auto rereading = reread_large_row(host, key, found.row.omitted_bytes, notify);
+        found = co_await rereading;
+    }
     if (found.status != StoreStatus::done) {
         co_return none;
     }

@@ -22,6 +22,7 @@
 #include "seams/backoff.hpp"
 #include "store/grain_thresholds.hpp"
 #include "store/store_call.hpp"
+#include "store/store_engine.hpp"
 #include "task/until.hpp"
 #include "values/assertion.hpp"
 
@@ -719,7 +720,7 @@ public:
     void set_cause(ActivationCause cause) { cause_ = cause; }
     void keep(Attempt attempt) { attempts_.push_back(std::move(attempt)); }
 
-    std::optional<PolledTask<bool>> load(StoreRow const& row) override
+    std::optional<PolledTask<bool>> load(StoreRow& row) override
     {
         if (Quarantine& quarantine = grain_.runtime().get<Quarantine>(); !quarantine.is_loaded()) {
             return load_after_ledger(quarantine, row);
@@ -733,7 +734,7 @@ public:
         bool const is_isolated = state == LedgerEntry::isolated;
         if (is_isolated || cause_ == ActivationCause::recovered_request ||
             (cause_ == ActivationCause::runtime && (state || is_overdue))) {
-            return await_permission(is_isolated, row.bytes.size());
+            return await_permission(is_isolated, row);
         }
         return std::nullopt;
     }
@@ -770,7 +771,7 @@ private:
     }
 
     // A host that is written in C++ opens its store, and so the ledger, only for its first grain.
-    PolledTask<bool> load_after_ledger(Quarantine& quarantine, StoreRow const& row)
+    PolledTask<bool> load_after_ledger(Quarantine& quarantine, StoreRow& row)
     {
         if (grain_.route() != nullptr || grain_.host().store().is_shared()) {
             quarantine.wake_when_loaded(address_of(grain_.cell()));
@@ -788,12 +789,14 @@ private:
     // A caller does not wait in the queue, because it may be the suspect that holds the queue up.
     // An isolated activation never runs without a record, because callers could then end any number
     // of processes with it.
-    PolledTask<bool> await_permission(bool is_isolated, std::size_t row_bytes)
+    PolledTask<bool> await_permission(bool is_isolated, StoreRow& row)
     {
-        // A large row waits with a permit, because too many of them would otherwise pile up here.
-        if (grain_.store_gate().affordable_rows(row_bytes) <
-                GrainThresholds::max_recent_attempts() &&
+        if (row.bytes.size() > grain_.host().store_gates().small_row_bytes() &&
             !grain_.is_provisional()) {
+            omit_state(row, row.bytes.size());
+        }
+        // Large rows are loaded a few at a time, so their attempts are recorded at that pace too.
+        if (row.omitted_bytes != 0) {
             co_await until([&] { return grain_.try_hold_store_permit(); });
         } else {
             grain_.release_store_permit();
@@ -801,6 +804,7 @@ private:
         Attempt attempt(grain_, {WorkKind::activation, {}, "the activation or expiry of"});
         co_await until([&] { return attempt.verdict() != AttemptVerdict::recording; });
         while (attempt.is_waiting()) {
+            grain_.release_store_permit();
             absorb(grain_.cell());
             if (cause_in_mailbox(grain_) == ActivationCause::caller) {
                 if (is_isolated) {

@@ -13,14 +13,20 @@
 
 namespace janus::detail {
 
-void BatchingStore::read(StoreKey key, Loaded done)
+void BatchingStore::read(StoreRead request, Loaded done)
 {
-    enqueue({.call = Call::read, .write = {std::move(key)}, .loaded = std::move(done)});
+    enqueue({.call = Call::read,
+             .write = {std::move(request.key)},
+             .max_bytes = request.max_bytes,
+             .loaded = std::move(done)});
 }
 
-void BatchingStore::locate(StoreKey key, Loaded done)
+void BatchingStore::locate(StoreRead request, Loaded done)
 {
-    enqueue({.call = Call::locate, .write = {std::move(key)}, .loaded = std::move(done)});
+    enqueue({.call = Call::locate,
+             .write = {std::move(request.key)},
+             .max_bytes = request.max_bytes,
+             .loaded = std::move(done)});
 }
 
 void BatchingStore::claim(StoreClaim claim, Loaded done)
@@ -33,12 +39,16 @@ void BatchingStore::claim(StoreClaim claim, Loaded done)
              .only_if_owner_dead = claim.only_if_owner_dead,
              .from_any = std::move(claim.from_any),
              .is_deferred = is_deferred,
+             .max_bytes = claim.max_bytes,
              .loaded = std::move(done)});
 }
 
-void BatchingStore::load(StoreKey key, Loaded done)
+void BatchingStore::load(StoreRead request, Loaded done)
 {
-    enqueue({.call = Call::load, .write = {std::move(key)}, .loaded = std::move(done)});
+    enqueue({.call = Call::load,
+             .write = {std::move(request.key)},
+             .max_bytes = request.max_bytes,
+             .loaded = std::move(done)});
 }
 
 void BatchingStore::list(StoreKey from, std::size_t limit, Listed done)
@@ -189,9 +199,11 @@ void recycle_request(BatchingStore::Request& request)
     }
 }
 
+} // namespace
+
 // libpq copies the writes of a batch into a buffer that never shrinks, and the time for sending
 // that buffer grows with the square of its size.
-BatchQueue::Requests first_batch(BatchQueue::Requests requests)
+BatchQueue::Requests BatchQueue::first_batch(Requests requests)
 {
     constexpr std::size_t max_bytes = 4 << 20;
     std::size_t const max_count = std::min(requests.size(), BatchingStore::max_batch);
@@ -204,8 +216,6 @@ BatchQueue::Requests first_batch(BatchQueue::Requests requests)
     }
     return requests.first(count);
 }
-
-} // namespace
 
 void BatchQueue::add(Request&& request)
 {

@@ -23,12 +23,12 @@ namespace janus::detail {
 /// connections.
 class BatchingStore : public Store, public StorePurging {
 public:
-    void read(StoreKey key, Loaded done) final;
-    void locate(StoreKey key, Loaded done) final;
+    void read(StoreRead request, Loaded done) final;
+    void locate(StoreRead request, Loaded done) final;
     void claim(StoreClaim claim, Loaded done) final;
     void list(StoreKey from, std::size_t limit, Listed done) final;
     void due(std::int64_t from, std::int64_t until, std::size_t limit, Listed done) final;
-    void load(StoreKey key, Loaded done) final;
+    void load(StoreRead request, Loaded done) final;
     void commit(StoreWrite write, Committed done) final;
     void release(StoreKey key) final;
     void list_candidates(CandidateQuery query, CandidatesListed done) final;
@@ -71,6 +71,7 @@ public:
         bool only_if_owner_dead = false;
         std::shared_ptr<FormerOwners const> from_any = {};
         bool is_deferred = false;
+        std::size_t max_bytes = StoreRead::unlimited;
         RowTime due_from = {}; // only `due` uses this field and the next
         RowTime due_until = {};
         std::uint64_t limit = 0;
@@ -143,6 +144,9 @@ public:
     explicit BatchQueue(std::function<void(Requests)> run, Order order = Order::arrival)
         : run_(std::move(run)), order_(order)
     {}
+
+    /// Returns as many of the first requests as may share one transaction.
+    static Requests first_batch(Requests requests);
 
     /// Queues a request, and wakes the thread if necessary.
     void add(Request&& request);

@@ -98,6 +98,11 @@ struct GrainThresholds {
     /// A grain frees the copies after this idle time, and another millisecond for each kilobyte.
     /// Making the copies again then takes a negligible share of the time.
     static constexpr Threshold min_trim_delay_ms{10'000, 0};
+
+    // -- large rows
+
+    /// A low memory limit lowers this further; see `StoreGates::read_budget`.
+    static constexpr Threshold max_read_budget{1 << 30, 1, Threshold::pacing};
 };
 
 } // namespace janus::detail

@@ -263,36 +263,42 @@ public:
         : table_(std::move(table)), rows_(table_->rows), owner_(owner)
     {}
 
-    void read(StoreKey key, Loaded done) override
+    void read(StoreRead request, Loaded done) override
     {
         done(locked([&] {
-            return LoadResult{StoreStatus::done, rows_.contains(key) ? rows_[key] : StoreRow()};
+            auto const found = rows_.find(request.key);
+            return result_with(found != rows_.end() ? found->second : StoreRow(),
+                               request.max_bytes);
         }));
     }
-    void locate(StoreKey key, Loaded done) override { read(std::move(key), std::move(done)); }
+    void locate(StoreRead request, Loaded done) override
+    {
+        read(std::move(request), std::move(done));
+    }
 
     void claim(StoreClaim claim, Loaded done) override
     {
         if (claim.is_deferred) {
-            return read(std::move(claim.key), std::move(done));
+            return read({std::move(claim.key), claim.max_bytes}, std::move(done));
         }
         done(locked([&] {
             StoreRow& row = rows_[claim.key];
             table_->index(claim.key, row);
             if (claim.from_any ? is_vacant(row, *claim.from_any)
                                : row.owner == claim.from && row.epoch == claim.epoch) {
-                return take_over(row, claim.to != 0 ? claim.to : owner_);
+                return result_with(take_over(row, claim.to != 0 ? claim.to : owner_),
+                                   claim.max_bytes);
             }
-            return claim.from_any ? LoadResult{StoreStatus::done, row}
+            return claim.from_any ? result_with(row, claim.max_bytes)
                                   : LoadResult{StoreStatus::conflict, {}};
         }));
     }
-    void load(StoreKey key, Loaded done) override
+    void load(StoreRead request, Loaded done) override
     {
         done(locked([&] {
-            StoreRow& row = rows_[key];
-            return row.owner == owner_ ? LoadResult{StoreStatus::done, row}
-                                       : take_over(row, owner_);
+            StoreRow& row = rows_[request.key];
+            return result_with(row.owner == owner_ ? row : take_over(row, owner_),
+                               request.max_bytes);
         }));
     }
     void commit(StoreWrite write, Committed done) override
@@ -483,11 +489,18 @@ private:
         }
         return is_candidate;
     }
-    static LoadResult take_over(StoreRow& row, std::uint64_t owner)
+    static StoreRow& take_over(StoreRow& row, std::uint64_t owner)
     {
         row.owner = owner;
         ++row.epoch;
-        return {StoreStatus::done, row};
+        return row;
+    }
+    static LoadResult result_with(StoreRow row, std::size_t max_bytes)
+    {
+        if (row.bytes.size() > max_bytes) {
+            omit_state(row, row.bytes.size());
+        }
+        return {StoreStatus::done, std::move(row)};
     }
 
     std::shared_ptr<Table> const table_;

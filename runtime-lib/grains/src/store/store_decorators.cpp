@@ -65,17 +65,17 @@ void FencedStore::on_heartbeat()
     earlier_own_rows_ = std::exchange(own_rows_, {});
 }
 
-void FencedStore::read(StoreKey key, Loaded done)
+void FencedStore::read(StoreRead request, Loaded done)
 {
     if (!try_refuse(Access::own_rows, done)) {
-        store_->read(key, recording_owner(key, std::move(done)));
+        store_->read(request, recording_owner(request.key, std::move(done)));
     }
 }
 
-void FencedStore::locate(StoreKey key, Loaded done)
+void FencedStore::locate(StoreRead request, Loaded done)
 {
     if (!try_refuse(Access::all, done)) {
-        store_->locate(key, recording_owner(key, std::move(done)));
+        store_->locate(request, recording_owner(request.key, std::move(done)));
     }
 }
 
@@ -223,7 +223,7 @@ void FencedStore::verify_own_rows(std::function<void(Verdict)> done)
     auto const all = std::make_shared<Verification>();
     all->done = std::move(done);
     for (auto const& [key, known] : rows) {
-        store_->locate(key, [all, epoch = known](LoadResult const& found) {
+        store_->locate({key, 0}, [all, epoch = known](LoadResult const& found) {
             if (found.status == StoreStatus::done && found.row.epoch < epoch) {
                 all->verdict = Verdict::may_have_lost;
             } else if (found.status != StoreStatus::done && !found.failure.is_row_specific) {
@@ -252,15 +252,15 @@ public:
         return offered;
     }
 
-    void load(StoreKey key, Loaded done) override
+    void load(StoreRead request, Loaded done) override
     {
-        maybe_delay([=, this] { store_->load(key, done); });
+        maybe_delay([=, this] { store_->load(request, done); });
     }
 
     // The result is delayed rather than the request, so that it may be stale when it arrives.
-    void locate(StoreKey key, Loaded done) override
+    void locate(StoreRead request, Loaded done) override
     {
-        store_->locate(std::move(key),
+        store_->locate(std::move(request),
                        [=, this](LoadResult found) { maybe_delay([=] { done(found); }); });
     }
 

@@ -21,10 +21,10 @@ class ForwardingStore : public Store {
 public:
     explicit ForwardingStore(std::unique_ptr<Store> store) : store_(std::move(store)) {}
 
-    void read(StoreKey key, Loaded done) override { store_->read(key, done); }
-    void locate(StoreKey key, Loaded done) override { store_->locate(key, done); }
+    void read(StoreRead request, Loaded done) override { store_->read(request, done); }
+    void locate(StoreRead request, Loaded done) override { store_->locate(request, done); }
     void claim(StoreClaim claim, Loaded done) override { store_->claim(claim, done); }
-    void load(StoreKey key, Loaded done) override { store_->load(key, done); }
+    void load(StoreRead request, Loaded done) override { store_->load(request, done); }
     void commit(StoreWrite write, Committed done) override { store_->commit(write, done); }
     void release(StoreKey key) override { store_->release(key); }
     void list(StoreKey from, std::size_t limit, Listed done) override
@@ -74,8 +74,8 @@ public:
     using ForwardingStore::ForwardingStore;
     ~FencedStore() override;
 
-    void read(StoreKey key, Loaded done) override;
-    void locate(StoreKey key, Loaded done) override;
+    void read(StoreRead request, Loaded done) override;
+    void locate(StoreRead request, Loaded done) override;
     void claim(StoreClaim claim, Loaded done) override;
     void commit(StoreWrite write, Committed done) override;
     void release(StoreKey key) override;

@@ -11,6 +11,7 @@
 #include <string>
 #include <string_view>
 #include <system_error>
+#include <utility>
 #include <vector>
 
 #include <janus/seams.hpp>
@@ -143,6 +144,14 @@ inline bool is_vacant(StoreRow const& row, FormerOwners const& former)
 {
     return row.owner == 0 || std::ranges::count(former.gone, row.owner) != 0 ||
            std::ranges::count(former.if_dead, row.owner) != 0;
+}
+
+/// Frees the state of a row, which has `size` bytes in all; see `StoreRow::omitted_bytes`.
+inline void omit_state(StoreRow& row, std::size_t size)
+{
+    row.omitted_bytes = size;
+    std::exchange(row.bytes, {}); // an assignment would keep the buffers
+    std::exchange(row.columns, {});
 }
 
 /// Returns the writes that form a group with `write`, which are none for a plain write.

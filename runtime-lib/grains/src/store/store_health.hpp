@@ -29,6 +29,7 @@ struct StorePermit {
     enum State : std::uint8_t { none, wanted, held };
 
     State state = none;
+    bool has_reservation = false; ///< See `StoreGate::try_reserve`. It need not be granted yet.
     /// The shard whose gate has the permit. It is kept here, because a grain that begins to wait
     /// before the store is open does not know its shard yet.
     std::uint16_t shard = 0;

@@ -90,7 +90,7 @@ void uncommitted_insert_delays_only_its_own_row(Setting& s)
     std::vector<std::promise<LoadResult>> results(20);
     s.store->read({}, [&](LoadResult const&) {
         for (std::size_t i = 0; i < results.size(); ++i) {
-            s.store->load({"t", "new " + std::to_string(i)},
+            s.store->load(StoreKey{"t", "new " + std::to_string(i)},
                           [&, i](LoadResult found) { results[i].set_value(found); });
         }
     });

@@ -176,7 +176,7 @@ TEST_CASE("a row that the server refuses fails alone", "[store]")
     auto const store = server.open();
     server.tell("sql", "ALTER TABLE janus_grains ADD CHECK (key <> '37')");
     for (int i = 0; i < 100; ++i) {
-        store->load({"t", std::to_string(i)}, [&](janus::LoadResult result) {
+        store->load(janus::StoreKey{"t", std::to_string(i)}, [&](janus::LoadResult result) {
             done += result.status == StoreStatus::done ? 1 : 0;
         });
     }
@@ -219,8 +219,8 @@ TEST_CASE("batches look their keys up, also in tables that were nearly empty", "
     session.run();
     auto const statements = janus::detail::statements_for(
         janus::detail::Tables::plain().with_partition(janus::detail::table_of_type("t")));
-    for (auto const& [name, parameters] : {std::pair{"read", 3},
-                                           {"read_vacant", 4},
+    for (auto const& [name, parameters] : {std::pair{"read", 4},
+                                           {"read_vacant", 5},
                                            {"claim", 6},
                                            {"replace_all", 15},
                                            {"append_all", 15}}) {

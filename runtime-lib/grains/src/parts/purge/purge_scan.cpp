@@ -14,9 +14,11 @@
 #include "activation/grain_host.hpp"
 #include "activation/incarnation.hpp"
 #include "activation/part_kind.hpp"
+#include "activation/row_reading.hpp"
 #include "codec/change_log.hpp"
 #include "commit/grain_bugs.hpp"
 #include "commit/grain_metrics.hpp"
+#include "commit/store_gate.hpp"
 #include "delivery/stored_message.hpp"
 #include "delivery/stored_posts.hpp"
 #include "message/signal.hpp"
@@ -332,8 +334,13 @@ private:
         if (!context_.requests.try_add(done, max_open_request_bytes, bytes_per_request)) {
             co_return std::nullopt;
         }
-        context_.store.read(std::move(key), std::move(done));
+        context_.store.read({key, context_.host.store_gates().small_row_bytes()}, std::move(done));
         LoadResult found = co_await reading;
+        if (std::size_t const size = found.row.omitted_bytes; size != 0) {
+            row_bytes_ = size;
+            auto rereading = reread_large_row(context_.host, key, size, context_.notify);
+            found = co_await rereading;
+        }
         if (found.status != StoreStatus::done) {
             co_return std::nullopt;
         }
@@ -573,8 +580,10 @@ private:
             if (running.size() == round_.rows_at_once) {
                 Task<> finishing = finish_rows(running);
                 co_await finishing;
-                round_.rows_at_once = std::clamp(max_row_bytes_at_once / round_.max_row_bytes,
-                                                 std::size_t{1}, 2 * round_.rows_at_once);
+                std::size_t const budget =
+                    std::min(max_row_bytes_at_once, context_.host.store_gates().read_budget());
+                round_.rows_at_once = std::clamp(budget / round_.max_row_bytes, std::size_t{1},
+                                                 2 * round_.rows_at_once);
             }
         }
         Task<> finishing = finish_rows(running);

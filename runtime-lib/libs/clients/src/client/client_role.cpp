@@ -314,7 +314,7 @@ public:
     void resume(std::unique_ptr<CachedLocation>) override { never_active(); }
     bool has_row() const override { never_active(); }
     void forget_row() override { never_active(); }
-    void load(StoreKey, Store::Loaded) override { never_active(); }
+    void load(StoreRead, Store::Loaded) override { never_active(); }
     Permit permit() override { never_active(); }
     bool try_begin_migration() override { never_active(); }
     Option<String> destination() const override { never_active(); }

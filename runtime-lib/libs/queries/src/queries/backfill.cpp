@@ -32,6 +32,12 @@ namespace {
 // A node that begins to stop wakes no actor that waits for the quarantine.
 constexpr Duration stop_poll_interval = milliseconds(50);
 
+void report_unreadable(GrainHost& host, GrainType const& type, std::string const& key,
+                       StoreFailure const& failure)
+{
+    host.outage().report_permanent(std::string(type.name) + type.key_text(key), failure);
+}
+
 StoreColumns give_up_columns(GrainHost& host, GrainType const& type, RowToCompute const& one,
                              std::string_view reason)
 {
@@ -109,14 +115,15 @@ Task<std::vector<LoadResult>> read_rows(GrainHost& host, GrainType const& type,
         auto const reads = std::make_shared<Reads>();
         reads->results.resize(keys.size());
         reads->pending = keys.size();
+        LimitedReads const store(host);
         for (std::size_t i = 0; i < keys.size(); ++i) {
-            LimitedReads(host).read({std::string(type.name), keys[i]},
-                                    [reads, i, done](LoadResult found) {
-                                        reads->results[i] = std::move(found);
-                                        if (--reads->pending == 0) {
-                                            done(std::move(reads->results));
-                                        }
-                                    });
+            store.read({{std::string(type.name), keys[i]}, store.max_row_bytes(keys.size())},
+                       [reads, i, done](LoadResult found) {
+                           reads->results[i] = std::move(found);
+                           if (--reads->pending == 0) {
+                               done(std::move(reads->results));
+                           }
+                       });
         }
     });
     std::vector<LoadResult> results = co_await reading;
@@ -134,6 +141,19 @@ Task<> compute_columns(GrainHost& host, GrainType const& type, std::span<RowToCo
              (next = std::find_if(next, attempts.end(), is_decided)) != attempts.end();
              next = attempts.erase(next)) {
             auto& [i, attempt] = *next;
+            if (rows[i].row.omitted_bytes != 0) {
+                auto reading = read_rows(host, type, std::vector(1, rows[i].key));
+                std::vector<LoadResult> whole = co_await reading;
+                if (whole[0].failure.is_row_specific) {
+                    report_unreadable(host, type, rows[i].key, whole[0].failure);
+                    rows[i].is_unreadable = true;
+                    continue;
+                }
+                if (whole[0].status != StoreStatus::done || host.is_stopping()) {
+                    co_return;
+                }
+                rows[i].row = std::move(whole[0].row);
+            }
             if (!rows[i].row.has_fields()) {
                 rows[i].computed = StoreColumns{std::string(hidden_row)};
             } else if (attempt.verdict() != AttemptVerdict::run) {
@@ -143,6 +163,7 @@ Task<> compute_columns(GrainHost& host, GrainType const& type, std::span<RowToCo
                 attempt.begin();
                 rows[i].computed = compute_row(host, type, rows[i]);
             }
+            std::exchange(rows[i].row.bytes, {});
         }
         if (attempts.empty() || host.is_stopping() || deadline_in(0) >= end) {
             co_return;
@@ -338,10 +359,9 @@ private:
     // at least half of the time.
     Task<bool> fill_all(Store& store, FindIncomplete& search)
     {
+        search.limit = scan_page_rows(store.shard_count());
         while (is_responsible() && host_.runtime().congested_store.load() == nullptr) {
             Duration const start = now();
-            search.limit = std::min(page_rows_, scan_page_rows(store.shard_count()));
-            page_rows_ = 2 * search.limit;
             auto searching = call_view(store, {view_, search});
             ViewResult const found = co_await searching;
             if (!search.lists_failed) {
@@ -379,19 +399,16 @@ private:
         bool has_all = true;
         for (std::size_t i = 0; i < keys.size(); ++i) {
             if (results[i].status == StoreStatus::done) {
-                std::size_t const size = results[i].row.bytes.size();
-                page_rows_ = std::min(page_rows_, store.shard_count() *
-                                                      host_.store_gates()[0].affordable_rows(size));
                 states.push_back({keys[i], std::move(results[i].row)});
             } else if (results[i].failure.is_row_specific) {
-                host_.outage().report_permanent(std::string(type_.name) + type_.key_text(keys[i]),
-                                                results[i].failure);
+                report_unreadable(host_, type_, keys[i], results[i].failure);
             } else {
                 has_all = false;
             }
         }
         Task<> computing = compute_columns(host_, type_, states);
         co_await computing;
+        std::erase_if(states, [](RowToCompute const& one) { return one.is_unreadable; });
         has_all &=
             std::erase_if(states, [](RowToCompute const& one) { return !one.computed; }) == 0;
         Task<bool> storing = store_columns(store, states);
@@ -433,7 +450,6 @@ private:
     GrainView const& view_ = type_.exposed->view;
     SchemaCheck& schema_check_ = state_->schema_check;
     std::optional<FindIncomplete>& failed_search_ = state_->failed_search;
-    std::size_t page_rows_ = StoreGate::min_window; // doubles while the pages fit into memory
 };
 
 // Starts a pass for each grain type that needs one. A single request covers all the other types,

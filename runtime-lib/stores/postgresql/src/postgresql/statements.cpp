@@ -157,28 +157,34 @@ void prepare_claims(Preparer const& prepare)
 }
 
 // `read` returns a large state in consecutive rows of 1 MiB, because libpq grows its buffer to the
-// size of the largest row, and never shrinks it. OFFSET 0 makes the server join the bytes only
-// once.
+// size of the largest row, and never shrinks it. OFFSET 0 makes the server measure and join the
+// bytes only once. `length` does not fetch a large value, and `|| ''` fetches it for all pieces.
 void prepare_reads(Preparer const& prepare)
 {
     constexpr char const* pattern = R"(
         SELECT owner, etag, epoch, write_id, revision, stored_at, checksum,
             substr(whole, generate_series(1, greatest(length(whole), 1), 1048576), 1048576),
-            next_reminder, place, indexed_fields::text, plain_fields::text, deleted, length(whole)
-            {0}
-        FROM (SELECT owner, etag, epoch, write_id, revision, stored_at, checksum,
-            CASE WHEN owner = reader OR {1} THEN bytes || coalesce((
-                SELECT string_agg(c.bytes, '' ORDER BY c.etag) FROM janus_changes c
-                WHERE c.type = g.type AND c.key = g.key /*+AND c.bucket = ?*/), '') END AS whole,
-            next_reminder, place, indexed_fields, plain_fields,
+            next_reminder, place, CASE WHEN size <= max_bytes THEN indexed_fields::text END,
+            CASE WHEN size <= max_bytes THEN plain_fields::text END, deleted, size {0}
+        FROM (SELECT *, CASE WHEN size > max_bytes THEN ''
+                WHEN size = length(bytes) THEN bytes || ''
+                WHEN size > length(bytes) THEN bytes || (
+                    SELECT string_agg(c.bytes, '' ORDER BY c.etag) FROM janus_changes c
+                    WHERE c.type = g.type AND c.key = g.key /*+AND c.bucket = ?*/) END AS whole
+        FROM (SELECT g.type, g.key, owner, etag, epoch, write_id, revision, stored_at, checksum,
+            CASE WHEN owner = reader OR {1} THEN length(bytes) + (
+                SELECT coalesce(sum(length(c.bytes)), 0) FROM janus_changes c
+                WHERE c.type = g.type AND c.key = g.key /*+AND c.bucket = ?*/) END AS size,
+            bytes, max_bytes, next_reminder, place, indexed_fields, plain_fields,
             (SELECT d.etag FROM janus_changes d WHERE d.type = '' AND d.key = 'deleted'
                  /*+AND d.bucket = ?*/ ORDER BY d.etag DESC LIMIT 1) AS deleted
-        FROM unnest($1::text[], $2::bytea[], $3::int8[]) WITH ORDINALITY r(type, key, reader, place)
+        FROM unnest($1::text[], $2::bytea[], $3::int8[], $4::int8[]) WITH ORDINALITY
+            r(type, key, reader, max_bytes, place)
         LEFT JOIN janus_grains g ON g.type = ANY (ARRAY[r.type]) AND g.key = r.key
-        /*+AND g.bucket = ? WHERE length(r.key) * 0 = 0*/ OFFSET 0) found)";
+        /*+AND g.bucket = ? WHERE length(r.key) * 0 = 0*/ OFFSET 0) g OFFSET 0) found)";
     prepare("read", fmt::format(pattern, "", "reader = 0"));
     prepare("read_vacant", fmt::format(pattern, fmt::format(", ({})", restore_guard_sql),
-                                       "owner = ANY ($4::int8[])"));
+                                       "owner = ANY ($5::int8[])"));
     prepare("owners", R"(
         SELECT owner FROM unnest($1::text[], $2::bytea[]) r(type, key)
         JOIN janus_grains g ON g.type = ANY (ARRAY[r.type]) AND g.key = r.key

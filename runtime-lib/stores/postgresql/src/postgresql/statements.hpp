@@ -59,8 +59,8 @@ std::string stored_key_sql(std::string_view whole);
 // Returns the texts of the following statements by their names. Parameters that end in [] are
 // arrays.
 //
-//   read              type[], key[], reader[]
-//   read_vacant       type[], key[], reader[], former owner[]
+//   read              type[], key[], reader[], max bytes[]
+//   read_vacant       type[], key[], reader[], max bytes[], former owner[]
 //   adopt             type[], key[], owner, dead owner[]
 //   claim_new         type[], key[], owner[]
 //   claim             type[], key[], new owner[], former owner[], epoch[], only if dead[]
@@ -79,9 +79,10 @@ std::string stored_key_sql(std::string_view whole);
 //   due               from, until, limit
 //
 // `read` returns owner, etag, epoch, write id, revision, stored at, checksum, bytes, next reminder,
-// the position in the arrays, and the indexed and plain fields. It returns the bytes only if the
-// reader is the owner or 0. `read_vacant` returns those of the former owners too, and fails during
-// a restore.
+// the position in the arrays, the indexed and plain fields, the time of the last deletion, and the
+// size of the bytes. It returns the bytes, the fields and the size only if the reader is the owner
+// or 0, and only the size if that exceeds "max bytes". `read_vacant` returns those of the former
+// owners too, and fails during a restore.
 // `adopt` claims the rows that have no living owner. With buckets, it creates no rows and must be
 // told which owners are dead, and `claim` fails wherever "only if dead" is set.
 // With buckets, `claim_vacant` takes every owner in its last array for dead.

@@ -277,7 +277,7 @@ GrainRows::GrainRows(StoreFile& file, RowTables& tables)
       release_(file.connection(), "DELETE FROM claims WHERE type = ?1 AND key = ?2 AND owner = ?3"),
       end_claim_(file.connection(), end_claim_sql),
       pieces_(file.connection(),
-              "SELECT rowid FROM pieces WHERE type = ?1 AND key = ?2 ORDER BY etag"),
+              "SELECT rowid, length(bytes) FROM pieces WHERE type = ?1 AND key = ?2 ORDER BY etag"),
       add_piece_(file.connection(), "INSERT INTO pieces VALUES (?1, ?2, ?3, ?4)"),
       drop_pieces_(file.connection(), "DELETE FROM pieces WHERE type = ?1 AND key = ?2")
 {}
@@ -287,13 +287,15 @@ SqliteStatement& GrainRows::for_row(StoreKey const& key, char const* sql)
     return bind_key(tables_.statement(key.type, sql), key);
 }
 
-LoadResult GrainRows::load(StoreKey const& key)
+LoadResult GrainRows::load(StoreKey const& key, std::size_t max_bytes)
 {
-    StoreRow row = locate(key);
+    StoreRow row = locate(key, max_bytes);
     if (row.owner == own_number()) {
         return {StoreStatus::done, std::move(row)};
     }
-    return take_over({.key = key, .to = own_number(), .only_if_owner_dead = true}, std::move(row));
+    return take_over(
+        {.key = key, .to = own_number(), .only_if_owner_dead = true, .max_bytes = max_bytes},
+        std::move(row));
 }
 
 LoadResult GrainRows::claim(StoreClaim const& claim)
@@ -305,8 +307,9 @@ LoadResult GrainRows::claim(StoreClaim const& claim)
         if (is_vacant(row, *former) && !is_spared) {
             return take_over(claim, std::move(row));
         }
-        return {StoreStatus::done,
-                row.owner == own_number() ? with_pieces(claim.key, std::move(row)) : row};
+        return {StoreStatus::done, row.owner == own_number()
+                                       ? with_pieces(claim.key, std::move(row), claim.max_bytes)
+                                       : row};
     }
     bool const is_as_read = row.owner == claim.from && row.epoch == claim.epoch;
     return is_as_read ? take_over(claim, std::move(row)) : LoadResult{StoreStatus::conflict, {}};
@@ -322,8 +325,9 @@ LoadResult GrainRows::take_over(StoreClaim const& claim, StoreRow row)
     run((row.etag != 0 ? for_row(claim.key, take_over_sql) : bind_key(claim_, claim.key))
             .bind(3, row.owner)
             .bind(4, row.epoch));
-    return {StoreStatus::done,
-            claim.to == own_number() ? with_pieces(claim.key, std::move(row)) : std::move(row)};
+    return {StoreStatus::done, claim.to == own_number()
+                                   ? with_pieces(claim.key, std::move(row), claim.max_bytes)
+                                   : std::move(row)};
 }
 
 ListResult GrainRows::list(StoreKey const& from, std::uint64_t limit)
@@ -462,15 +466,15 @@ void GrainRows::release(StoreKey const& key)
     bind_key(release_, key).bind(3, file_.own_number()).run();
 }
 
-StoreRow GrainRows::read(StoreKey const& key)
+StoreRow GrainRows::read(StoreKey const& key, std::size_t max_bytes)
 {
-    return with_pieces(key, read_without_pieces(key));
+    return with_pieces(key, read_without_pieces(key), max_bytes);
 }
 
-StoreRow GrainRows::locate(StoreKey const& key)
+StoreRow GrainRows::locate(StoreKey const& key, std::size_t max_bytes)
 {
     StoreRow row = read_without_pieces(key);
-    return row.owner == own_number() ? with_pieces(key, std::move(row)) : row;
+    return row.owner == own_number() ? with_pieces(key, std::move(row), max_bytes) : row;
 }
 
 StoreRow GrainRows::read_without_pieces(StoreKey const& key)
@@ -499,15 +503,21 @@ StoreRow GrainRows::read_without_pieces(StoreKey const& key)
     return row;
 }
 
-StoreRow GrainRows::with_pieces(StoreKey const& key, StoreRow row)
+StoreRow GrainRows::with_pieces(StoreKey const& key, StoreRow row, std::size_t max_bytes)
 {
-    if (!row.has_state || !row.bytes.empty()) { // a row that has bytes has no pieces
-        return row;
+    std::size_t size = row.bytes.size();
+    if (row.has_state && size == 0) { // a row that has bytes has no pieces
+        for (bind_key(pieces_, key); pieces_.step();) {
+            size += static_cast<std::size_t>(pieces_.number(1));
+            if (size <= max_bytes) {
+                file_.connection().read_blob("pieces", "bytes", pieces_.number(0), row.bytes);
+            }
+        }
+        pieces_.reset();
     }
-    for (bind_key(pieces_, key); pieces_.step();) {
-        file_.connection().read_blob("pieces", "bytes", pieces_.number(0), row.bytes);
+    if (size > max_bytes) {
+        omit_state(row, size);
     }
-    pieces_.reset();
     return row;
 }
 

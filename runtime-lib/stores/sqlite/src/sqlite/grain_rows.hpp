@@ -81,13 +81,13 @@ public:
 
     /// These five implement the requests of `Store` with the same names. `locate` reads the pieces
     /// of a state only if this process owns it.
-    StoreRow read(StoreKey const& key);
-    StoreRow locate(StoreKey const& key);
+    StoreRow read(StoreKey const& key, std::size_t max_bytes);
+    StoreRow locate(StoreKey const& key, std::size_t max_bytes);
     LoadResult claim(StoreClaim const& claim);
     ListResult list(StoreKey const& from, std::uint64_t limit);
     ListResult due(std::int64_t from, std::int64_t until, std::uint64_t limit);
     /// Reads the row and makes this process the owner, unless another living process owns it.
-    LoadResult load(StoreKey const& key);
+    LoadResult load(StoreKey const& key, std::size_t max_bytes);
     /// Writes the row if it has this owner and the expected etag and epoch, and otherwise reports a
     /// conflict. It ignores the guests of the write.
     CommitResult write(StoreWrite const& write, std::uint64_t owner);
@@ -101,7 +101,7 @@ private:
     // Returns the statement for the table of the key's type, with the key as its first parameters.
     SqliteStatement& for_row(StoreKey const& key, char const* sql);
     StoreRow read_without_pieces(StoreKey const& key);
-    StoreRow with_pieces(StoreKey const& key, StoreRow row);
+    StoreRow with_pieces(StoreKey const& key, StoreRow row, std::size_t max_bytes);
     LoadResult take_over(StoreClaim const& claim, StoreRow row);
     // Returns true if the statement has changed a row.
     bool write_row(SqliteStatement& statement, StoreWrite const& write, std::uint64_t owner,

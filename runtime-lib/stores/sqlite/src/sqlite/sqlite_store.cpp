@@ -517,17 +517,18 @@ private:
         StoreWrite const& write = request.write;
         switch (request.call) {
         case Call::read:
-            request.load_result = {StoreStatus::done, rows_.read(write.key)};
+            request.load_result = {StoreStatus::done, rows_.read(write.key, request.max_bytes)};
             break;
         case Call::locate:
-            request.load_result = {StoreStatus::done, rows_.locate(write.key)};
+            request.load_result = {StoreStatus::done, rows_.locate(write.key, request.max_bytes)};
             break;
         case Call::claim:
             request.load_result = rows_.claim({write.key, request.from, write.epoch, request.to,
-                                               request.only_if_owner_dead, request.from_any});
+                                               request.only_if_owner_dead, request.from_any,
+                                               /*is_deferred=*/false, request.max_bytes});
             break;
         case Call::load:
-            request.load_result = rows_.load(write.key);
+            request.load_result = rows_.load(write.key, request.max_bytes);
             break;
         case Call::commit:
             request.commit_result = write_row(write, owner());

@@ -225,9 +225,10 @@ Task<json::value> inspect_grain(Inspector& inspector, StoreKey grain)
     if (find_grain_type(node.grains, grain.type)->persist == Persist::never) {
         described["note"] = "Grains of this type store no fields, so there is no state to show.";
     } else if (!described.contains("source")) {
-        auto reading = read_stored_rows(node.grains, std::vector<StoreKey>(1, grain));
-        std::vector<FoundRow> rows = co_await reading;
-        add_row(described, node.grains, rows.front());
+        auto reading =
+            visit_stored_rows(node.grains, std::vector<StoreKey>(1, grain),
+                              [&](FoundRow& row) { add_row(described, node.grains, row); });
+        co_await reading;
     }
     co_return json::value(std::move(described));
 }

@@ -80,28 +80,21 @@ StoredPosts FoundRow::posts() const
                                         : StoredPosts();
 }
 
-Task<std::vector<FoundRow>> read_stored_rows(GrainHost& host, std::vector<StoreKey> keys)
+Task<> visit_stored_rows(GrainHost& host, std::vector<StoreKey> keys,
+                         std::function<void(FoundRow&)> visit)
 {
-    std::vector<Completion<LoadResult>> const reads(keys.size());
-    for (std::size_t i = 0; i < keys.size(); ++i) {
-        LimitedReads(host).read(keys[i], reads[i].callback());
-    }
-    Deadline const deadline = deadline_in(admin_store_timeout.millis());
-    std::vector<FoundRow> rows;
-    for (std::size_t i = 0; i < keys.size(); ++i) {
-        auto waiting = reads[i].wait(deadline);
-        if (bool const is_done = co_await waiting; !is_done) {
-            throw store_is_unavailable();
-        }
-        LoadResult& result = reads[i].result();
+    PageReader reader(LimitedReads(host), keys);
+    for (StoreKey& key : keys) {
+        auto reading = reader.next(deadline_in(admin_store_timeout.millis()), WaitsFor::others);
+        LoadResult result = co_await reading;
         if (result.status != StoreStatus::done && !result.failure.is_row_specific) {
             throw store_is_unavailable();
         }
         bool const is_damaged =
             result.status != StoreStatus::done || !StoredState().load(result.row);
-        rows.push_back({std::move(keys[i]), std::move(result.row), is_damaged});
+        FoundRow found{std::move(key), std::move(result.row), is_damaged};
+        visit(found);
     }
-    co_return rows;
 }
 
 // The rows that erased grains have left behind are skipped, for at most `max_rounds` reads.
@@ -120,13 +113,12 @@ Task<json::value> GrainListing::list(GrainType const& type, std::int64_t cursor)
             next = keys.back().key;
             keys.pop_back();
         }
-        auto reading = read_stored_rows(node_.grains, keys);
-        std::vector<FoundRow> const rows = co_await reading;
-        for (std::size_t i = 0; i < rows.size(); ++i) {
-            if (rows[i].is_damaged || rows[i].row.has_fields()) {
-                grains.push_back(listed_grain_json(node_.grains, keys[i], rows[i]));
+        auto reading = visit_stored_rows(node_.grains, keys, [&](FoundRow const& found) {
+            if (found.is_damaged || found.row.has_fields()) {
+                grains.push_back(listed_grain_json(node_.grains, found.key, found));
             }
-        }
+        });
+        co_await reading;
     }
     json::object response;
     response["grains"] = std::move(grains);
@@ -327,12 +319,11 @@ Task<json::value> DeadLetterSearch::search(std::int64_t cursor)
         }
         std::erase_if(keys, [this](StoreKey const& key) { return skip_to_sender(key) != key; });
         searched += keys.size();
-        auto reading = read_stored_rows(host_, std::move(keys));
-        std::vector<FoundRow> const rows = co_await reading;
-        for (FoundRow const& found : rows) {
+        auto reading = visit_stored_rows(host_, std::move(keys), [&](FoundRow const& found) {
             json::array const more = dead_letters_json(host_, found.key, found.posts());
             letters.insert(letters.end(), more.begin(), more.end());
-        }
+        });
+        co_await reading;
     }
     json::object response;
     response["dead_letters"] = std::move(letters);
@@ -387,13 +378,13 @@ Task<json::value> find_pending_posts(GrainHost& host)
     for (std::span rest(keys); !rest.empty() && posts.size() < max_shown_posts;) {
         auto const page = rest.first(std::min(rows_per_read, rest.size()));
         rest = rest.subspan(page.size());
-        auto reading = read_stored_rows(host, std::vector<StoreKey>(page.begin(), page.end()));
-        std::vector<FoundRow> const rows = co_await reading;
-        for (FoundRow const& found : rows) {
-            std::size_t const limit = std::min(max_per_sender, max_shown_posts - posts.size());
-            json::array const more = pending_posts_json(host, found.key, found.posts(), limit);
-            posts.insert(posts.end(), more.begin(), more.end());
-        }
+        auto reading =
+            visit_stored_rows(host, {page.begin(), page.end()}, [&](FoundRow const& found) {
+                std::size_t const limit = std::min(max_per_sender, max_shown_posts - posts.size());
+                json::array const more = pending_posts_json(host, found.key, found.posts(), limit);
+                posts.insert(posts.end(), more.begin(), more.end());
+            });
+        co_await reading;
     }
     json::object response;
     response["has_all_senders"] = keys.size() < max_searched_rows && posts.size() < max_shown_posts;

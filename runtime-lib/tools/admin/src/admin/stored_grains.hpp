@@ -29,8 +29,9 @@ struct FoundRow {
     StoredPosts posts() const;
 };
 
-/// Yields one row for each key, in the same order.
-Task<std::vector<FoundRow>> read_stored_rows(GrainHost& host, std::vector<StoreKey> keys);
+/// Visits the row of each key, in the same order.
+Task<> visit_stored_rows(GrainHost& host, std::vector<StoreKey> keys,
+                         std::function<void(FoundRow&)> visit);
 
 // GrainListing lists the stored grains of a type in the order of their encoded keys, one page for
 // each request. Only the handlers of the admin port use it.

@@ -108,7 +108,7 @@ HashMap<String, Caller>& RoomPart::viewers() const
 // -- The life of an incarnation
 
 // The session is decoded only into fields that exist.
-std::optional<PolledTask<bool>> RoomPart::load(StoreRow const&)
+std::optional<PolledTask<bool>> RoomPart::load(StoreRow&)
 {
     if (grain_.type().has_session) {
         grain_.incarnation().state().ensure_field<ViewersField>().is_in_session =

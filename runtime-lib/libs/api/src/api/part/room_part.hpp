@@ -43,7 +43,7 @@ public:
 
     // -- Called by the activation; see GrainPart
 
-    std::optional<PolledTask<bool>> load(StoreRow const&) override;
+    std::optional<PolledTask<bool>> load(StoreRow&) override;
     void on_restore(StoreRow const&) override;
     bool accept(Envelope& request, bool may_stay) override;
     void before_commit() override;

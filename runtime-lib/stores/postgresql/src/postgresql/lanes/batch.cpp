@@ -45,15 +45,16 @@ struct ReadColumn {
 
 // Reads one row from the result of the statement "read", and advances `next` past all result rows
 // that hold a piece of its state.
-StoreRow take_row(Pipeline::Rows const& found, int& next)
+StoreRow take_row(Pipeline::Rows const& found, int& next, std::size_t max_bytes)
 {
     int const row = next;
     std::size_t const size = found.number(ReadColumn::size, row);
+    std::size_t const omitted = size > max_bytes ? size : 0;
     std::string bytes;
-    bytes.reserve(size);
+    bytes.reserve(size - omitted);
     do {
         bytes += found.bytes(ReadColumn::piece, next++);
-    } while (bytes.size() < size && next < found.count());
+    } while (bytes.size() < size - omitted && next < found.count());
     return {.has_state = !found.is_null(ReadColumn::piece, row),
             .bytes = std::move(bytes),
             .etag = found.number(ReadColumn::etag, row),
@@ -65,7 +66,8 @@ StoreRow take_row(Pipeline::Rows const& found, int& next)
             .next_reminder = found.time(ReadColumn::next_reminder, row),
             .owner = found.number(ReadColumn::owner, row),
             .columns = {std::string(found.bytes(ReadColumn::indexed_fields, row)),
-                        std::string(found.bytes(ReadColumn::plain_fields, row))}};
+                        std::string(found.bytes(ReadColumn::plain_fields, row))},
+            .omitted_bytes = omitted};
 }
 
 Pipeline::Value json_or_null(std::string const& json)
@@ -338,21 +340,22 @@ void Batch::queue_reads(Group const& reads)
         return;
     }
     KeyArrays const rows(keys_, reads);
-    Array readers;
+    Array readers, limits;
     for (Request const* const one : reads) {
         readers.add(one->call == Call::read ? 0 : owner_);
+        limits.add(std::min<std::uint64_t>(one->max_bytes, INT64_MAX));
     }
     auto const take = [this, reads](Rows const& found) {
         note_deleted(Timestamp::from_microseconds(
             static_cast<std::int64_t>(found.number(ReadColumn::deleted))));
         for (int row = 0; row < found.count();) {
             Request& one = *reads[found.number(ReadColumn::place, row) - 1];
-            one.load_result.row = take_row(found, row);
+            one.load_result.row = take_row(found, row, one.max_bytes);
             one.load_result.row.checksum = written_checksum(one.write.key, one.load_result.row);
         }
     };
     if (!reads[0]->is_deferred) {
-        return queue("read", {rows.types, rows.keys, readers}, take);
+        return queue("read", {rows.types, rows.keys, readers, limits}, take);
     }
     Array former;
     FormerOwners const* last = nullptr;
@@ -363,7 +366,7 @@ void Batch::queue_reads(Group const& reads)
             }
         }
     }
-    queue("read_vacant", {rows.types, rows.keys, readers, former}, take);
+    queue("read_vacant", {rows.types, rows.keys, readers, limits, former}, take);
 }
 
 void Batch::queue_inserts(Group const& inserts)

@@ -334,16 +334,16 @@ void ModelSession::submit(Target target, std::function<void(Result)> done, Work 
                  std::move(target.would_write), std::move(target.guests)});
 }
 
-void ModelSession::read(StoreKey key, Loaded done)
+void ModelSession::read(StoreRead request, Loaded done)
 {
-    submit({model_.shards_.part_of(key), key}, std::move(done),
-           [key](Store& rows, Loaded const& report) { rows.read(key, report); });
+    submit({model_.shards_.part_of(request.key), request.key}, std::move(done),
+           [request](Store& rows, Loaded const& report) { rows.read(request, report); });
 }
 
 void ModelSession::claim(StoreClaim claim, Loaded done)
 {
     if (claim.is_deferred && has_one_database()) {
-        return read(std::move(claim.key), std::move(done));
+        return read({std::move(claim.key), claim.max_bytes}, std::move(done));
     }
     claim.is_deferred = false;
     Target target = write_to(claim.key);
@@ -364,10 +364,10 @@ void ModelSession::claim(StoreClaim claim, Loaded done)
     });
 }
 
-void ModelSession::load(StoreKey key, Loaded done)
+void ModelSession::load(StoreRead request, Loaded done)
 {
-    submit(write_to(key), std::move(done),
-           [key](Store& rows, Loaded const& report) { rows.load(key, report); });
+    submit(write_to(request.key), std::move(done),
+           [request](Store& rows, Loaded const& report) { rows.load(request, report); });
 }
 
 StoreWrite ModelSession::with_planted_bugs(StoreWrite write) const

@@ -103,10 +103,13 @@ public:
     /// Is called for each request that a server runs. A group has the key of its first write.
     std::function<void(StoreKey const& key, bool is_write)> on_request;
 
-    void read(StoreKey key, Loaded done) override;
-    void locate(StoreKey key, Loaded done) override { read(std::move(key), std::move(done)); }
+    void read(StoreRead request, Loaded done) override;
+    void locate(StoreRead request, Loaded done) override
+    {
+        read(std::move(request), std::move(done));
+    }
     void claim(StoreClaim claim, Loaded done) override;
-    void load(StoreKey key, Loaded done) override;
+    void load(StoreRead request, Loaded done) override;
     void commit(StoreWrite write, Committed done) override;
     void release(StoreKey key) override;
     void list(StoreKey from, std::size_t limit, Listed done) override;
