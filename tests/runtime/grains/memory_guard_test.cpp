@@ -330,6 +330,33 @@ TEST_CASE("while the memory is full, few large grains write at once", "[grain][m
     CHECK(turns == 20);
 }
 
+TEST_CASE("a grain that waits for memory still saves at its interval", "[grain][memory]")
+{
+    SmallNode node;
+    auto const stored_etag = [&] {
+        auto const key = janus::StoreKey{std::string(type_names[std::size_t(Kind::lazy)]), ""};
+        return node.world.store().rows().lower_bound(key)->second.etag;
+    };
+    REQUIRE(node.ask<Kind::lazy>(-1).is_ok());
+    node.pass(janus::seconds(61));
+    REQUIRE(node.ask<Kind::lazy>(-1).is_ok());
+    node.pass(janus::milliseconds(59'500));
+    REQUIRE(stored_etag() == 1);
+
+    node.world.store().service_times.reply_delay = janus::seconds(2);
+    for (std::int64_t key = 0; key < 10; ++key) {
+        node.grain(key).send(PortMsg::Meet{});
+    }
+    node.pass(janus::milliseconds(10));
+    node.poll(janus::milliseconds(10), [] { return 95; });
+    turns = 0;
+    node.grain<Kind::lazy>(-1).send(PortMsg::Meet{});
+    node.poll(janus::milliseconds(800), [] { return 95; });
+    CHECK(turns == 0);
+    CHECK(stored_etag() == 2);
+    node.poll(janus::seconds(5), [] { return 10; });
+}
+
 TEST_CASE("the large grains of a draining node arrive a few at a time", "[grain][memory]")
 {
     SmallNode node(2);

@@ -590,10 +590,12 @@ Committer::Save Committer::take_due_save(Moment moment)
     if (persist == Persist::interval &&
         grain_.storage().commits_every_turn.load(std::memory_order_relaxed)) {
         commits_every_turn_ = true;
+        state_.withdraw_promise(); // it does not cover the changes of earlier turns
         return Save::all_changes;
     }
     if (interval_ && interval_->fired.load(std::memory_order_acquire)) {
         interval_.reset();
+        state_.withdraw_promise();
         return Save::all_changes;
     }
     // Any code of the grain may have changed the state. After a message that is likely, and the
