@@ -273,8 +273,9 @@ public:
 
     // -- interfaces on the path of a message, which higher layers implement and set once
     GrainDirectory* grains = nullptr;
-    NodeDirectory* nodes = nullptr;        // null unless the process has links to others
-    RemoteActors* remote_actors = nullptr; // null if `nodes` is
+    std::atomic<bool> is_memory_exhausted{false}; // set by the MemoryGuard of the grains
+    NodeDirectory* nodes = nullptr;               // null unless the process has links to others
+    RemoteActors* remote_actors = nullptr;        // null if `nodes` is
 
     ProgramTypes const* types = nullptr; // null if the node has all types of the process
     List<String> arguments;

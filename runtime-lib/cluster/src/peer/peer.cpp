@@ -232,15 +232,6 @@ void Peer::send_frame_after_all(Address receiver, std::string frame)
     }
 }
 
-void Peer::send_reply(std::uint64_t call, EncodedReply reply)
-{
-    if (is_member()) {
-        // The caller may conclude from the reply that the receiver's mailbox has capacity.
-        reports_.report_capacity();
-        calls_.send_reply(call, std::move(reply));
-    }
-}
-
 // -- from the other node
 
 void post_bytes(PeerHandle handle, std::uint64_t connection, std::string_view piece)

@@ -58,8 +58,15 @@ public:
     void send_frame(Address receiver, std::string frame);
     /// Sends a frame after all earlier messages and frames, whatever their receivers.
     void send_frame_after_all(Address receiver, std::string frame);
-    /// Sends the reply to a call from the other node.
-    void send_reply(std::uint64_t call, EncodedReply reply);
+    /// Sends the reply to a call from the other node, which is an EncodedReply or a LazyFrame.
+    template <class Content> void send_reply(std::uint64_t call, Content reply)
+    {
+        if (is_member()) {
+            // The caller may conclude from the reply that the receiver's mailbox has capacity.
+            reports_.report_capacity();
+            calls_.send_reply(call, std::move(reply));
+        }
+    }
     Link& link() noexcept { return link_; }
     SendQueue& queue() noexcept { return queue_; }
     RemoteCalls& calls() noexcept { return calls_; }

@@ -7,6 +7,7 @@
 
 #include "actor/lifecycle.hpp"
 #include "message/grain_directory.hpp"
+#include "message/node_directory.hpp"
 #include "peer/peer.hpp"
 #include "peer/peers.hpp"
 
@@ -138,9 +139,45 @@ void PeerReferences::call_closed() noexcept
 
 void PeerReferences::send_reply(std::uint64_t call, EncodedReply reply) noexcept
 {
+    // The destructor of an actor may reply after the peer has been destroyed.
+    if (reply.bytes.size() >= EncodedReply::large_size && is_elsewhere({handle_.cell})) {
+        return send_large_reply(call, std::move(reply));
+    }
     handle_.post([call, reply = std::move(reply)](Peer& peer) mutable {
         peer.send_reply(call, std::move(reply));
     });
+}
+
+// Unlike a send, a reply pauses no actor, so hundreds of callers could each leave a copy of one
+// large value in the queue. Behind a full link, a reply therefore waits as its value.
+void PeerReferences::send_large_reply(std::uint64_t call, EncodedReply reply)
+{
+    Backpressure& backpressure = handle_.peer->backpressure();
+    bool const must_wait = backpressure.queued_bytes() >= ClusterThresholds::send_window_bytes();
+    if (!must_wait) {
+        has_dropped_reply_.store(false);
+    } else if (peers_.runtime().is_memory_exhausted.load()) {
+        if (!has_dropped_reply_.exchange(true)) {
+            report_unsent_reply("it is large, the link is full, and the memory is exhausted; see "
+                                "--memory-limit-mb");
+        }
+        return send_error(call, AskError{AskError::NoReply{}}, *this);
+    }
+    std::size_t const size = reply.bytes.size();
+    auto const post = [&](auto content) {
+        backpressure.count_posted(size);
+        handle_.post([call, size, content = std::move(content)](Peer& peer) mutable {
+            peer.backpressure().count_arrived(size);
+            peer.send_reply(call, std::move(content));
+        });
+    };
+    if (!must_wait || !reply.encode_again) {
+        return post(std::move(reply));
+    }
+    post(LazyFrame{to_frame(ReplyFrame{call, Bytes(reply.bytes)}).size(),
+                   [call, encode = std::move(reply.encode_again)] {
+                       return to_frame(ReplyFrame{call, Bytes(encode())});
+                   }});
 }
 
 std::int64_t PeerReferences::elapsed_milliseconds() noexcept

@@ -76,12 +76,14 @@ public:
 private:
     ActorName identify(Address actor) const;
     Address import_plain_actor(ActorName const& name, Protocols const& protocols);
+    void send_large_reply(std::uint64_t call, EncodedReply reply);
 
     Peers& peers_;
     NodeId const node_;
     PeerHandle const& handle_;
     std::atomic<std::uint64_t> next_call_{1};
     std::atomic<std::size_t> open_requests_{0};
+    std::atomic<bool> has_dropped_reply_{false}; // since the link last had capacity
 };
 
 /// PeerDirectory creates the peers of this node, and finds them by their node or by their cell. A

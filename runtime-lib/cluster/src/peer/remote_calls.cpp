@@ -206,15 +206,26 @@ void RemoteCalls::release(Batch& batch)
     JANUS_ASSERT(before >= count);
 }
 
-void RemoteCalls::send_reply(std::uint64_t call, EncodedReply reply)
+void RemoteCalls::close_incoming(std::uint64_t call)
 {
     is_awaited_ = true;
-    add(std::move(reply.calls));
     if (auto const closed = incoming_.extract(call); closed && closed.mapped().is_counted) {
         ++newer_.count;
         newer_.latest_deadline =
             std::max(newer_.latest_deadline, deadline_of_call(*closed.mapped().slot));
     }
+}
+
+void RemoteCalls::send_reply(std::uint64_t call, LazyFrame frame)
+{
+    close_incoming(call);
+    queue_.send_reply(std::move(frame));
+}
+
+void RemoteCalls::send_reply(std::uint64_t call, EncodedReply reply)
+{
+    close_incoming(call);
+    add(std::move(reply.calls));
     ReplyFrame const frame{call, Bytes(reply.bytes)};
     queue_.send_reply(to_frame(frame));
     if (context_.runtime.should_inject(bugs::replies_twice)) {

@@ -111,6 +111,7 @@ public:
     std::size_t incoming_count() const noexcept { return incoming_.size(); }
     /// Queues the reply to a call, and keeps the calls that the reply contains.
     void send_reply(std::uint64_t call, EncodedReply reply);
+    void send_reply(std::uint64_t call, LazyFrame frame);
     /// Stops counting the replies that the other node has acknowledged.
     void release_acked_replies();
 
@@ -146,6 +147,7 @@ private:
     using OutgoingCalls = std::map<std::uint64_t, Outgoing>; // by number
 
     OutgoingCalls::node_type take(std::uint64_t call);
+    void close_incoming(std::uint64_t call);
     void give_up(Incoming& call);
     void release(Batch& batch);
 

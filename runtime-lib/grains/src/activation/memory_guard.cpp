@@ -23,6 +23,8 @@ namespace {
 constexpr std::int64_t target_percent = 60;
 constexpr std::int64_t short_percent = 70;
 constexpr std::int64_t full_percent = 80;
+// A node that only caches grains rarely gets this far, so work that has been done may be dropped.
+constexpr std::int64_t exhausted_percent = 85;
 // No process fills new pages much faster, so the next poll comes before the memory is full.
 constexpr std::int64_t max_growth_per_millisecond = 2 << 20;
 // The polls are most frequent during a round, and otherwise when the memory is nearly full.
@@ -59,6 +61,7 @@ Duration MemoryGuard::poll(std::int64_t used_bytes)
     bool const is_near_limit = used_bytes >= percent_of_limit(short_percent);
     short_until_ = is_near_limit ? now + min_shortage_time : short_until_;
     is_short_.store(now < short_until_, std::memory_order_relaxed);
+    host_.runtime().is_memory_exhausted.store(used_bytes >= percent_of_limit(exhausted_percent));
     update_admission(used_bytes, now);
     if (!round_ && is_near_limit && now >= next_round_at_) {
         begin_round(used_bytes, now);
@@ -68,7 +71,7 @@ Duration MemoryGuard::poll(std::int64_t used_bytes)
         continue_round(now);
         return min_poll_interval;
     }
-    std::int64_t const distance = std::abs(percent_of_limit(full_percent) - used_bytes);
+    std::int64_t const distance = percent_of_limit(full_percent) - used_bytes;
     return std::clamp(milliseconds(distance / max_growth_per_millisecond), min_poll_interval * 5,
                       max_poll_interval);
 }

@@ -2,6 +2,8 @@
 // RemoteCaller encodes it on the handler's node.
 #include "wire/references.hpp"
 
+#include <memory>
+
 #include <janus/detail/scheduler/current.hpp>
 #include <janus/option.hpp>
 
@@ -90,7 +92,7 @@ EncodedReply encode_error(AskError const& error, bool was_dropped, ReferenceTabl
     return {writer.take_bytes(), {}};
 }
 
-EncodedReply encode_reply(ReplySlot const& slot, ReplyWireType const& type, ReferenceTable& table)
+EncodedReply encode_reply(ReplySlot& slot, ReplyWireType const& type, ReferenceTable& table)
 {
     AskError const* error = nullptr;
     void const* const value = type.inspect(slot, error);
@@ -104,7 +106,16 @@ EncodedReply encode_reply(ReplySlot const& slot, ReplyWireType const& type, Refe
         table.report_unsent_reply(writer.reason());
         return encode_error(AskError{AskError::NoReply{}}, /*was_dropped=*/false, table);
     }
-    return {writer.take_bytes(), writer.take_calls()};
+    bool const is_repeatable = writer.is_repeatable();
+    EncodedReply reply{writer.take_bytes(), writer.take_calls()};
+    if (reply.bytes.size() >= EncodedReply::large_size && is_repeatable) [[unlikely]] {
+        slot.owners.fetch_add(1, std::memory_order_relaxed);
+        std::shared_ptr<ReplySlot> const kept(&slot, [](ReplySlot* last) { drop_owner(*last); });
+        reply.encode_again = [kept, &type, &table] {
+            return encode_reply(*kept, type, table).bytes;
+        };
+    }
+    return reply;
 }
 
 // Sends the reply when the slot is completed, and then deletes itself.

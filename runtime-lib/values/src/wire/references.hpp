@@ -3,6 +3,7 @@
 // contains names for actors and numbers for calls, which a ReferenceTable on each side resolves.
 
 #include <cstdint>
+#include <functional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -132,8 +133,14 @@ private:
 
 /// Like a message, a reply can contain actor references and further `Reply` values.
 struct EncodedReply {
+    /// Below this size, the bytes of a reply do not matter for the memory of a node.
+    static constexpr std::size_t large_size = 64 << 10;
+
     std::string bytes;
     std::vector<RemoteCall> calls;
+    /// Returns `bytes` again, on any thread. It keeps the value, which often shares its memory with
+    /// the state of an actor. Only a large reply has it; see `ValueWriter::is_repeatable`.
+    std::function<std::string()> encode_again = {};
 };
 
 /// NoReferences is the ReferenceTable for values that are stored. Such a value outlives all actors

@@ -134,6 +134,7 @@ void ValueWriter::write_text(std::string_view text)
 void ValueWriter::write_actor(Address actor)
 {
     if (actor.cell != nullptr) {
+        is_repeatable_ = false;
         ActorName name = table_.export_actor(actor);
         wire_type<ActorName>.show(&name, *this);
     }
@@ -141,6 +142,7 @@ void ValueWriter::write_actor(Address actor)
 
 void ValueWriter::write_pid(Pid pid)
 {
+    is_repeatable_ = false;
     write("#1", pid.node == 0 && pid.number != 0 ? table_.this_node() : pid.node);
     write("#2", pid.number);
 }

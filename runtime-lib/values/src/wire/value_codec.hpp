@@ -105,6 +105,10 @@ public:
     std::size_t add_call(ReplySlot& slot, ReplyWireType const& type);
     bool has_call(ReplySlot const& slot) const { return places_.contains(&slot); }
 
+    /// Returns whether the value is certain to yield the same bytes later. That is not so if it
+    /// names an actor or a call, or if a C++ class has encoded itself.
+    bool is_repeatable() const { return is_repeatable_ && calls_.empty(); }
+
     /// Makes the writer leave out what it cannot encode, and continue with the rest.
     void ignore_failures() { ignores_failures_ = true; }
 
@@ -123,6 +127,11 @@ private:
         std::string const* defaults = nullptr; // null unless the value's type is stored
     };
 
+    bool archived_bytes(std::string_view&) override
+    {
+        is_repeatable_ = false;
+        return false;
+    }
     void fail(std::string_view reason) override;
     WireKind write_other(void const* value, WireType const& type) override;
     void write_counted(void const* value, WireType const& type) override;
@@ -135,6 +144,7 @@ private:
     ReferenceTable& table_;
     std::string reason_;
     bool ignores_failures_ = false;
+    bool is_repeatable_ = true;
     std::vector<RemoteCall> calls_;
     std::unordered_map<ReplySlot const*, std::size_t> places_; // of the calls
     RequiredFields required_;

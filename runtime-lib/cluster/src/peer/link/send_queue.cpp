@@ -3,6 +3,8 @@
 
 #include "peer/link/send_queue.hpp"
 
+#include "values/assertion.hpp"
+
 namespace janus::detail {
 
 // -- ReliableLink
@@ -50,16 +52,23 @@ bool ReliableLink::on_ack(std::uint64_t count)
 
 // -- SendQueue
 
-void SendQueue::add_to_bulk(Address to, std::string frame)
+void SendQueue::add_to_bulk(Address to, BulkLane::Entry frame)
 {
-    bulk_.size += frame.size();
+    auto const* const lazy = std::get_if<LazyFrame>(&frame);
+    bulk_.size += lazy != nullptr ? lazy->size : std::get<std::string>(frame).size();
     ++bulk_.receivers[receiver_key(to)];
     bulk_.waiting.emplace_back(receiver_key(to), std::move(frame));
 }
 
 void SendQueue::feed_piece()
 {
-    auto const& [to, frame] = bulk_.waiting.front();
+    auto& [to, entry] = bulk_.waiting.front();
+    if (auto const* const lazy = std::get_if<LazyFrame>(&entry)) {
+        std::string made = lazy->make();
+        JANUS_ASSERT(made.size() == lazy->size);
+        entry = std::move(made);
+    }
+    std::string const& frame = std::get<std::string>(entry);
     std::string_view const part =
         std::string_view(frame).substr(bulk_.fed, ClusterThresholds::bulk_piece_bytes());
     reliable_.send_framed(framed(FrameKind::piece, part));

@@ -4,10 +4,12 @@
 // through the BulkLane.
 
 #include <deque>
+#include <functional>
 #include <map>
 #include <memory>
 #include <string>
 #include <utility>
+#include <variant>
 
 #include <janus/detail/seams/net.hpp>
 
@@ -69,6 +71,12 @@ struct SendPosition {
     std::uint64_t bulk = 0;
 };
 
+/// A frame that is made only when its turn comes, so that its bytes need no memory until then.
+struct LazyFrame {
+    std::size_t size = 0;
+    std::function<std::string()> make; ///< It must return exactly `size` bytes.
+};
+
 /// BulkLane holds large frames, and the frames that must not overtake them. SendQueue feeds them to
 /// the ReliableLink in pieces, as fast as the other node acknowledges them, so that frames for
 /// other receivers can pass in between.
@@ -80,7 +88,9 @@ struct BulkLane {
 
     static constexpr std::size_t max_unacked_bytes = std::size_t{1} << 20; // 16 pieces
 
-    std::deque<std::pair<std::uint64_t, std::string>> waiting; // with the keys of their receivers
+    using Entry = std::variant<std::string, LazyFrame>;
+
+    std::deque<std::pair<std::uint64_t, Entry>> waiting; // with the keys of their receivers
     std::map<std::uint64_t, std::size_t> receivers; // number of queued frames for each receiver
     std::size_t fed = 0;                            // bytes of the first frame that have been sent
     std::size_t size = 0;
@@ -98,6 +108,7 @@ public:
     void send_to(Address receiver, std::string frame);
     /// Queues a reply. Replies have no order among themselves.
     void send_reply(std::string frame);
+    void send_reply(LazyFrame frame) { add_to_bulk(BulkLane::unordered, std::move(frame)); }
     /// Works like `send_to`, but the frame overtakes no other frame. Every report of an actor's end
     /// needs that, because the actor's last messages and replies may have any receiver.
     void send_after_all(Address receiver, std::string frame);
@@ -134,7 +145,7 @@ private:
         std::shared_ptr<void const> token;
     };
 
-    void add_to_bulk(Address to, std::string frame);
+    void add_to_bulk(Address to, BulkLane::Entry frame);
     void feed_piece();
 
     ReliableLink reliable_;
