@@ -344,6 +344,19 @@ TEST_CASE("sends to inactive grains pause their sender while the store is behind
     CHECK(sim.logged("backpressure: actors that send to inactive grains are paused") == 1);
 }
 
+TEST_CASE("an ask is refused behind an old backlog of sends to small grains", "[overload]")
+{
+    LoadGenerator sim(1);
+    sim.world.store().service_times = {.per_write = milliseconds(5)};
+    for (std::int64_t key = -2'000; key < 0; ++key) {
+        REQUIRE(sim.world.node(0).grain<Meter>(key).try_send(PortMsg::Count{0, {}}));
+    }
+    sim.run_for(seconds(8));
+    Outcomes const& call = sim.repeat({sim.new_keys(), seconds(5)}, 1, {});
+    sim.run_for(seconds(20));
+    CHECK(call.count("Overloaded") == 1);
+}
+
 janus::Behaviour ask_and_count(janus::ActorRef<PortMsg> actor, Duration timeout,
                                std::map<std::string, int>& outcomes, std::int64_t by = 1)
 {

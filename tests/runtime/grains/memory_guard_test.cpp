@@ -244,6 +244,33 @@ TEST_CASE("large rows are read a few at a time, also after a flood of small ones
     }
 }
 
+TEST_CASE("callers pass a job on the large grains of their type", "[grain][memory]")
+{
+    int const nodes = GENERATE(1, 2);
+    SmallNode node(static_cast<std::size_t>(nodes));
+    REQUIRE((nodes == 1 || node.world.run_until_stable()));
+    for (std::int64_t key = -300; key < 0; ++key) {
+        REQUIRE(node.ask(key).is_ok());
+        janus::deactivate(node.grain(key));
+    }
+    node.pass(janus::minutes(5));
+    node.world.store().service_times.reply_delay = janus::milliseconds(100);
+    activations = 0;
+    for (std::int64_t key = -300; key < 0; ++key) {
+        node.grain(key).send(PortMsg::Meet{});
+    }
+    node.pass(janus::milliseconds(200));
+    for (std::int64_t key = 0; key < 4; ++key) {
+        REQUIRE(node.ask(key).is_ok());
+    }
+    CHECK(activations < 100);
+    node.pass(janus::minutes(1));
+    node.world.store().service_times = {};
+    for (std::int64_t key = -300; key < 0; ++key) {
+        REQUIRE(node.ask(key).unwrap() == 3);
+    }
+}
+
 TEST_CASE("a large write limits the activations of its type", "[grain][memory]")
 {
     SmallNode node;

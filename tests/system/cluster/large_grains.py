@@ -37,8 +37,8 @@ for name, options in ("alone", []), ("member", ["--cluster=documents"]):
     run("./plain", input="fill\n")
 
     # All reminders are overdue at this start, and the new index must be filled.
-    node = Node(name, "./indexed", "--admin", ANY_PORT, *options, env=shifted_clock("+2h"),
-                reads_input=True)
+    node = Node(name, "./indexed", "--admin", ANY_PORT, *options, reads_input=True,
+                env={**shifted_clock("+2h"), "JANUS_NODE": name if options else None})
     await_edits(node, store, 1)
     node.send("burst")
     await_edits(node, store, 2)

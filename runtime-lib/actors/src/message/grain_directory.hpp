@@ -64,6 +64,7 @@ struct GrainControl {
     Bytes bytes = {};               // in `state`
     Bytes layout = {};              // in `state`
     bool proposes_host = false;     // in `subscribe`: take the grain if it has no living owner
+    bool has_caller = false;        // in `subscribe`: the lookup serves an ask, and not a post
     std::uint32_t load = 0;         // in a proposal and in a grant: the sender's number of grains
     // These serve the trials of grains that fail to activate; see ActivationTrials.
     List<std::uint64_t> failed_on = {}; // in `offer`: the members that have tried the grain

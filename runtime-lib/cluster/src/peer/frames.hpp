@@ -220,6 +220,7 @@ struct ControlFrame {
         archive& boost::serialization::make_nvp("failed_on", control.failed_on);
         archive& boost::serialization::make_nvp("was_activated", control.was_activated);
         archive& boost::serialization::make_nvp("is_probe", control.is_probe);
+        archive& boost::serialization::make_nvp("has_caller", control.has_caller);
     }
 };
 

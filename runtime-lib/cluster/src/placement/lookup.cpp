@@ -376,6 +376,7 @@ void Lookup::subscribe(NodeId node, GrainControl request)
 {
     JANUS_ASSERT(!has_open_request() && node != context_.self);
     request_ = context_.new_exchange(node);
+    request.has_caller = has_caller(context_.cell());
     // A separate `watch` would miss an activation that ends right after the grant.
     if (PendingWork const* const pending = context_.pending_if_any()) {
         request.epoch = pending->unwatched_since.value_or(0);

@@ -301,6 +301,13 @@ bool Route::expects_messages() const
     return context_.placement.is_leaving && hosting() != nullptr && hosting()->has_subscribers();
 }
 
+bool Route::has_remote_caller() const
+{
+    PendingWork const* const pending = context_.pending_if_any();
+    return pending != nullptr &&
+           std::ranges::any_of(pending->subscribers, &PendingSubscriber::has_caller);
+}
+
 // -- While the grain is active
 
 void Route::load(StoreRead request, Store::Loaded done)
@@ -496,8 +503,8 @@ void Route::on_control(GrainControl const& control)
         if (control.only_if_hosted && hosting() == nullptr) {
             context_.reply(ExchangeId::of(control), 0);
         } else {
-            context_.pending().subscribers.push_back(
-                {ExchangeId::of(control), control.epoch != 0, control.proposes_host});
+            context_.pending().subscribers.push_back({ExchangeId::of(control), control.epoch != 0,
+                                                      control.proposes_host, control.has_caller});
         }
         return;
     case GrainControl::reply:

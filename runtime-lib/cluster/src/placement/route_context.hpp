@@ -43,6 +43,7 @@ struct PendingSubscriber {
     ExchangeId id;
     bool is_watching = false;   // the node's monitors or links are waiting to resume
     bool proposes_host = false; // the node has chosen this one as the host, if there is none
+    bool has_caller = false;    // see `GrainControl::has_caller`
 };
 
 /// Keeps a Barrier closed for as long as it exists.

@@ -73,7 +73,7 @@ void refuse_late_activations(StoreGate& gate, GrainContext const& grain, StoreGa
         }
         std::uint64_t const commits = may_write(grain.type(), message) ? 1 : 0;
         return !gate.admit(grain, *request_slot(message.slot),
-                           {need.requests + commits, need.joins_line});
+                           {need.requests + commits, need.permit});
     };
     drop_messages_if(grain.cell(), &grain.cell().queue, AskError{AskError::Overloaded{}}, is_late);
 }
@@ -199,6 +199,12 @@ void refuse_late_writes(GrainContext const& grain, bool is_committing)
     }
 }
 
+bool has_caller(Cell& cell)
+{
+    return cell.queue != nullptr && is_ask(*cell.queue) &&
+           role_of_request(*cell.queue) != RequestRole::post;
+}
+
 bool pass_gate(StoreGate& gate, GrainContext const& grain, StorePermit& permit, bool is_urgent)
 {
     // Otherwise the senders in line could fill the memory again and again before their receivers.
@@ -206,7 +212,9 @@ bool pass_gate(StoreGate& gate, GrainContext const& grain, StorePermit& permit, 
                               role_of_request(*grain.cell().queue) == RequestRole::post);
     StorePermit::State const before = permit.state;
     if (before == StorePermit::none) {
-        refuse_late_activations(gate, grain, {.joins_line = !is_urgent});
+        permit.has_caller =
+            has_caller(grain.cell()) || (grain.route() && grain.route()->has_remote_caller());
+        refuse_late_activations(gate, grain, {.permit = is_urgent ? nullptr : &permit});
     }
     if (before != StorePermit::held &&
         !gate.try_acquire(permit, grain, reason_for_permit(grain.cell(), is_urgent))) {
@@ -214,7 +222,7 @@ bool pass_gate(StoreGate& gate, GrainContext const& grain, StorePermit& permit, 
         return false;
     }
     if (before == StorePermit::wanted) {
-        refuse_late_activations(gate, grain, {.joins_line = false});
+        refuse_late_activations(gate, grain, {});
     }
     return true;
 }

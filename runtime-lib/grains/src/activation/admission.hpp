@@ -51,6 +51,9 @@ void refuse_new_writes(GrainContext const& grain);
 /// commit them by their deadline. With `is_committing`, a write must first wait for another.
 void refuse_late_writes(GrainContext const& grain, bool is_committing);
 
+/// Returns whether a caller waits for the grain's first message, unlike for a send or a post.
+bool has_caller(Cell& cell);
+
 /// Returns true once the grain holds the permit for a lookup or a load. Otherwise the cell is woken
 /// to call it again, and also when the caller of its first ask gives up. Asks that would be late
 /// fail with `Overloaded` before and after the wait, so check afterwards whether the grain is still

@@ -73,6 +73,9 @@ public:
     /// Frees the row that the lookup has read, if any. Call it only for a settled route.
     virtual void forget_row() = 0;
 
+    /// Returns whether another node waits for the grain's host on behalf of a caller.
+    virtual bool has_remote_caller() const { return false; }
+
     // -- While the grain is active
 
     /// Loads the grain's row.

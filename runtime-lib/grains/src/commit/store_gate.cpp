@@ -49,7 +49,7 @@ bool StoreGate::try_acquire(StorePermit& permit, GrainContext const& grain, Reas
     bool const is_for_send = reason == Reason::send;
     JANUS_ASSERT(permit.state != StorePermit::held);
     LockGuard const guard(lock_);
-    Window& window = windows_[&grain.type()];
+    Window& window = window_of(permit, grain.type());
     if (window.holders == 0 && window.size > initial_window &&
         now() - window.idle_since > min_restart_idle_time) {
         window.size = initial_window;
@@ -61,7 +61,7 @@ bool StoreGate::try_acquire(StorePermit& permit, GrainContext const& grain, Reas
         } else if (is_urgent && !std::exchange(found->second->is_urgent, true)) {
             window.urgent_line.splice(window.urgent_line.end(), window.line, found->second);
         }
-    } else if (busy_holders() < max_holders() && window.holders < window.size && !next_in_line()) {
+    } else if (busy_holders() < max_holders() && window.is_open() && !next_in_line()) {
         ++holders_;
         ++window.holders;
         permit.state = StorePermit::held;
@@ -87,7 +87,7 @@ void StoreGate::release(StorePermit& permit, GrainType const& type) noexcept
     if (auto const found = places_.find(&permit); found != places_.end()) {
         leave_line(found->second);
     } else {
-        Window& window = windows_.at(&type);
+        Window& window = window_of(permit, type);
         JANUS_ASSERT(holders_ > 0 && window.holders > 0);
         // A window grows only while most of it is in use (RFC 7661), and not while it is exceeded.
         window.size += window.holders * 2 > window.size && window.holders <= window.size ? 1 : 0;
@@ -135,7 +135,7 @@ bool StoreGate::try_reserve(StorePermit& permit, GrainContext const& grain, std:
         reservations_.push_back({&permit, &grain.cell(), bytes});
         ++waiting_reservations_;
         if (granted_bytes_ != 0 && granted_bytes_ + bytes > read_budget()) {
-            narrow_window(grain.type(), bytes);
+            narrow_window(window_of(permit, grain.type()), bytes);
         }
         serve_waiting();
     }
@@ -146,14 +146,15 @@ void StoreGate::note_write(GrainType const& type, std::size_t bytes)
 {
     if (bytes * GrainThresholds::max_store_permits() > read_budget()) {
         LockGuard const guard(lock_);
-        narrow_window(type, bytes);
+        for (bool const has_caller : {false, true}) {
+            narrow_window(windows_[{&type, has_caller}], bytes);
+        }
     }
 }
 
 // The caller holds the lock.
-void StoreGate::narrow_window(GrainType const& type, std::size_t row_bytes)
+void StoreGate::narrow_window(Window& window, std::size_t row_bytes) const noexcept
 {
-    Window& window = windows_[&type];
     window.size = std::clamp(read_budget() / row_bytes, std::size_t{1}, window.size);
 }
 
@@ -196,10 +197,9 @@ std::optional<StoreGate::Line::iterator> StoreGate::next_in_line() noexcept
     }
     auto const rank = [](Line::iterator one) { return std::pair(!one->is_urgent, one->number); };
     std::optional<Line::iterator> first;
-    for (auto& [type, window] : windows_) {
+    for (auto& [key, window] : windows_) {
         Line& line = window.urgent_line.empty() ? window.line : window.urgent_line;
-        if (!line.empty() && window.holders < window.size &&
-            (!first || rank(line.begin()) < rank(*first))) {
+        if (!line.empty() && window.is_open() && (!first || rank(line.begin()) < rank(*first))) {
             first = line.begin();
         }
     }
@@ -264,14 +264,22 @@ bool StoreGate::admit(GrainContext const& grain, ReplySlot const& request, Need 
 {
     Duration const time = now();
     StoreLoad::Need whole{need.requests};
-    if (need.joins_line) {
+    if (need.permit != nullptr) {
         LockGuard const guard(lock_);
-        // Each waiting grain is assumed to need as many requests as the new one.
-        whole.requests_ahead = need.requests * places_.size();
-        Line const& line = windows_[&grain.type()].line;
-        whole.waited = line.empty() ? Duration() : time - line.front().since;
+        Window const& own = window_of(*need.permit, grain.type());
+        for (auto const& [key, window] : windows_) {
+            if (&window != &own && (!window.is_open() || window.size < initial_window)) {
+                continue; // the ask will pass this line
+            }
+            // Each waiting grain is assumed to need as many requests as the new one.
+            whole.requests_ahead +=
+                need.requests * (window.line.size() + window.urgent_line.size());
+            if (!window.line.empty()) {
+                whole.waited = std::max(whole.waited, time - window.line.front().since);
+            }
+        }
     }
-    bool const is_full = need.joins_line && waiting_count() >= max_waiting();
+    bool const is_full = need.permit != nullptr && waiting_count() >= max_waiting();
     Duration const delay = load_.predict(whole, time);
     Duration const left = time_left(request, time);
     if (!is_full && load_.admit(delay, left, time)) {

@@ -5,6 +5,7 @@
 #include <atomic>
 #include <deque>
 #include <list>
+#include <map>
 #include <optional>
 #include <unordered_map>
 #include <vector>
@@ -29,6 +30,7 @@ class StoreGates;
 /// if that is small enough. For a larger one, the grain reserves memory and repeats the request.
 /// Such a wait cannot be cancelled, so a window limits the permits of each grain type. It opens as
 /// in TCP's slow start (RFC 5681), and narrows with a large write or a reservation that waits.
+/// Callers have a window of their own, so that a job on large grains delays only those grains.
 class StoreGate {
 public:
     /// Asks are refused and senders pause while this many grains wait, which bounds their memory.
@@ -39,8 +41,8 @@ public:
 
     /// Describes what an ask needs from the store.
     struct Need {
-        std::uint64_t requests = 1; ///< one after the other
-        bool joins_line = false;    ///< the grain must first get a permit
+        std::uint64_t requests = 1;          ///< one after the other
+        StorePermit const* permit = nullptr; ///< which the grain must first get, if any
     };
 
     /// Says why a grain needs the store.
@@ -72,7 +74,7 @@ public:
     /// Reserves memory for a row of this size until the permit is released. Works like
     /// `try_acquire`, and needs a permit that is held.
     bool try_reserve(StorePermit& permit, GrainContext const& grain, std::size_t bytes);
-    /// Narrows the type's window for a write of this size, because the next grains may grow too.
+    /// Narrows the type's windows for a write of this size, because the next grains may grow too.
     void note_write(GrainType const& type, std::size_t bytes);
     /// Empties the line without waking a grain. Call it before the grains are destroyed.
     void close() noexcept;
@@ -102,13 +104,15 @@ private:
         bool is_for_send;
     };
     using Line = std::list<Waiting>;
-    // Each type has its own lines, so that a full window delays no other type.
+    // Each window has its own lines, so that a full window delays no other.
     struct Window {
         std::size_t size = initial_window;
         std::size_t holders = 0;
         Duration idle_since;
         Line line;
         Line urgent_line;
+
+        bool is_open() const noexcept { return holders < size; }
     };
     struct Reservation {
         StorePermit const* permit;
@@ -121,7 +125,11 @@ private:
     std::size_t read_budget() const noexcept;
     std::size_t busy_holders() const noexcept { return holders_ - waiting_reservations_; }
     std::size_t position_of_reservation(StorePermit const& permit) const noexcept;
-    void narrow_window(GrainType const& type, std::size_t row_bytes);
+    Window& window_of(StorePermit const& permit, GrainType const& type)
+    {
+        return windows_[{&type, permit.has_caller}];
+    }
+    void narrow_window(Window& window, std::size_t row_bytes) const noexcept;
     void serve_waiting() noexcept;
     std::optional<Line::iterator> next_in_line() noexcept;
     void leave_line(Line::iterator place) noexcept;
@@ -137,7 +145,7 @@ private:
 
     Lock lock_;
     std::size_t holders_ = 0;
-    std::unordered_map<GrainType const*, Window> windows_;
+    std::map<std::pair<GrainType const*, bool>, Window> windows_; // see `window_of`
     std::size_t waiting_sends_ = 0; // the grains in line that have joined it for a send
     std::uint64_t arrivals_ = 0;
     std::unordered_map<StorePermit const*, Line::iterator> places_;

@@ -30,6 +30,7 @@ struct StorePermit {
 
     State state = none;
     bool has_reservation = false; ///< See `StoreGate::try_reserve`. It need not be granted yet.
+    bool has_caller = false;      ///< Selects the window at the gate; see `has_caller`.
     /// The shard whose gate has the permit. It is kept here, because a grain that begins to wait
     /// before the store is open does not know its shard yet.
     std::uint16_t shard = 0;
