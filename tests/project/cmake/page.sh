@@ -10,7 +10,6 @@ project="$WORK/page-$(basename "$1" .md)"
 rm -rf "$project"
 mkdir -p "$project"
 cd "$project"
-printf 'cmake_minimum_required(VERSION 3.25)\nproject(Page LANGUAGES CXX)\n' >CMakeLists.txt
 awk '
     /^```/ { is_first = inside = !inside; file = ""; next }
     is_first && /^(\/\/|#) [A-Za-z_]+[.](cpp|hpp|jan|txt)$/ { file = $2 }
