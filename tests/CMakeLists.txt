@@ -28,7 +28,7 @@ set(folders ${JANUS_TEST_FOLDERS})
 if(NOT folders)
   set(folders unit runtime golden names ui run conformance scenarios seed oracle fuzz examples docs
     driver debugging cmake dev tidy simulations soak crash faults net monitoring mixed lsp editors
-    foreign gcc_syntax sql web api_clients memory_order)
+    foreign gcc_syntax sql web api_clients memory_order lint)
   if(NOT JANUS_SANITIZE)
     list(APPEND folders cluster versions workflows interruptions)
   endif()

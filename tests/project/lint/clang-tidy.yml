@@ -1,0 +1,21 @@
+Checks:
+  - -*
+  - bugprone-*
+  - -bugprone-easily-swappable-parameters
+  - -bugprone-suspicious-include
+  - clang-analyzer-core.*
+  - clang-analyzer-cplusplus.*
+  - clang-analyzer-deadcode.*
+  - clang-analyzer-unix.*
+  - cert-err34-c
+  - cert-mem57-cpp
+  - cppcoreguidelines-slicing
+  - misc-coroutine-hostile-raii
+  - misc-definitions-in-headers
+  - misc-redundant-expression
+  - misc-throw-by-value-catch-by-reference
+  - performance-for-range-copy
+  - performance-implicit-conversion-in-loop
+  - performance-inefficient-algorithm
+  - performance-move-const-arg
+  - performance-no-automatic-move
