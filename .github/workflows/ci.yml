@@ -36,13 +36,18 @@ jobs:
         run: |
           apt-get update
           apt-get install --yes --no-install-recommends bzip2 ca-certificates curl git make zstd
-      - uses: actions/checkout@v4
-      - uses: actions/cache@v4
+      - uses: actions/checkout@v7
+        with:
+          # The linters and the tests of upgrades read the commits of earlier releases.
+          fetch-depth: 0
+      - name: Let git use the checkout, which belongs to a user outside the container
+        run: git config --system --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: actions/cache@v6
         with:
           path: ${{ env.CCACHE_DIR }}
           key: ccache-${{ matrix.build }}-${{ github.sha }}
           restore-keys: ccache-${{ matrix.build }}-
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         if: matrix.build != 'ci'
         with:
           init-shell: none

@@ -20,8 +20,8 @@ jobs:
         run: |
           apt-get update
           apt-get install --yes --no-install-recommends bzip2 ca-certificates curl git
-      - uses: actions/checkout@v4
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: actions/checkout@v7
+      - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
       - name: Make the packages, and use each in a bare Debian
@@ -35,7 +35,7 @@ jobs:
             sed -E "s,\]\((docs|examples)/,](/$GITHUB_REPOSITORY/blob/$GITHUB_REF_NAME/\1/,g" \
               >build/package/notes.md
           test -s build/package/notes.md
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: packages
           path: build/package
@@ -47,7 +47,7 @@ jobs:
     permissions:
       contents: write
     steps:
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
         with:
           name: packages
       - name: Publish the release
