@@ -12,11 +12,13 @@ if(NOT TARGET janus::janusc)
     set_target_properties(janus::janusc PROPERTIES IMPORTED_LOCATION "${JANUS_JANUSC_EXECUTABLE}")
   elseif(CMAKE_CROSSCOMPILING AND NOT CMAKE_CROSSCOMPILING_EMULATOR)
     set(janus_needs_host_janusc TRUE)
-    find_package(JanusTranspiler CONFIG QUIET GLOBAL CMAKE_FIND_ROOT_PATH_BOTH)
+    # Generated code compiles only with the runtime of the same release.
+    find_package(JanusTranspiler ${Janus_VERSION} EXACT CONFIG QUIET GLOBAL
+      CMAKE_FIND_ROOT_PATH_BOTH)
     if(NOT TARGET janus::janusc)
       string(CONCAT janus_problem "Cross-compiling needs a janusc that runs on this machine. "
-        "Install Janus for it and pass -DJanusTranspiler_ROOT=<that prefix>, or name the program "
-        "itself with -DJANUS_JANUSC_EXECUTABLE=<path>.")
+        "Install Janus ${Janus_VERSION} for it and pass -DJanusTranspiler_ROOT=<that prefix>, or "
+        "name the program itself with -DJANUS_JANUSC_EXECUTABLE=<path>.")
       set_property(GLOBAL PROPERTY JANUS_janusc_PROBLEM "${janus_problem}")
     endif()
   endif()

@@ -88,7 +88,7 @@ configure_package_config_file("${CMAKE_CURRENT_LIST_DIR}/JanusConfig.cmake.in"
   "${CMAKE_CURRENT_BINARY_DIR}/package/JanusConfig.cmake"
   INSTALL_DESTINATION "${package_dir}" NO_CHECK_REQUIRED_COMPONENTS_MACRO)
 write_basic_package_version_file("${CMAKE_CURRENT_BINARY_DIR}/package/JanusConfigVersion.cmake"
-  VERSION ${PROJECT_VERSION} COMPATIBILITY SameMinorVersion)
+  VERSION ${PROJECT_VERSION} COMPATIBILITY SameMajorVersion)
 install(FILES
   "${CMAKE_CURRENT_BINARY_DIR}/package/JanusConfig.cmake"
   "${CMAKE_CURRENT_BINARY_DIR}/package/JanusConfigVersion.cmake"

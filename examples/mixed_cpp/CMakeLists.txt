@@ -8,7 +8,7 @@ cmake_minimum_required(VERSION 3.25)
 project(MixedCpp LANGUAGES CXX)
 
 if(NOT TARGET janus::runtime)
-  find_package(Janus 0.2 CONFIG REQUIRED)
+  find_package(Janus 0.3 CONFIG REQUIRED)
 endif()
 
 add_executable(mixed_cpp main.cpp arena/engine.cpp)

@@ -4,6 +4,6 @@
 namespace janus {
 
 /// The release number that `--version` prints.
-inline constexpr char const* version = "0.2.0";
+inline constexpr char const* version = "0.3.0";
 
 } // namespace janus

@@ -2,7 +2,7 @@
 cmake_minimum_required(VERSION 3.25)
 project(Application LANGUAGES CXX)
 
-find_package(Janus 0.2 CONFIG REQUIRED)
+find_package(Janus 0.3 CONFIG REQUIRED)
 # A precompiled header would cost more than it saves for one module.
 set(CMAKE_DISABLE_PRECOMPILE_HEADERS ON)
 

@@ -12,5 +12,5 @@ if(JANUS_SOURCE)
   janus_add_sources(counter MODULE_ROOT "${JANUS_SOURCE}/examples/counter"
     SOURCES "${JANUS_SOURCE}/examples/counter/main.jan")
 else()
-  find_package(Janus 0.2 CONFIG REQUIRED)
+  find_package(Janus 0.3 CONFIG REQUIRED)
 endif()

@@ -9,7 +9,7 @@ if(JANUS_SOURCE)
   add_library(needs_sqlite OBJECT EXCLUDE_FROM_ALL fetch.cpp)
   target_link_libraries(needs_sqlite PRIVATE janus::sqlite)
 else()
-  find_package(Janus 0.2 CONFIG REQUIRED COMPONENTS ${REQUESTED} OPTIONAL_COMPONENTS admin)
+  find_package(Janus 0.3 CONFIG REQUIRED COMPONENTS ${REQUESTED} OPTIONAL_COMPONENTS admin)
 endif()
 
 add_executable(supervised supervised.cpp)

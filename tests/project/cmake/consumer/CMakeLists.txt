@@ -2,7 +2,7 @@
 cmake_minimum_required(VERSION 3.25)
 project(Consumer LANGUAGES CXX)
 
-find_package(Janus 0.2 CONFIG REQUIRED COMPONENTS Transpiler Runtime)
+find_package(Janus 0.3 CONFIG REQUIRED COMPONENTS Transpiler Runtime)
 
 # Proves that a generated header needs nothing included before it.
 set(CMAKE_VERIFY_INTERFACE_HEADER_SETS ON)

@@ -2,7 +2,7 @@
 cmake_minimum_required(VERSION 3.25)
 project(Coverage LANGUAGES CXX)
 
-find_package(Janus 0.2 CONFIG REQUIRED)
+find_package(Janus 0.3 CONFIG REQUIRED)
 
 add_executable(program)
 janus_add_sources(program SOURCES counted.jan)

@@ -1,6 +1,6 @@
 cmake_minimum_required(VERSION 3.25)
 project(Edited LANGUAGES CXX)
 
-find_package(Janus 0.2 CONFIG REQUIRED)
+find_package(Janus 0.3 CONFIG REQUIRED)
 add_executable(edited)
 janus_add_sources(edited SOURCES base.jan main.jan orders.jan stock.jan)

@@ -2,6 +2,6 @@
 cmake_minimum_required(VERSION 3.25)
 project(Rebuild LANGUAGES CXX)
 
-find_package(Janus 0.2 CONFIG REQUIRED)
+find_package(Janus 0.3 CONFIG REQUIRED)
 add_subdirectory(base)
 add_subdirectory(app)
