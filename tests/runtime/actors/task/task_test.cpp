@@ -1,5 +1,7 @@
 #include <catch2.hpp>
 
+#include <cstdint>
+#include <set>
 #include <stdexcept>
 
 #include "../actor/virtual_world.hpp"
@@ -8,24 +10,37 @@ using virtual_world::World;
 
 namespace {
 
-janus::Task<std::int64_t> one(bool suspends)
+// Unlike a local variable, a call's frame is on the thread's stack even under AddressSanitizer.
+[[gnu::noinline]] void record_stack(std::set<std::uintptr_t>& addresses)
 {
-    if (suspends) {
-        auto yielding = janus::yield();
-        co_await yielding;
-    }
-    co_return 1;
+    addresses.insert(reinterpret_cast<std::uintptr_t>(__builtin_frame_address(0)));
 }
 
-janus::Task<std::int64_t> many(std::int64_t n)
+janus::Task<> complete_at_once()
 {
-    std::int64_t sum = 0;
-    for (std::int64_t i = 0; i < n; ++i) {
-        janus::Task<std::int64_t> next = one(i % 2 == 0);
-        std::int64_t const value = co_await next;
-        sum += value;
+    co_return;
+}
+
+janus::Task<> complete_in_loop(int count, std::set<std::uintptr_t>& addresses)
+{
+    for (int i = 0; i < count; ++i) {
+        janus::Task<> next = complete_at_once();
+        co_await next;
+        record_stack(addresses);
     }
-    co_return sum;
+}
+
+// Only the innermost task yields. Each completion after that resumes a suspended caller.
+janus::Task<> complete_in_chain(int count, std::set<std::uintptr_t>& addresses)
+{
+    if (count == 0) {
+        auto yielding = janus::yield();
+        co_await yielding;
+        co_return;
+    }
+    janus::Task<> inner = complete_in_chain(count - 1, addresses);
+    co_await inner;
+    record_stack(addresses);
 }
 
 janus::Task<std::int64_t> nested(std::int64_t depth)
@@ -57,8 +72,14 @@ janus::Task<std::string> caught()
 
 TEST_CASE("completions do not grow the stack", "[task]")
 {
+    constexpr int completions = 1000;
+    auto const complete = GENERATE(&complete_in_loop, &complete_in_chain);
+    std::set<std::uintptr_t> addresses;
     World world;
-    REQUIRE(world.run([] { return many(200'000); }) == 200'000);
+    world.run([&] { return complete(completions, addresses); });
+    REQUIRE(!addresses.empty());
+    // Turns may begin at slightly different depths, so allow less than one byte per completion.
+    REQUIRE(*addresses.rbegin() - *addresses.begin() < completions);
 }
 
 TEST_CASE("an exception is rethrown where the task is awaited", "[task]")
