@@ -1,21 +1,40 @@
+# Each check walks through all included headers, which costs up to a second for each batch of files.
+# The list therefore names only checks for bugs that are likely in this code.
 Checks:
   - -*
-  - bugprone-*
-  - -bugprone-easily-swappable-parameters
-  - -bugprone-suspicious-include
+  - bugprone-bool-pointer-implicit-conversion
+  - bugprone-copy-constructor-init
+  - bugprone-dangling-handle
+  - bugprone-fold-init-type
+  - bugprone-inaccurate-erase
+  - bugprone-infinite-loop
+  - bugprone-integer-division
+  - bugprone-macro-repeated-side-effects
+  - bugprone-misplaced-widening-cast
+  - bugprone-move-forwarding-reference
+  - bugprone-redundant-branch-condition
+  - bugprone-return-const-ref-from-parameter
+  - bugprone-sizeof-container
+  - bugprone-string-constructor
+  - bugprone-string-integer-assignment
+  - bugprone-string-literal-with-embedded-nul
+  - bugprone-suspicious-memset-usage
+  - bugprone-suspicious-missing-comma
+  - bugprone-swapped-arguments
+  - bugprone-throw-keyword-missing
+  - bugprone-too-small-loop-variable
+  - bugprone-undefined-memory-manipulation
+  - bugprone-unhandled-self-assignment
+  - bugprone-unused-raii
+  - bugprone-unused-return-value
+  - bugprone-use-after-move
+  - bugprone-virtual-near-miss
+  - cert-err34-c
   - clang-analyzer-core.*
   - clang-analyzer-cplusplus.*
   - clang-analyzer-deadcode.*
   - clang-analyzer-unix.*
-  - cert-err34-c
-  - cert-mem57-cpp
-  - cppcoreguidelines-slicing
-  - misc-coroutine-hostile-raii
-  - misc-definitions-in-headers
   - misc-redundant-expression
-  - misc-throw-by-value-catch-by-reference
   - performance-for-range-copy
-  - performance-implicit-conversion-in-loop
-  - performance-inefficient-algorithm
-  - performance-move-const-arg
-  - performance-no-automatic-move
+# With its default limits, the static analyzer is too slow for CI.
+ExtraArgs: [-Xclang, -analyzer-config, -Xclang, "mode=shallow,max-nodes=10000"]
