@@ -15,11 +15,19 @@ concurrency:
 jobs:
   # The job `ci` gives the first result. The others together are `./dev test --all`.
   test:
-    name: ${{ matrix.build }}
+    name: ${{ matrix.build }} ${{ matrix.part }}
     strategy:
       fail-fast: false
       matrix:
-        build: [ci, dev, address, thread, gcc, clang, full, newest, arm, macos, editors]
+        build: [ci, dev, address, thread, gcc, clang, newest, arm, macos, editors]
+        # Each program of `full` contains a sanitized runtime. Together they would not fit on the
+        # 14 GB of a runner, so the build is divided by its folders of tests.
+        include:
+          - {build: full, part: runtime}
+          - {build: full, part: language}
+          - {build: full, part: simulations}
+          - {build: full, part: cmake}
+          - {build: full, part: others}
     runs-on: ubuntu-latest
     container:
       image: debian:12
@@ -45,8 +53,8 @@ jobs:
       - uses: actions/cache@v6
         with:
           path: ${{ env.CCACHE_DIR }}
-          key: ccache-${{ matrix.build }}-${{ github.sha }}
-          restore-keys: ccache-${{ matrix.build }}-
+          key: ccache-${{ matrix.build }}${{ matrix.part }}-${{ github.sha }}
+          restore-keys: ccache-${{ matrix.build }}${{ matrix.part }}-
       - uses: mamba-org/setup-micromamba@v3
         if: matrix.build != 'ci'
         with:
@@ -55,5 +63,21 @@ jobs:
         if: matrix.build == 'ci'
         run: ./dev test --ci
       - name: Run all tests of one build
-        if: matrix.build != 'ci'
+        if: matrix.build != 'ci' && matrix.build != 'full'
         run: ./dev -DJANUS_WERROR=ON test --all "$BUILD"
+      - name: Run one part of the tests of the build `full`
+        if: matrix.build == 'full'
+        shell: bash
+        env:
+          PART: ${{ matrix.part }}
+        run: |
+          declare -A folders=([runtime]="runtime" [language]="run;conformance" [cmake]="cmake"
+            [simulations]="simulations;soak;scenarios;oracle;fuzz;mixed;golden;unit")
+          # The last part takes all other default folders, so that a new folder is not forgotten.
+          folders[others]="$(tr '\n' ' ' <tests/CMakeLists.txt |
+            grep -oP 'if\(NOT folders\) +set\(folders \K[^)]+' | xargs -n 1 |
+            grep -vxF "$(tr '; ' '\n' <<<"${folders[*]}")" | paste -s -d ';')"
+          examples=OFF
+          [[ "$PART" != others ]] || examples=ON
+          ./dev -DJANUS_WERROR=ON -DJANUS_TEST_FOLDERS="${folders[$PART]}" \
+            -DJANUS_BUILD_EXAMPLES="$examples" test --all full
