@@ -1,5 +1,6 @@
 #include "driver/project.hpp"
 
+#include "diagnostics/nearest_name.hpp"
 #include "driver/disk.hpp"
 #include "driver/import_path.hpp"
 #include "packages/git.hpp"
@@ -8,6 +9,7 @@
 #include <cctype>
 #include <cstdlib>
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <toml_library.hpp>
 
 namespace janus::driver {
@@ -160,12 +162,45 @@ GitCommit git_commit_in(toml::table const& table)
     return git;
 }
 
+std::vector<std::string_view> project_keys(bool is_package)
+{
+    std::vector<std::string_view> keys{"name", "entry"};
+    if (!is_package) {
+        keys.insert(keys.end(), {"imports", "clients", "components"});
+    }
+    std::ranges::transform(native_keys(), std::back_inserter(keys), &NativeKey::name);
+    return keys;
+}
+
+/// janusc cannot tell whether a key is an option, because a program declares settings of its own.
+constexpr std::string_view remove_or_move =
+    "remove this key, or move it above the first table if it is an option of the program";
+
+/// Refuses `key`, which is not among the `known` keys of `table`. The message suggests the missing
+/// key that is spelt most like it, or else gives `advice`. It does not show `key`, because a key in
+/// quotes can be a URL with a password.
+[[noreturn]] void refuse_key(toml::table const& table, std::string_view key, std::string_view title,
+                             std::vector<std::string_view> known, std::string_view advice)
+{
+    std::string const rule = fmt::format("{} takes only '{}'", title, fmt::join(known, "', '"));
+    std::erase_if(known, [&](std::string_view name) { return table.contains(name); });
+    std::string_view const nearest = diagnostics::nearest_name(key, known);
+    refuse(*table.get(key), nearest.empty() ? fmt::format("{}; {}", rule, advice)
+                                            : fmt::format("{}; did you mean '{}'?", rule, nearest));
+}
+
 Dependency dependency_in(std::string_view name, toml::node const& node)
 {
     toml::table const* const table = node.as_table();
+    if (!table && std::ranges::count(project_keys(false), name) != 0) {
+        refuse(node,
+               fmt::format("'{}' is not a dependency; move it under [project] or [package]", name));
+    }
     if (!table || !(table->contains("path") || table->contains("git"))) {
-        refuse(node, "a dependency must be { path = \"FOLDER\" } or { git = \"URL\", commit = "
-                     "\"HASH\" }; options of the program belong above the first table");
+        refuse(node,
+               fmt::format("a dependency must be {{ path = \"FOLDER\" }} or {{ git = \"URL\", "
+                           "commit = \"HASH\" }}; otherwise {}",
+                           remove_or_move));
     }
     check_package_name(name, node);
     Dependency dependency{std::string{name}, place_of(node)};
@@ -181,8 +216,11 @@ Dependency dependency_in(std::string_view name, toml::node const& node)
             }
         } else if (key == "override") {
             dependency.overrides = flag_in(value, key.str());
-        } else if (!dependency.git || (key != "git" && key != "commit")) {
-            refuse(value, "a dependency takes only 'path', 'override', and 'git' with 'commit'");
+        } else if (key == "commit" && !dependency.git) {
+            refuse(value, "'commit' needs 'git'; add the URL, or remove 'commit'");
+        } else if (key != "git" && key != "commit") {
+            refuse_key(*table, key.str(), "a dependency", {"path", "override", "git", "commit"},
+                       remove_or_move);
         }
     }
     return dependency;
@@ -214,14 +252,13 @@ Project project_in(toml::node const& table, std::string_view title,
             project.components = components_in(node);
         } else if (native != native_keys().end()) {
             project.native.*native->list = native_list_in(node, *native);
+        } else if (node.at_path("path") || node.at_path("git") || key == "dependencies") {
+            refuse(node, "dependencies belong in a table of their own; write [dependencies], and "
+                         "below it lines such as geo = { path = \"../geo\" }");
         } else {
-            std::string others = project.is_package ? "" : ", 'imports', 'clients', 'components'";
-            for (NativeKey const& known : native_keys()) {
-                others += fmt::format(", '{}'", known.name);
-            }
-            refuse(node, fmt::format("[{}] takes only 'name', 'entry'{}; options of "
-                                     "the program belong above it",
-                                     title, others));
+            refuse_key(*table.as_table(), key.str(), fmt::format("[{}]", title),
+                       project_keys(project.is_package),
+                       project.is_package ? "remove this key" : remove_or_move);
         }
     }
     if (project.is_package) {
@@ -262,6 +299,12 @@ std::optional<Project> read_project(std::filesystem::path const& folder,
         return std::nullopt;
     }
     toml::table const file = parse_file(path, shown_name);
+    for (auto const& [key, node] : file) {
+        auto const title = diagnostics::nearest_name(key, {"project", "dependencies"});
+        if (node.is_table() && !title.empty() && !file.contains(title)) {
+            refuse(node, fmt::format("this table is unknown; did you mean [{}]?", title));
+        }
+    }
     // A program may have settings with the names `package` and `dependencies`.
     toml::table const* const package = file["package"].as_table();
     toml::table const* const dependencies = file["dependencies"].as_table();

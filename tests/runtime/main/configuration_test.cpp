@@ -121,7 +121,10 @@ TEST_CASE("a mistake in janus.toml is reported with its file and line", "[option
              {"store = shop.db", "not valid TOML"},
              {"observe = false", "not valid TOML"},
              {"stor = 'a'", "'stor' is not an option"},
-             {"[server]\nstore = 'a'", "'server' is not an option"},
+             {"canonical = true", "'canonical' is not an option; remove it"},
+             {"clients = []", "'clients' is not an option; move it under [project]"},
+             {"[server]\nstore = 'a'", "'server' is not an option; remove this table"},
+             {"[projet]", "did you mean 'project'?"},
              {"store = 5", "'store' must be a string"},
              {"store = ['a', 'b']", "'store' must be a string"},
              {"store.path = 'a'", "'store' must be a string"},
@@ -138,8 +141,9 @@ TEST_CASE("a mistake in janus.toml is reported with its file and line", "[option
 TEST_CASE("a program skips [project], unless an option has slipped into it", "[options]")
 {
     CHECK(Project("[project]\nentry = 'a.jan'").run().code == 0);
-    CHECK_THAT(Project("[project]\nstore = 'a.db'").refusal(),
-               ContainsSubstring("janus.toml:2: 'store' is an option; move it above [project]"));
+    CHECK_THAT(
+        Project("[project]\nstore = 'a.db'").refusal(),
+        ContainsSubstring("janus.toml:2: 'store' is an option; move it above the first table"));
 }
 
 TEST_CASE("a program does not fall back to another store than the one named", "[options]")

@@ -52,7 +52,7 @@ refused "$valid"'\nimports = [1]' 3 "element 1 of 'imports'"
 refused "$valid"'\ncomponents = "net"' 3 'must be an array of names'
 refused "$valid"'\ncomponents = ["net",\n"hunter2"]' 4 "element 2 of 'components' is not a"
 refused "$valid"'\nname = "../shop"' 3 'without a folder'
-refused "$valid"'\nstore = "postgresql://ann:hunter2@db"' 3 'belong above it'
+refused "$valid"'\nstore = "postgresql://ann:hunter2@db"' 3 'move it above the first table'
 refused "$valid"'\nlink = "pq"' 3 "'link' must be an array"
 for line in 'link = ["-fplugin=hunter2"]' 'link = ["libgeo.a"]' 'pkg_config = ["--hunter2"]' \
     'pkg_config = ["./hunter2.pc"]' 'sources = ["hunter2.h"]' 'include = [1]' \
@@ -80,5 +80,29 @@ done
 for url in --upload-pack=hunter2 ext::hunter2 ssh://{,git@}-ohunter2/geo hunter2://host ''; do
     dependency "geo = { git = \"$url\" }" "'git' must be a URL"
 done
+
+# advised TEXT LINE MESSAGE EDIT: the sed script EDIT follows the advice, and must fix the file.
+advised() {
+    refused "${@:1:3}"
+    sed -i "$4" janus.toml
+    run check
+    expect_code 0
+}
+echo 'println(1)' >src/main.jan
+mkdir geo
+touch geo/geo.jan
+printf '[package]\nname = "geo"\nentry = "geo.jan"\n' >geo/janus.toml
+geo='geo = { path = "geo" }'
+advised "$valid\ncanonical = true" 3 'remove this key, or move it' 3d
+advised "$valid\n'ann:hunter2@db' = 1" 3 'remove this key' 3d
+advised "$valid\nimprots = []" 3 "did you mean 'imports'?" s/improts/imports/
+advised "$valid\nentri = 'second.jan'" 3 'remove this key' 3d
+advised "$valid\n$geo" 3 'write [dependencies]' '3i [dependencies]'
+advised "$valid\n[dependecies]\n$geo" 3 'did you mean [dependencies]?' s/dependecies/dependencies/
+advised "$valid\n[dependencies]\nlink = []" 4 'move it under [project]' '3{h;d};4G'
+advised "$valid\n[dependencies]\ncanonical = true" 4 'remove this key' 4d
+advised "$valid\n[dependencies.geo]\npath = 'geo'\noveride = true" 5 "mean 'override'?" s/rid/rrid/
+advised "$valid\n[dependencies.geo]\npath = 'geo'\ncommit = 'a'" 5 "remove 'commit'" 5d
+advised '[package]\nname = "a"\nentry = "src/main.jan"\nimports = []' 4 'remove this key' 4d
 
 finish

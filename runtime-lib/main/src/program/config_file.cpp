@@ -142,16 +142,28 @@ std::string shown_key(std::string const& key)
     return is_bare ? fmt::format("'{}'", key) : "this key";
 }
 
-std::string unknown_key_message(std::string const& key, ConfigKeys const& keys)
+bool is_project_key(std::string_view key)
 {
+    constexpr std::array keys{"name",    "entry",   "imports",      "components", "clients", "link",
+                              "include", "sources", "link_folders", "pkg_config", "defines"};
+    return std::count(keys.begin(), keys.end(), key) != 0;
+}
+
+std::string unknown_key_hint(std::string const& key, toml::node const& node, ConfigKeys const& keys)
+{
+    if (node.is_table()) {
+        std::string const hint = suggest_option(key, {"project", "dependencies"});
+        return hint.empty() ? "; remove this table, and write options above the first table" : hint;
+    }
+    if (is_project_key(key)) {
+        return "; move it under [project], or remove it";
+    }
     std::vector<std::string> known;
     for (auto const& entry : keys) {
         known.push_back(entry.first);
     }
     std::string const hint = suggest_option(key, known);
-    return fmt::format("{} is not an option{}", shown_key(key),
-                       hint.empty() ? "; write lines like log_level = \"warn\", without tables"
-                                    : hint);
+    return hint.empty() ? "; remove it" : hint;
 }
 
 // The table belongs to janusc. But a line that is appended to the file ends up in the table, and an
@@ -159,16 +171,12 @@ std::string unknown_key_message(std::string const& key, ConfigKeys const& keys)
 void check_project_table(std::string const& path, std::string_view title, toml::table const& table,
                          ConfigKeys const& keys)
 {
-    constexpr std::array own_keys{"name",         "entry",      "imports", "components",
-                                  "canonical",    "link",       "include", "sources",
-                                  "link_folders", "pkg_config", "defines"};
     for (auto const& [name, node] : table) {
         bool const is_for_janusc =
-            title == "dependencies" ? node.is_table()
-                                    : std::count(own_keys.begin(), own_keys.end(), name.str()) != 0;
+            title == "dependencies" ? node.is_table() : is_project_key(name.str());
         if (!is_for_janusc && keys.contains(std::string(name.str()))) {
-            throw ConfigError(fmt::format("{}:{}: '{}' is an option; move it above [{}]", path,
-                                          name.source().begin.line, name.str(), title));
+            throw ConfigError(fmt::format("{}:{}: '{}' is an option; move it above the first table",
+                                          path, name.source().begin.line, name.str()));
         }
     }
 }
@@ -191,7 +199,8 @@ std::map<std::string, ConfigEntry> read_config_file(std::string const& path, Con
             continue;
         }
         if (known == keys.end()) {
-            throw ConfigError(fmt::format("{}:{}: {}", path, line, unknown_key_message(key, keys)));
+            throw ConfigError(fmt::format("{}:{}: {} is not an option{}", path, line,
+                                          shown_key(key), unknown_key_hint(key, node, keys)));
         }
         auto const values = values_of(node, known->second);
         if (!values) {
