@@ -1,7 +1,7 @@
 """Counts what Janus asks of a PostgreSQL server, without the work that it does at fixed intervals.
 
 The server logs each statement with its transaction, and its write-ahead log has the same ids. A
-transaction is left out only if it is known as periodic, so an unknown one always counts.
+transaction or statement is left out only if it is known as periodic, so an unknown one counts.
 """
 
 import collections
@@ -25,6 +25,7 @@ EXECUTION = re.compile(r"(?m)^@(\S+) (\d+) LOG: .* ms  execute [^:]*: (.*(?:\n\t
 PERIODIC = re.compile(
     r"janus_heartbeats|UPDATE janus_(members|processes)|ORDER BY (next_reminder|purge_at)"
     r"|^SELECT current_setting\('synchronous_standby_names'\)|ORDER BY \(indexed_fields -> '#"
+    r"|^SELECT set_config\('enable_sort'"  # precedes and follows the search for old rows
 )
 ON_GRAINS = re.compile(r"janus_(grains|changes)")
 
@@ -65,7 +66,8 @@ class CountingServer(Server):
             if _is_periodic(texts):
                 records.pop(ids[-1], None)
             elif log_start <= starts[0] < log_end:
-                statements += len(texts)
+                # A periodic search joins the transaction of a request if both wait for the store.
+                statements += sum(not PERIODIC.search(text) for text in texts)
                 commits, rows, log_bytes = records.get(ids[-1], (0, 0, 0))
                 lines.append(f"{commits} commits, {rows} rows, {log_bytes} bytes:")
                 lines += (f"    {text[:160]}" for text in texts)
