@@ -7,14 +7,14 @@ import itertools
 import signal
 
 from nodes import ANY_PORT, ROOT, configure, fetch, join
-from processes import Process, expect, expect_equal, run
+from processes import Process, expect, expect_equal, run, wait_until
 from store_counts import CountingServer, Counts
 
 PROGRAM = "janusc", "run", ROOT / "tests/bench/application/transfers.jan"
 REQUESTS = 30
 WARM_UP = 6
-ATTEMPTS = 5
-OTHER_GRAINS = 1500
+OTHER_GRAINS = 500  # on each node; a tenth of this exceeds the 36 grains that the requests add
+# The margins allow for a request that stalls for a second, after which its grain claims first.
 # The strictest bounds come last, so that work which follows a response would break them too.
 BOUNDS = {
     "transfer": Counts(commits=1.2, statements=3.5, rows=2.2, log_bytes=600),
@@ -33,37 +33,50 @@ def send(operation):
     expect_equal(response, "1" if operation == "read" else "ok")
 
 
+def await_heartbeats():
+    """Waits until each node knows how many grains the others have now."""
+    # A node's second heartbeat from now has the current number, because the first may be under way.
+    # Each node reads the others' numbers with its third, and has applied them before its fourth.
+    for _ in range(4):
+        query = f"SELECT min(at) > '{server.sql('SELECT now()')}' FROM janus_heartbeats"
+        wait_until(lambda: server.sql(query) == "t", "each node has sent a heartbeat")
+
+
 server = CountingServer()
 configure(store=server.url())
-numbers = [str(10_000_000 + number) for number in range(4 * (WARM_UP + ATTEMPTS * REQUESTS))]
+numbers = [str(10_000_000 + number) for number in range(4 * (WARM_UP + REQUESTS))]
 former = Process(PROGRAM, "former.log")
 fetch(url_of(former) + "/fill", " ".join(numbers))
 former.signal(signal.SIGTERM)
 former.expect_exit()
 
 configure(cluster="bank", listen=ANY_PORT)
-nodes = [join(name, *PROGRAM) for name in "abc"]
-run("janusc", "cluster", "pause-rebalancing")  # a migration would count as the work of a request
-cold, urls = iter(numbers), itertools.cycle(map(url_of, nodes))
-# A node keeps a new grain while it has at most a tenth more than the others, so each needs many.
-for first in range(0, OTHER_GRAINS, 10):
-    fetch(next(urls) + "/fill", " ".join(f"other{first + offset}" for offset in range(10)))
-for operation in list(BOUNDS) * WARM_UP:
+# A node passes a cold grain on, which costs a claim, if it has a tenth more grains than another
+# node's last heartbeat reports. The nodes therefore get equally many. Each is filled before the
+# next one joins, so that it is the emptiest node and keeps all of its grains.
+node_urls = []
+for name in "abc":
+    node_urls.append(url_of(join(name, *PROGRAM)))
+    if name == "a":
+        run("janusc", "cluster", "pause-rebalancing")  # a migration would count as a request's work
+    else:
+        await_heartbeats()
+    for first in range(0, OTHER_GRAINS, 10):
+        fetch(node_urls[-1] + "/fill", " ".join(f"{name}{first + offset}" for offset in range(10)))
+await_heartbeats()
+cold, urls = iter(numbers), itertools.cycle(node_urls)
+for operation, _ in itertools.product(BOUNDS, range(WARM_UP)):
     send(operation)
 
 excesses = []
 for operation, bounds in BOUNDS.items():
-    # A node now and then passes a grain to another, which claims it first and so costs more.
-    for _ in range(ATTEMPTS):
-        with server.count() as span:
-            for _ in range(REQUESTS):
-                send(operation)
-        counts = Counts(*(round(total / REQUESTS, 2) for total in span.counts))
-        print(f"a cold {operation}: {counts}")
-        expect(counts.statements >= 1, "the log of the server shows too few statements")
-        expect(counts.rows >= int(bounds.rows), "the write-ahead log shows too few rows")
-        if all(count <= bound for count, bound in zip(counts, bounds)):
-            break
-    else:
+    with server.count() as span:
+        for _ in range(REQUESTS):
+            send(operation)
+    counts = Counts(*(round(total / REQUESTS, 2) for total in span.counts))
+    print(f"a cold {operation}: {counts}")
+    expect(counts.statements >= 1, "the log of the server shows too few statements")
+    expect(counts.rows >= int(bounds.rows), "the write-ahead log shows too few rows")
+    if any(count > bound for count, bound in zip(counts, bounds)):
         excesses.append(f"a cold {operation} exceeds {bounds}:\n{span.listing[:2000]}")
 expect(not excesses, "\n".join(excesses))
