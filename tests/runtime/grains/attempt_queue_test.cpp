@@ -214,3 +214,15 @@ TEST_CASE("an isolated attempt of a living process does not convict a backfill",
     queue.plan({entry}, {seconds(62), Timestamp() + seconds(62), Timestamp()});
     CHECK(request.planned == AttemptVerdict::quarantined);
 }
+
+TEST_CASE("suspects from a ledger of store format 7 run", "[grain]")
+{
+    Recovery recovery(WorkKind::reminder, 3);
+    recovery.run_process(1);
+    REQUIRE(recovery.ledger.size() == 3);
+    for (LedgerEntry& entry : recovery.ledger) {
+        entry.group_size = 0; // that format has another number in this field
+    }
+    recovery.run_process();
+    CHECK(recovery.pending.empty());
+}

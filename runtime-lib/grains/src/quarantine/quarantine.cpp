@@ -259,7 +259,9 @@ AttemptVerdict judge(AttemptRequest& request, AttemptLedger& ledger, AttemptQueu
         count_quarantined_rows(ledger, work) >= max_quarantined_rows) {
         return AttemptVerdict::quarantined;
     }
-    request.group_size = found ? found->group_size : AttemptRequest::unlimited;
+    // A ledger of store format 7 may have 0 there, with which the work would never be admitted.
+    request.group_size =
+        found ? std::max<std::size_t>(found->group_size, 1) : AttemptRequest::unlimited;
     // Work that the ledger does not list waits only for `max_takeover_backoff`.
     Timestamp const takeover =
         std::min(now.last_loss, Timestamp::from_milliseconds(work.at) + max_takeover_backoff);
