@@ -407,7 +407,7 @@ std::vector<fs::path> saved_files()
 {
     fs::path const root = fs::path(JANUS_SOURCE_DIR) / "tests/system/versions/fixtures";
     std::vector<fs::path> files;
-    for (int number = 1; fs::exists(root / std::to_string(number)); ++number) {
+    for (int number = 0; fs::exists(root / std::to_string(number)); ++number) {
         files.push_back(root / std::to_string(number) / "records.txt");
     }
     return files;
@@ -418,7 +418,9 @@ std::map<std::string, std::string> read_lines(fs::path const& path)
     std::map<std::string, std::string> lines;
     std::ifstream file(path);
     for (std::string name, value; file >> name >> value;) {
-        lines[name] = value;
+        // This enumerator has changed its name, but not its number.
+        lines[name == "enum/ApiOutcome::too_large" ? "enum/ApiOutcome::view_too_large" : name] =
+            value;
     }
     return lines;
 }
@@ -449,6 +451,10 @@ TEST_CASE("frozen_formats: frames and records have their saved bytes", "[formats
         for (auto const& [name, saved] : read_lines(file)) {
             CAPTURE(file, name);
             REQUIRE(samples.lines.contains(name));
+            // All nodes stop for the migration from store format 7, so none sends its requests.
+            if (file == files.front() && name.starts_with("request/")) {
+                continue;
+            }
             if (samples.readers.contains(name)) {
                 std::string const rewritten = to_hex(samples.readers.at(name)(from_hex(saved)));
                 // A later release may have added fields, but has removed none.

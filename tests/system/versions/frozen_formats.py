@@ -16,7 +16,7 @@ SAVED = sorted((FOLDER / "fixtures").iterdir(), key=lambda folder: int(folder.na
 ENGINES = "sqlite", "postgresql"
 
 
-def finish_all_work(store):
+def finish_all_work(store, folder):
     """Requires that each kind of row in the store still means the same."""
     pending = run("janusc", "state", "outbox", "ls")
     expect_equal(len(set(re.findall(r"Account \[(\d+)\] \d+: LedgerMsg.Credit", pending))), 10)
@@ -24,6 +24,8 @@ def finish_all_work(store):
                          run("janusc", "state", "quarantine", "ls"))
     run("janusc", "state", "quarantine", "drop", found)
     store.finish_work(program, *MEMBER)
+    if folder.name == "0":  # that release had no unique values
+        run(program, *MEMBER, "card")
     # The session has ended with the member that had its only copy.
     expect_equal(run(program, *MEMBER, "finish"), "too_small, 110, 220, session 1")
     expect_report(program, *MEMBER, "first", "second", paid=20, reminded=10, notes=24)
@@ -64,7 +66,7 @@ def check_saved_store(folder, engine, written):
     expect(store.count("true", change_log) > snapshots, "the fixture has no change log")
     expect_equal(store.count("type = 'bank.Account' AND bytes IS NULL"), 1)
     expect_equal(store.count("type = 'bank.Visit' AND next_reminder > 0"), 1)
-    finish_all_work(store)
+    finish_all_work(store, folder)
 
 
 def check_saved_dump(path, engine):
@@ -74,7 +76,7 @@ def check_saved_dump(path, engine):
     Path("newer.dump").write_text(newer)
     run("janusc", "state", "restore", "newer.dump")
     run("janusc", "state", "set", "bank.Loan", "2", "is_approved", "false")
-    finish_all_work(store)
+    finish_all_work(store, path.parent)
     # These records end with the work that they describe.
     lasting = {(type_name, key, tag) for type_name, key, tag in kept_fields(newer)
                if type_name != "@session" and tag != tag_of("@posts")}
@@ -85,10 +87,10 @@ def check_saved_dump(path, engine):
 
 def check_copy_through_sql(folder):
     """`sqlite3 .dump` leaves out the pragmas that identify a store."""
-    store = Store("sqlite", "dumped")
+    store = Store("sqlite", f"dumped-{folder.name}")
     store.execute(re.sub(r"(?m)^PRAGMA .*", "", (folder / "sqlite.sql").read_text()))
     expect_output("0 damaged", "janusc", "state", "verify")
-    finish_all_work(store)
+    finish_all_work(store, folder)
     expect_equal(store.count("user_version = 8", "pragma_user_version"), 1)
 
 
@@ -98,6 +100,6 @@ for saved in SAVED:
     for engine, other in zip(ENGINES, reversed(ENGINES)):
         check_saved_store(saved, engine, written_parts[engine])
         check_saved_dump(saved / f"{other}.dump", engine)
-check_copy_through_sql(SAVED[-1])
+    check_copy_through_sql(saved)
 Store("sqlite", "mill").execute("CREATE TABLE grains (type, key); CREATE TABLE processes (number)")
 expect_output("another program", "janusc", "state", "ls", code=2)

@@ -1,4 +1,4 @@
-"""Programs and commands refuse a store or a dump of another format, and change nothing."""
+"""Programs and commands refuse a store or a dump of an unknown format, and change nothing."""
 
 import json
 from pathlib import Path
@@ -32,7 +32,7 @@ for engine in "sqlite", "postgresql":
     good = dump()
     Path("good.dump").write_text(good)
     own = next(number for number in range(99) if store.count(f"version = {number}", "janus_format"))
-    for other, reason in (own - 1, f"is older than {own}"), (own + 1, "written by a newer Janus"):
+    for other, reason in (6, "is older than 7"), (own + 1, "written by a newer Janus"):
         store.execute(f"UPDATE janus_format SET version = {other};")
         if engine == "sqlite":
             store.execute(f"PRAGMA user_version = {other};")

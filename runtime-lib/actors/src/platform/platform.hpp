@@ -127,6 +127,8 @@ bool lock_byte(int file, std::int64_t offset);
 void unlock_byte(int file, std::int64_t offset);
 /// Returns whether another descriptor holds the lock. Returns true if that cannot be found out.
 bool is_byte_locked(int file, std::int64_t offset);
+/// Works like `is_byte_locked` for all offsets at once.
+bool is_any_byte_locked(int file);
 
 /// The name under which `dlopen` finds PostgreSQL's client library.
 extern char const* const libpq_name;

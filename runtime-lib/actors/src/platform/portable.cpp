@@ -34,6 +34,11 @@ struct flock byte_range(short type, std::int64_t offset)
     return range;
 }
 
+bool is_range_locked(int file, struct flock range)
+{
+    return ::fcntl(file, F_OFD_GETLK, &range) != 0 || range.l_type != F_UNLCK;
+}
+
 } // namespace
 
 bool lock_byte(int file, std::int64_t offset)
@@ -50,8 +55,14 @@ void unlock_byte(int file, std::int64_t offset)
 
 bool is_byte_locked(int file, std::int64_t offset)
 {
-    struct flock range = byte_range(F_WRLCK, offset);
-    return ::fcntl(file, F_OFD_GETLK, &range) != 0 || range.l_type != F_UNLCK;
+    return is_range_locked(file, byte_range(F_WRLCK, offset));
+}
+
+bool is_any_byte_locked(int file)
+{
+    struct flock range = byte_range(F_WRLCK, 0);
+    range.l_len = 0; // has no end
+    return is_range_locked(file, range);
 }
 
 // -- the barrier

@@ -228,14 +228,26 @@ void require_store_format(std::string_view name, std::int64_t found)
             "store with --store.",
             name, found, store_format));
     }
-    if (found < store_format) {
+    if (found < oldest_store_format) {
         throw StoreError(fmt::format(
-            "cannot use store '{0}': its format is older than {1}, which this program needs\n"
-            "It was not changed. To move it, stop its programs, and run `janusc state dump --store "
-            "'{0}' > store.dump` with the janusc that built them. Then run `janusc state restore "
-            "store.dump --store NEW_STORE` with the new janusc.",
-            name, store_format));
+            "cannot use store '{}': its format is older than {}, the oldest that can be migrated\n"
+            "It was not changed. See \"Upgrading\" in the changelog of Janus 0.3.",
+            name, oldest_store_format));
     }
+}
+
+std::string older_process_text(std::string_view name, std::int64_t from)
+{
+    return fmt::format("cannot use store '{}': it must be migrated from format {} to {}, but a "
+                       "process of an older Janus is using its database\n"
+                       "It was not changed. Stop all those processes, and start this one again.",
+                       name, from, store_format);
+}
+
+std::string migrated_store_text(std::int64_t from)
+{
+    return fmt::format("it was migrated from format {} to {}, which an older Janus cannot open",
+                       from, store_format);
 }
 
 CommitResult refused_as_duplicate(std::string_view store, std::string_view index)

@@ -123,10 +123,16 @@ std::error_code create_synced_folders(std::filesystem::path const& folder);
 /// The number of the format in which all engines store their tables and rows. Raise it for a change
 /// that an older reader must not ignore; see docs/reference/compatibility.md.
 inline constexpr std::int64_t store_format = 8;
+/// The earliest format that the engines can read. They migrate it before they write.
+inline constexpr std::int64_t oldest_store_format = 7;
 
-/// Throws StoreError unless `found` is `store_format`. Call it before anything is written to the
-/// store. `name` is its address without passwords.
+/// Throws StoreError unless `found` is one of these formats or is between them. Call it before
+/// anything is written to the store. `name` is its address without passwords.
 void require_store_format(std::string_view name, std::int64_t found);
+/// Returns the error for a store that must be migrated from the format `from`, but is in use.
+std::string older_process_text(std::string_view name, std::int64_t from);
+/// Returns the line for the log about a store that was migrated from the format `from`.
+std::string migrated_store_text(std::int64_t from);
 
 /// Returns the name of the table in which a database keeps the rows of one grain type (decision
 /// 230), such as `grains_bank_account_1a2b3c4d`. The name needs no quotes in SQL. Stores depend on

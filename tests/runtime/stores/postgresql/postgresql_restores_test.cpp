@@ -5,6 +5,7 @@
 #include <catch2.hpp>
 #include <fmt/format.h>
 
+#include "postgresql/postgresql_store.hpp"
 #include "postgresql/schema.hpp"
 #include "postgresql_buckets.hpp"
 
@@ -128,6 +129,46 @@ TEST_CASE("a copy of the coordinator is refused, and so are missing buckets", "[
 
     copy.tell("sql", "DELETE FROM janus_buckets WHERE shard = 3");
     CHECK_THROWS_WITH(copy.open(), ContainsSubstring("janus_buckets does not have"));
+}
+
+// No saved store has buckets, so this test sets a new one back to the tables of format 7.
+TEMPLATE_TEST_CASE("a store of format 7 with buckets is read, and then migrated", "[store]",
+                   PostgresqlBuckets)
+{
+    TestType const provider;
+    StoreKey const grain{"t", "k"};
+    {
+        auto const store = provider.open();
+        commit(*store, write_of(grain, 0, load(*store, grain).row.epoch, "state"));
+    }
+    Person owner(provider.url());
+    for (char const* const statement :
+         {"DROP TABLE janus_catalog_processes",
+          "ALTER TABLE janus_processes RENAME TO janus_writes",
+          "ALTER TABLE janus_writes DROP id, DROP raised_at",
+          "ALTER TABLE janus_writes ADD type text, ADD key bytea, ADD former_writers bytea,"
+          " ADD writer bigint",
+          "ALTER TABLE janus_writes ADD PRIMARY KEY (type, key, bucket)",
+          "CREATE TABLE janus_catalog_writes (type text, key bytea, former_writers bytea,"
+          " writer bigint, count bigint, PRIMARY KEY (type, key))",
+          "CREATE TABLE janus_keys ()", "CREATE TABLE janus_catalog_keys ()",
+          "ALTER TABLE janus_buckets ADD type text, ADD slot bigint, ADD count bigint",
+          "INSERT INTO janus_catalog (type, key, owner) VALUES ('@quarantine' || chr(1), '', 0)",
+          "UPDATE janus_format SET version = 7"}) {
+        owner.sql(statement);
+    }
+    auto reader = janus::detail::open_postgresql_for_reading(provider.url());
+    CHECK(result_of<janus::LoadResult>(*reader, &janus::Store::read, janus::StoreRead{grain})
+              .row.bytes == "state");
+    reader.reset();
+    CHECK(owner.sql("SELECT version FROM janus_format") == 7);
+
+    postgresql_clients::AwaitedLog log;
+    auto const store = provider.open();
+    store->features().diagnosis->exit_when_replaced(log); // raises the counters
+    CHECK(load(*store, grain).row.bytes == "state");
+    CHECK(owner.sql("SELECT version FROM janus_format") == janus::detail::store_format);
+    CHECK(owner.sql("SELECT count(*) FROM janus_catalog WHERE right(type, 1) = chr(1)") == 0);
 }
 
 } // namespace postgresql_restores_test

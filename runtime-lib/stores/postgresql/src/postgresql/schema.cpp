@@ -312,7 +312,7 @@ void create_tables(Pipeline& server, RestoreMark mark)
     server.run();
 }
 
-void require_tables(Pipeline& server, std::string_view name)
+std::int64_t require_tables(Pipeline& server, std::string_view name)
 {
     if (!has_store(server)) {
         throw PostgresError("it is empty, or is not a Janus store", PostgresError::Kind::refused,
@@ -324,11 +324,13 @@ void require_tables(Pipeline& server, std::string_view name)
                             "Restore all tables of the store from one backup. A program can also "
                             "begin again, if all tables are empty when it starts.");
     }
-    require_store_format(name, static_cast<std::int64_t>(format.number(0)));
-    // This fails if one of the tables was dropped.
-    server.queue("SELECT '{janus_changes, janus_processes}'::regclass[]");
-    server.run();
+    auto const found = static_cast<std::int64_t>(format.number(0));
+    require_store_format(name, found);
+    if (found == store_format) { // this fails if one of the tables was dropped
+        server.query("SELECT '{janus_changes, janus_processes}'::regclass[]");
+    }
     require_type_tables(server);
+    return found;
 }
 
 bool has_bucket_column(Pipeline& server)
@@ -380,9 +382,11 @@ void require_whole_store(Pipeline& server, std::string_view name)
     require_finished_restore(name, read_postgresql_mark(server));
     server.queue(R"(
         SELECT id::text FROM (
-            SELECT unnest('{janus_changes, janus_format, janus_processes, janus_types}'::regclass[])
+            SELECT to_regclass(unnest('{janus_changes, janus_format, janus_processes,
+                                        janus_types}'::text[]))
             UNION SELECT inhrelid FROM pg_inherits WHERE inhparent = 'janus_grains'::regclass) t(id)
-        WHERE NOT EXISTS (SELECT FROM pg_index WHERE indrelid = id AND indisprimary))");
+        WHERE id IS NOT NULL
+            AND NOT EXISTS (SELECT FROM pg_index WHERE indrelid = id AND indisprimary))");
     if (Pipeline::Rows const found = server.run().back(); found.count() != 0) {
         throw PostgresError(
             fmt::format("its restore is unfinished, because {} has no primary key", found.bytes(0)),

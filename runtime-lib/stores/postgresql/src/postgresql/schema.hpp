@@ -109,9 +109,9 @@ void queue_format_row(Pipeline& server, RestoreMark mark);
 bool is_emptied_store(Pipeline& server);
 /// Creates a store without buckets, unless another program has just created the store.
 void create_tables(Pipeline& server, RestoreMark mark = no_restore);
-/// Throws PostgresError if there is no store or a type's table is missing, and StoreError if the
-/// store has another format.
-void require_tables(Pipeline& server, std::string_view name);
+/// Returns the format of the store. Throws PostgresError if there is no store or a type's table is
+/// missing, and StoreError if this program cannot read the format.
+std::int64_t require_tables(Pipeline& server, std::string_view name);
 /// Returns whether the store was created for Citus.
 bool has_bucket_column(Pipeline& server);
 
@@ -126,7 +126,7 @@ std::int64_t process_of(std::uint64_t owner);
 // -- restores
 
 /// Throws StoreError or PostgresError if `janusc state restore` or `pg_restore` has not finished.
-/// The store must have the present format.
+/// Call `require_tables` first.
 void require_whole_store(Pipeline& server, std::string_view name);
 /// Fails its transaction while the store has the mark. The root of a negative number has an error
 /// code that no other statement of the store causes.

@@ -70,6 +70,11 @@ bool ProcessLock::is_held(std::int64_t number) const
     return platform::is_byte_locked(fd_, number);
 }
 
+bool ProcessLock::is_any_held() const
+{
+    return platform::is_any_byte_locked(fd_);
+}
+
 std::string ProcessLock::read_note() const
 {
     std::string note(lock_note_size, ' ');

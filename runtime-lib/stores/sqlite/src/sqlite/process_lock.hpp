@@ -29,6 +29,8 @@ public:
     void release(std::int64_t number);
     /// Returns whether a process has locked the byte of this number.
     bool is_held(std::int64_t number) const;
+    /// Returns whether a process has locked the byte of any number.
+    bool is_any_held() const;
 
     /// The file contains a note of one short line, which is independent of the locks.
     /// Errors are ignored.

@@ -342,6 +342,14 @@ public:
         }
     }
 
+    void set_log(Log& log) override
+    {
+        if (std::optional<std::int64_t> const from = file_.migrated_from()) {
+            log.write(LogLevel::warning,
+                      fmt::format("store '{}': {}", name(), migrated_store_text(*from)));
+        }
+    }
+
     std::uint64_t owner() const override { return static_cast<std::uint64_t>(file_.own_number()); }
     void renew_owner() override { file_.renew_number(); }
     void read_from_snapshot() override { wants_snapshot_ = true; }

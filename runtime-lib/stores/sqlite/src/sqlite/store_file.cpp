@@ -18,6 +18,7 @@
 #include <janus/store.hpp>
 
 #include "platform/platform.hpp"
+#include "sqlite/format_migration.hpp"
 #include "sqlite/grain_rows.hpp"
 
 namespace janus::detail {
@@ -121,10 +122,35 @@ std::map<std::string, std::string> definitions_in(SqliteConnection& connection)
     return all;
 }
 
+std::int64_t format_of(SqliteConnection& connection)
+{
+    std::int64_t format = connection.number("PRAGMA user_version");
+    try {
+        if (connection.number("SELECT count(*) FROM pragma_table_info('janus_format')") != 0) {
+            format = std::max(format, connection.number("SELECT max(version) FROM janus_format"));
+        }
+    } catch (SqliteError const& error) {
+        if (error.code() != SQLITE_CORRUPT || format == 0) {
+            throw;
+        }
+    }
+    return format;
+}
+
+void require_fitting_parts(SqliteConnection& connection, std::string const& path)
+{
+    if (std::string const part = find_unfitting_part(connection); !part.empty()) {
+        refuse(path, part, fmt::format("It was not changed. {}", damage_hint));
+    }
+}
+
 } // namespace
 
 std::string find_unfitting_part(SqliteConnection& connection)
 {
+    if (format_of(connection) < store_format) {
+        return {};
+    }
     SqliteConnection model(":memory:");
     create_tables(model);
     std::map<std::string, std::string> const present = definitions_in(connection);
@@ -138,7 +164,7 @@ std::string find_unfitting_part(SqliteConnection& connection)
 
 // The tables identify a store and its format, because a copy through SQL text, as `sqlite3 .dump`
 // makes it, has lost the application id and the user version.
-void require_sqlite_store(SqliteConnection& connection, std::string const& path)
+std::int64_t require_sqlite_store(SqliteConnection& connection, std::string const& path)
 {
     if (!has_tables(connection)) {
         refuse(path, "it is empty",
@@ -150,17 +176,9 @@ void require_sqlite_store(SqliteConnection& connection, std::string const& path)
         refuse(path, "it is not a Janus store, but the database of another program",
                "It was not changed. Choose another file with --store PATH.");
     }
-    std::int64_t format = connection.number("PRAGMA user_version");
-    try {
-        if (connection.number("SELECT count(*) FROM pragma_table_info('janus_format')") != 0) {
-            format = std::max(format, connection.number("SELECT max(version) FROM janus_format"));
-        }
-    } catch (SqliteError const& error) {
-        if (error.code() != SQLITE_CORRUPT || format == 0) {
-            throw;
-        }
-    }
+    std::int64_t const format = format_of(connection);
     require_store_format(path, format);
+    return format;
 }
 
 StoreFile::StoreFile(std::string const& path, Mode mode)
@@ -200,9 +218,8 @@ void StoreFile::require_whole(std::string const& path, Mode mode)
 {
     connection_.run("BEGIN");
     require_sqlite_store(connection_, path);
-    if (std::string const part = mode != Mode::read ? find_unfitting_part(connection_) : "";
-        !part.empty()) {
-        refuse(path, part, fmt::format("It was not changed. {}", damage_hint));
+    if (mode != Mode::read) {
+        require_fitting_parts(connection_, path);
     }
     connection_.try_run("ROLLBACK"); // a COMMIT fails after any read of a damaged page
 }
@@ -215,8 +232,9 @@ void StoreFile::prepare(std::string const& path, Mode mode)
     connection_.run("PRAGMA fullfsync=ON");
     connection_.run("BEGIN IMMEDIATE");
     try {
+        std::int64_t format = store_format;
         if (has_tables(connection_)) { // another process may have created them just now
-            require_sqlite_store(connection_, path);
+            format = require_sqlite_store(connection_, path);
         } else {
             create_tables(connection_);
             write_sqlite_mark(connection_,
@@ -224,6 +242,11 @@ void StoreFile::prepare(std::string const& path, Mode mode)
         }
         if (mode != Mode::restore) {
             require_finished_restore(path, read_sqlite_mark(connection_));
+        }
+        if (format < store_format) {
+            migrate_sqlite_store(connection_, path, format);
+            require_fitting_parts(connection_, path);
+            migrated_from_ = format;
         }
         if (connection_.number("PRAGMA user_version") != store_format) {
             connection_.run(fmt::format("PRAGMA application_id={}; PRAGMA user_version={}",

@@ -19,15 +19,17 @@ namespace janus::detail {
 /// Marks a file as a store. Its bytes are "JNUS".
 inline constexpr std::int64_t sqlite_application_id = 0x4A4E5553;
 
-/// Throws StoreError unless the file is a store of the present format. It only reads.
-void require_sqlite_store(SqliteConnection& connection, std::string const& path);
+/// Returns the format of a store. Throws StoreError unless the file is a store of a format that
+/// this program can read. It only reads.
+std::int64_t require_sqlite_store(SqliteConnection& connection, std::string const& path);
 
-/// Returns which table or index of a store is missing or changed, or an empty string. Call it in a
-/// transaction. Throws SqliteError.
+/// Returns which table or index of a store is missing or changed, or an empty string. A store of an
+/// earlier format is not examined. Call it in a transaction. Throws SqliteError.
 std::string find_unfitting_part(SqliteConnection& connection);
 
 /// StoreFile opens or creates an SQLite file, and checks that it is a usable Janus store.
-/// If the constructor throws StoreError, it has changed nothing. One thread at a time may use it.
+/// A writer migrates a store of an earlier format. If the constructor refuses the store with
+/// StoreError, it has changed nothing. One thread at a time may use it.
 class StoreFile {
 public:
     /// With `read`, the file stays as it is, and the process takes no number and can own no row.
@@ -37,6 +39,8 @@ public:
     StoreFile(std::string const& path, Mode mode);
 
     bool is_read_only() const { return !lock_; }
+    /// Returns the format from which this process has migrated the store, if it has.
+    std::optional<std::int64_t> migrated_from() const { return migrated_from_; }
     /// The file must not be read-only.
     ProcessLock& lock_file() { return lock_.value(); }
     SqliteConnection& connection() { return connection_; }
@@ -69,6 +73,7 @@ private:
     void protect_files();
 
     SqliteConnection connection_;
+    std::optional<std::int64_t> migrated_from_;
     std::optional<ProcessLock> lock_;
     std::list<ProtectedFile> protected_files_;
     std::optional<SqliteStatement> read_deleted_logical_time_;

@@ -22,13 +22,14 @@ constexpr char const* shard_map_query = R"(
     ORDER BY b.shard)";
 
 // Exactly three tables of the store must be distributed: by `bucket`, with their shards together.
-// The partitions of `janus_grains` always follow that table.
+// The partitions of `janus_grains` always follow that table. A tool may read a store of format 7,
+// which has `janus_writes` in the place of `janus_processes`.
 constexpr char const* layout_query = R"(
     SELECT count(*) = 3 AND count(DISTINCT colocationid) = 1 AND bool_and(coalesce(
-        logicalrelid::text IN ('janus_grains', 'janus_changes', 'janus_processes')
+        logicalrelid::text IN ('janus_grains', 'janus_changes', 'janus_processes', 'janus_writes')
         AND column_to_column_name(logicalrelid, partkey) = 'bucket', false))
     FROM pg_dist_partition WHERE logicalrelid::text
-        ~ '^janus_(grains|changes|processes|types|members|heartbeats|buckets|catalog.*)$')";
+        ~ '^janus_(grains|changes|processes|writes|types|members|heartbeats|buckets|catalog.*)$')";
 
 // A missing row would change the shard of most keys, whose grains would then seem to be new. The
 // colocation group keeps the original number of shards when one of them is split.

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "postgresql/citus/citus_schema.hpp"
+#include "postgresql/format_migration.hpp"
 #include "postgresql/inspection.hpp"
 #include "postgresql/schema.hpp"
 
@@ -10,9 +11,9 @@ namespace janus::detail {
 
 namespace {
 
-// Creates the tables if that is needed and allowed, and verifies them. Returns whether the store
-// has buckets.
-bool open_tables(Session& session, SessionGroup const& group, std::string_view name)
+// Creates or migrates the tables if that is needed and allowed, and verifies them. Sets
+// `group.has_buckets`. Returns the format from which it has migrated the store, or the present one.
+std::int64_t open_tables(Session& session, SessionGroup& group, std::string_view name)
 {
     SchemaChanges const changes = group.schema_changes;
     RestoreMark const mark = group.is_for_restore ? restore_of_any_dump : no_restore;
@@ -32,7 +33,7 @@ bool open_tables(Session& session, SessionGroup const& group, std::string_view n
         queue_format_row(server, mark);
         server.run();
     }
-    require_tables(server, name);
+    std::int64_t const format = require_tables(server, name);
     if (!group.is_for_restore) {
         require_whole_store(server, name);
     }
@@ -45,7 +46,12 @@ bool open_tables(Session& session, SessionGroup const& group, std::string_view n
     if (is_citus && !has_buckets) {
         refuse_distributed_tables(server);
     }
-    return has_buckets;
+    group.has_buckets = has_buckets;
+    if (has_buckets) {
+        session.plan_for_buckets();
+    }
+    bool const migrates = format < store_format && changes == SchemaChanges::allowed;
+    return migrates ? migrate_postgresql_store(server, name, has_buckets) : store_format;
 }
 
 } // namespace
@@ -57,10 +63,7 @@ std::unique_ptr<MainLane> MainLane::open(LaneContext& context,
     std::unique_ptr<MainLane> lane;
     try {
         first.open();
-        group->has_buckets = open_tables(first, *group, context.store.name());
-        if (group->has_buckets) {
-            first.plan_for_buckets();
-        }
+        std::int64_t const former_format = open_tables(first, *group, context.store.name());
         context.owner = new_owner(first.server());
         Tables const tables = group->has_buckets ? Tables::catalog() : Tables::plain();
         auto server = std::make_shared<RowServer>(group, context);
@@ -69,6 +72,9 @@ std::unique_ptr<MainLane> MainLane::open(LaneContext& context,
         lane->encoding_ = lane->session_.server().announced("server_encoding");
         lane->access_at_start_ = lane->session_.access();
         lane->warnings_at_start_ = lane->access_at_start_.warnings();
+        if (former_format != store_format) {
+            lane->warnings_at_start_.push_back(migrated_store_text(former_format));
+        }
         check_standbys(lane->session_, lane->warnings_at_start_);
         lane->clock_at_start_ = read_server_clock(lane->session_.server());
         lane->begin_session();
