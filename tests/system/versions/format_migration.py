@@ -11,7 +11,7 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 from pathlib import Path
 
-from bank import FOLDER, Store, build
+from bank import FOLDER, Store, build, start
 from processes import SKIPPED, Process, Skip, attempt, expect, expect_equal, expect_output, run
 from processes import wait_until
 from saved_stores import dump, sql_of
@@ -104,12 +104,18 @@ def check_result():
 def check_roles():
     """A role that may only use the tables cannot migrate them, and keeps its rights afterwards."""
     load()
-    store.execute("CREATE USER service; GRANT USAGE ON SCHEMA public TO service;"
-                  " GRANT SELECT, INSERT, UPDATE, DELETE ON ALL TABLES IN SCHEMA public TO service")
+    store.execute("""CREATE USER service; GRANT USAGE ON SCHEMA public TO service;
+        GRANT SELECT, INSERT, UPDATE, DELETE ON ALL TABLES IN SCHEMA public TO service;
+        CREATE VIEW report AS SELECT * FROM accounts""")
     as_service = "--store", store.server.url(user="service")
     expect_output("with the role that owns the tables", program, *as_service, code=None)
-    expect(definitions() - new_definitions >= old_definitions - new_definitions, "it has changed")
-    expect_output(MIGRATED, program)
+    expect_equal(old_definitions - definitions(), set())
+    node = start(program)
+    node.await_log(MIGRATED)
+    is_updated = "viewname = 'accounts' AND definition ~ 'indexed_fields ->> ''reminded'"
+    wait_until(lambda: store.count(is_updated, "pg_views") == 1, "the SQL view is replaced")
+    node.drain()
+    expect_equal(store.count("has_table_privilege('service', 'accounts', 'SELECT')", "report"), 10)
     run(program, *as_service, "third")
 
 

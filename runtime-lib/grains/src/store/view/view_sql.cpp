@@ -466,26 +466,21 @@ void add_index_changes(Statements& changes, GrainView const& view, SqlDialect co
     }
 }
 
-// A view is dropped and created again, because replacing it could only add columns at its end.
 void add_view_changes(Statements& changes, GrainView const& view, SqlDialect const& dialect,
                       std::vector<SchemaObject> const& existing, UpdateSchema update)
 {
     Statements steps;
-    bool must_create = !view.name.empty();
+    SchemaObject const* present = nullptr;
     for (SchemaObject const& object : existing) {
-        if (object.is_view && object.name == view.name && (object.is_usable || update.only_adds)) {
-            must_create = false;
+        if (object.is_view && object.name == view.name) {
+            present = &object;
         } else if (object.is_view && !update.only_adds) {
             steps.push_back("DROP VIEW IF EXISTS " + quote_sql(object.name, '"'));
         }
     }
-    if (must_create) {
-        ViewSql const sql(view, dialect);
-        std::string const name = quote_sql(view.name, '"');
-        std::string const mark = sql.view_mark();
-        steps.push_back(
-            fmt::format("CREATE VIEW {} AS /* {} */\n{}", name, mark, sql.view_definition()));
-        std::ranges::copy(dialect.record_mark(name, mark), std::back_inserter(steps));
+    bool const is_outdated = present != nullptr && !present->is_usable && !update.only_adds;
+    if (is_outdated || (present == nullptr && !view.name.empty())) {
+        std::ranges::copy(dialect.create_view(view, is_outdated), std::back_inserter(steps));
     }
     if (!steps.empty()) {
         changes.emplace_back(dialect.phrases.begin_writing);

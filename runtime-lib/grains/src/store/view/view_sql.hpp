@@ -70,10 +70,9 @@ public:
     virtual std::string create_table(std::string_view grain_type) const = 0;
     /// Returns a query that yields the fields of one `SchemaObject` in each row.
     virtual std::string select_schema_objects(GrainView const& view) const = 0;
-    /// Returns the statements that record the mark of a new view, if the database drops the comment
-    /// in its definition.
-    virtual std::vector<std::string> record_mark(std::string_view quoted_name,
-                                                 std::string_view mark) const = 0;
+    /// Returns the statements that create the SQL view with its mark. If `is_outdated`, they
+    /// replace the type's view of the same name.
+    virtual std::vector<std::string> create_view(GrainView const& view, bool is_outdated) const = 0;
     /// Returns statements that create the SQL view, can be repeated, and spare the objects of
     /// others.
     virtual std::vector<std::string> create_view_guarded(GrainView const& view) const = 0;

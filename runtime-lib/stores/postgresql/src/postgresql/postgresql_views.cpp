@@ -149,13 +149,19 @@ public:
                            sql.name_prefix(), sql.view_mark(), sql.table());
     }
 
-    std::vector<std::string> record_mark(std::string_view quoted_name,
-                                         std::string_view mark) const override
+    std::vector<std::string> create_view(GrainView const& view, bool is_outdated) const override
     {
-        return {fmt::format("COMMENT ON VIEW {} IS '{}'", quoted_name, mark)};
+        if (is_outdated) {
+            return create_view_guarded(view);
+        }
+        ViewSql const sql(view, *this);
+        std::string const name = quote_sql(view.name, '"');
+        return {fmt::format("CREATE VIEW {} AS {}", name, sql.view_definition()),
+                fmt::format("COMMENT ON VIEW {} IS '{}'", name, sql.view_mark())};
     }
 
-    // A view that is up to date is kept, because dropping it would lose its grants.
+    // Dropping a view loses its grants, and fails if another view depends on it. It is therefore
+    // dropped only if PostgreSQL cannot replace it, because a column has changed or moved.
     std::vector<std::string> create_view_guarded(GrainView const& view) const override
     {
         ViewSql const sql(view, *this);
@@ -168,12 +174,15 @@ DECLARE
 BEGIN
 IF mark = '{1}' THEN
     RETURN;
-ELSIF starts_with(mark, '{2}') THEN
-    DROP VIEW {3};
-ELSIF existing IS NOT NULL THEN
+ELSIF existing IS NOT NULL AND NOT starts_with(mark, '{2}') THEN
     RAISE duplicate_table USING MESSAGE = {4};
 END IF;
-CREATE VIEW {3} AS {5};
+BEGIN
+    CREATE OR REPLACE VIEW {3} AS {5};
+EXCEPTION WHEN invalid_table_definition THEN
+    DROP VIEW {3};
+    CREATE VIEW {3} AS {5};
+END;
 COMMENT ON VIEW {3} IS '{1}';
 END $janus$)",
             quote_sql(name, '\''), sql.view_mark(), sql.name_prefix(), name,

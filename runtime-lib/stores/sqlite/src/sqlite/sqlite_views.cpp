@@ -156,9 +156,14 @@ public:
                            sql.name_prefix(), sql.view_mark());
     }
 
-    std::vector<std::string> record_mark(std::string_view, std::string_view) const override
+    std::vector<std::string> create_view(GrainView const& view, bool is_outdated) const override
     {
-        return {};
+        ViewSql const sql(view, *this);
+        std::string const name = quote_sql(view.name, '"');
+        std::string const create = fmt::format("CREATE VIEW {} AS /* {} */\n{}", name,
+                                               sql.view_mark(), sql.view_definition());
+        return is_outdated ? std::vector{"DROP VIEW IF EXISTS " + name, create}
+                           : std::vector{create};
     }
 
     // SQLite has no conditional DROP, so an outdated view is left to the program, which needs no
