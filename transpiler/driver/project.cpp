@@ -177,12 +177,16 @@ constexpr std::string_view remove_or_move =
     "remove this key, or move it above the first table if it is an option of the program";
 
 /// Refuses `key`, which is not among the `known` keys of `table`. The message suggests the missing
-/// key that is spelt most like it, or else gives `advice`. It does not show `key`, because a key in
-/// quotes can be a URL with a password.
+/// key that is spelt most like it, or else gives `advice`. It shows `key` only if that is a plain
+/// name, because a key in quotes can be a URL with a password.
 [[noreturn]] void refuse_key(toml::table const& table, std::string_view key, std::string_view title,
                              std::vector<std::string_view> known, std::string_view advice)
 {
-    std::string const rule = fmt::format("{} takes only '{}'", title, fmt::join(known, "', '"));
+    std::string rule = fmt::format("{} takes only '{}'", title, fmt::join(known, "', '"));
+    if (std::ranges::all_of(key,
+                            [](unsigned char one) { return std::islower(one) || one == '_'; })) {
+        rule += fmt::format(", and not '{}'", key);
+    }
     std::erase_if(known, [&](std::string_view name) { return table.contains(name); });
     std::string_view const nearest = diagnostics::nearest_name(key, known);
     refuse(*table.get(key), nearest.empty() ? fmt::format("{}; {}", rule, advice)

@@ -53,6 +53,8 @@ refused "$valid"'\ncomponents = "net"' 3 'must be an array of names'
 refused "$valid"'\ncomponents = ["net",\n"hunter2"]' 4 "element 2 of 'components' is not a"
 refused "$valid"'\nname = "../shop"' 3 'without a folder'
 refused "$valid"'\nstore = "postgresql://ann:hunter2@db"' 3 'move it above the first table'
+refused "$valid"'\ncanonical = true' 3 "and not 'canonical'; remove this key"
+refused "$valid"'\n"postgresql://ann:hunter2@db" = true' 3 "'; remove this key"
 refused "$valid"'\nlink = "pq"' 3 "'link' must be an array"
 for line in 'link = ["-fplugin=hunter2"]' 'link = ["libgeo.a"]' 'pkg_config = ["--hunter2"]' \
     'pkg_config = ["./hunter2.pc"]' 'sources = ["hunter2.h"]' 'include = [1]' \
