@@ -22,3 +22,4 @@ configure_project "$copy" "$copy/build" -DJANUS_BUILD_EXAMPLES=OFF -DJANUS_INSTA
 "$CMAKE" --build "$copy/build" --target runtime_tests --parallel "$(nproc)"
 "${CMAKE%/*}/ctest" --test-dir "$copy/build" --output-on-failure --no-tests=error -j "$(nproc)" \
     -E "^runtime/($(listed test | paste -s -d '|'))"
+cd / && rm -rf "$copy" # A hosted runner has no space for several builds of Janus.
