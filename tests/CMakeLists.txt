@@ -28,9 +28,9 @@ set(folders ${JANUS_TEST_FOLDERS})
 if(NOT folders)
   set(folders unit runtime golden names ui run conformance scenarios seed oracle fuzz examples docs
     driver debugging cmake dev tidy simulations soak crash faults net monitoring mixed lsp editors
-    foreign gcc_syntax sql web api_clients memory_order lint)
+    foreign sql web api_clients memory_order lint)
   if(NOT JANUS_SANITIZE)
-    list(APPEND folders cluster versions workflows interruptions)
+    list(APPEND folders cluster versions releases workflows interruptions)
   endif()
 endif()
 
@@ -89,6 +89,9 @@ endif()
 if(TARGET janus_runtime AND runtime IN_LIST folders)
   add_subdirectory(runtime)
 endif()
+
+# The test `cmake: install` installs this build here.
+set(staging "${CMAKE_CURRENT_BINARY_DIR}/project/cmake/work/staging")
 
 # This command runs a Python test that starts nodes. The path of the test follows it.
 set(harness python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/harness/run.py"

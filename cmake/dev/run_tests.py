@@ -1,9 +1,9 @@
 """Chooses the programs to build and the tests to run for `./dev test`, and reports the results.
 
 A list, such as tests/long_tests.txt, has one regular expression for a whole test name on each line.
-A line that begins with `program ` matches BUILD/NAME of executables that only those tests need.
+A line that begins with `program ` matches the executables that only those tests need.
 A line of the form `in PROGRAM: NAME` matches only the tests of that executable.
-After `twice `, such a line matches a test only if the same run has it in the build `address` too.
+A name has no prefix for its build. tests/ci_builds.txt puts the names of builds before such lines.
 """
 
 import argparse
@@ -19,18 +19,35 @@ from xml.etree import ElementTree
 
 STARTED_TEST = re.compile(r" +Start +\d+: ")
 FINISHED_TEST = re.compile(r" *(\d+)/(\d+) Test +#\d+: .*( Passed|\*Skipped) +[\d.]+ sec$")
+TEST_NAME = re.compile(r"(?:(address|gcc)/)?(.*)", re.DOTALL)  # the build `dev` has no prefix
 PROGRESS_INTERVAL = 30  # seconds between two lines of progress, unless the output is a terminal
+
+
+def read_list(file):
+    lines = Path(file).read_text().splitlines()
+    return [line for line in lines if line and not line.startswith("#")]
 
 
 class NameList:
     """The names that any of the given lists matches."""
 
     def __init__(self, files):
-        lines = [line for file in files for line in Path(file).read_text().splitlines()]
-        self.patterns = [re.compile(line) for line in lines if line and not line.startswith("#")]
+        self.patterns = [re.compile(line) for file in files for line in read_list(file)]
 
     def __contains__(self, name):
         return any(pattern.fullmatch(name) for pattern in self.patterns)
+
+
+class BuildRules:
+    """Chooses the builds in which CI runs a test or builds a program. The default is `dev`."""
+
+    def __init__(self, file):
+        rules = [line.split(maxsplit=1) for line in (read_list(file) if file else [])]
+        self.rules = [(builds.split("+"), re.compile(pattern)) for builds, pattern in rules]
+
+    def builds_for(self, *names):
+        matches = (builds for builds, pattern in self.rules if any(map(pattern.fullmatch, names)))
+        return next(matches, ["dev"])
 
 
 def output_of(*command):
@@ -38,10 +55,11 @@ def output_of(*command):
 
 
 def print_targets(options):
-    excluded = NameList(options.without)
+    excluded, rules = NameList(options.without), BuildRules(options.builds)
     targets = output_of("ninja", "-C", options.folder, "-t", "targets", "all")
     for name in re.findall(r"^bin/([^:/]+): ", targets, re.MULTILINE):
-        if f"program {options.folder.name}/{name}" not in excluded:
+        program = f"program {name}"
+        if program not in excluded and options.folder.name in rules.builds_for(program):
             print("janus_installed" if name == "janusc" else f"bin/{name}")
     return 0
 
@@ -53,8 +71,7 @@ def print_for_cmake(names):
 
 def print_excluded_programs(options):
     excluded = NameList(options.without)
-    return print_for_cmake(name for name in options.programs
-                           if f"program {options.folder.name}/{name}" in excluded)
+    return print_for_cmake(name for name in options.programs if f"program {name}" in excluded)
 
 
 def print_excluded_tests(options):
@@ -64,22 +81,31 @@ def print_excluded_tests(options):
 
 def choose_tests(options):
     """Returns the numbers of the tests to run, and the names of those that a list excludes."""
-    excluded = NameList(options.without)
+    excluded, rules = NameList(options.without), BuildRules(options.builds)
     done = {name for report in options.after for name, _ in read_report(report)}
     listing = output_of("ctest", "--test-dir", options.folder, "--show-only=json-v1")
-    chosen, left_out = [], []
+    builds, wanted, left_out = set(), {}, set()
+    copies = defaultdict(dict)  # for each name, the number and the full name in each build
     for number, test in enumerate(json.loads(listing)["tests"], start=1):
-        name, executable = test["name"], Path(test.get("command", [""])[0]).name
+        build, name = TEST_NAME.fullmatch(test["name"]).groups("dev")
+        forms = name, f"in {Path(test.get('command', [''])[0]).name}: {name}"
+        builds.add(build)
         # Catch2 registers one placeholder for the tests of a program that was not built.
-        if "_NOT_BUILT" in name or name in excluded or f"in {executable}: {name}" in excluded:
-            left_out.append(name)
-        elif name not in done:
-            chosen.append((str(number), name, executable))
-    names = {name for _, name, _ in chosen}
-    numbers = [number for number, name, executable in chosen
-               if f"address/{name}" not in names
-               or f"twice in {executable}: {name}" not in excluded]
-    return numbers, left_out
+        if program := re.match(r"(.*)_NOT_BUILT", name):
+            if f"program {program[1]}" in excluded:
+                left_out.add(name)
+        elif any(form in excluded for form in forms):
+            left_out.add(name)
+        else:
+            copies[name][build] = number, test["name"]
+            wanted[name] = rules.builds_for(*forms)
+    chosen = []
+    for name, found in copies.items():
+        chosen += [found[build] for build in wanted[name] if build in found]
+        # A test that its builds lack, such as one for a planted bug, must still run somewhere.
+        if builds.issuperset(wanted[name]) and found.keys().isdisjoint(wanted[name]):
+            chosen.append(min(found.values()))
+    return [str(number) for number, name in sorted(chosen) if name not in done], sorted(left_out)
 
 
 def read_report(file):
@@ -157,7 +183,10 @@ def run_tests(options):
         print(f"{float(case.get('time')):7.1f} s  {name}")
     print()
     if left_out:
-        print(f"Skipped to save time: {count_by_folder(left_out)}")
+        print(f"Skipped to save time: {count_by_folder(left_out)} ({len(left_out)} in all)")
+    if len(left_out) > options.max_left_out:
+        print(f"error: at most {options.max_left_out} tests may be left out")
+        status = 1
     return 0 if report_skips(results, options.allowed_skips) and status == 0 else 1
 
 
@@ -168,6 +197,9 @@ def main():
     parser.add_argument("action", choices=actions)
     parser.add_argument("folder", type=Path)
     parser.add_argument("--without", action="append", default=[], help="a list to leave out")
+    parser.add_argument("--builds", help="with --without, the rules that choose a test's builds")
+    parser.add_argument("--max-left-out", type=int, default=sys.maxsize,
+                        help="fail if the lists leave out more tests")
     parser.add_argument("--programs", nargs="*", help="the candidates for excluded-programs")
     parser.add_argument("--after", action="append", default=[], type=Path,
                         help="with --without, also leave out the tests in this earlier report")

@@ -2,6 +2,8 @@
 
 not_in_ci=(--without "$root/tests/not_in_ci.txt")
 only_short=("${not_in_ci[@]}" --without "$root/tests/long_tests.txt")
+ci_builds=(--builds "$root/tests/ci_builds.txt")
+max_tests_outside_ci=120
 skip_policy=()
 step_times=()
 
@@ -13,7 +15,7 @@ require_test_tools() {
     packages+=(postgresql pgbouncer nginx haproxy prometheus sqlite3 git pkgconf
         nodejs node-ws python3-websockets "chromium|chromium-browser" wrk apache2-utils
         dpkg-dev file "clang-format-19|clang-format" "${fault_lab_packages[@]}" neovim
-        e2fsprogs openssl)
+        e2fsprogs openssl clang-tidy-19 flake8 mypy shellcheck)
     # Other builds of Node include npm, and conflict with Debian's package of it.
     command -v npm >/dev/null || packages+=(npm)
     skip_policy=(--allowed-skips "$root/tests/allowed_skips.txt")
@@ -28,7 +30,7 @@ require_zig() {
 }
 
 # Builds the programs of a preset, except those that the lists name.
-build_tests() { # PRESET [--without LIST]...
+build_tests() { # PRESET ARGUMENT-OF-RUN-TESTS...
     local targets
     build "$1" build.ninja && targets="$(run_tests targets "$root/build/$1" "${@:2}")" &&
         build "$1" $targets
@@ -60,10 +62,14 @@ step() { # TITLE COMMAND...
     [[ "$result" == ok ]]
 }
 
+run_short_tests() { # [ARGUMENT-OF-RUN-TESTS...]
+    step "build the short tests" build_tests dev "${only_short[@]}" "$@" &&
+        step "run the short tests" run_ctest short dev "${only_short[@]}" "$@"
+}
+
 test_short() {
-    step "build the short tests" build_tests dev "${only_short[@]}" || return 1
     local status=0
-    step "run the short tests" run_ctest short dev "${only_short[@]}" || status=1
+    run_short_tests || status=1
     cat <<'TEXT'
 To run what was skipped:
   ./dev test dev        adds the long tests (tests/long_tests.txt and tests/not_in_ci.txt)
@@ -74,21 +80,22 @@ TEXT
 }
 
 test_ci() {
-    local status=0 built="" preset
+    local status=0 built="" preset lists=("${not_in_ci[@]}" "${ci_builds[@]}")
     require_test_tools
     step "install packages" set_up_for address || return 1
     cmake_arguments+=(-DJANUS_WERROR=ON)
     rm -rf "$root/build/test/short"
-    test_short || status=1
-    for preset in dev address; do
-        if step "build more in build/$preset" build_tests "$preset" "${not_in_ci[@]}"; then
+    run_short_tests "${ci_builds[@]}" || status=1
+    for preset in dev gcc address; do
+        if step "build more in build/$preset" build_tests "$preset" "${lists[@]}"; then
             built+=" $preset"
         else
             status=1
         fi
     done
-    step "run the other tests" run_ctest ci "$built" "${not_in_ci[@]}" \
-        --after "$root/build/test/short/report.xml" || status=1
+    step "run the other tests" run_ctest ci "$built" "${lists[@]}" \
+        --after "$root/build/test/short/report.xml" --max-left-out "$max_tests_outside_ci" ||
+        status=1
     echo "./dev test --all runs what was skipped."
     printf '%s\n' "" "${step_times[@]}"
     return "$status"
@@ -111,11 +118,12 @@ test_builds() { # PRESETS CTEST-ARGUMENT...
 
 test_citus() { # SCENARIO...
     local harness="$root/tests/harness"
-    packages+=(python3 postgresql sqlite3 iproute2 nftables)
+    require_test_tools
     set_up_for dev
     PYTHONPATH="$harness" python3 -B -c \
         'import citus, sys; citus.find_citus() or sys.exit("test: " + citus.MISSING)' || exit 2
-    build dev janus_installed grains_tests
+    # The scenarios run tests of several other folders, each of which needs its own programs.
+    build dev || return 1
     as_root env JANUS_CITUS_BIN="${JANUS_CITUS_BIN:-}" unshare --net --mount python3 -B \
         "$harness/run.py" "$root/build/dev/bin" "$root/tests/system/citus/scenarios.py" "$@"
 }

@@ -5,7 +5,6 @@ if(NOT TARGET janusc OR NOT TARGET janus_runtime OR NOT JANUS_INSTALL)
 endif()
 
 set(work "${CMAKE_CURRENT_BINARY_DIR}/work")
-set(staging "${work}/staging")
 
 add_test(NAME "${JANUS_TEST_PREFIX}cmake: install"
   COMMAND ${CMAKE_COMMAND} --install "${PROJECT_BINARY_DIR}" --config $<CONFIG>

@@ -11,9 +11,10 @@ mkdir cmake tests
 cp "$1/dev" "$1/CMakePresets.json" .
 cp -R "$1/cmake/dev" "$1/cmake/toolchains" cmake
 echo 'set_up() { :; }' >>cmake/dev/setup.sh
-printf '%s\n' 'a/long' 'program dev/long' >tests/long_tests.txt
-printf '%s\n' '(.*/)?a/rare' 'program .*/rare' 'program address/janusc' \
-    'in long: address/.*' >tests/not_in_ci.txt
+printf '%s\n' 'a/long' 'program long' >tests/long_tests.txt
+printf '%s\n' 'a/rare' 'program rare' >tests/not_in_ci.txt
+printf '%s\n' 'dev+gcc program janusc' 'gcc+address program short' 'gcc+address in short: .*' \
+    >tests/ci_builds.txt
 echo '(.*/)?a/needs a tool' >tests/allowed_skips.txt
 unset JANUS_TOOLCHAIN
 export JANUS_ZIG=zig # so that --all downloads nothing
@@ -86,24 +87,45 @@ dev 0 test
 ran 1 a/short
 not_built dev/bin/long
 not_built dev/bin/rare
-prints 'Skipped to save time: a 2.Skipped \(needs a tool\): a/needs a tool.*\./dev test --all'
+prints 'save time: a 2 .2 in all..Skipped \(needs a tool\): a/needs a tool.*\./dev test --all'
 [[ "$output" != *Start* && "$output" != *Passed* ]] || fail "the tests that pass are listed"
 FAILING=short dev 1 test
 prints 'a/short \.+\*+Failed'
 
 dev 0 test --ci
-for name in a/short a/long address/a/short; do
+for name in a/long gcc/a/short address/a/short; do
     ran 1 "$name"
 done
+for name in a/short gcc/a/long address/a/long; do
+    ran 0 "$name"
+done
 not_built dev/bin/rare
-ran 0 address/a/long
+not_built gcc/bin/long
+built gcc/installed
 not_built address/bin/janusc
-prints 'run the other tests +[0-9]+ s wall +[0-9]+ s CPU  ok'
+prints 'Skipped to save time: a 1 .1 in all.*run the other tests +[0-9]+ s wall +[0-9]+ s CPU  ok'
 grep -q '^JANUS_WERROR.*=ON' build/dev/CMakeCache.txt || fail "warnings are not errors"
-sed -i 's/^in long: .*/twice in long: .*/' tests/not_in_ci.txt
-FAILING=long dev 1 test --ci
-ran 0 a/long
-prints 'run the other tests [^:]* FAILED'
+FAILING=short dev 1 test --ci
+prints 'gcc/a/short \.+\*+Failed.*run the other tests [^:]* FAILED'
+
+# No test can leave CI unnoticed, through a rule that names the wrong build or through a long list.
+echo 'add_test(NAME a/only_in_dev COMMAND true)' >>CMakeLists.txt
+echo 'gcc a/only_in_dev' >>tests/ci_builds.txt
+dev 0 test --ci
+ran 1 a/only_in_dev
+echo 'a/only_in_dev' >>tests/not_in_ci.txt
+echo 'max_tests_outside_ci=1' >>cmake/dev/tests.sh
+dev 1 test --ci
+prints 'at most 1 tests may be left out'
+sed -i '$d' cmake/dev/tests.sh
+
+# The scenarios on Citus find every program, also in a new checkout.
+rm -rf build
+mkdir tests/harness
+echo 'def find_citus(): return True' >tests/harness/citus.py
+echo 'as_root() { :; }' >>cmake/dev/setup.sh
+dev 0 test citus
+built dev/bin/rare
 
 # A skip fails CI and --all unless it is allowed, even if all later steps pass.
 echo '.*/a/needs a tool' >tests/allowed_skips.txt

@@ -1,6 +1,14 @@
 # Tests clusters of real processes from an operator's point of view. Simulated clusters are tested
 # in tests/runtime, and killed processes in tests/system/crash.
 
+# An optimised build is what users install, so its clusters get the tools from an installation.
+set(installation "")
+if(CMAKE_BUILD_TYPE STREQUAL "Release" AND JANUS_INSTALL AND cmake IN_LIST folders)
+  set(installation ${JANUS_TEST_PREFIX}staging)
+  list(POP_BACK harness built_programs)
+  list(APPEND harness "${staging}/${CMAKE_INSTALL_BINDIR}:${built_programs}")
+endif()
+
 foreach(name certificates managed_postgresql
     upgrade joint_stop failover reach failing_node hanging_node refusals pooler deployment
     examples rehearsed_store remote_actors posts queries unique_values repair inspection
@@ -51,3 +59,6 @@ if(CMAKE_BUILD_TYPE STREQUAL "Release")
   set_tests_properties("${test}" PROPERTIES LABELS cluster TIMEOUT 3600 SKIP_RETURN_CODE 77
     RUN_SERIAL ON)
 endif()
+
+get_property(tests DIRECTORY PROPERTY TESTS)
+set_property(TEST ${tests} PROPERTY FIXTURES_REQUIRED ${installation})
