@@ -66,8 +66,8 @@ test_arm() { # CTEST-ARGUMENT...
         configure_cross arm -DJANUS_TEST_FOLDERS=runtime -DJANUS_PRECOMPILE=ON \
             -DJANUS_POSIX_FALLBACK="$fallback" || return 1
         run_ninja "$folder" runtime_tests demo || return 1
-        { echo "runtime/$needs_vfork" && grep '^runtime/' "$root/tests/long_tests.txt"; } \
-            >"$folder/not_in_qemu.txt"
+        { printf '%s\n' "runtime/$needs_vfork" 'in (admin|api|net)_tests: .*' &&
+            grep '^runtime/' "$root/tests/long_tests.txt"; } >"$folder/not_in_qemu.txt"
         (($# > 0)) || lists=("${not_in_ci[@]}" --without "$folder/not_in_qemu.txt")
         run_tests run "$folder" ${lists[@]+"${lists[@]}"} --ctest -j "$jobs" "$@" || status=1
         bash "$root/tests/project/examples/demo_output.sh" "$folder/demo-in-qemu" || status=1
