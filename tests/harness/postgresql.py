@@ -93,6 +93,12 @@ class Server:
     def promote(self):
         self.sql("SELECT pg_promote()")
 
+    def await_heartbeats(self, count):
+        """Waits until each node of the cluster has sent this many further heartbeats."""
+        for _ in range(count):
+            query = f"SELECT min(at) > '{self.sql('SELECT now()')}' FROM janus_heartbeats"
+            wait_until(lambda: self.sql(query) == "t", "each node has sent a heartbeat")
+
     def await_standby(self, is_synchronous):
         """Waits until a standby replicates this server, and lets commits wait for it if asked."""
         if is_synchronous:

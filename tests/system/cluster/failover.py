@@ -32,6 +32,8 @@ for node in host, caller:
 
 # The second standby lacks the writes of the third round.
 c.create_standby_of(b)
+# A node that has not renewed its lease since the first failover would report another reason.
+b.await_heartbeats(3)
 write_round(3, total=120)
 b.kill()
 c.start().promote()

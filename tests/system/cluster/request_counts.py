@@ -7,7 +7,7 @@ import itertools
 import signal
 
 from nodes import ANY_PORT, ROOT, configure, fetch, join
-from processes import Process, expect, expect_equal, run, wait_until
+from processes import Process, expect, expect_equal, run
 from store_counts import CountingServer, Counts
 
 PROGRAM = "janusc", "run", ROOT / "tests/bench/application/transfers.jan"
@@ -37,9 +37,7 @@ def await_heartbeats():
     """Waits until each node knows how many grains the others have now."""
     # A node's second heartbeat from now has the current number, because the first may be under way.
     # Each node reads the others' numbers with its third, and has applied them before its fourth.
-    for _ in range(4):
-        query = f"SELECT min(at) > '{server.sql('SELECT now()')}' FROM janus_heartbeats"
-        wait_until(lambda: server.sql(query) == "t", "each node has sent a heartbeat")
+    server.await_heartbeats(4)
 
 
 server = CountingServer()
