@@ -46,7 +46,7 @@ run_ctest() { # NAME PRESETS ARGUMENT-OF-RUN-TESTS...
     for preset in $2; do
         echo "subdirs(\"$root/build/$preset\")"
     done >"$folder/CTestTestfile.cmake"
-    CTEST_PARALLEL_LEVEL=$((jobs + 2)) JANUS_EMPTY_DATABASES="$folder/databases" \
+    CTEST_PARALLEL_LEVEL=$((jobs + 3)) JANUS_EMPTY_DATABASES="$folder/databases" \
         run_tests run "$folder" ${skip_policy[@]+"${skip_policy[@]}"} "${@:3}"
 }
 
