@@ -35,10 +35,13 @@ namespace {
 /// Stores grains in memory unless the user names a store. The program's own --store overrides this.
 void choose_store(CommandLine const& line)
 {
-    if (!line.store.empty()) {
+    if (line.command == Command::test) {
+        // Tests ignore JANUS_STORE, but a program that a test starts would not.
+        for (char const* const variable : {"JANUS_DEFAULT_STORE", "JANUS_STORE"}) {
+            ::setenv(variable, line.store.empty() ? "memory" : line.store.c_str(), 1);
+        }
+    } else if (!line.store.empty()) {
         ::setenv("JANUS_STORE", line.store.c_str(), 1);
-    } else if (line.command == Command::test && environment_variable("JANUS_STORE").empty()) {
-        ::setenv("JANUS_STORE", "memory", 1); // tests must not write to the store of janus.toml
     } else {
         ::setenv("JANUS_DEFAULT_STORE", "memory", 0); // janus.toml overrides this default
     }

@@ -108,8 +108,7 @@ class Launch:
         self.arguments = (["--filter", test] if isinstance(test, str) else []) + list(args)
         self.environment = {**os.environ, **(env or {})}
         # As with `janusc run` and `janusc test`, grains are in memory unless a store is named.
-        store = "JANUS_DEFAULT_STORE" if self.command == "run" else "JANUS_STORE"
-        self.environment.setdefault(store, "memory")
+        self.environment.setdefault("JANUS_DEFAULT_STORE", "memory")
 
     def is_module_of_project(self):
         """Returns whether the user means the whole project by naming one of its modules."""

@@ -161,6 +161,34 @@ expect_code 0
 run test --sim --faults sleepy simulable.jan
 expect_code 2 "'sleepy' is not a kind of fault; write all, mild, none, or some of yield,wake,late"
 
+# Tests take a store or a cluster only from their command line, also if they run without janusc.
+cat >bank.jan <<'TEXT'
+message AccountMsg { Deposit(Reply[i64]) }
+grain Account implements AccountMsg do
+    var coins: i64
+    receive do
+        | Deposit(reply) => do
+            coins += 1
+            reply.send(coins)
+        end
+    end
+end
+test "a new account" do assert(Account().ask(.Deposit)? == 1) end
+TEXT
+printf 'store = "live.db"\ncluster = "live"\nserve = true\n' >janus.toml
+JANUS_STORE=live.db JANUS_CLUSTER=live run test bank.jan
+expect_code 0
+rm janus.toml
+run test --no-run bank.jan
+for variable in JANUS_STORE=live.db XDG_STATE_HOME="$PWD/live.state"; do
+    env "$variable" "$(cat output)" >alone || fail "the tests fail with $variable"
+done
+! compgen -G 'live.*' || fail "the tests have opened a live store"
+for wanted in 0 1; do
+    run test --store named.db bank.jan
+    expect_code $wanted
+done
+
 # In a project, the tests of all modules run, including those of modules that nothing imports.
 mkdir -p project/{src/deep,tests,other,.hidden} && cd project || exit 2
 printf '[project]\nentry = "src/main.jan"\n' | tee other/janus.toml >janus.toml

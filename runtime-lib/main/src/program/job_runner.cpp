@@ -344,14 +344,24 @@ int run_tests(int argc, char const* const* argv, std::string_view name, MainFunc
     std::string filter;
     std::unique_ptr<JobRunner> const runner = make_job_runner();
     SettingOptions settings(SettingOptions::Use::part_of_program);
-    Options const options =
+    Options options =
         read_command_line(argc, argv, std::string(name), settings, [&](CLI::App& app) {
+            // The environment and janus.toml name the live store and cluster, which tests must
+            // spare.
+            for (CLI::Option* const option : app.get_options()) {
+                if (option->get_name() == "--store" || option->get_group() == "Cluster") {
+                    option->configurable(false);
+                }
+            }
             app.add_option("--filter", filter, "run only the tests whose name contains TEXT")
                 ->type_name("TEXT");
             if (runner != nullptr) {
                 add_options(app, runner->describe_options());
             }
         });
+    if (options.store.empty()) { // the default file is that of the program itself
+        options.store = "memory";
+    }
     if (!prepare_program(options)) {
         return 2;
     }

@@ -204,7 +204,8 @@ void OptionSources::complete()
             continue;
         }
         std::string const key = key_of(*option);
-        if (auto const found = find_in_environment_or_file(key)) {
+        if (auto const found = find_in_environment_or_file(key);
+            found && option->get_configurable()) {
             set(*option, found->values, found->origin);
         } else if (auto const store = variable("JANUS_DEFAULT_STORE"); store && key == "store") {
             set(*option, {*store}, {"JANUS_DEFAULT_STORE"}); // `janusc run` sets this variable

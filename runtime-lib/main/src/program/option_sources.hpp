@@ -37,7 +37,8 @@ public:
     void ignore_unknown_keys() { unknown_keys_ = UnknownKeys::ignored; }
 
     /// Gives the options that the command line has not set their values from the other sources.
-    /// Call it after parsing the command line. Throws ConfigError.
+    /// An option that is no longer `configurable` ignores its variable and the file. Call it after
+    /// parsing the command line. Throws ConfigError.
     void complete();
     /// Returns the values of an option of `add_key` from the first source that has any. An array
     /// is split at commas unless it is from the file. Call it after `complete`.
