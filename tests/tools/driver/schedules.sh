@@ -47,9 +47,9 @@ TEXT
 
 # The transpiler and the runtime refuse the same expressions, in the same words.
 printf '%s\n' '* * * * *' '@DAILY' '0-59/59 0,23 1-31 JAN-dec 0-7' '0 0 29 2 *' '0 0 30 2 mon' \
-    '0 0 * * fri-sun' ' 0  0 * * */7 ' >expressions
+    '0 0 * * fri-sun' ' 0  0 * * */7 ' '5/15 * * * mon/2' >expressions
 printf '%s\n' '' '* * * *' '0 0 0 * * *' '@reboot' '60 * * * *' '* 24 * * *' '* * 0 * *' \
-    '* * 32 * *' '* * * 13 *' '* * * * 8' '*/0 * * * *' '*/61 * * * *' '5/15 * * * *' \
+    '* * 32 * *' '* * * 13 *' '* * * * 8' '*/0 * * * *' '*/61 * * * *' '50/15 * * * *' \
     '5-1 * * * *' '1, * * * *' '-1 * * * *' '0--0 * * * *' '1-2-3 * * * *' '* * L * *' \
     '* * ? * *' '* * * mon *' '* * * * monday' '99999999999 * * * *' '0 0 30 2 *' \
     '0 0 31 4,6 */2' | tee -a expressions >invalid

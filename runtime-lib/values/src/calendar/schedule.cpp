@@ -84,7 +84,7 @@ std::optional<unsigned> cron_value(std::string_view text, CronField const& field
     return cron_number(text, field.min, field.max);
 }
 
-// Reads one element of a list: `5`, `1-5`, `1-5/2`, `*` or `*/2`.
+// Reads one element of a list: `5`, `1-5`, `1-5/2`, `5/2`, `*` or `*/2`.
 std::optional<CronExpression::Values> cron_range(std::string_view text, CronField const& field)
 {
     std::size_t const slash = text.find('/');
@@ -99,7 +99,10 @@ std::optional<CronExpression::Values> cron_range(std::string_view text, CronFiel
     if (!first || !last) {
         return std::nullopt;
     }
-    if (field.max == last_sunday && *first > 0 && *last == 0) {
+    if (range != "*" && dash == range.npos && slash != text.npos) {
+        // `5/2` runs to the end of the field, which for the days of the week is Saturday.
+        last = std::max(*first, field.max == last_sunday ? last_sunday - 1 : field.max);
+    } else if (field.max == last_sunday && *first > 0 && *last == 0) {
         last = last_sunday;
     }
     // A step that is longer than its range is a mistake, as in `*/90` for every 90 minutes.

@@ -50,6 +50,17 @@ TEST_CASE("a cron expression has lists, ranges, steps, names and shorthands", "[
     expect("@weekly", "UTC", friday, {"2025-02-02T00:00Z"});
 }
 
+TEST_CASE("a step after one value runs from that value to the end", "[calendar]")
+{
+    std::string const friday = "2025-01-31T12:00Z";
+    expect("0/1 * * * *", "UTC", friday, {"2025-01-31T12:01Z", "2025-01-31T12:02Z"});
+    expect("20/25 * * * *", "UTC", friday,
+           {"2025-01-31T12:20Z", "2025-01-31T12:45Z", "2025-01-31T13:20Z"});
+    expect("0 3 1/1 * *", "UTC", friday, {"2025-02-01T03:00Z", "2025-02-02T03:00Z"});
+    expect("0 9 * * mon/2", "UTC", friday, {"2025-02-03T09:00Z", "2025-02-05T09:00Z"});
+    expect("0 9 * * 7/1", "UTC", friday, {"2025-02-02T09:00Z", "2025-02-09T09:00Z"});
+}
+
 TEST_CASE("either field for days is enough, unless one begins with a star", "[calendar]")
 {
     expect("0 0 4 * mon", "UTC", "2025-01-31T12:00Z",

@@ -139,7 +139,7 @@ std::optional<int> cron_value(std::string_view text, CronField const& field)
     return cron_number(text, field.min, field.max);
 }
 
-/// Adds the values of `5`, `1-5`, `1-5/2`, `*` or `*/2`. Returns false for any other text.
+/// Adds the values of `5`, `1-5`, `1-5/2`, `5/2`, `*` or `*/2`. Returns false for any other text.
 bool add_cron_range(std::string_view text, CronField const& field, std::set<int>& values)
 {
     std::size_t const slash = text.find('/');
@@ -154,7 +154,10 @@ bool add_cron_range(std::string_view text, CronField const& field, std::set<int>
     if (!first || !last) {
         return false;
     }
-    if (field.max == last_sunday && *first > 0 && *last == 0) {
+    if (range != "*" && dash == range.npos && slash != text.npos) {
+        // `5/2` runs to the end of the field, which for the days of the week is Saturday.
+        last = std::max(*first, field.max == last_sunday ? last_sunday - 1 : field.max);
+    } else if (field.max == last_sunday && *first > 0 && *last == 0) {
         last = last_sunday;
     }
     std::optional<int> const step =
