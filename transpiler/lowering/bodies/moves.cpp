@@ -203,14 +203,19 @@ void Reuse::append(ownership::Append const& parts)
     if (parts.restores_head) {
         add(cpp::assign(parts_.places.place(target), cpp::move(cpp::name(before))));
     }
+    auto const lookup = arguments_of(target);
+    cpp::Expr found = lookup.empty() ? parts_.places.place(target)
+                                     : cpp::method(parts_.places.place(*lookup[0]), "slot",
+                                                   {value(*lookup[1], use_pass)});
+    // A key or an index is evaluated only once, because the first tail may change its value.
+    if (tails.size() > 1 && (!lookup.empty() || !path.is_fixed())) {
+        std::string const name = names_.make(unused_hint("extended"));
+        add(cpp::declare("auto&&", name, std::move(found)));
+        found = cpp::name(name);
+    }
     for (std::size_t at = 0; at < tails.size(); ++at) {
-        auto const lookup = arguments_of(target);
-        cpp::Expr place = lookup.empty() ? parts_.places.place(target)
-                                         : cpp::method(parts_.places.place(*lookup[0]), "slot",
-                                                       {value(*lookup[1], use_pass)});
-        if (may_be_viewed && at == 0) {
-            place = cpp::call("janus::without_views", {std::move(place)});
-        }
+        cpp::Expr const place =
+            may_be_viewed && at == 0 ? cpp::call("janus::without_views", {found}) : found;
         add(cpp::expression(
             is_list(type) ? cpp::method(place, single_element(*parts.tails[at]) ? "push" : "extend",
                                         {tails[at]})
