@@ -97,6 +97,31 @@ TEST_CASE("a store of a newer version is refused and stays as it is", "[store][s
     CHECK(read_file(path) == content);
 }
 
+TEST_CASE("a new store and its folder are private, and an old store keeps its mode",
+          "[store][sqlite]")
+{
+    namespace fs = std::filesystem;
+    auto const is_private = [](std::string const& path) {
+        return (fs::status(path).permissions() & ~fs::perms::owner_all) == fs::perms::none;
+    };
+    TemporaryFolder const folder;
+    REQUIRE(!janus::detail::create_synced_folders(folder.file("new")));
+    CHECK(is_private(folder.file("new")));
+    fs::create_symlink("linked.db", folder.file("link.db"));
+    janus::open_sqlite_store(folder.file("link.db"));
+    CHECK(is_private(folder.file("linked.db")));
+
+    std::string const path = folder.file("store.db");
+    auto store = janus::open_sqlite_store(path);
+    for (char const* const suffix : {"", "-wal", "-shm"}) {
+        CHECK(is_private(path + suffix));
+    }
+    store.reset();
+    fs::permissions(path, fs::perms::group_read, fs::perm_options::add);
+    janus::open_sqlite_store(path);
+    CHECK(!is_private(path));
+}
+
 TEST_CASE("a locked store is refused after a while", "[store][sqlite]")
 {
     TemporaryFolder const folder;

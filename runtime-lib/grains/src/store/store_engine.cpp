@@ -213,8 +213,8 @@ std::error_code create_synced_folders(std::filesystem::path const& folder)
         return error;
     }
     error = create_synced_folders(whole.parent_path());
-    if (!error) {
-        std::filesystem::create_directory(whole, error);
+    if (!error && std::filesystem::create_directory(whole, error)) {
+        std::filesystem::permissions(whole, std::filesystem::perms::owner_all, error);
     }
     return error ? error : sync_folder(whole.parent_path());
 }

@@ -117,7 +117,7 @@ std::optional<std::string> store_without_passwords(std::string const& address);
 /// Waits until the entries of a folder are on the disk, and returns the error if there is one. A
 /// synced file survives a loss of power only if the folders that lead to it are synced too.
 std::error_code sync_folder(std::filesystem::path const& folder);
-/// Creates a folder and its missing parents, and syncs the entry of each.
+/// Creates a folder and its missing parents for this user alone, and syncs the entry of each.
 std::error_code create_synced_folders(std::filesystem::path const& folder);
 
 /// The number of the format in which all engines store their tables and rows. Raise it for a change

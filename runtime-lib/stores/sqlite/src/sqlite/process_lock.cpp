@@ -29,7 +29,7 @@ constexpr std::size_t lock_note_size = 128;
 } // namespace
 
 // The last link may lead to a file that does not exist.
-std::string lock_path_of(std::string const& store_path)
+std::string followed_path_of(std::string const& store_path)
 {
     constexpr int max_links = 100; // ends a cycle of links
     std::filesystem::path file = store_path;
@@ -37,7 +37,12 @@ std::string lock_path_of(std::string const& store_path)
     for (int links = 0; links < max_links && is_symlink(file, error); ++links) {
         file = file.parent_path() / read_symlink(file, error);
     }
-    return file.string() + ".processes";
+    return file.string();
+}
+
+std::string lock_path_of(std::string const& store_path)
+{
+    return followed_path_of(store_path) + ".processes";
 }
 
 ProcessLock::ProcessLock(std::string const& path)

@@ -9,6 +9,8 @@
 
 namespace janus::detail {
 
+/// Returns the path to which symbolic links lead, even if no file is there yet.
+std::string followed_path_of(std::string const& store_path);
 /// Returns the path of a store's lock file. Like SQLite's log, it is next to the file itself, and
 /// not next to a symbolic link, so that all names of a store share it.
 std::string lock_path_of(std::string const& store_path);

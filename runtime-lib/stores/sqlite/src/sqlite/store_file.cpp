@@ -10,6 +10,7 @@
 #include <system_error>
 #include <vector>
 
+#include <fcntl.h>
 #include <unistd.h>
 
 #include <fmt/format.h>
@@ -75,6 +76,20 @@ std::string const& checked_path(std::string const& path)
                "the file is a mount point, so its write-ahead log would be outside the mount, "
                "where a crash can lose writes",
                "Mount the folder that contains the file instead.");
+    }
+    return path;
+}
+
+// Returns `path`. SQLite would create a missing file for all users to read, and gives its log the
+// mode of the file. An existing file is never opened here, because closing it would release
+// SQLite's locks. SQLite reports any error when it tries again.
+std::string const& with_private_file(std::string const& path)
+{
+    constexpr int flags = O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC;
+    if (path != ":memory:") {
+        if (int const file = ::open(followed_path_of(path).c_str(), flags, 0600); file >= 0) {
+            ::close(file);
+        }
     }
     return path;
 }
@@ -182,7 +197,7 @@ std::int64_t require_sqlite_store(SqliteConnection& connection, std::string cons
 }
 
 StoreFile::StoreFile(std::string const& path, Mode mode)
-try : connection_(checked_path(path)) {
+try : connection_(with_private_file(checked_path(path))) {
     connection_.wait_when_busy();
     // A file that is refused must stay unchanged.
     if (mode == Mode::read) {
