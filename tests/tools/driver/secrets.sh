@@ -130,7 +130,7 @@ expect_masked 'Fill { login: { user: "ann", password: <secret>, pin: <secret> },
 expect_masked 'key: ("south", <secret>)'
 
 rm -f vault.db*
-run test vault.jan --filter stored -- fill
+run test --store "$JANUS_STORE" vault.jan --filter stored -- fill
 run state ls vault.Vault
 expect_output $'north\t<secret>'
 run state get vault.Vault north hunter1 --json
@@ -151,7 +151,7 @@ expect_code 0
 "$janusc" state dump >backup
 export JANUS_STORE=copy.db
 run state restore backup
-run test vault.jan --filter stored -- show
+run test --store "$JANUS_STORE" vault.jan --filter stored -- show
 grep -qF 'hunter1 hunter3 bob hunter2 Some(7391)' output || fail "$called has lost a secret"
 
 # The store does not know which values of a generic grain are secret.
