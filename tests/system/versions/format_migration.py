@@ -14,13 +14,12 @@ from pathlib import Path
 from bank import FOLDER, Store, build, start
 from processes import SKIPPED, Process, Skip, attempt, expect, expect_equal, expect_output, run
 from processes import wait_until
-from saved_stores import dump, sql_of
+from saved_stores import dump, schema_of, sql_of
 
 ENGINE = sys.argv[1]
 MIGRATED = "was migrated from format 7 to"
 # This command opens the store for writing, and changes no grain.
 WRITER = "janusc", "cluster", "pause-rebalancing"
-ROWS = r"(?ms)^COPY .*?^\\\.$|^INSERT .*?\);$|^SELECT pg_catalog.setval[^\n]*"
 
 
 def load(folder="0"):
@@ -43,7 +42,7 @@ def await_no_session():
 
 def definitions():
     """Returns the statements that create the store's tables, without the harmless differences."""
-    text = re.sub(ROWS, "", sql_of(store))
+    text = schema_of(store)
     text = re.sub(r", '[^']*\x01'\)|(?<=%L), %L\)(?=',\s+parent, own, NEW.type, )", ")", text)
     text = text.replace(", NEW.type || chr(1)", "")
     # The saved stores have different grain types, and a program updates its views by itself.

@@ -48,6 +48,12 @@ def sql_of(store):
         return "\n".join([*lines, *database.iterdump(), ""])
 
 
+def schema_of(store):
+    """Returns the script of `sql_of` without the rows."""
+    rows = r"(?ms)^COPY .*?^\\\.$|^INSERT .*?\);$|^SELECT pg_catalog.setval[^\n]*"
+    return re.sub(rows, "", sql_of(store))
+
+
 def dump():
     """Returns the dump of the present store."""
     return run("janusc", "state", "dump") + "\n"
@@ -101,8 +107,7 @@ def deterministic_parts(store):
 
     Hidden fields hold times, so only their tags count. frozen_formats_test.cpp has their bytes.
     """
-    rows = r"(?ms)^COPY .*?^\\\.$|^INSERT .*?\);$|^SELECT pg_catalog.setval[^\n]*"
-    parts = set(re.sub(rows, "", sql_of(store)).split(";\n"))
+    parts = set(schema_of(store).split(";\n"))
     parts = {part.strip() for part in parts}
     hidden = {tag_of(name): name for name in HIDDEN}
     for row in rows_of(dump()):
