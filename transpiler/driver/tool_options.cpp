@@ -350,7 +350,7 @@ void add_schema(CLI::App& app, CommandLine& line, std::string& format)
     command
         .add_option_function<std::string>(
             "--accept", [&line](std::string const& place) { line.accepted.push_back(place); },
-            "For diff: accept what needs review at a step, in a workflow, or everywhere")
+            "For diff: accept `no-rollback`, or what needs review at a place or everywhere")
         ->expected(0, 1)
         ->trigger_on_parse()
         ->type_name("[PLACE]");

@@ -121,7 +121,6 @@ public:
             members_ = store_->open_members();
             store_->features().diagnosis->exit_when_replaced(log_);
         });
-        step("list the types", spread(1), [&] { list_types(); });
         for (janus::GrainView const& view : {indexed, unfilled}) {
             step("search before the schema is updated", 1,
                  [&] { sample_view::keys_from(*store_, {view, FindIncomplete{{}, 1}}); });
@@ -408,14 +407,8 @@ private:
         });
     }
 
-    void list_types()
-    {
-        store_->features().diagnosis->types({"test", {grain_types.begin(), grain_types.end()}});
-    }
-
     void list_rows()
     {
-        step("list the types", spread(1), [&] { list_types(); });
         Keys const starts{{},
                           new_keys(unfilled.type, 1)[0],
                           new_keys(indexed.type, 1, long_key_size)[0],

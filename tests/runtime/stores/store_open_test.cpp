@@ -263,15 +263,10 @@ TEST_CASE("a new process deletes the counters of ended processes only", "[store]
 {
     TemporaryFolder const folder;
     std::string const path = folder.file("store.db");
-    auto const open_program = [&] {
-        auto store = janus::open_sqlite_store(path);
-        store->features().diagnosis->types({"program", {}});
-        return store;
-    };
+    auto const open_program = [&] { return janus::open_sqlite_store(path); };
     auto const running = open_program();
     running->renew_owner(); // as a node does that joins its cluster again
     open_program();
-    janus::open_sqlite_store(path); // as a tool does
     auto const last = open_program();
     CHECK(select_number(path, "SELECT count(*) FROM processes") == 2);
     CHECK(select_number(path, "SELECT min(number) FROM processes") == 1);

@@ -326,7 +326,6 @@ TEMPLATE_TEST_CASE("keys of any length are stored, and listed in their order", "
         from.key += '\0';
     }
     CHECK((result_of<janus::ListResult>(*store, &Store::due, 0, 99, 99U).keys == keys));
-    CHECK((store->features().diagnosis->types({}).at(0).keys.at(0) == noise));
 }
 
 TEMPLATE_TEST_CASE("a row that was given away refuses its former owner", "[store]", ModelProvider,

@@ -201,7 +201,6 @@ TEST_CASE("SQLite moves a type that exposes fields away from the others", "[stor
     CHECK(keys_in(result_of<ListResult>(*store, &Store::list, sample_view::row_key("3"), 1U)) ==
           "3");
     CHECK(keys_in(result_of<ListResult>(*store, &Store::due, 1, 99, 3U)) == "241");
-    CHECK(store->features().diagnosis->types({}).size() == 3);
     std::promise<janus::detail::CandidatePage> candidates;
     store->features().purging->list_candidates(
         {{}, janus::RowTime(99), 9}, [&](auto page) { candidates.set_value(std::move(page)); });

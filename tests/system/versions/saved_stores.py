@@ -111,6 +111,8 @@ def deterministic_parts(store):
     parts = {part.strip() for part in parts}
     hidden = {tag_of(name): name for name in HIDDEN}
     for row in rows_of(dump()):
+        if row["type"] == "@program":  # Its key is the name of the executable.
+            continue
         name = f"{row['type']} {row['key'].hex()} of revision {row['revision']}"
         parts |= {name, row["type"], " ".join(row)}
         if row["type"] == "@schema":

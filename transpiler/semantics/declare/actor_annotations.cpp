@@ -79,8 +79,8 @@ public:
     {
         std::string_view const name = annotation.name.text;
         static std::vector<std::string_view> const grains{
-            "lifecycle", "persist",     "revision", "evolve", "name",   "was",   "placement",
-            "retry",     "idempotency", "view",     "key",    "expose", "index", "unique"};
+            "lifecycle",   "persist", "revision", "evolve", "name",  "was",    "placement", "retry",
+            "idempotency", "view",    "key",      "expose", "index", "unique", "ignores"};
         if (actor_.grain && declares_index(annotation)) {
             return; // `resolve_columns` reads it.
         }
@@ -164,6 +164,8 @@ private:
             if (auto const at = choose(first, annotation.span, {"keep", "refuse"})) {
                 actor_.options.refuses_unknown = *at == 1;
             }
+        } else if (name == "ignores") {
+            ignores(annotation);
         } else if (name == "key") {
             environment_.report(
                 diagnostic(Code::S2001, annotation.span, "a key cannot be compared by its encoding")
@@ -192,6 +194,18 @@ private:
                         fmt::format("write `@name(\"{}\")` if the states still have that name, and "
                                     "remove `@was` if it has already moved them",
                                     annotation_text(&annotation))));
+        }
+    }
+
+    void ignores(ast::Annotation const& annotation)
+    {
+        ast::Annotation one = annotation;
+        for (std::size_t at = 0; at == 0 || at < annotation.arguments.size(); ++at) {
+            one.arguments = annotation.arguments.subspan(at, annotation.arguments.empty() ? 0 : 1);
+            if (annotation_text(&one).empty()) {
+                return wrong(annotation, "write `@ignores(\"old_field\", \"module.OldGrain\")`");
+            }
+            actor_.options.ignored_names.emplace_back(annotation_text(&one));
         }
     }
 

@@ -360,7 +360,8 @@ struct ActorOptions {
     std::optional<std::int64_t> idle_timeout_ms;
     std::optional<std::int64_t> expiry_ms;
     std::vector<std::string_view> capabilities;
-    std::string stored_name; // "module.Type" or @name("…")
+    std::string stored_name;                // "module.Type" or @name("…")
+    std::vector<std::string> ignored_names; // @ignores("…")
     std::uint32_t revision = 1;
     Persist persist = Persist::turn;
     std::optional<std::int64_t> persist_interval_ms;

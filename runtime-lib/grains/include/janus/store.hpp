@@ -280,20 +280,6 @@ struct ListResult {
     std::vector<RowTimes> times = {};          ///< After `list`, the times of each row.
 };
 
-/// Describes the program that uses a store.
-struct StoreUser {
-    std::string program;            ///< The name of the program.
-    std::vector<std::string> types; ///< The stored names of its grain types.
-};
-
-/// Describes a grain type that has state in the store.
-struct StoredType {
-    std::string name;              ///< The stored name.
-    std::vector<std::string> keys; ///< A sample of the keys that have state.
-    /// True if another program that shares the store with this one knows the type.
-    bool is_known_to_other_programs = false;
-};
-
 /// Queries the fields that grains expose with `@index` and `@column`.
 class StoreViews {
 public:
@@ -335,9 +321,6 @@ public:
         std::vector<std::string> risks = {}; ///< Settings that do no harm until something fails.
     };
 
-    /// Returns the types that have stored state. It blocks for a few index lookups per type,
-    /// regardless of the number of rows.
-    virtual std::vector<StoredType> types(StoreUser const& user) = 0;
     /// Makes the store log what delays requests without failing them, such as a lock that another
     /// client holds. `log` must outlive the store and its table of members.
     virtual void set_log(Log& /* log */) {}

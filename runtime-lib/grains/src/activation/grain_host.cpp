@@ -14,9 +14,10 @@
 #include <janus/spawn.hpp>
 #include <janus/values/panic.hpp>
 
+#include "activation/grain_types.hpp"
 #include "activation/incarnation.hpp"
 #include "activation/part_kind.hpp"
-#include "activation/unread_state.hpp"
+#include "activation/store_fit.hpp"
 #include "actor/cold_state.hpp"
 #include "actor/lifecycle.hpp"
 #include "commit/grain_bugs.hpp"
@@ -427,6 +428,10 @@ Store& GrainHost::store()
             features.diagnosis->set_log(runtime_.log());
             features.diagnosis->exit_when_replaced(runtime_.log());
         }
+        RowTime const now(runtime_.clock().wall_nanoseconds() / 1'000'000);
+        if (stores_ == nullptr && opened->is_shared()) {
+            require_fitting_store(runtime_.log(), *opened, store_address_, program_, now);
+        }
         store_gates_.set_shard_count(opened->shard_count());
         store_ = std::move(opened);
         if (routes != nullptr) {
@@ -435,9 +440,8 @@ Store& GrainHost::store()
         if (Faults* const faults = runtime_.faults()) {
             store_ = make_faulty(std::move(store_), *faults);
         }
-        warn_of_unread_state(runtime_.log(), *store_, program_);
-        if (store_->is_shared()) {
-            publish_schemas(*store_, runtime_.clock().wall_nanoseconds() / 1'000'000);
+        if (stores_ != nullptr && store_->is_shared()) {
+            publish_schemas(*store_, now);
         }
         // The backfill does this too, but a short program could end before the backfill has run.
         for (GrainType const* const type : types()) {

@@ -132,8 +132,7 @@ std::vector<std::pair<std::string_view, std::string_view>>& program_schemas()
     return all;
 }
 
-// The schema of a grain without rows, or of the first revision of a generic grain, serves only to
-// compute layouts.
+// The schema of a grain without rows serves only to compute layouts.
 bool is_published(std::string_view json)
 {
     return json.find(R"("unpublished": true)") == json.npos;
@@ -187,9 +186,8 @@ std::map<GrainType const*, StateTypes> compute_state_types()
 // the version that runs again.
 void renew_if_superseded(Store& store, StoreWrite write, RowTime published_at)
 {
-    constexpr std::size_t max_versions = 10'000;
     StoreKey const first{write.key.type, write.key.key.substr(0, write.key.key.rfind(' ') + 1)};
-    store.list_type(first, max_versions, [&store, write, first, published_at](ListResult found) {
+    store.list_type(first, max_schema_rows, [&store, write, first, published_at](ListResult found) {
         for (std::size_t i = 0; i < found.times.size(); ++i) {
             if (found.keys[i].type == first.type && found.keys[i].key.starts_with(first.key) &&
                 found.times[i].stored_at > published_at) {
@@ -218,31 +216,49 @@ std::string_view schema_of(std::string_view type)
     return {};
 }
 
-void publish_schemas(Store& store, std::int64_t now_milliseconds)
+std::vector<std::string_view> published_schemas()
+{
+    std::vector<std::string_view> all;
+    for (auto const& [type, json] : program_schemas()) {
+        if (is_published(json)) {
+            all.push_back(json);
+        }
+    }
+    return all;
+}
+
+void publish_schemas(Store& store, RowTime now, std::uint32_t rank)
 {
     for (auto const& [type, json] : program_schemas()) {
-        if (!is_published(json)) {
-            continue;
+        if (is_published(json)) {
+            publish_record(
+                store, {std::string(schema_type), fmt::format("{} {}", type, checksum_of(json))},
+                std::string(json), now, rank);
         }
-        StoreWrite write;
-        write.bytes = std::string(json);
-        write.checksum = checksum_of(json);
-        write.key = {std::string(schema_type),
-                     std::string(type) + ' ' + std::to_string(write.checksum)};
-        write.stored_at = RowTime(now_milliseconds);
-        store.load(write.key, [&store, write](LoadResult found) mutable {
-            if (found.status != StoreStatus::done) {
-                return;
-            }
-            write.expect_etag = found.row.etag;
-            write.epoch = found.row.epoch;
-            if (found.row.bytes == write.bytes.str() && found.row.checksum == write.checksum) {
-                renew_if_superseded(store, std::move(write), found.row.stored_at);
-            } else { // a damaged record is replaced
-                store.commit(std::move(write), [](CommitResult) {});
-            }
-        });
     }
+}
+
+void publish_record(Store& store, StoreKey key, std::string bytes, RowTime now, std::uint32_t rank)
+{
+    StoreWrite write;
+    write.checksum = checksum_of(bytes);
+    write.bytes = std::move(bytes);
+    write.key = std::move(key);
+    write.stored_at = now;
+    write.revision = rank;
+    store.load(write.key, [&store, write](LoadResult found) mutable {
+        if (found.status != StoreStatus::done) {
+            return;
+        }
+        write.expect_etag = found.row.etag;
+        write.epoch = found.row.epoch;
+        if (found.row.bytes != write.bytes.str() || found.row.checksum != write.checksum) {
+            store.commit(std::move(write), [](CommitResult) {});
+        } else if (write.key.type == schema_type) {
+            write.revision = found.row.revision;
+            renew_if_superseded(store, std::move(write), found.row.stored_at);
+        }
+    });
 }
 
 } // namespace janus::detail

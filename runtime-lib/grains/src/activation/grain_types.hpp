@@ -50,8 +50,16 @@ private:
 std::string_view schema_of(std::string_view type);
 /// Returns null if the program has no schema for the type, as for a grain that is written in C++.
 StateTypes const* state_types_of(GrainType const& type);
+/// Returns the schemas of the types that have rows, as JSON.
+std::vector<std::string_view> published_schemas();
 /// Stores the schemas that the store lacks, without waiting. Each version of a schema has its own
-/// row, whose bytes never change. If that fails, tools show tags instead of field names.
-void publish_schemas(Store& store, std::int64_t now_milliseconds);
+/// row, whose bytes never change. `rank` is the revision of a new row, and orders the releases.
+void publish_schemas(Store& store, RowTime now, std::uint32_t rank = 1);
+/// Writes one of the runtime's own rows unless it has these bytes already, without waiting.
+void publish_record(Store& store, StoreKey key, std::string bytes, RowTime now,
+                    std::uint32_t rank = 1);
+
+/// A listing of schemas stops here, which is far beyond the releases of any real program.
+inline constexpr std::size_t max_schema_rows = 100'000;
 
 } // namespace janus::detail

@@ -292,11 +292,12 @@ std::string unknown_fields_line(GrainType const& type)
         type.name);
 }
 
-// A renamed field looks like an unknown one. Its value is kept, but the program cannot see it.
-void report_unknown_fields(GrainContext const& grain, StateReader const& reader)
+// A renamed field looks like an unknown one. The start has ruled that out if the grain has a
+// schema.
+void report_unknown_fields(GrainContext const& grain, StateReader const& reader, bool has_schema)
 {
     std::string line = unknown_fields_line(grain.type());
-    if (reader.likely_rename().is_none()) {
+    if (has_schema || reader.likely_rename().is_none()) {
         grain.host().report_once(LogLevel::info, std::move(line));
         return;
     }
@@ -323,12 +324,8 @@ bool migrate_schema(GrainContext const& grain, RowDecoder& decoder, StoreRow con
         throw_if_unreadable(type, kept.reason());
         state.keep_unknown_fields(kept);
         state.kept_layout = decoder.layout_to_keep();
-        // `kept` has seen only a part of the row, so it cannot tell which field is missing.
         if (kept.saw_unknown()) {
-            grain.host().report_once(
-                LogLevel::warning,
-                unknown_fields_line(type) +
-                    ". If a field had another name, write @was(\"that name\") before it");
+            report_unknown_fields(grain, kept, /*has_schema=*/true);
         }
     }
     return true;
@@ -392,7 +389,7 @@ bool restore_state(GrainContext const& grain, LoadedRow& loaded, GrainState& sta
     state.newer_revision = row.revision > type.revision ? row.revision : 0;
     state.keep_unknown_fields(reader);
     if (reader.saw_unknown()) {
-        report_unknown_fields(grain, reader);
+        report_unknown_fields(grain, reader, state.types != nullptr);
     }
     loaded.has_own_layout = !fitted && !decoder.changes_layout() && reader.absent_field().empty();
     return type.upgraded_state_varies && !reader.absent_field().empty();

@@ -311,6 +311,17 @@ void Schema::mask_fields_missing_in(Schema const& later)
     }
 }
 
+std::vector<std::string> Schema::names(std::string_view member) const
+{
+    json::value const* const all = facts.as_object().if_contains(member);
+    return json::value_to<std::vector<std::string>>(all != nullptr ? *all : json::array());
+}
+
+bool Schema::ignores(std::string const& name) const
+{
+    return std::ranges::count(names("ignores"), name) != 0;
+}
+
 std::vector<std::vector<std::uint32_t>> Schema::places(std::string_view member) const
 {
     std::vector<std::vector<std::uint32_t>> all;

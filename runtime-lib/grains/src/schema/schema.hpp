@@ -83,6 +83,10 @@ struct Schema {
     bool stores() const { return !has_messages() || facts.at("stores").as_bool(); }
     bool refuses_unknown() const { return facts.as_object().contains("refuses_unknown"); }
     bool is_workflow() const { return facts.as_object().contains("is_workflow"); }
+    /// Returns the strings in a member such as `key_names`, or none if the schema lacks it.
+    std::vector<std::string> names(std::string_view member) const;
+    /// Returns whether `@ignores` names this field, case or grain type.
+    bool ignores(std::string const& name) const;
     /// Returns the `migrate` steps, in the order of the schema.
     std::vector<detail::StateTypes::Step> steps(LayoutFor use) const;
     /// Returns the tags that lead to each place in the member `in_place` or `edited`.

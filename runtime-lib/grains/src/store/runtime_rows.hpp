@@ -13,6 +13,8 @@ namespace janus::detail {
 
 /// The type name under which schema rows are stored.
 inline constexpr std::string_view schema_type = "@schema";
+/// The type name of the rows that list the grain types of each program that has used the store.
+inline constexpr std::string_view program_row_type = "@program";
 /// The type name of the rows that say where the copies of a session are.
 inline constexpr std::string_view session_row_type = "@session";
 /// The type name of the rows with which `janusc state` asks a program without a cluster for the row

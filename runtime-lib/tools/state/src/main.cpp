@@ -92,10 +92,21 @@ int diff(std::span<std::string const> words, bool as_json)
         census.emplace(now).add_all(opened, before);
     }
     std::vector<Difference> found = differences(before, now, census ? &*census : nullptr);
+    bool needs_rollback = true;
     for (std::string const& word : words.subspan(2)) {
-        if (word != "--store") {
-            std::string const place = word.substr(word.find('=') + 1);
+        std::string const place = word.substr(word.find('=') + 1);
+        if (place == no_rollback_word) {
+            needs_rollback = false;
+        } else if (word != "--store") {
             accept(full_place_of(type_names_in(before), place), before, found);
+        }
+    }
+    for (Difference& one : found) {
+        if (needs_rollback && !one.loses_data &&
+            (one.prevents_rollback || one.refusal == Difference::Refusal::expected)) {
+            one.loses_data = true;
+            one.text +=
+                fmt::format("; if you will not roll back, pass --accept {}", no_rollback_word);
         }
     }
     for (Difference const& one : found) {

@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "schema/misfits.hpp"
 #include "store_census.hpp"
 
 namespace janus::tool {
@@ -15,18 +16,13 @@ constexpr char const* grain_is_gone = "is gone; calls to it fail once the last o
 
 void compare_keys(Schema const& before, Schema const& now, std::vector<Difference>& all)
 {
-    using enum LayoutDifference::Kind;
+    for (Misfit& one : find_key_misfits(before, now)) {
+        all.push_back({true, std::move(one.place), std::move(one.text)});
+    }
     bool const is_revised = now.revision() > before.revision();
     for (auto const& one :
          compare_types(now.name() + ".key", before.key(), now.key(), LayoutUse::key)) {
-        if (one.kind == removed && is_enum_or_flags(one.reader)) {
-            std::string const effect = one.counterpart.empty()
-                                           ? summary_of(one)
-                                           : fmt::format("would be read as `{}`", one.counterpart);
-            all.push_back({true, one.place,
-                           fmt::format("{}; it is stored by number: write `{} = {}`", effect,
-                                       one.member.name, one.member.number)});
-        } else if (one.kind == added) {
+        if (one.kind == LayoutDifference::Kind::added) {
             all.push_back(
                 {!is_revised, one.place,
                  fmt::format("is a new case in the key; old nodes can neither host nor "
@@ -34,12 +30,10 @@ void compare_keys(Schema const& before, Schema const& now, std::vector<Differenc
                              is_revised ? ""
                                         : ", so raise the grain's @revision, with an empty "
                                           "`migrate` step")});
-        } else if (one.effect != ReadEffect::none) {
-            all.push_back(
-                {true, now.name(),
-                 fmt::format("its key has changed, from {} to {}: existing grains would not be "
-                             "found; keep the old grain and add a new one",
-                             Type(before.key()).name(), Type(now.key()).name())});
+        } else if (one.kind == LayoutDifference::Kind::removed && is_enum_or_flags(one.reader) &&
+                   std::ranges::count(all, one.place, &Difference::place) == 0) {
+            all.push_back({!now.ignores(one.member.name), one.place,
+                           "is gone, so the grains that have it in their key are not read"});
         }
     }
 }
@@ -69,6 +63,13 @@ void compare_states(Schema const& before, Schema const& now, StoreCensus const* 
         compare_workflows(before, now, census, all);
     } else {
         compare_fields(before, now, all);
+    }
+    for (Misfit& one : find_renames(before, now)) {
+        if (std::ranges::none_of(all, [&](Difference const& other) {
+                return other.loses_data && other.place == one.place;
+            })) {
+            all.push_back({true, std::move(one.place), std::move(one.text)});
+        }
     }
     compare_pending_work(before, now, all);
     if (now.revision() < before.revision()) {
@@ -102,6 +103,10 @@ std::string_view without_module(std::string_view name)
 Difference missing_grain(Schema const& before, json::array const& older, json::array const& newer)
 {
     std::string const name = before.name();
+    if (std::ranges::any_of(newer,
+                            [&](json::value const& one) { return Schema{one}.ignores(name); })) {
+        return {false, name, grain_is_gone};
+    }
     if (before.stores() || before.has_session()) {
         return {
             true, name,
@@ -142,25 +147,16 @@ void compare_instances(Schema const& before, Schema const& now, ProgramSchemas c
 {
     for (json::value const& instance : instances_of_grain(before)) {
         if (std::ranges::count(instances_of_grain(now), instance) == 0) {
-            bool const has_state = before.stores() || before.has_session();
+            bool const has_state =
+                (before.stores() || before.has_session()) && !now.ignores(string_of(instance));
             all.push_back({has_state, string_of(instance),
                            has_state ? "is no longer stored; the names of its type arguments are "
                                        "part of its name, so keep them as they were"
                                      : grain_is_gone});
         }
     }
-    json::object const present = now.type_arguments();
-    for (auto const& parameter : before.type_arguments()) {
-        for (auto const& argument : parameter.value().as_object()) {
-            if (present.contains(parameter.key()) &&
-                present.at(parameter.key()).as_object().contains(argument.key())) {
-                Schema older = before;
-                Schema newer = now;
-                older.bind(parameter.key(), argument.key());
-                newer.bind(parameter.key(), argument.key());
-                compare_grain(older, newer, nullptr, program, all);
-            }
-        }
+    for (auto const& [older, newer] : bind_shared_arguments(before, now)) {
+        compare_grain(older, newer, nullptr, program, all);
     }
 }
 

@@ -27,7 +27,11 @@ struct Difference {
     std::vector<std::string> steps = {}; // the old steps of a workflow that are affected
     /// A new field, as `TYPE.FIELD`, that makes old nodes refuse a message or a reply if it is set.
     std::string required_field = {};
+    bool prevents_rollback = false; // the old version could not read what the new one stores
 };
+
+/// The value of `--accept` that accepts everything that the old version refuses.
+inline constexpr std::string_view no_rollback_word = "no-rollback";
 
 class StoreCensus;
 

@@ -288,6 +288,7 @@ std::vector<Difference> describe_stored(TypeChanges const& changes, std::string_
             text += no_rollback;
         }
         all.push_back({one.effect != ReadEffect::none, one.place, std::move(text)});
+        all.back().prevents_rollback = all.back().text.ends_with(no_rollback);
     }
     return all;
 }
@@ -306,7 +307,11 @@ void compare_fields(Schema const& before, Schema const& now, std::vector<Differe
     Layout const new_state = now.state();
     auto const chain = types.steps_from(static_cast<std::uint32_t>(before.revision()));
     if (chain.empty()) {
-        found = describe_stored(compare_types(now.name(), old_state, new_state));
+        TypeChanges changes = compare_types(now.name(), old_state, new_state);
+        std::erase_if(changes, [&](LayoutDifference const& one) {
+            return is_unread(one) && now.ignores(one.member.name);
+        });
+        found = describe_stored(changes);
     } else {
         MigrationCheck check(now.name(), old_state, new_state, types, found);
         std::vector<Step> const steps = now.steps(LayoutFor::tools);
@@ -319,8 +324,7 @@ void compare_fields(Schema const& before, Schema const& now, std::vector<Differe
     if (!rollback.starts_with("the old version refuses")) {
         find_rollback_limits(before, now.name(), old_state, new_state, found);
     }
-    bool const needs_new_nodes = std::ranges::any_of(
-        found, [](Difference const& one) { return one.text.ends_with(no_rollback); });
+    bool const needs_new_nodes = std::ranges::any_of(found, &Difference::prevents_rollback);
     if (needs_new_nodes && now.revision() == before.revision()) {
         found.push_back({false, now.name(),
                          "in a cluster, raise its @revision, with an empty `migrate` step, so that "
@@ -328,6 +332,7 @@ void compare_fields(Schema const& before, Schema const& now, std::vector<Differe
     }
     if (!rollback.empty()) {
         found.push_back({false, now.name(), rollback});
+        found.back().prevents_rollback = true;
     }
     std::ranges::move(found, std::back_inserter(all));
 }

@@ -491,12 +491,7 @@ private:
                 return std::ranges::find_first_of(one.wire_names, member.wire_names) !=
                        one.wire_names.end();
             }
-            if (is_numbered(own)) { // A case may get a new name, but not that of another case.
-                return one.number == member.number &&
-                       (one.name == member.name || (other.find_named(member.name) == nullptr &&
-                                                    own.find_named(one.name) == nullptr));
-            }
-            return one.tag == member.tag;
+            return one.tag == member.tag && (!is_numbered(own) || one.number == member.number);
         });
         return found == other.members().end() ? nullptr : &*found;
     }

@@ -39,7 +39,6 @@ TEST_CASE("a killed server is reported as the reason, and rows keep their owners
     server.tell("start");
     row_after_loss(*store);
     CHECK(load(*server.open(), account).status == StoreStatus::elsewhere);
-    CHECK(store->features().diagnosis->types({}).at(0).name == "t");
 }
 
 TEST_CASE("a commit that waits for a standby is unknown, and its row is not shown",

@@ -702,6 +702,13 @@ std::string places_member(std::string_view name,
     return paths.empty() ? "" : fmt::format("\n  \"{}\": {},", name, json_array(paths));
 }
 
+/// Returns the member with this name, followed by a comma, or nothing if there are no names.
+std::string names_member(std::string_view member, Texts names)
+{
+    std::ranges::transform(names, names.begin(), [](auto const& one) { return json_string(one); });
+    return names.empty() ? "" : fmt::format("\n  \"{}\": {},", member, json_array(names));
+}
+
 std::string work_of(Program const& program, Actor const& grain)
 {
     Texts work;
@@ -733,14 +740,17 @@ std::string grain_schema(Program const& program, Actor const& actor, SchemaWrite
     more += actor.workflow ? " \"is_workflow\": true," : "";
     more += arguments_member(program, actor, writer);
     more += actor.options.refuses_unknown ? "\n  \"refuses_unknown\": true," : "";
-    Texts migrates, steps, key, types;
+    Texts migrates, steps, key, key_names, types;
     for (Migration const& step : actor.migrations) {
         migrates.push_back(std::to_string(step.from));
         steps.push_back(step_schema(actor, step, writer));
     }
     for (Local const* const parameter : actor.parameters) {
         key.push_back(writer.type(parameter->type, {}));
+        key_names.emplace_back(parameter->name);
     }
+    more += key.size() > 1 ? names_member("key_names", key_names) : "";
+    more += names_member("ignores", actor.options.ignored_names);
     for (auto const& [name, definition] : writer.declared) {
         types.push_back(fmt::format("\n    {}: {}", json_string(name), definition));
     }
@@ -772,10 +782,8 @@ std::string schema_of(Program const& program, Actor const& grain)
         return {};
     }
     SchemaWriter writer;
-    // The tools cannot use the schema of a generic grain, but `schema diff --store` looks for it.
-    bool const is_published =
-        stores_something(grain) && (grain.generics.empty() || grain.options.revision > 1);
-    return grain_schema(program, grain, writer, is_published ? "" : "\n  \"unpublished\": true,");
+    return grain_schema(program, grain, writer,
+                        stores_something(grain) ? "" : "\n  \"unpublished\": true,");
 }
 
 std::vector<std::string> stored_types_of(Program const& program, Actor const& grain)

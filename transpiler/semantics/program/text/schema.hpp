@@ -3,6 +3,7 @@
 //!
 //!   schema   = {name, revision, migrates: [from], key: type, state: type,
 //!               secret_key: [position of a secret part of the key…],
+//!               key_names: [parameter, if there are several…], ignores: [name…],
 //!               stores: bool, messages: ["actor", protocol…], session: type, types,
 //!               work: ["reminders" | "posts" | "posted_to"…],
 //!               view: {name, columns: [[name, column type, role, since, origin, stored_as]…],

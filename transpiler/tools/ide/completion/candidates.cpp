@@ -147,6 +147,7 @@ constexpr AnnotationWords all_annotations[] = {
     {"expose"},
     {"free"},
     {"idempotency"},
+    {"ignores"},
     {"independent"},
     {"index"},
     {"invalidates"},

@@ -29,9 +29,6 @@ namespace {
 // This leaves a margin below PostgreSQL's 1 GB per value, because appended changes can double the
 // size of a state.
 constexpr std::size_t max_postgresql_value = std::size_t{256} << 20;
-// The types serve only a warning, for which a locked table or a silent worker must not delay a
-// start.
-constexpr std::chrono::seconds max_wait_for_types{3};
 // ViewThreads limits the queries by each field, but it sees a query only after its proof.
 constexpr std::size_t max_open_proofs = 16 * ViewThreads::max_waiting;
 
@@ -143,26 +140,6 @@ public:
     bool can_defer_claim(StoreKey const& key) const override
     {
         return has_one_database() && key.key.size() <= max_plain_key;
-    }
-
-    // After a failure, the first grain to be loaded will report the error.
-    std::vector<StoredType> types(StoreUser const&) override
-    {
-        std::vector<StoredType> found;
-        // Appending the lowest character that text can hold skips all further rows of a type.
-        for (std::string from = "\1";; from = found.back().name + '\1') {
-            auto const listed = std::make_shared<std::promise<ListResult>>();
-            list({from, {}}, 1, [listed](ListResult page) { listed->set_value(std::move(page)); });
-            std::future<ListResult> future = listed->get_future();
-            if (future.wait_for(max_wait_for_types) != std::future_status::ready) {
-                return found;
-            }
-            ListResult const page = future.get();
-            if (page.keys.empty()) {
-                return found;
-            }
-            found.push_back({page.keys[0].type, {page.keys[0].key}});
-        }
     }
 
     Findings find_problems() override

@@ -1,5 +1,5 @@
 // The store in an SQLite file. SqliteStore, at the end, runs each batch of requests as one
-// transaction. It relies on the watch for restores and on the listing of types, which come first.
+// transaction. It relies on the watch for restores, which comes first.
 
 #include "sqlite/sqlite_store.hpp"
 
@@ -8,7 +8,6 @@
 #include <filesystem>
 #include <new>
 #include <optional>
-#include <set>
 #include <utility>
 
 #include <fmt/format.h>
@@ -188,103 +187,6 @@ private:
     AlarmThread alarm_;
 };
 
-// -- the types in a store
-
-// Type names never contain a line break.
-std::string lines_of(std::vector<std::string> const& names)
-{
-    std::string lines;
-    for (std::string const& name : names) {
-        lines += name + '\n';
-    }
-    return lines;
-}
-
-void add_lines(std::string const& lines, std::set<std::string>& names)
-{
-    std::size_t begin = 0;
-    for (std::size_t end = 0; (end = lines.find('\n', begin)) != std::string::npos;) {
-        names.insert(lines.substr(begin, end - begin));
-        begin = end + 1;
-    }
-}
-
-// Returns the grain types of the other programs that share this store. Each process records its
-// program, the program's types, and the number of the program's first process. Another program
-// counts only if it has started since this program's first process, because otherwise it may be
-// this program under a former name.
-std::set<std::string> types_of_others(SqliteConnection& connection, StoreFile const& file,
-                                      StoreUser const& user)
-{
-    std::string const types = lines_of(user.types);
-    SqliteStatement note(connection,
-                         "UPDATE processes SET program = ?1, types = ?2, first = coalesce("
-                         "(SELECT min(first) FROM processes WHERE program = ?1), number)"
-                         " WHERE number = ?3");
-    note.bind(1, std::string_view(user.program)).bind(2, std::string_view(types));
-    note.bind(3, file.process_number()).run();
-    file.forget_ended_processes(connection, user.program);
-    SqliteStatement others(connection,
-                           "SELECT DISTINCT types FROM processes WHERE program <> ?1 AND number >"
-                           " (SELECT first FROM processes WHERE number = ?2)");
-    others.bind(1, std::string_view(user.program)).bind(2, file.process_number());
-    std::set<std::string> known;
-    while (others.step()) {
-        add_lines(others.bytes(0), known);
-    }
-    return known;
-}
-
-// Samples both ends of the key range, because old and new keys sort to different ends if the key's
-// type has changed. A type counts as gone if all sampled rows are erased.
-std::vector<std::string> some_keys(RowTables& tables, std::string const& type)
-{
-    std::vector<std::string> keys;
-    for (char const* const query :
-         {"SELECT key FROM (SELECT key, typeof(bytes) AS kind FROM grains WHERE type = ?"
-          " ORDER BY key LIMIT 16) WHERE kind <> 'null' LIMIT 1",
-          "SELECT key FROM (SELECT key, typeof(bytes) AS kind FROM grains WHERE type = ?"
-          " ORDER BY key DESC LIMIT 16) WHERE kind <> 'null' LIMIT 1"}) {
-        SqliteStatement& statement = tables.statement(type, query);
-        if (statement.bind(1, std::string_view(type)).step()) {
-            keys.push_back(statement.bytes(0));
-        }
-        statement.reset();
-    }
-    return keys;
-}
-
-// Lists the grain types in a store, and which of them belong to other programs. It also records in
-// the store which types `user` knows. It opens its own connection, so any thread may call it.
-std::vector<StoredType> types_in(std::string const& path, StoreFile const& file,
-                                 StoreUser const& user)
-{
-    SqliteConnection connection(path);
-    connection.wait_when_busy();
-    // This record need not be durable. It shares a page with the counter of `RestoreWatch`, which
-    // must not stay in the log.
-    connection.run("PRAGMA synchronous=NORMAL; PRAGMA fullfsync=ON; PRAGMA wal_autocheckpoint=1");
-    connection.run("BEGIN IMMEDIATE");
-    std::set<std::string> const others = types_of_others(connection, file, user);
-    connection.run("COMMIT");
-    std::vector<StoredType> types;
-    connection.run("BEGIN");
-    RowTables tables(connection);
-    tables.refresh();
-    SqliteStatement& next =
-        tables.union_of("SELECT type FROM grains WHERE type > ?1", "ORDER BY 1 LIMIT 1");
-    std::string name;
-    while (next.bind(1, std::string_view(name)).step()) {
-        name = next.bytes(0);
-        next.reset();
-        std::vector<std::string> keys = some_keys(tables, name);
-        if (!keys.empty()) {
-            types.push_back({name, std::move(keys), others.contains(name)});
-        }
-    }
-    return types;
-}
-
 // -- the store
 
 // This leaves a margin below the limit of SQLite, which is 1 GB for a row.
@@ -331,15 +233,6 @@ public:
     void use_view(ViewRequest const& request, ViewUsed done) override
     {
         views_.submit(request, std::move(done));
-    }
-
-    std::vector<StoredType> types(StoreUser const& user) override
-    {
-        try {
-            return types_in(name(), file_, user);
-        } catch (SqliteError const&) {
-            return {}; // a grain that needs the damaged part will report the error
-        }
     }
 
     void set_log(Log& log) override

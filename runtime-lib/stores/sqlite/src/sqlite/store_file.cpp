@@ -306,7 +306,7 @@ void StoreFile::take_number()
         connection_.run(insert.c_str());
         own_number_ = connection_.last_row_id();
         if (lock_->hold(running_lock_offset + own_number_) && lock_->hold(own_number_)) {
-            forget_ended_processes(connection_, "");
+            forget_ended_processes();
             connection_.run("COMMIT");
             return;
         }
@@ -314,18 +314,17 @@ void StoreFile::take_number()
     throw std::system_error(errno, std::generic_category(), "lock");
 }
 
-void StoreFile::forget_ended_processes(SqliteConnection& connection, std::string_view program) const
+void StoreFile::forget_ended_processes()
 {
-    SqliteStatement earlier(connection, "SELECT number FROM processes WHERE number < ?2"
-                                        " AND (program = ?1 OR program IS NULL)");
-    earlier.bind(1, program).bind(2, process_number());
+    SqliteStatement earlier(connection_, "SELECT number FROM processes WHERE number < ?");
+    earlier.bind(1, process_number());
     std::vector<std::int64_t> ended;
     while (earlier.step()) {
         if (!is_alive(running_lock_offset + earlier.number(0))) {
             ended.push_back(earlier.number(0));
         }
     }
-    SqliteStatement forget(connection, "DELETE FROM processes WHERE number = ?");
+    SqliteStatement forget(connection_, "DELETE FROM processes WHERE number = ?");
     for (std::int64_t const number : ended) {
         forget.bind(1, number).run();
     }

@@ -54,9 +54,6 @@ public:
     bool is_alive(std::int64_t number) const { return lock_.value().is_held(number); }
     /// Returns the operating system's id of a process that has used the store.
     std::int64_t process_id(std::int64_t number);
-    /// Deletes the rows of the ended processes of `program`, and those of ended tools. Any thread
-    /// may call it, in a transaction of its own connection.
-    void forget_ended_processes(SqliteConnection& connection, std::string_view program) const;
     /// Implements `StorePurging::deleted_logical_time`. Any thread may call it.
     Timestamp deleted_logical_time() const { return deleted_logical_time_; }
     /// Reads that time from the store. The file must not be read-only.
@@ -70,6 +67,7 @@ private:
     void prepare(std::string const& path, Mode mode);
     void use_write_ahead_log();
     void take_number();
+    void forget_ended_processes();
     void protect_files();
 
     SqliteConnection connection_;

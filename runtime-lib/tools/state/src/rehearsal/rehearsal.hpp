@@ -8,6 +8,7 @@
 #include <janus/values/time_values.hpp>
 
 #include "schema/schema.hpp"
+#include "schema_diff.hpp"
 #include "sim/rehearsal/step.hpp"
 
 namespace janus::tool {
@@ -39,9 +40,6 @@ struct Version {
 };
 
 enum class Direction : std::uint8_t { upgrade, rollback };
-
-/// The value of `--accept` that accepts everything that the old version refuses.
-inline constexpr std::string_view no_rollback_word = "no-rollback";
 
 /// Report gathers the defects of a rehearsal by their kind and place, and prints them.
 class Report {

@@ -196,7 +196,7 @@ public:
         add_calls(result.snapshot);
         MemoryRows rows;
         rows.all() = std::move(result.snapshot.rows);
-        publish_schemas(*rows.open(1), start_ms);
+        publish_schemas(*rows.open(1), RowTime(start_ms));
         result.snapshot.rows = std::move(rows.all());
         return result;
     }

@@ -1,0 +1,115 @@
+#include "schema/misfits.hpp"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+namespace janus::schema {
+
+namespace {
+
+using detail::LayoutDifference;
+using detail::LayoutUse;
+
+bool has_case_named(Layout const& layout, std::string const& name)
+{
+    return std::ranges::any_of(layout.nodes, [&](Layout::Node const& node) {
+        return is_enum_or_flags(node.form) &&
+               std::ranges::count(node.members, name, &Member::name) != 0;
+    });
+}
+
+// The bytes of a key hold only the positions of its parts, so a parameter may get a new name.
+bool has_moved_parameter(Schema const& before, Schema const& now)
+{
+    std::vector<std::string> const was = before.names("key_names");
+    std::vector<std::string> const is = now.names("key_names");
+    return std::ranges::any_of(is, [&](std::string const& name) {
+        auto const former = std::ranges::find(was, name);
+        return former != was.end() && former - was.begin() != &name - is.data();
+    });
+}
+
+} // namespace
+
+std::vector<Misfit> find_key_misfits(Schema const& before, Schema const& now)
+{
+    std::vector<Misfit> found;
+    Layout const key = now.key();
+    for (LayoutDifference const& one :
+         compare_layouts(before.key(), key, LayoutUse::key, now.name() + ".key")) {
+        if (one.kind == LayoutDifference::Kind::removed && is_enum_or_flags(one.reader)) {
+            bool const is_declared = has_case_named(key, one.member.name);
+            if (is_declared || !one.counterpart.empty()) {
+                std::string const effect =
+                    one.counterpart.empty() ? "would be unreadable"
+                                            : fmt::format("would be read as `{}`", one.counterpart);
+                std::string const cure =
+                    is_declared
+                        ? fmt::format("write `{} = {}`", one.member.name, one.member.number)
+                        : fmt::format("if it was renamed, write @was(\"{}\"), and else give "
+                                      "`{}` another number",
+                                      one.member.stored_name, one.counterpart);
+                found.push_back(
+                    {one.place, fmt::format("{}; it is stored by number: {}", effect, cure)});
+            }
+        } else if (one.effect != detail::ReadEffect::none) {
+            found.push_back(
+                {now.name(),
+                 fmt::format("its key has changed, from {} to {}: existing grains would "
+                             "not be found; keep the old grain and add a new one",
+                             Type(before.key()).name(), Type(key).name())});
+        }
+    }
+    if (found.empty() && has_moved_parameter(before, now)) {
+        found.push_back({now.name(), "the parameters of its key have changed places, so grains "
+                                     "would get each other's states; restore their order"});
+    }
+    return found;
+}
+
+std::vector<Misfit> find_renames(Schema const& before, Schema const& now)
+{
+    std::vector<Misfit> found;
+    if (before.revision() > now.revision()) {
+        return found; // loading refuses each migrated row that lacks a field
+    }
+    detail::StateTypes const types(now);
+    auto const revision = static_cast<std::uint32_t>(before.revision());
+    for (LayoutDifference const& one :
+         compare_layouts(before.state(), now.state(), LayoutUse::state, now.name())) {
+        if (one.kind != LayoutDifference::Kind::removed || one.counterpart.empty() ||
+            now.ignores(one.member.name) || before.ignores(one.counterpart)) {
+            continue;
+        }
+        auto const variable = static_cast<std::uint32_t>(std::stoul(one.path));
+        if (!types.is_frame(variable) && is_left_alone(types, revision, variable)) {
+            found.push_back(
+                {one.place,
+                 fmt::format("is gone, and `{}` is new. If it was renamed, write @was(\"{}\") "
+                             "before the new name. If not, write @ignores(\"{}\") before the grain",
+                             one.counterpart, one.member.stored_name, one.member.name)});
+        }
+    }
+    return found;
+}
+
+std::vector<std::pair<Schema, Schema>> bind_shared_arguments(Schema const& before,
+                                                             Schema const& now)
+{
+    std::vector<std::pair<Schema, Schema>> pairs;
+    json::object const present = now.type_arguments();
+    for (auto const& parameter : before.type_arguments()) {
+        for (auto const& argument : parameter.value().as_object()) {
+            if (present.contains(parameter.key()) &&
+                present.at(parameter.key()).as_object().contains(argument.key())) {
+                auto& [older, newer] = pairs.emplace_back(before, now);
+                older.bind(parameter.key(), argument.key());
+                newer.bind(parameter.key(), argument.key());
+            }
+        }
+    }
+    return pairs;
+}
+
+} // namespace janus::schema
