@@ -78,6 +78,7 @@ void apply_project_in(Project const& project, fs::path const& folder, CommandLin
     if (project.is_package) {
         add_package_modules(load);
     }
+    line.options.needs_named_store = line.command == Command::build && project.names_store;
     line.project_name = project.name;
     if (line.command == Command::run || line.command == Command::build) {
         for (std::string const& client : project.clients) {

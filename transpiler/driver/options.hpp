@@ -29,10 +29,11 @@ struct Options {
     semantics::AnalyzeOptions analyze;
     diagnostics::Policy policy;
     Goal goal = Goal::check;
-    std::string out_folder;      // where the C++ will be written; empty if unknown
-    bool line_directives = true; // false with --no-line
-    bool test_main = false;      // the program runs its tests
-    bool is_incremental = false; // see emit::Build
+    std::string out_folder;         // where the C++ will be written; empty if unknown
+    bool line_directives = true;    // false with --no-line
+    bool needs_named_store = false; // the executable must not use the default store
+    bool test_main = false;         // the program runs its tests
+    bool is_incremental = false;    // see emit::Build
     LinePaths line_paths = LinePaths::as_given;
     std::optional<ComponentChoice> chosen; // if set, using any other component is an error
 };

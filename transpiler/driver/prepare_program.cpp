@@ -8,6 +8,7 @@
 #include "driver/graft/graft_outputs.hpp"
 #include "driver/native/native_code.hpp"
 #include "driver/project.hpp"
+#include "semantics/program/text/schema.hpp"
 
 #include <algorithm>
 #include <cstdlib>
@@ -70,10 +71,11 @@ std::string run_key(CommandLine const& line, Toolchain const& toolchain,
         }
     }
     semantics::AnalyzeOptions const& analyze = options.analyze;
-    for (bool flag : {analyze.wrap, analyze.strict, analyze.strict_receive, analyze.lenient,
-                      analyze.implicit_interpolation, analyze.tests, analyze.tests_of_imports,
-                      options.test_main, options.load.no_main, line.json, line.simulates,
-                      options.policy.warnings_are_errors, line.command == Command::build}) {
+    for (bool flag :
+         {analyze.wrap, analyze.strict, analyze.strict_receive, analyze.lenient,
+          analyze.implicit_interpolation, analyze.tests, analyze.tests_of_imports,
+          options.test_main, options.needs_named_store, options.load.no_main, line.json,
+          line.simulates, options.policy.warnings_are_errors, line.command == Command::build}) {
         hash.add(std::uint64_t{flag});
     }
     for (auto const* codes :
@@ -179,7 +181,8 @@ std::optional<PreparedProgram> find_cached_run(BuildCache const& cache, std::str
     program.inputs = Inputs::read(cached);
     std::string entry;
     std::string warnings;
-    if (cached >> entry >> std::quoted(warnings) && program.inputs.are_unchanged()) {
+    if (cached >> entry >> program.stores_grains >> std::quoted(warnings) &&
+        program.inputs.are_unchanged()) {
         program.executable = cached_program(cache, entry);
     }
     if (!program.executable) {
@@ -230,14 +233,16 @@ PreparedProgram prepare_from(CommandLine const& line, ProgramParts& parts, Input
     std::cerr << build_messages(built, *result, line.json) << std::flush;
     inputs.add(parts.libraries);
     inputs.add(built.headers);
+    bool const stores_grains =
+        std::ranges::any_of(result->program->actors, &semantics::stores_something);
     if (built.executable && !built.entry.empty()) {
         std::ostringstream cached;
-        cached << inputs.text() << built.entry << '\n'
+        cached << inputs.text() << built.entry << ' ' << stores_grains << '\n'
                << std::quoted(report_text(*result, line.json));
         cache.store_text(name, cached.str());
     }
     cache.trim();
-    return {built.executable, 1, inputs};
+    return {built.executable, 1, inputs, stores_grains};
 }
 
 } // namespace

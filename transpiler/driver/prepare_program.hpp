@@ -13,6 +13,7 @@ struct PreparedProgram {
     std::optional<Executable> executable;
     int exit_code = 0; // used if there is no executable
     Inputs inputs;     // the files to watch, even if the build failed
+    bool stores_grains = false;
 };
 
 /// Builds the program or finds it in the cache. Prints warnings and errors on standard error.

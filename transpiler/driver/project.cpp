@@ -323,6 +323,7 @@ std::optional<Project> read_project(std::filesystem::path const& folder,
         return std::nullopt;
     }
     Project project = project_in(*table, package ? "package" : "project", folder);
+    project.names_store = file.contains("store");
     if (dependencies) {
         for (auto const& [name, node] : *dependencies) {
             project.dependencies.push_back(dependency_in(name.str(), node));
@@ -355,7 +356,16 @@ std::string read_configured_store()
         throw ProjectError(fmt::format("{}:{}: 'store' must be a string in quotes", shown_name,
                                        store->source().begin.line));
     }
-    return store ? path_in(*store) : std::string();
+    // A path is relative to the file, by the rule that programs follow.
+    std::string value = store ? path_in(*store) : std::string();
+    std::size_t const start = value.starts_with("sqlite://") ? value.find("//") + 2 : 0;
+    if (is_named && value.size() > start && value != "memory" &&
+        value.find_first_of(":=", start) == value.npos &&
+        value.find_first_of("$~\"' -", start) != start) {
+        value.replace(start, value.npos,
+                      (std::filesystem::path(named).parent_path() / value.substr(start)).string());
+    }
+    return value;
 }
 
 } // namespace janus::driver

@@ -37,6 +37,7 @@ struct Project {
     std::vector<std::string> clients;     ///< The files that `run` and `build` generate.
     std::optional<Components> components; ///< What `janusc build` links.
     bool is_package = false;              ///< The table is `[package]`.
+    bool names_store = false;             ///< The file has the option `store`.
     NativeCode native;
     std::vector<Dependency> dependencies;
 };

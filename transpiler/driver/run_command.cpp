@@ -47,6 +47,25 @@ void choose_store(CommandLine const& line)
     }
 }
 
+/// Call it before `choose_store`.
+void note_if_only_in_memory(CommandLine const& line, PreparedProgram const& program)
+{
+    auto const names_store = [](std::string const& word) {
+        return word.starts_with("--store") || word.starts_with("--config");
+    };
+    try {
+        if (line.command == Command::run && program.stores_grains && line.store.empty() &&
+            environment_variable("JANUS_STORE").empty() &&
+            environment_variable("JANUS_DEFAULT_STORE").empty() &&
+            std::ranges::none_of(line.program_arguments, names_store) &&
+            read_configured_store().empty()) {
+            std::cerr << "janusc: note: the state of grains is only in memory; keep it with "
+                         "--store FILE, or `store` in janus.toml\n";
+        }
+    } catch (ProjectError const&) { // the program reports it
+    }
+}
+
 int debug(fs::path const& program, std::vector<std::string> const& arguments)
 {
     std::string const file = fs::absolute(program).string();
@@ -97,6 +116,7 @@ int run_command(CommandLine const& line)
         std::cout << fs::absolute(file).string() << std::endl;
         return 0;
     }
+    note_if_only_in_memory(line, program);
     return program.executable ? start(line, *program.executable) : program.exit_code;
 }
 
@@ -239,6 +259,7 @@ PreparedProgram prepare_project(CommandLine& line)
     try {
         apply_project(line, {.on_manifest = record});
         program = prepare_program(line);
+        note_if_only_in_memory(line, program);
     } catch (ProjectError const& error) {
         program.exit_code = fail(error.what());
     }

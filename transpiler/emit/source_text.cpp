@@ -391,9 +391,13 @@ std::string source_text_with(std::string const& includes, cpp::Unit const& unit,
     } else if (!unit.main.empty()) {
         std::string const readiness =
             unit.readiness.empty() ? "" : ",\n        janus::Readiness::" + unit.readiness;
-        writer.text("\n" + render("main.cpp.in", {{"program", unit.program_name},
-                                                  {"main", unit.main},
-                                                  {"readiness", readiness}}));
+        writer.text("\n" + render("main.cpp.in",
+                                  {{"program", unit.program_name},
+                                   {"main", unit.main},
+                                   {"store", unit.needs_named_store
+                                                 ? "\n    janus::detail::needs_named_store = true;"
+                                                 : ""},
+                                   {"readiness", readiness}}));
     }
     define_extern_wrappers(writer, unit);
     writer.checks(unit.checks);

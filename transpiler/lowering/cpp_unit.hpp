@@ -307,7 +307,8 @@ struct Unit {
     Lines closing_comments;  // after the last declaration
     std::string main;        // qualified name of the function `main` runs; empty: no main
     bool runs_tests = false; // `int main` runs the tests
-    std::string readiness;   // a case of `janus::Readiness`, or empty for the default
+    bool needs_named_store = false;
+    std::string readiness; // a case of `janus::Readiness`, or empty for the default
     std::vector<Test> tests;
     std::vector<std::string> not_simulable; // C++ functions that the simulator cannot run
     std::uint32_t number = 0;               // the number of the file, which orders the tests

@@ -234,6 +234,7 @@ public:
         unit_.runs_tests = options_.tests && options_.main && module.entry;
         if (module.main && options_.main) {
             unit_.main = fmt::format("{}::{}", unit_.name_space, module_.names.simple(module.main));
+            unit_.needs_named_store = options_.needs_named_store;
             unit_.readiness = readiness_of(module_.program, *module.main);
         }
         if (!unit_.main.empty() || unit_.runs_tests) {

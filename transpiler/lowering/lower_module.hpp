@@ -12,9 +12,10 @@
 namespace janus::lowering {
 
 struct LowerOptions {
-    bool wrap = false;  // integer arithmetic wraps around instead of panicking
-    bool main = true;   // the entry module gets its `int main`
-    bool tests = false; // `int main` runs the tests
+    bool wrap = false;              // integer arithmetic wraps around instead of panicking
+    bool main = true;               // the entry module gets its `int main`
+    bool tests = false;             // `int main` runs the tests
+    bool needs_named_store = false; // `int main` refuses the default store
 };
 
 cpp::Unit lower_module(semantics::Program const& program, semantics::Module const& module,

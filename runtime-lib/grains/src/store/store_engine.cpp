@@ -102,6 +102,21 @@ std::vector<StoreEngine> shipped_store_engines()
                                  fmt::join(usages, ", or ")));
 }
 
+// Such a name would be a valid file, so the program would start on a new, empty store.
+void refuse_unexpanded_name(std::string_view address)
+{
+    auto const is_blank = [](unsigned char byte) { return byte < ' '; };
+    if (std::ranges::any_of(address, is_blank) || address.starts_with(' ') ||
+        address.ends_with(' ')) {
+        throw StoreError("the name of the store has stray white space, such as the CR of a file "
+                         "from Windows\nRemove it.");
+    }
+    if (address.find("${") != address.npos || address.find_first_of("$~\"'") == 0) {
+        throw StoreError("the name of the store has a variable, a `~` or quotes that nothing has "
+                         "expanded\nWrite the name itself, or set JANUS_STORE to it.");
+    }
+}
+
 std::filesystem::path state_folder()
 {
     if (char const* const folder = std::getenv("XDG_STATE_HOME"); folder && folder[0] == '/') {
@@ -152,6 +167,7 @@ std::span<StoreEngine const> store_engines()
 
 StoreAddress parse_store_address(std::string_view address, std::span<StoreEngine const> engines)
 {
+    refuse_unexpanded_name(address);
     StoreEngine const* const engine = find_store_engine(address, engines);
     if (engine == nullptr) {
         refuse_store_address(address, engines);
@@ -164,6 +180,7 @@ StoreAddress parse_store_address(std::string_view address, std::span<StoreEngine
                                          "Write {}://PATH, without a user or parameters.",
                                          scheme));
         }
+        refuse_unexpanded_name(address);
     }
     return {*engine, std::string(address)};
 }

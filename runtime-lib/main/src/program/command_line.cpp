@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <cstdlib>
+#include <filesystem>
 #include <iostream>
 #include <map>
 #include <optional>
@@ -13,6 +14,7 @@
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
 
+#include <janus/program.hpp>
 #include <janus/version.hpp>
 
 #include "node/absent_options.hpp"
@@ -241,8 +243,40 @@ std::vector<std::string> take_known_arguments(CLI::App const& app, int& argc, ch
     return taken;
 }
 
+// An executable that CMake has built learns of its project only by lying in its folder.
+bool is_in_project_with_store(std::string_view executable)
+{
+    std::error_code ignored;
+    std::filesystem::path folder;
+    if (executable.find('/') != executable.npos) {
+        folder = std::filesystem::canonical(executable, ignored);
+    }
+    while (folder.has_relative_path()) {
+        folder = folder.parent_path();
+        if (is_regular_file(folder / "janus.toml", ignored)) {
+            return detail::read_config_file(folder / "janus.toml", {{"store", {}}},
+                                            detail::UnknownKeys::ignored)
+                .contains("store");
+        }
+    }
+    return false;
+}
+
+void refuse_default_store(CLI::App const& app, Options const& options, std::string_view executable)
+{
+    CLI::Option const* const store = app.get_option_no_throw("--store");
+    if (store != nullptr && store->count() == 0 && store->get_configurable() &&
+        options.cluster.connect.empty() &&
+        (detail::needs_named_store || is_in_project_with_store(executable))) {
+        throw detail::ConfigError(
+            "the project's janus.toml names a store, but this process has not been given one; "
+            "start it in the folder of that file, or pass --config or --store");
+    }
+}
+
 // `arguments_for` returns the arguments to parse, once all options are declared.
-Options read_options(std::string program, detail::SettingOptions& settings,
+Options read_options(std::string program, std::string_view executable,
+                     detail::SettingOptions& settings,
                      std::function<void(CLI::App&)> const& describe_more,
                      std::function<std::vector<std::string>(CLI::App const&)> const& arguments_for)
 {
@@ -267,6 +301,7 @@ Options read_options(std::string program, detail::SettingOptions& settings,
         settings.read(sources);
         sources.print_if_asked(settings.printed_lines(sources));
         finish_options(app, sources, options);
+        refuse_default_store(app, options, executable);
         options.settings = settings.values();
     } catch (CLI::Success const& request) { // --help or --version
         std::exit(app.exit(request, std::cout, std::cerr));
@@ -304,7 +339,7 @@ Options Options::take_from_command_line(int& argc, char** argv)
 {
     detail::SettingOptions declared(detail::SettingOptions::Use::whole_program);
     Options options = read_options(
-        detail::program_name(argc, argv), declared, [](CLI::App&) {},
+        detail::program_name(argc, argv), argc > 0 ? argv[0] : "", declared, [](CLI::App&) {},
         [&](CLI::App const& app) { return take_known_arguments(app, argc, argv); });
     for (int at = 1; at < argc; ++at) {
         options.arguments.push(String(argv[at]));
@@ -316,9 +351,10 @@ Options detail::read_command_line(int argc, char const* const* argv, std::string
                                   SettingOptions& settings,
                                   std::function<void(CLI::App&)> const& describe_more)
 {
-    return read_options(std::move(program), settings, describe_more, [&](CLI::App const&) {
-        return std::vector<std::string>(argv + (argc > 0 ? 1 : 0), argv + argc);
-    });
+    return read_options(std::move(program), argc > 0 ? argv[0] : "", settings, describe_more,
+                        [&](CLI::App const&) {
+                            return std::vector<std::string>(argv + (argc > 0 ? 1 : 0), argv + argc);
+                        });
 }
 
 } // namespace janus

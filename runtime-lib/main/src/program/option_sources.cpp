@@ -74,6 +74,26 @@ std::optional<std::string> variable(std::string const& name)
     return value != nullptr && *value != '\0' ? std::optional<std::string>(value) : std::nullopt;
 }
 
+// Makes a path in a configuration file relative to that file. Anything else stays as it is.
+std::string resolve_path(std::filesystem::path const& file, std::string const& value)
+{
+    std::string const scheme = value.starts_with("sqlite://") ? "sqlite://" : "";
+    std::string const path = value.substr(scheme.size());
+    if (path.empty() || value == "memory" || path.find_first_of(":=") != path.npos ||
+        path.find_first_of("$~\"' -") == 0) {
+        return value;
+    }
+    std::filesystem::path const resolved = file.parent_path() / path;
+    if (std::error_code ignored;
+        !exists(resolved, ignored) && std::filesystem::exists(path, ignored)) {
+        throw ConfigError(fmt::format(
+            "{}: '{}' is relative to this file, but exists only in the working folder; move it, or "
+            "write its whole path",
+            file.string(), path));
+    }
+    return scheme + resolved.string();
+}
+
 // Returns the value of an option that is set, as TOML. `omits_password` is set if something is left
 // out.
 std::string toml_value(CLI::Option const& option, bool& omits_password)
@@ -204,8 +224,11 @@ void OptionSources::complete()
             continue;
         }
         std::string const key = key_of(*option);
-        if (auto const found = find_in_environment_or_file(key);
-            found && option->get_configurable()) {
+        if (auto found = find_in_environment_or_file(key); found && option->get_configurable()) {
+            std::string const type = option->get_type_name();
+            if (found->origin.line != 0 && (type == "PATH" || type == "FOLDER")) {
+                found->values.at(0) = resolve_path(found->origin.name, found->values.at(0));
+            }
             set(*option, found->values, found->origin);
         } else if (auto const store = variable("JANUS_DEFAULT_STORE"); store && key == "store") {
             set(*option, {*store}, {"JANUS_DEFAULT_STORE"}); // `janusc run` sets this variable
