@@ -249,8 +249,12 @@ Option<i128> read_milliseconds(JsonValue const& value)
     if (Option<double> const number = value.as_number()) {
         return round_milliseconds(*number);
     }
+    // Only what `write_milliseconds` puts into a string counts, so "20270105" is not a time.
     Option<String> const text = value.as_string();
-    return text.is_some() ? parse_milliseconds(text->view()) : Option<i128>();
+    Option<i128> const count =
+        text && text->contains(".") ? parse_milliseconds(text->view()) : Option<i128>();
+    i128 const limit = i128{max_exact_for_nanos} * nanoseconds_per_millisecond;
+    return count && (*count >= limit || *count <= -limit) ? count : Option<i128>();
 }
 
 /// A number with a fraction is written in a string unless `round_milliseconds` can restore it.

@@ -89,6 +89,9 @@ struct SqlOptions {
     Duration timeout = seconds(5);
     /// Allows only queries, and accepts a standby of PostgreSQL.
     bool read_only = false;
+    /// A time as an SQLite database has it, such as "2026-12-25T10:30:00.000Z". Parameters then get
+    /// that form, instead of SQLite's own.
+    String times = {};
 };
 
 namespace detail {

@@ -48,7 +48,8 @@ struct SqlTarget {
 
     auto key() const
     {
-        return std::tie(address, options.connections, options.timeout, options.read_only);
+        return std::tie(address, options.connections, options.timeout, options.read_only,
+                        options.times);
     }
     bool operator<(SqlTarget const& other) const { return key() < other.key(); }
 };

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <filesystem>
 #include <optional>
+#include <set>
 #include <unordered_map>
 
 #include <sqlite3.h>
@@ -397,7 +398,13 @@ private:
             throw sql_error<SqlError::Rejected>(
                 "the database is read-only, so it cannot run a statement that writes");
         }
-        bind_sqlite_parameters(running.get(), statement_.values);
+        std::string_view const times = user_options.times.view();
+        bind_sqlite_parameters(running.get(), statement_.values, times);
+        if (std::ranges::any_of(statement_.values, &holds_sql_time) &&
+            !checked_for_times_.contains({statement_.code, user_options.times}) &&
+            require_one_form_of_times(running.get(), statement_.values, times)) {
+            checked_for_times_.emplace(statement_.code, user_options.times);
+        }
         // With the conflict clause FAIL, SQLite would commit the rows before the one that fails.
         // After an error, the pool rolls this transaction back.
         bool const needs_transaction = !connection_->in_transaction() &&
@@ -486,6 +493,7 @@ private:
     std::optional<SqliteConnection> connection_;
     // The keys are the texts of statements, of which a program has a fixed number.
     std::unordered_map<String, Prepared> prepared_;
+    std::set<std::pair<String, String>> checked_for_times_; // with the option `times`
 };
 
 SqlConnector connector_of(std::shared_ptr<SqliteFile> file)

@@ -3,6 +3,7 @@
 #include "sql/sqlite_values.hpp"
 
 #include <algorithm>
+#include <array>
 #include <cmath>
 #include <span>
 #include <string_view>
@@ -214,12 +215,29 @@ SqlError sqlite_violation(sqlite3* connection)
 
 namespace {
 
-String sqlite_time_text(Timestamp time)
+// `sample` is the option `times`. Its digits are replaced, and its separators and its zone stay.
+String sqlite_time_text(Timestamp time, std::string_view sample)
 {
     if (time < *Timestamp::from_date(1, 1, 1) || time >= *Timestamp::from_date(10'000, 1, 1)) {
         throw sql_error<SqlError::Rejected>("SQLite has times only in the years 1 to 9999");
     }
-    return sql_time_text(time);
+    std::string const own = sql_time_text(time);
+    if (sample.empty()) {
+        return own;
+    }
+    std::size_t const zone = std::min(sample.find_first_of("Z+"), sample.size());
+    if (!read_sql_time(sample) || read_sql_time(sample) != read_sql_time(sample.substr(0, zone)) ||
+        std::ranges::count(sample, '-') != 2) {
+        throw sql_error<SqlError::Rejected>(
+            "`times` must be a time in UTC, such as \"2026-12-25T10:30:00.000Z\"");
+    }
+    std::string text(sample);
+    for (std::size_t at = 0; at < zone; ++at) {
+        if (text[at] >= '0' && text[at] <= '9') {
+            text[at] = at < own.size() ? own[at] : '0';
+        }
+    }
+    return text;
 }
 
 struct SqliteJson {
@@ -231,7 +249,7 @@ struct SqliteJson {
         return std::isfinite(value) ? json_stringify(value) : refuse();
     }
     String operator()(SqlValue::Decimal const& value) const { return (*this)(value.digits); }
-    String operator()(Timestamp value) const { return (*this)(sqlite_time_text(value)); }
+    String operator()(Timestamp value) const { return (*this)(sqlite_time_text(value, times)); }
     String operator()(SqlValue::Json const& value) const { return value.text; }
     String operator()(Bytes const&) const { return refuse(); }
     String operator()(String const& value) const
@@ -254,6 +272,8 @@ struct SqliteJson {
         throw sql_error<SqlError::Rejected>("SQLite takes a list as JSON, so the list cannot hold "
                                             "binary data or floats that are not finite");
     }
+
+    std::string_view times;
 };
 
 struct SqliteBinder {
@@ -282,12 +302,16 @@ struct SqliteBinder {
         return sqlite3_bind_blob64(statement, index, value.is_empty() ? "" : value.view().data(),
                                    value.view().size(), SQLITE_TRANSIENT);
     }
-    int operator()(Timestamp value) const { return (*this)(sqlite_time_text(value)); }
+    int operator()(Timestamp value) const { return (*this)(sqlite_time_text(value, times)); }
     int operator()(SqlValue::Json const& value) const { return (*this)(value.text); }
-    int operator()(SqlValue::Elements const& list) const { return (*this)(SqliteJson()(list)); }
+    int operator()(SqlValue::Elements const& list) const
+    {
+        return (*this)(SqliteJson{times}(list));
+    }
 
     sqlite3_stmt* statement;
     int index;
+    std::string_view times;
 };
 
 // For SQLite, `$2` is only a name, whose index depends on where it first appears.
@@ -326,9 +350,112 @@ bool is_value_of_in(std::string_view code, std::string_view parameter)
     return false;
 }
 
+// Returns the name of the column that the parameter at this position is compared with or assigned
+// to, or an empty string. It knows `a < $1`, `$1 < t.a`, `a BETWEEN $1 AND $2` and `VALUES ($1)`.
+std::string column_beside(SqliteTokens tokens, std::size_t parameter)
+{
+    auto const is_comparison = [&](std::size_t at) {
+        return at < tokens.size() && tokens[at].text.find_first_of("<>=!") == 0;
+    };
+    std::size_t at = parameter;
+    if (at > 3 && tokens[at - 1].is("AND") && tokens[at - 3].is("BETWEEN")) {
+        at -= 2;
+    }
+    while (at > 1 && (is_comparison(at - 1) || tokens[at - 1].is("BETWEEN"))) {
+        --at;
+    }
+    if (at != parameter) {
+        return folded_name(tokens[at - 1]);
+    }
+    for (++at; is_comparison(at); ++at) {
+    }
+    if (at != parameter + 1 && at < tokens.size()) {
+        return folded_name(tokens[at + 2 < tokens.size() && tokens[at + 1].is(".") ? at + 2 : at]);
+    }
+    auto const values = std::ranges::find_if(tokens, [](auto one) { return one.is("VALUES"); });
+    auto const names = names_in_parentheses({tokens.begin(), values});
+    auto const items = items_in_parentheses({values, tokens.end()});
+    for (at = 0; at < std::min(names.size(), items.size()); ++at) {
+        if (items[at].size() == 1 && items[at].data() == &tokens[parameter]) {
+            return names[at];
+        }
+    }
+    return {};
+}
+
+// Returns a value from the first rows of a column, or null if there is none or no such column.
+SqlValue sample_of(sqlite3* connection, std::string const& table, std::string const& column)
+{
+    SqlValue sample;
+    if (sqlite3_table_column_metadata(connection, nullptr, table.c_str(), column.c_str(), nullptr,
+                                      nullptr, nullptr, nullptr, nullptr) == SQLITE_OK) {
+        char* const code = sqlite3_mprintf(
+            R"(SELECT a FROM (SELECT "%w" AS a FROM "%w" LIMIT 100) WHERE a IS NOT NULL)",
+            column.c_str(), table.c_str());
+        sqlite3_stmt* query = nullptr;
+        sqlite3_prepare_v2(connection, code, -1, &query, nullptr);
+        sqlite3_free(code);
+        if (query != nullptr && sqlite3_step(query) == SQLITE_ROW) {
+            sample = sqlite_column(query, 0);
+        }
+        sqlite3_finalize(query);
+    }
+    return sample;
+}
+
+// Returns whether it has seen a value. If several tables have the column, one must fit.
+bool require_form_of_column(sqlite3* connection, SqliteTokens tokens, std::string const& column,
+                            std::string_view times)
+{
+    std::string advice;
+    for (std::size_t at = 1; at < tokens.size() && !column.empty(); ++at) {
+        auto const precedes_table = [&](char const* word) { return tokens[at - 1].is(word); };
+        if (std::ranges::none_of(std::array{"FROM", "JOIN", "UPDATE", "INTO"}, precedes_table)) {
+            continue;
+        }
+        SqlValue const sample = sample_of(connection, folded_name(tokens[at]), column);
+        auto const* const text = std::get_if<String>(&sample.content);
+        if (auto const time = text != nullptr ? read_sql_time(text->view()) : std::nullopt) {
+            if (sqlite_time_text(*time, times) == *text) {
+                return true;
+            }
+            advice = fmt::format("pass `times: \"{}\"` to `sql.database`, or ", text->view());
+        } else if (text == nullptr && !std::holds_alternative<std::monostate>(sample.content)) {
+            advice = "it has numbers, so ";
+        }
+    }
+    if (!advice.empty()) {
+        throw sql_error<SqlError::Rejected>(
+            "the column `{}` has times in another form than the parameter, and SQLite would "
+            "compare "
+            "them wrongly; {}convert the parameter with `strftime` or `unixepoch`",
+            column, advice);
+    }
+    return false;
+}
+
 } // namespace
 
-void bind_sqlite_parameters(sqlite3_stmt* statement, List<SqlValue> const& values)
+bool require_one_form_of_times(sqlite3_stmt* statement, List<SqlValue> const& values,
+                               std::string_view times)
+{
+    std::vector<SqliteToken> const tokens = sqlite_tokens(sqlite3_sql(statement));
+    bool has_seen_all = true;
+    for (std::size_t at = 1; at < tokens.size(); ++at) {
+        std::int64_t const number =
+            tokens[at].text[0] == '$' ? String(tokens[at].text.substr(1)).to_int().unwrap_or(0) : 0;
+        if (number >= 1 && number <= values.len() &&
+            std::holds_alternative<Timestamp>(values[number - 1].content)) {
+            std::string const column = column_beside(tokens, at);
+            has_seen_all &= column.empty() || require_form_of_column(sqlite3_db_handle(statement),
+                                                                     tokens, column, times);
+        }
+    }
+    return has_seen_all;
+}
+
+void bind_sqlite_parameters(sqlite3_stmt* statement, List<SqlValue> const& values,
+                            std::string_view times)
 {
     std::int64_t needed = 0;
     for (int index = 1; index <= sqlite3_bind_parameter_count(statement); ++index) {
@@ -345,7 +472,8 @@ void bind_sqlite_parameters(sqlite3_stmt* statement, List<SqlValue> const& value
                 number);
         }
         try {
-            int const code = std::visit(SqliteBinder{statement, index}, values[number - 1].content);
+            int const code =
+                std::visit(SqliteBinder{statement, index, times}, values[number - 1].content);
             if (code != SQLITE_OK) {
                 throw SqlError{SqlError::Rejected{sqlite3_errstr(code)}};
             }

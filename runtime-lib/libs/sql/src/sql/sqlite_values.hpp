@@ -8,8 +8,15 @@ struct sqlite3_stmt;
 
 namespace janus::detail {
 
-/// Binds a copy of the Nth value to `$N`. A list becomes a JSON array. Throws SqlError.
-void bind_sqlite_parameters(sqlite3_stmt* statement, List<SqlValue> const& values);
+/// Binds a copy of the Nth value to `$N`. A list becomes a JSON array, and a time gets the form
+/// of `SqlOptions::times`. Throws SqlError.
+void bind_sqlite_parameters(sqlite3_stmt* statement, List<SqlValue> const& values,
+                            std::string_view times);
+
+/// Throws SqlError if a `Timestamp` meets a column that has times in another form. Returns false if
+/// such a column has no value yet, so that the check must be repeated.
+bool require_one_form_of_times(sqlite3_stmt* statement, List<SqlValue> const& values,
+                               std::string_view times);
 
 /// Returns a column of the statement's current row.
 SqlValue sqlite_column(sqlite3_stmt* statement, int column);

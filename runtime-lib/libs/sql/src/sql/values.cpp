@@ -157,6 +157,12 @@ std::string sql_time_text(Timestamp time)
                        date_format(time, "-%m-%d %H:%M:%S").view(), fraction);
 }
 
+std::optional<Timestamp> read_sql_time(std::string_view text)
+{
+    std::optional<SqlTime> const read = SqlTimeScanner(text).scan();
+    return read ? std::optional(read->time) : std::nullopt;
+}
+
 bool holds_sql_time(SqlValue const& value)
 {
     auto const* const elements = std::get_if<SqlValue::Elements>(&value.content);

@@ -15,6 +15,9 @@ namespace janus::detail {
 /// A year before 1 is counted backwards, as in `0001-12-31 10:30:00` for the year 0.
 std::string sql_time_text(Timestamp time);
 
+/// Reads a time in any of the forms that databases write.
+std::optional<Timestamp> read_sql_time(std::string_view text);
+
 /// Returns whether the value is a `Timestamp`, or a list with one.
 bool holds_sql_time(SqlValue const& value);
 
