@@ -640,7 +640,7 @@ constexpr Explanation explanations[] = {
      "write to the store. Mark a field `@transient` if losing it does no harm.",
      "message ScoreMsg { Add { points: i64 } }\n"
      "@expose(calls: [.Add])\n"
-     "@persist(.interval(1000))\n"
+     "@persist(.interval(1.seconds))\n"
      "grain Score(team: String) implements ScoreMsg do\n"
      "    var total := 0\n"
      "    on_authorize do true end\n"

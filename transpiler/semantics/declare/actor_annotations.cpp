@@ -153,7 +153,7 @@ private:
                 positive_number(environment_, first, annotation.span, max_annotation_count);
         } else if (name == "idempotency") {
             if (annotation.arguments.size() != 1 || annotation.arguments[0].name.text != "keep") {
-                return wrong(annotation, "write `@idempotency(keep: 3600000)`");
+                return wrong(annotation, "write `@idempotency(keep: 1.hours)`");
             }
             actor_.options.key_retention_ms = positive_time(first, annotation.span);
         } else if (name == "expose") {
@@ -225,7 +225,7 @@ private:
                                call->arguments.size() == 1 && first_word(call) == "idle_timeout";
             if (!known) {
                 return wrong(annotation,
-                             "write `@lifecycle(deactivation: .idle_timeout(30000))` or "
+                             "write `@lifecycle(deactivation: .idle_timeout(30.seconds))` or "
                              "`@lifecycle(expiry: 30.days)`");
             }
             actor_.options.idle_timeout_ms =
@@ -235,14 +235,12 @@ private:
 
     void expiry(ast::Expr const* value, Span span)
     {
-        // The scan for expired rows runs once a second. A smaller number probably lacks its unit.
+        // The scan for expired rows runs once a second.
         constexpr std::int64_t min_expiry_ms = 1000;
         expiry_span_ = span;
         actor_.options.expiry_ms = positive_time(value, span);
         if (actor_.options.expiry_ms && *actor_.options.expiry_ms < min_expiry_ms) {
-            environment_.report(diagnostic(Code::S2001, value->span,
-                                           "the expiry must be at least 1000 milliseconds")
-                                    .suggest("write the time with its unit, as in `30.days`"));
+            environment_.report(Code::S2001, value->span, "the expiry must be at least 1 second");
         }
     }
 
@@ -292,8 +290,8 @@ private:
         auto const* call = ast::get_if<ast::Call>(value);
         bool const timed = actor_.options.persist == Persist::interval;
         if (timed != (call && call->arguments.size() == 1)) {
-            return wrong(annotation, timed ? "write the milliseconds: `@persist(.interval(1000))`"
-                                           : "only `.interval` takes a number");
+            return wrong(annotation, timed ? "write `@persist(.interval(1.seconds))`"
+                                           : "only `.interval` takes a duration");
         }
         if (timed) {
             actor_.options.persist_interval_ms =
@@ -340,7 +338,16 @@ private:
     std::optional<std::int64_t> positive_time(ast::Expr const* value, Span span)
     {
         std::optional<std::int64_t> const time = literal_milliseconds(value);
-        return time && *time > 0 ? time : positive_number(environment_, value, span);
+        if (report_time_without_unit(environment_, value)) {
+            return std::nullopt;
+        }
+        if (time.value_or(0) == 0) {
+            environment_.report(
+                Code::S2001, value ? value->span : span,
+                "this must be a literal duration greater than zero, such as `30.seconds`");
+            return std::nullopt;
+        }
+        return time;
     }
 
     /// Returns the index of the value's word in `words`. Reports an error if it is not among them.

@@ -279,6 +279,18 @@ std::optional<std::int64_t> literal_milliseconds(ast::Expr const* value)
     return static_cast<std::int64_t>(number->low * factor);
 }
 
+bool report_time_without_unit(Environment& environment, ast::Expr const* value)
+{
+    auto const* number = ast::get_if<ast::IntLiteral>(value);
+    if (number) {
+        environment.report(
+            diagnostic(Code::S2001, value->span, "this time needs a unit")
+                .suggest(
+                    fmt::format("write `{0}.millis`, `{0}.seconds` or another unit", number->low)));
+    }
+    return number != nullptr;
+}
+
 // -- C pointers
 
 template <class Node> static Node const* argument_as(ast::Argument const& argument)

@@ -34,6 +34,9 @@ std::string option_choices(std::vector<std::string_view> const& words,
 /// other expression, and on overflow.
 std::optional<std::int64_t> literal_milliseconds(ast::Expr const* value);
 
+/// Returns whether the value is a bare integer, and reports it if so.
+bool report_time_without_unit(Environment& environment, ast::Expr const* value);
+
 // -- C pointers
 // Reads the annotations that describe the pointers of a C library.
 

@@ -293,7 +293,7 @@ private:
         std::int64_t const min_ms = is_tick ? min_tick_ms : min_grace_ms;
         std::int64_t const time_ms = literal_milliseconds(argument.value).value_or(0);
         (is_tick ? grain_.options.tick_ms : grain_.options.grace_ms) = time_ms;
-        if (time_ms < min_ms) {
+        if (!report_time_without_unit(environment_, argument.value) && time_ms < min_ms) {
             refuse(argument.value->span,
                    fmt::format("`{}` must be a literal duration of at least {} ms",
                                argument.name.text, min_ms),

@@ -64,7 +64,7 @@ std::optional<std::vector<std::string>> values_of(toml::node const& node, Config
         return Values{node.as_boolean()->get() ? "true" : "false"};
     }
     bool const is_numeric = type == ConfigType::integer || type == ConfigType::number;
-    if (node.is_integer() && (is_numeric || type == ConfigType::duration)) {
+    if (node.is_integer() && is_numeric) {
         return Values{std::to_string(node.as_integer()->get())};
     }
     if (node.is_floating_point() && type == ConfigType::number) {
@@ -123,7 +123,7 @@ std::string_view description_of(ConfigType type)
     case ConfigType::number:
         return "a number, without quotes";
     case ConfigType::duration:
-        return "a duration, such as \"30s\"";
+        return "a duration with a unit, such as \"30s\"";
     case ConfigType::list:
         return "an array of strings, such as [\"a\", \"b\"]";
     case ConfigType::any:

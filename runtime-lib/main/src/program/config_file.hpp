@@ -14,7 +14,7 @@ enum class ConfigType {
     integer,
     number, ///< A float or an integer.
     string,
-    duration, ///< A string, or an integer number of milliseconds.
+    duration, ///< A string with a unit.
     list,     ///< An array of strings, or one string with commas.
     any,      ///< Any value. Only a boolean or a string keeps its text.
 };

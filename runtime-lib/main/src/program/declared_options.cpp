@@ -21,9 +21,8 @@ struct DurationUnit {
 };
 
 // `duration_text` uses the first unit that fits, so that two days are written as 48h.
-constexpr DurationUnit duration_units[] = {{"h", hours(1)},   {"m", minutes(1)},
-                                           {"s", seconds(1)}, {"ms", milliseconds(1)},
-                                           {"d", days(1)},    {"", milliseconds(1)}};
+constexpr DurationUnit duration_units[] = {
+    {"h", hours(1)}, {"m", minutes(1)}, {"s", seconds(1)}, {"ms", milliseconds(1)}, {"d", days(1)}};
 
 // Sums and small multiples of such durations cannot overflow.
 constexpr Duration max_option_duration = days(50 * 365);
@@ -35,7 +34,7 @@ std::optional<Duration> read_duration(std::string const& text)
     std::size_t const digits = std::min(text.find_first_not_of("0123456789"), text.size());
     std::optional<std::uint64_t> const count = read_decimal(text.substr(0, digits));
     for (auto const& [suffix, length] : duration_units) {
-        if (count && text.substr(digits) == suffix &&
+        if (count && (text.substr(digits) == suffix || text == "0") &&
             *count <= static_cast<std::uint64_t>(divide(max_option_duration, length))) {
             return length * static_cast<std::int64_t>(*count);
         }
@@ -67,9 +66,8 @@ CLI::Option* add_duration(CLI::App& app, std::string const& name, Duration& targ
         ->check([](std::string const& text) {
             return read_duration(text)
                        ? std::string()
-                       : fmt::format(
-                             "'{}' is not a valid duration; write, for example, 500ms or 30s",
-                             text);
+                       : fmt::format("'{}' is not a duration with a unit, such as 500ms or 30s",
+                                     text);
         })
         ->type_name("TIME")
         ->default_str(target.millis() % 1'000 == 0 ? fmt::format("{}s", target.millis() / 1'000)

@@ -268,7 +268,7 @@ SettingForm form_of_setting(SettingField const& field)
                 type.size == sizeof(float) ? "a number that fits into an f32, such as 0.5"
                                            : "a finite number, such as 0.5"};
     case WireForm::duration:
-        return {ConfigType::duration, "TIME", "a duration, such as 500ms or 30s"};
+        return {ConfigType::duration, "TIME", "a duration with a unit, such as 500ms or 30s"};
     case WireForm::enumeration: {
         std::vector<std::string_view> names;
         for (EnumNames::Case const& known : type.enumeration->cases) {
