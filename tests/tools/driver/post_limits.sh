@@ -32,12 +32,14 @@ func main() do
     println(Shop().ask(.Order { count: 1000 }, timeout: 60000))
     println(Shop().ask(.Order { count: 7 }, timeout: 60000))
     cluster.idle()
+    println(Shop().ask(.Order { count: 1 }, timeout: 60000))
 end
 TEXT
 run run --store shop.db shop.jan
-[[ $(<output) == $'Err(ActorCrashed)\nOk(())' ]] || fail "too many posts did not crash their turn"
-[[ $(grep -c 'discards the oldest' error) == 3 ]] || fail "not each discarded letter is logged"
+[[ $(<output) == $'Err(ActorCrashed)\nOk(())\nErr(MailboxFull)' ]] ||
+    fail "too many posts or dead letters did not stop the sender"
+[[ $(grep -c 'too many dead letters' error) == 1 ]] || fail "the limit is not logged once"
 run state dead ls --store shop.db
-[[ $(grep -c closed output) == 4 ]] || fail "the dead letters are not limited to 4 MiB"
+[[ $(grep -c closed output) == 7 ]] || fail "a dead letter was deleted"
 
 finish

@@ -259,7 +259,7 @@ Option<StoredPost> PostState::take_dead_letter(PostNumber number)
     Option<StoredPost> taken = stored_.dead_letters.remove(number);
     if (taken.is_some()) {
         dead_letter_bytes_ -= size_of(*taken);
-        // A wrong sum would discard dead letters too early.
+        // A wrong sum would stop the sender too early.
         JANUS_ASSERT(!stored_.dead_letters.is_empty() || dead_letter_bytes_ == 0);
         is_changed_ = true;
     }
@@ -307,7 +307,8 @@ void PostState::postpone_recovery(Timestamp until)
 bool PostState::is_full(GrainType const& type, std::int64_t factor) const
 {
     return stored_.outbox.len() >= factor * type.max_outbox_posts ||
-           outbox_bytes_ >= static_cast<std::size_t>(factor) * max_outbox_bytes;
+           outbox_bytes_ >= static_cast<std::size_t>(factor) * max_outbox_bytes ||
+           has_too_many_dead_letters();
 }
 
 // Raising the clock makes every post newer than the post that caused it; see `PostReceiver`.

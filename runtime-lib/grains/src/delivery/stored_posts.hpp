@@ -346,8 +346,8 @@ public:
     void cancel_recovery();
     /// Keeps the scan away from the row until this time, or until the next post.
     void postpone_recovery(Timestamp until);
-    /// Returns true if the outbox is so large that the grain must not take more work. The
-    /// limits are multiplied by `factor`.
+    /// Returns true if the outbox or the dead letters are so large that the grain must not take
+    /// more work. The limits of the outbox are multiplied by `factor`.
     bool is_full(GrainType const& type, std::int64_t factor = 1) const;
     std::size_t outbox_bytes() const { return outbox_bytes_; }
 

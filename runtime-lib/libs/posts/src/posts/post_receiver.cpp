@@ -190,7 +190,8 @@ std::optional<PostReceipt> PostReceiver::examine_new_post(DeliveredPost const& p
     // alternating numbers would otherwise advance by one post in each backoff.
     PostNumber const first = deliveries_.front().posts.begin()->number;
     if (state_.is_full(grain_.type()) &&
-        (first > std::get<0>(*state_.stored().outbox.begin()) ||
+        (state_.stored().outbox.is_empty() ||
+         first > std::get<0>(*state_.stored().outbox.begin()) ||
          grain_.runtime().should_inject(bugs::blocks_oldest_post))) {
         return PostReceipt{PostReceipt::full, mark, {}, String("its own outbox is full")};
     }

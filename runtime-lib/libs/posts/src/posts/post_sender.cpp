@@ -627,8 +627,15 @@ void ReturnedPosts::try_to_choose(PostNumber number)
             events->dead_posts.add(describe_dead_post(grain_.host(), sender, number, post));
         }
         attempt_ = {};
+        bool const had_room = !state_.has_too_many_dead_letters();
         state_.move_to_dead_letters(number);
-        discard_oldest_dead_letters();
+        if (had_room && state_.has_too_many_dead_letters()) {
+            grain_.runtime().log().write(
+                LogLevel::error,
+                fmt::format("{} has too many dead letters, so it takes no message that may post "
+                            "until you retry or drop some",
+                            grain_.text()));
+        }
         return;
     }
     bool const is_last_attempt = ++post.crashes == type.max_post_attempts;
@@ -637,21 +644,6 @@ void ReturnedPosts::try_to_choose(PostNumber number)
     chosen_ = number;
     message_ = std::move(loaded.envelope);
     remove_trace_mark(*message_); // a hook has no request that could hold the trace
-}
-
-void ReturnedPosts::discard_oldest_dead_letters()
-{
-    while (state_.has_too_many_dead_letters()) {
-        PostNumber const number = std::get<0>(*state_.stored().dead_letters.begin());
-        StoredPost const post = *state_.take_dead_letter(number);
-        grain_.runtime().get<GrainMetrics>().posts.increment("discarded");
-        grain_.runtime().log().write(
-            LogLevel::error,
-            fmt::format("{} has too many dead letters, and discards the oldest, which is the post "
-                        "{} to {}. Handle returned posts in `on_returned`",
-                        grain_.text(), text_of_message(post.message),
-                        text_of_id(grain_.host(), post.receiver)));
-    }
 }
 
 GrainTurn ReturnedPosts::take_turn(Grain& object)

@@ -227,7 +227,6 @@ public:
 private:
     void request_attempt(PostNumber number);
     void try_to_choose(PostNumber number);
-    void discard_oldest_dead_letters();
 
     GrainContext const& grain_;
     PostState& state_;
