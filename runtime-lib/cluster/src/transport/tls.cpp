@@ -58,6 +58,7 @@ public:
             text.append(record.data(), size);
         }
         int const outcome = SSL_get_error(ssl_.get(), 0);
+        has_close_notify = outcome == SSL_ERROR_ZERO_RETURN;
         if (outcome == SSL_ERROR_SSL) {
             long const verdict = SSL_get_verify_result(ssl_.get());
             failure = "TLS: " +
@@ -100,6 +101,7 @@ public:
     std::string failure; // valid once `has_failed` is set
     std::atomic<bool> has_failed{false};
     std::atomic<bool> is_established{false};
+    std::atomic<bool> has_close_notify{false};
 
 private:
     // Encrypts a few records at a time, because OpenSSL's buffer never shrinks.
@@ -172,6 +174,7 @@ public:
     {
         return session_->has_failed ? session_->failure : plain().failure();
     }
+    bool may_be_truncated() override { return !session_->has_close_notify; }
     std::string other_address() override { return plain().other_address(); }
     bool has_client_certificate() override { return session_->has_client_certificate(); }
 

@@ -204,9 +204,13 @@ Task<> ClientExchange::receive()
     }
     try {
         reader_->read_end();
-    } catch (BadMessage const&) {
-        fail_because("the server closed the connection before the end of its response");
+        // Only the closure alert shows that a body without a length is whole (RFC 9112, 9.8).
+        if (!connection_->stream().may_be_truncated()) {
+            co_return;
+        }
+    } catch (BadMessage const&) { // reported below
     }
+    fail_because("the server closed the connection before the end of its response");
 }
 
 Task<HttpResponse> ClientExchange::read_head()

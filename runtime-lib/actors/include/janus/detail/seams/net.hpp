@@ -56,6 +56,8 @@ public:
     // Returns why the stream ended, or the empty string if the peer finished it normally. Call it
     // only after the end was reported.
     virtual std::string failure() = 0;
+    // Returns whether TLS has ended without its closure alert. Call it like `failure`.
+    virtual bool may_be_truncated() { return false; }
     // Returns the address of the peer.
     virtual std::string other_address() = 0;
     // Returns whether the other side has a certificate that allows it to be only a client. Call it
