@@ -56,7 +56,6 @@ std::string is_not_hidden()
     return fmt::format("coalesce(indexed_fields <> '{}', true)", hidden_row);
 }
 
-// A row whose writer exposes nothing is absent from the SQL view until the backfill reaches it.
 std::string is_in_view()
 {
     return is_not_hidden() + " AND indexed_fields IS NOT NULL";
@@ -126,13 +125,13 @@ ViewSql::Terms ViewSql::terms_of(ViewIndex const& index) const
 }
 
 // A plain column is also read from the indexed object, where a version that has an index on it
-// writes it. An indexed column cannot fall back likewise, because no index would then serve it.
-std::string ViewSql::shown_value_of(ViewColumn const& column) const
+// writes it. An indexed column falls back likewise only if `is_whole`, which no index serves.
+std::string ViewSql::shown_value_of(ViewColumn const& column, bool is_whole) const
 {
     std::string const name = json_name(view_, column);
     std::string const computed = computed_name(column, name);
     JsonPaths paths;
-    if (is_plain(view_, column)) {
+    if (is_whole || is_plain(view_, column)) {
         paths = {{"plain_fields", name}, {"plain_fields", computed}};
     }
     if (column.type != ColumnType::real) {
@@ -143,6 +142,36 @@ std::string ViewSql::shown_value_of(ViewColumn const& column) const
     return paths.empty() ? exact
                          : fmt::format("CAST(coalesce({}, {}) AS double precision)",
                                        dialect_.comparable(column.type, paths), exact);
+}
+
+// Yields the whole value, and fails for a row that the backfill has not given the column yet.
+std::string ViewSql::checked_value_of(ViewColumn const& column) const
+{
+    std::string const name = json_name(view_, column);
+    JsonPaths paths = paths_of(index_field_of(view_, column));
+    for (std::string_view const object : {"plain_fields", "indexed_fields"}) {
+        paths.insert(paths.end(), {{object, name}, {object, computed_name(column, name)}});
+    }
+    std::string const problem = fmt::format("{}.{} is not filled yet", view_.name, column.name);
+    return fmt::format(
+        "CASE WHEN {} IS NOT NULL THEN {} WHEN {} THEN NULL END",
+        dialect_.first_member(paths, "->"), shown_value_of(column, /*is_whole=*/true),
+        fmt::format(fmt::runtime(dialect_.phrases.failure), quote_sql(problem, '\'')));
+}
+
+// Yields 1 for a row whose indexed object may lack a column or the end of a text, and otherwise 0.
+std::string ViewSql::irregularity() const
+{
+    std::string condition = is_incomplete();
+    for (ViewColumn const& column : view_.columns) {
+        if (column.type == ColumnType::text && !is_plain(view_, column)) {
+            condition += fmt::format(
+                " OR {} > {}",
+                fmt::format(fmt::runtime(dialect_.phrases.byte_length), shown_value_of(column)),
+                max_decisive_text);
+        }
+    }
+    return fmt::format("CASE WHEN {} THEN 1 ELSE 0 END", condition);
 }
 
 // The index for queries ends with this expression. It is null for a row that lacks a field.
@@ -401,27 +430,33 @@ std::vector<SqlIndex> ViewSql::indexes() const
     }
     all.push_back(sql_index("incomplete", {mark(), "key"}, is_incomplete()));
     if (has_view && !key_parts.empty()) {
-        // With the view's whole condition, the database can count the view without reading a row.
         all.push_back(sql_index("key", key_parts, is_in_view()));
+    }
+    if (has_view) {
+        all.push_back(sql_index("irregular", {irregularity()}, irregularity() + " = 1"));
     }
     return all;
 }
 
-// The subquery makes the view read-only. PostgreSQL would otherwise pass a DELETE on to the table.
+// The indexes serve the regular rows, and the others are normally few. PostgreSQL uses the indexes
+// for a join or an order only if the parts of the union have no WHERE of their own.
 std::string ViewSql::view_definition() const
 {
-    std::vector<std::string> columns;
+    Terms names;
+    std::string regular = fmt::format("{} AND {} <> 1 AS \"@shown\"", is_in_view(), irregularity());
+    std::string irregular = irregularity() + " = 1";
     for (ViewColumn const& column : view_.columns) {
         if (column.type != ColumnType::opaque) {
-            columns.push_back(
-                fmt::format("{} AS {}", shown_value_of(column), quote_sql(column.name, '"')));
+            names.push_back(quote_sql(column.name, '"'));
+            regular += fmt::format(",\n    {} AS {}", shown_value_of(column), names.back());
+            irregular += ",\n    " + checked_value_of(column);
         }
     }
-    return fmt::format("SELECT {}\nFROM (SELECT indexed_fields, plain_fields FROM {}\n"
-                       "    WHERE {}) g",
-                       columns.empty() ? "NULL AS grain"
-                                       : fmt::to_string(fmt::join(columns, ",\n    ")),
-                       table(), is_in_view());
+    return fmt::format(
+        "SELECT {0}\nFROM (SELECT {1}\n    FROM {3}\nUNION ALL SELECT {2}\n    FROM {3}) g"
+        " WHERE \"@shown\"",
+        names.empty() ? "NULL AS grain" : fmt::to_string(fmt::join(names, ", ")), regular,
+        irregular, table());
 }
 
 std::string ViewSql::view_mark() const

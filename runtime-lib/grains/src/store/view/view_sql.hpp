@@ -27,6 +27,10 @@ struct SqlPhrases {
     std::string index_manner = {};   ///< Follows CREATE INDEX and DROP INDEX.
     bool orders_by_constant = false; ///< ORDER BY must include a column that WHERE has fixed.
     std::string begin_writing;       ///< Begins a transaction that changes the schema.
+    std::string byte_length;         ///< A format for the number of bytes in a text.
+    /// A format for a condition that fails with a literal as its message. It reads the column
+    /// `key`, because a constant would fail as soon as the statement is planned.
+    std::string failure;
 };
 
 /// Names a member of the JSON object that the SQL expression `object` yields.
@@ -143,7 +147,9 @@ private:
 
     Terms terms_of(ColumnType type, JsonPaths const& paths) const;
     Terms terms_of(ViewIndex const& index) const;
-    std::string shown_value_of(ViewColumn const& column) const;
+    std::string shown_value_of(ViewColumn const& column, bool is_whole = false) const;
+    std::string checked_value_of(ViewColumn const& column) const;
+    std::string irregularity() const;
     std::string key_if_row_has(ViewIndex const& index) const;
     std::string mark() const;
     std::string is_incomplete() const;

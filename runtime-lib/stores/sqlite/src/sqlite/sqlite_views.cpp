@@ -30,6 +30,8 @@ SqlPhrases sqlite_phrases()
         // SQLite sorts if the order includes an expression that is constant.
         .orders_by_constant = false,
         .begin_writing = "BEGIN IMMEDIATE",
+        .byte_length = "length(CAST({} AS BLOB))",
+        .failure = "json_extract(length(key), {})",
     };
 }
 
